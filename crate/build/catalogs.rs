@@ -35,8 +35,18 @@ pub fn compile(directory: &Path) -> Result<String, Box<dyn Error>> {
         if compiler.arguments != arguments || !compiler.shown.is_superset(&shown) {
             compiler.error = Some("must have the arguments of its English text");
         }
-        errors.extend(compiler.error.map(|error| format!("{translated_file}: `{id}` {error}")));
-        signatures.push([id.clone()].into_iter().chain(arguments).collect::<Vec<_>>().join(" "));
+        errors.extend(
+            compiler
+                .error
+                .map(|error| format!("{translated_file}: `{id}` {error}")),
+        );
+        signatures.push(
+            [id.clone()]
+                .into_iter()
+                .chain(arguments)
+                .collect::<Vec<_>>()
+                .join(" "),
+        );
     }
     if !errors.is_empty() {
         return Err(errors.join("\n").into());
@@ -57,7 +67,12 @@ fn read(directory: &Path) -> Result<Catalog, Box<dyn Error>> {
         }
         let (file, text) = (path.display().to_string(), fs::read_to_string(&path)?);
         let resource = fluent_syntax::parser::parse_runtime(text.clone()).map_err(|(_, errors)| {
-            let line = text.bytes().take(errors[0].pos.start).filter(|byte| *byte == b'\n').count() + 1;
+            let line = text
+                .bytes()
+                .take(errors[0].pos.start)
+                .filter(|byte| *byte == b'\n')
+                .count()
+                + 1;
             format!("{file}:{line}: {}", errors[0])
         })?;
         for entry in resource.body {
@@ -125,6 +140,9 @@ impl Compiler {
         if !self.arguments.contains(&id.name) {
             self.arguments.push(id.name.clone());
         }
-        self.arguments.iter().take(ARGUMENTS_MAX).position(|name| *name == id.name)
+        self.arguments
+            .iter()
+            .take(ARGUMENTS_MAX)
+            .position(|name| *name == id.name)
     }
 }

@@ -17,7 +17,10 @@ fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed=crate/messages");
     match catalogs::compile(Path::new("crate/messages")) {
         Ok(tables) => fs::write(Path::new(&env::var("OUT_DIR")?).join("messages.rs"), tables)?,
-        Err(errors) => errors.to_string().lines().for_each(|error| println!("cargo::error={error}")),
+        Err(errors) => errors
+            .to_string()
+            .lines()
+            .for_each(|error| println!("cargo::error={error}")),
     }
     if env::var("CARGO_CFG_TARGET_ARCH")? == "wasm32" {
         return Ok(());

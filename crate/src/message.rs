@@ -131,9 +131,11 @@ impl Message {
             Content::Catalog { id, arguments } => fill(template(*id, arguments, language), arguments, language),
             Content::Verbatim(text) => text.clone(),
             Content::Number(number) => number.to_string(),
-            Content::Joined { parts, separator } => {
-                parts.iter().map(|part| part.text(language)).collect::<Vec<_>>().join(&separator.text(language))
-            }
+            Content::Joined { parts, separator } => parts
+                .iter()
+                .map(|part| part.text(language))
+                .collect::<Vec<_>>()
+                .join(&separator.text(language)),
             Content::Translated(texts) => texts[language as usize].clone(),
         }
     }
@@ -141,7 +143,9 @@ impl Message {
 
 fn template(Id(id): Id, arguments: &[Message], language: Language) -> &'static str {
     let is_one = |count: usize| language == Language::English && *arguments[count].0 == Content::Number(1);
-    let singular = ENGLISH_SINGULARS.iter().find(|(of, count, _)| *of == id && is_one(*count));
+    let singular = ENGLISH_SINGULARS
+        .iter()
+        .find(|(of, count, _)| *of == id && is_one(*count));
     singular.map_or(TEMPLATES[language as usize][usize::from(id)], |(_, _, template)| template)
 }
 
@@ -158,8 +162,9 @@ fn fill(mut template: &str, arguments: &[Message], language: Language) -> String
         text += &argument;
         template = &template[at + 1..];
         let unspaced = template.strip_prefix(' ');
-        template =
-            unspaced.filter(|rest| argument.ends_with(is_chinese) && rest.starts_with(is_chinese)).unwrap_or(template);
+        template = unspaced
+            .filter(|rest| argument.ends_with(is_chinese) && rest.starts_with(is_chinese))
+            .unwrap_or(template);
     }
     text + template
 }

@@ -3,7 +3,9 @@
 /// The numbers must ascend. The newest items usually have no gaps, and are found without a search.
 pub(crate) fn index_of<T>(items: &[T], number: usize, number_of: impl Fn(&T) -> usize) -> Option<usize> {
     let later = number_of(items.last()?).checked_sub(number)?;
-    let without_gaps = (items.len() - 1).checked_sub(later).filter(|index| number_of(&items[*index]) == number);
+    let without_gaps = (items.len() - 1)
+        .checked_sub(later)
+        .filter(|index| number_of(&items[*index]) == number);
     without_gaps.or_else(|| items.binary_search_by_key(&number, number_of).ok())
 }
 

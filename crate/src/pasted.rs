@@ -44,10 +44,15 @@ impl Pasted {
     /// Looks at a key, a value or an argument.
     pub fn find(text: &str) -> Option<Pasted> {
         // Full-width punctuation is ordinary in Chinese text.
-        let is_prose = text.chars().any(|c| c.is_alphabetic() && !c.is_ascii() && half_width(c) == c);
+        let is_prose = text
+            .chars()
+            .any(|c| c.is_alphabetic() && !c.is_ascii() && half_width(c) == c);
         let value = text.split_once('=').map_or(text, |(_, value)| value);
         let is_quote = |c: char| matches!(half_width(c), '`' | '"' | '\'');
-        let opening = value.chars().next().filter(|c| is_quote(*c) && value[c.len_utf8()..].ends_with(is_quote));
+        let opening = value
+            .chars()
+            .next()
+            .filter(|c| is_quote(*c) && value[c.len_utf8()..].ends_with(is_quote));
         Pasted::find_in_any_text(text)
             .or(opening.map(Pasted::Quotes))
             .or_else(|| text.contains("\\_").then_some(Pasted::MarkdownEscape))
@@ -102,7 +107,9 @@ pub(crate) fn note_on_arguments(arguments: &[String]) -> Option<Message> {
     let note = |argument: &String| {
         let pasted = Pasted::find(argument)?;
         // The rest may be a password.
-        let name = argument.split_once('=').map_or(argument.clone(), |(key, _)| format!("{key}=…"));
+        let name = argument
+            .split_once('=')
+            .map_or(argument.clone(), |(key, _)| format!("{key}=…"));
         Some(message!("pasted-in-argument", name = format!("{name:?}"), pasted))
     };
     arguments.iter().find_map(note)
@@ -119,7 +126,10 @@ pub(crate) fn is_dash(c: char) -> bool {
 
 /// The text without invisible characters, and with ASCII for what looks like it.
 pub(crate) fn as_typed(text: &str) -> String {
-    text.chars().filter(|c| !is_invisible(*c)).map(|c| if is_dash(c) { '-' } else { half_width(c) }).collect()
+    text.chars()
+        .filter(|c| !is_invisible(*c))
+        .map(|c| if is_dash(c) { '-' } else { half_width(c) })
+        .collect()
 }
 
 /// The ASCII character that a Chinese input method replaces with `c`, or `c` itself.

@@ -23,7 +23,9 @@ pub(crate) fn nearest_within<'a>(
     candidates: impl IntoIterator<Item = &'a str>,
     edits_max: usize,
 ) -> Option<&'a str> {
-    let near = candidates.into_iter().filter_map(|candidate| Some((edits(word, candidate, edits_max)?, candidate)));
+    let near = candidates
+        .into_iter()
+        .filter_map(|candidate| Some((edits(word, candidate, edits_max)?, candidate)));
     near.min().map(|(_, candidate)| candidate)
 }
 
@@ -40,7 +42,9 @@ pub(crate) fn is_typo(name: &str, known: &str) -> bool {
 fn edits(word: &str, candidate: &str, edits_max: usize) -> Option<usize> {
     // Skips the quadratic comparison for a word that is far too long.
     let may_be_near = word.chars().count().abs_diff(candidate.chars().count()) <= edits_max;
-    may_be_near.then(|| strsim::levenshtein(word, candidate)).filter(|edits| *edits <= edits_max)
+    may_be_near
+        .then(|| strsim::levenshtein(word, candidate))
+        .filter(|edits| *edits <= edits_max)
 }
 
 impl Message {

@@ -109,7 +109,11 @@ impl Session {
     /// Simulates for about `budget_ms`. If an action keeps the cluster from starting, this throws and returns to the
     /// previous branch, which the next call replays.
     pub fn work(&mut self, budget_ms: f64) -> Result<Ts<Progress>> {
-        to_js(self.0.simulate(&mut deadline_after(budget_ms)).map_err(|error| error.message)?)
+        to_js(
+            self.0
+                .simulate(&mut deadline_after(budget_ms))
+                .map_err(|error| error.message)?,
+        )
     }
 
     /// Makes the session live: its runs never end, and `work` computes up to `us` and no further. An action, an undo, a

@@ -13,7 +13,10 @@ const USAGE: &str = "usage: codec (gzip | snappy | lz4 | zstd) (compress LEVEL |
 fn main() -> Result<(), Box<dyn Error>> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let [name, operation, number] = arguments.as_slice() else { return Err(USAGE.into()) };
-    let codec = Codec::ALL.into_iter().find(|codec| codec.name() == name).ok_or(USAGE)?;
+    let codec = Codec::ALL
+        .into_iter()
+        .find(|codec| codec.name() == name)
+        .ok_or(USAGE)?;
     let mut input = Vec::new();
     stdin().read_to_end(&mut input)?;
     let output = match operation.as_str() {

@@ -41,7 +41,10 @@ fn every_message_is_used() {
         paths.iter().map(|path| fs::read_to_string(path).unwrap()).collect()
     };
     let (source, catalog) = (read("crate/src", "rs"), read("crate/messages/en", "ftl"));
-    let used: Vec<&str> = source.split("message!(").filter_map(|call| call.split('"').nth(1)).collect();
+    let used: Vec<&str> = source
+        .split("message!(")
+        .filter_map(|call| call.split('"').nth(1))
+        .collect();
     let messages = catalog.lines().filter(|line| line.starts_with(char::is_alphabetic));
     let ids: Vec<&str> = messages.filter_map(|line| line.split(' ').next()).collect();
     assert!(ids.contains(&"did-you-mean"));

@@ -14,8 +14,15 @@ const SEGMENT: &str = "00000000000000000000.log";
 fn all_files() -> MemoryDisk {
     let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures");
     let mut disk = disk("");
-    let segments = fixtures.join("segments").read_dir().unwrap().map(|entry| entry.unwrap().path());
-    for directory in segments.filter(|path| path.is_dir()).chain([fixtures.join("transactions/t-0")]) {
+    let segments = fixtures
+        .join("segments")
+        .read_dir()
+        .unwrap()
+        .map(|entry| entry.unwrap().path());
+    for directory in segments
+        .filter(|path| path.is_dir())
+        .chain([fixtures.join("transactions/t-0")])
+    {
         for file in directory.read_dir().unwrap().map(|entry| entry.unwrap().path()) {
             let name = file.strip_prefix(&fixtures).unwrap().to_str().unwrap();
             disk.replace(name, &std::fs::read(&file).unwrap()).unwrap();
@@ -47,7 +54,11 @@ fn every_recorded_dump_is_reproduced() {
         assert_eq!((ours.stdout.len(), ours.exit_code), (kafka.stdout.len(), kafka.exit_code), "{line}");
         // Kafka prints no position for damage, and no hint for a file that it ignores.
         let is_ours_only = |line: &&str| line.contains(": position ") || line.starts_with("Expected a .log");
-        let stderr: String = ours.stderr.split_inclusive('\n').filter(|line| !is_ours_only(line)).collect();
+        let stderr: String = ours
+            .stderr
+            .split_inclusive('\n')
+            .filter(|line| !is_ours_only(line))
+            .collect();
         assert_eq!(stderr, kafka.stderr, "{line}");
         assert!(!ours.stderr.contains(": position ") || line.contains("damaged/"), "{line}: {}", ours.stderr);
     }
@@ -101,7 +112,8 @@ fn a_changed_byte_in_a_segment_never_goes_unreported_or_panics() {
 #[test]
 fn an_index_that_points_outside_its_segment_is_reported() {
     let mut disk = one_segment(&recorded(&format!("orders-0/{SEGMENT}")));
-    disk.replace("00000000000000000000.index", &[0, 0, 0, 1, 0, 0, 9, 0, 7]).unwrap();
+    disk.replace("00000000000000000000.index", &[0, 0, 0, 1, 0, 0, 9, 0, 7])
+        .unwrap();
     let dump = dump_log(&mut disk, "00000000000000000000.index");
     assert!(dump.stderr.contains("position 0: the entry points to position 2304"), "{}", dump.stderr);
     let dump = dump_log(&mut disk, "--index-sanity-check 00000000000000000000.index");

@@ -24,7 +24,9 @@ const PARTS: &[(&str, &str)] = &[
 
 pub fn files(path: PathBuf, extension: &str) -> Vec<PathBuf> {
     match path.read_dir() {
-        Ok(entries) => entries.flat_map(|entry| files(entry.unwrap().path(), extension)).collect(),
+        Ok(entries) => entries
+            .flat_map(|entry| files(entry.unwrap().path(), extension))
+            .collect(),
         Err(_) if path.extension().is_some_and(|own| own == extension) => vec![path],
         Err(_) => Vec::new(),
     }
@@ -35,8 +37,11 @@ fn modules() -> Vec<(Vec<String>, String)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("crate/src");
     let module = |file: PathBuf| {
         let path = file.strip_prefix(&root).unwrap().with_extension("");
-        let names: Vec<_> =
-            path.iter().map(|name| name.to_str().unwrap().to_owned()).filter(|name| name != "mod").collect();
+        let names: Vec<_> = path
+            .iter()
+            .map(|name| name.to_str().unwrap().to_owned())
+            .filter(|name| name != "mod")
+            .collect();
         (names[0] != "lib" && names[0] != "main").then(|| (names, std::fs::read_to_string(&file).unwrap()))
     };
     files(root.clone(), "rs").into_iter().filter_map(module).collect()
@@ -44,17 +49,29 @@ fn modules() -> Vec<(Vec<String>, String)> {
 
 /// Without comments, and without the re-exports that keep released paths.
 fn code(source: &str) -> String {
-    let lines: Vec<&str> = source.lines().map(str::trim).filter(|line| !line.starts_with("//")).collect();
-    lines.join(" ").replace("#[doc(hidden)] pub use crate::", "").replace("#[doc(inline)] pub use crate::", "")
+    let lines: Vec<&str> = source
+        .lines()
+        .map(str::trim)
+        .filter(|line| !line.starts_with("//"))
+        .collect();
+    lines
+        .join(" ")
+        .replace("#[doc(hidden)] pub use crate::", "")
+        .replace("#[doc(inline)] pub use crate::", "")
 }
 
 /// The names after `prefix` in the paths of a file. With `depth`, it is that many modules below the one that `prefix` names.
 fn references(source: &str, prefix: &str, depth: Option<usize>) -> Vec<String> {
-    let code = depth.into_iter().fold(code(source), |code, depth| code.replace(&"super::".repeat(depth), prefix));
-    let paths = code.split(prefix).skip(1).flat_map(|path| match path.strip_prefix('{') {
-        Some(group) => group.split(';').next().unwrap().split(',').collect(),
-        None => vec![path],
-    });
+    let code = depth
+        .into_iter()
+        .fold(code(source), |code, depth| code.replace(&"super::".repeat(depth), prefix));
+    let paths = code
+        .split(prefix)
+        .skip(1)
+        .flat_map(|path| match path.strip_prefix('{') {
+            Some(group) => group.split(';').next().unwrap().split(',').collect(),
+            None => vec![path],
+        });
     paths
         .filter_map(|path| path.trim().split(|c: char| !c.is_alphanumeric() && c != '_').next())
         .map(str::to_owned)
@@ -66,11 +83,16 @@ fn backward_imports(parent: Option<&str>, order: &[&str]) -> Vec<String> {
     let prefix = parent.map_or("crate::".to_owned(), |parent| format!("crate::{parent}::"));
     let rank = |name: &str| order.iter().position(|known| *known == name);
     let (mut found, mut unseen) = (Vec::new(), order.to_vec());
-    for (path, source) in modules().iter().filter(|(path, _)| parent.is_none_or(|parent| path[0] == parent)) {
+    for (path, source) in modules()
+        .iter()
+        .filter(|(path, _)| parent.is_none_or(|parent| path[0] == parent))
+    {
         let below @ [child, ..] = &path[usize::from(parent.is_some())..] else { continue };
         assert!(rank(child).is_some(), "add {prefix}{child} to the diagram in ARCHITECTURE.md, or to PARTS");
         unseen.retain(|name| name != child);
-        let later = references(source, &prefix, Some(below.len())).into_iter().filter(|name| rank(name) > rank(child));
+        let later = references(source, &prefix, Some(below.len()))
+            .into_iter()
+            .filter(|name| rank(name) > rank(child));
         found.extend(later.map(|name| format!("{} uses {prefix}{name}", path.join("::"))));
     }
     assert!(unseen.is_empty(), "{prefix}{unseen:?} do not exist");

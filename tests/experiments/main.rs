@@ -26,13 +26,16 @@ const SEEDS: [u64; 3] = [1, 2, 3];
 
 fn warmed_up(experiment: &Arc<Experiment>, seed: u64, trace: &mut dyn Trace) -> Lab {
     let mut lab = Lab::new(experiment.clone(), Some(seed)).unwrap_or_else(|error| panic!("{error}"));
-    lab.warm_up(trace).unwrap_or_else(|error| panic!("{}: {}", experiment.name, error.0));
+    lab.warm_up(trace)
+        .unwrap_or_else(|error| panic!("{}: {}", experiment.name, error.0));
     lab
 }
 
 fn command_line_hash(name: &str, seed: u64) -> u64 {
-    let output =
-        Command::new(binary::binary()).args(["run", name, "--json", "--seed", &seed.to_string()]).output().unwrap();
+    let output = Command::new(binary::binary())
+        .args(["run", name, "--json", "--seed", &seed.to_string()])
+        .output()
+        .unwrap();
     assert!(output.status.success(), "{name}, seed {seed}: {}", String::from_utf8_lossy(&output.stderr));
     let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
     u64::from_str_radix(report["trace_hash"].as_str().unwrap(), 16).unwrap()
@@ -69,11 +72,15 @@ fn check_seeks(session: &mut Session, hashes: &[u64], name: &str) {
         assert_eq!(session.hash().unwrap(), hashes[event as usize], "{name}: hash after seeking to event {event}");
     };
     for ms in [5_000, 100, 26_000, 3_050, 0, 14_000, 4_999, 60_000] {
-        session.seek(ms * 1_000).unwrap_or_else(|error| panic!("{name}: {error}"));
+        session
+            .seek(ms * 1_000)
+            .unwrap_or_else(|error| panic!("{name}: {error}"));
         check_position(session);
     }
     // A seek to the last event replays nothing.
-    session.seek_event(hashes.len() as u64 - 2).unwrap_or_else(|error| panic!("{name}: {error}"));
+    session
+        .seek_event(hashes.len() as u64 - 2)
+        .unwrap_or_else(|error| panic!("{name}: {error}"));
     check_position(session);
 }
 
@@ -84,11 +91,14 @@ fn check_default(variant: &Variant) {
     let seeds = if experiment.facts.is_empty() { &SEEDS[..1] } else { &SEEDS };
 
     let mut session = Session::new(variant.experiment.clone().into(), Some(seeds[0]), &BTreeMap::new()).unwrap();
-    session.work(&mut || false).unwrap_or_else(|error| panic!("{name}: {error}"));
+    session
+        .work(&mut || false)
+        .unwrap_or_else(|error| panic!("{name}: {error}"));
     session.seek_event(u64::MAX).unwrap();
     let events: Vec<&Event> = (0..).map_while(|ordinal| session.event(ordinal)).collect();
-    let has_frames =
-        events.iter().any(|event| matches!(event.what, EventKind::Handled { input: Input::Bytes { .. }, .. }));
+    let has_frames = events
+        .iter()
+        .any(|event| matches!(event.what, EventKind::Handled { input: Input::Bytes { .. }, .. }));
     let hashes = check_run(variant, session.lab().unwrap(), &events);
     check_seeks(&mut session, &hashes, name);
     drop(session);

@@ -80,7 +80,11 @@ impl Worker {
         let seed = u64::from(std::process::id());
         let keys = |own: &[(&str, &str)]| -> BTreeMap<String, String> {
             let common = [("bootstrap.servers", bootstrap), ("retry.backoff.max.ms", "300")];
-            common.iter().chain(own).map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect()
+            common
+                .iter()
+                .chain(own)
+                .map(|(key, value)| ((*key).to_owned(), (*value).to_owned()))
+                .collect()
         };
         let settings = ProducerSettings::parse(&keys(&[("transactional.id", name)]))?;
         let mut producer = NativeClient::start(Client::producer_from(name, settings, Default::default(), seed))?;
@@ -140,7 +144,9 @@ impl Worker {
         let committed = Command::Committed { partitions: assigned.clone() };
         let committed = BTreeMap::from_iter(call!(self.consumer, committed, Reply::Offsets(offsets) => offsets));
         for partition in assigned {
-            let to = committed.get(&partition).map_or(SeekTo::Beginning, |offset| SeekTo::Offset(*offset));
+            let to = committed
+                .get(&partition)
+                .map_or(SeekTo::Beginning, |offset| SeekTo::Offset(*offset));
             call!(self.consumer, Command::Seek { partition, to });
         }
         Ok(())

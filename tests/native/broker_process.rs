@@ -25,7 +25,9 @@ impl Broker {
     /// Listens on a free port. `arguments` follow the `broker` subcommand.
     pub fn start(arguments: &[&str]) -> Broker {
         let mut command = Command::new(binary());
-        command.args(["broker", "--set", "listeners=PLAINTEXT://127.0.0.1:0"]).args(arguments);
+        command
+            .args(["broker", "--set", "listeners=PLAINTEXT://127.0.0.1:0"])
+            .args(arguments);
         Broker::spawn(command)
     }
 
@@ -66,14 +68,19 @@ impl Broker {
             while !lines.contains(text) && stderr.read_line(&mut lines).is_ok_and(|read| read > 0) {}
             let _ = sender.send((stderr, lines));
         });
-        let (stderr, lines) = receiver.recv_timeout(TIMEOUT).unwrap_or_else(|_| panic!("{text:?} is not logged"));
+        let (stderr, lines) = receiver
+            .recv_timeout(TIMEOUT)
+            .unwrap_or_else(|_| panic!("{text:?} is not logged"));
         assert!(lines.contains(text), "{text:?} is not in:\n{lines}");
         self.log += &lines;
         self.stderr = Some(stderr);
     }
 
     pub fn signal(&self, signal: Signal) {
-        let pid = i32::try_from(self.child.id()).ok().and_then(Pid::from_raw).expect("a pid");
+        let pid = i32::try_from(self.child.id())
+            .ok()
+            .and_then(Pid::from_raw)
+            .expect("a pid");
         kill_process(pid, signal).expect("our child can be signalled");
     }
 

@@ -12,7 +12,9 @@ use steplog::node::{
 use super::broker_process::{Broker, TIMEOUT};
 
 pub fn keys(bootstrap: &str, more: &[(&str, &str)]) -> BTreeMap<String, String> {
-    let pairs = [("bootstrap.servers", bootstrap)].into_iter().chain(more.iter().copied());
+    let pairs = [("bootstrap.servers", bootstrap)]
+        .into_iter()
+        .chain(more.iter().copied());
     pairs.map(|(key, value)| (key.to_owned(), value.to_owned())).collect()
 }
 
@@ -62,13 +64,21 @@ pub fn read(bootstrap: &str, topic: &str, count: usize) -> Vec<Vec<u8>> {
     let config = ConsumerConfig::parse(&keys(bootstrap, &[])).expect("a valid configuration");
     let mut consumer = NativeClient::start(Client::consumer("test", config, 1)).expect("a client can be started");
     let partition = TopicPartition { topic: topic.to_owned(), partition: 0 };
-    consumer.call(Command::Assign { partitions: vec![partition.clone()] }, TIMEOUT).expect("a reply");
-    consumer.call(Command::Seek { partition, to: SeekTo::Beginning }, TIMEOUT).expect("a reply");
+    consumer
+        .call(Command::Assign { partitions: vec![partition.clone()] }, TIMEOUT)
+        .expect("a reply");
+    consumer
+        .call(Command::Seek { partition, to: SeekTo::Beginning }, TIMEOUT)
+        .expect("a reply");
     let mut values = Vec::new();
     while values.len() < count {
         match consumer.call(Command::Poll { timeout: Span::from_ms(10_000) }, TIMEOUT) {
             Some(Reply::Polled { records, .. }) if !records.is_empty() => {
-                values.extend(records.into_iter().map(|record| record.value.unwrap_or_default().to_vec()));
+                values.extend(
+                    records
+                        .into_iter()
+                        .map(|record| record.value.unwrap_or_default().to_vec()),
+                );
             }
             other => panic!("{} of {count} records were received, then {other:?}", values.len()),
         }
@@ -110,7 +120,10 @@ fn acknowledged_records_survive_sigkill_and_the_restarted_broker_serves_at_once(
 #[test]
 fn a_signal_triggers_a_controlled_shutdown() {
     // Under nohup, children would inherit an ignored SIGHUP. With a handler here they get the default action.
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()
+        .unwrap();
     let _handler =
         runtime.block_on(async { tokio::signal::unix::signal(tokio::signal::unix::SignalKind::hangup()).unwrap() });
     for signal in [Signal::TERM, Signal::INT, Signal::HUP] {
@@ -144,8 +157,10 @@ fn an_admin_client_changes_topics_and_configurations() {
         other => panic!("{other:?}"),
     };
     let Reply::Cluster(nodes) = call(AdminCommand::DescribeCluster) else { panic!("no cluster") };
-    let nodes: Vec<(i32, String)> =
-        nodes.iter().map(|node| (node.id, format!("{}:{}", node.address.host, node.address.port))).collect();
+    let nodes: Vec<(i32, String)> = nodes
+        .iter()
+        .map(|node| (node.id, format!("{}:{}", node.address.host, node.address.port)))
+        .collect();
     assert_eq!(nodes, [(1, broker.address.clone())]);
     let name = "orders".to_owned();
     let topic = NewTopic { name: name.clone(), partitions: 1, replication_factor: 1, ..NewTopic::default() };
@@ -172,12 +187,19 @@ fn an_admin_client_changes_topics_and_configurations() {
     let Reply::Configs(entries) = call(AdminCommand::DescribeConfigs { resource: resource.clone() }) else {
         panic!("no configuration")
     };
-    let retention = entries.iter().find(|entry| entry.name == "retention.ms").expect("described");
+    let retention = entries
+        .iter()
+        .find(|entry| entry.name == "retention.ms")
+        .expect("described");
     assert_eq!(retention.value.as_deref(), Some("1000"));
     let Reply::Configs(entries) = call(AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(1) }) else {
         panic!("no configuration")
     };
-    assert!(entries.iter().any(|entry| entry.name == "node.id" && entry.value.as_deref() == Some("1")));
+    assert!(
+        entries
+            .iter()
+            .any(|entry| entry.name == "node.id" && entry.value.as_deref() == Some("1"))
+    );
     assert_eq!(call(AdminCommand::DeleteTopics { topics: vec![name.clone()] }), Reply::Done);
     assert_eq!(
         failure(call(AdminCommand::DeleteTopics { topics: vec![name] })),

@@ -28,18 +28,31 @@ pub struct Cluster {
 impl Cluster {
     pub fn start(arguments: &[&str]) -> Cluster {
         let mut command = Command::new(binary());
-        command.arg("cluster").env("RUST_LOG", "warn").args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
+        command
+            .arg("cluster")
+            .env("RUST_LOG", "warn")
+            .args(arguments)
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped());
         let files = TempDir::new().expect("a temporary directory");
-        let mut child = command.env("TMPDIR", files.path()).spawn().expect("the binary can be started");
+        let mut child = command
+            .env("TMPDIR", files.path())
+            .spawn()
+            .expect("the binary can be started");
         let (stdin, stdout) = (child.stdin.take().expect("a pipe"), child.stdout.take().expect("a pipe"));
         let (sender, lines) = channel();
         std::thread::spawn(move || {
-            BufReader::new(stdout).lines().map_while(Result::ok).all(|line| sender.send(line).is_ok());
+            BufReader::new(stdout)
+                .lines()
+                .map_while(Result::ok)
+                .all(|line| sender.send(line).is_ok());
         });
         let mut cluster = Cluster { child, stdin, lines, bootstrap: String::new(), _files: files };
         let ready = cluster.next_line();
-        cluster.bootstrap =
-            ready.strip_prefix("ready ").unwrap_or_else(|| panic!("expected a ready line, got {ready:?}")).to_owned();
+        cluster.bootstrap = ready
+            .strip_prefix("ready ")
+            .unwrap_or_else(|| panic!("expected a ready line, got {ready:?}"))
+            .to_owned();
         cluster
     }
 
@@ -61,12 +74,19 @@ impl Cluster {
     /// The pids of the running nodes.
     fn pids(&mut self) -> Vec<Pid> {
         let output = self.execute("nodes");
-        let pids = output.split("pid ").skip(1).map(|rest| rest.split(';').next().unwrap_or_default());
-        pids.map(|pid| Pid::from_raw(pid.parse().expect("a number")).expect("a pid")).collect()
+        let pids = output
+            .split("pid ")
+            .skip(1)
+            .map(|rest| rest.split(';').next().unwrap_or_default());
+        pids.map(|pid| Pid::from_raw(pid.parse().expect("a number")).expect("a pid"))
+            .collect()
     }
 
     fn signal(&self, signal: Signal) {
-        let pid = i32::try_from(self.child.id()).ok().and_then(Pid::from_raw).expect("a pid");
+        let pid = i32::try_from(self.child.id())
+            .ok()
+            .and_then(Pid::from_raw)
+            .expect("a pid");
         kill_process(pid, signal).expect("our child can be signalled");
     }
 }
@@ -82,7 +102,11 @@ impl Drop for Cluster {
 fn every_command_prints_one_line() {
     let mut cluster = Cluster::start(&["1"]);
     let address = cluster.bootstrap.clone();
-    assert!(cluster.execute("nodes").starts_with(&format!("1 serves at {address}, pid ")));
+    assert!(
+        cluster
+            .execute("nodes")
+            .starts_with(&format!("1 serves at {address}, pid "))
+    );
     assert_eq!(cluster.execute("pause 1"), "paused 1");
     assert!(cluster.execute("nodes").starts_with("1 is paused"));
     assert_eq!(cluster.execute("continue 1"), "continued 1");
@@ -105,9 +129,17 @@ fn every_command_prints_one_line() {
     assert_eq!(cluster.execute("inject cut-after"), "error: inject needs a cluster started with --intercept");
     assert_eq!(cluster.execute("leader t"), "error: leader needs a topic and a partition, e.g. `leader orders 0`");
     assert_eq!(cluster.execute("leader t 0"), "error: cannot find the leader of t-0: no broker is running");
-    assert!(cluster.execute("move-leader t 0 x").starts_with("error: move-leader needs a topic, a partition and"));
+    assert!(
+        cluster
+            .execute("move-leader t 0 x")
+            .starts_with("error: move-leader needs a topic, a partition and")
+    );
     assert_eq!(cluster.execute("kill 7"), "error: unknown node 7; the nodes are 1");
-    assert!(cluster.execute("explode").starts_with("error: unknown command \"explode\". Commands: kill N, "));
+    assert!(
+        cluster
+            .execute("explode")
+            .starts_with("error: unknown command \"explode\". Commands: kill N, ")
+    );
     cluster.stdin.write_all(b"\xff\n").expect("stdin is open");
     assert!(cluster.next_line().contains("unknown command"));
     assert!(cluster.execute("help").starts_with("kill N, shutdown N, restart N, "));
@@ -173,7 +205,10 @@ fn a_cluster_restarts_from_its_directory_and_can_add_brokers() {
     let start_in_directory = |more: &[&str]| Cluster::start(&[more, &long].concat());
     let cluster_id = |node: i32| {
         let meta = std::fs::read_to_string(directory.path().join(format!("node-{node}/meta.properties"))).unwrap();
-        meta.lines().find(|line| line.starts_with("cluster.id=")).unwrap().to_owned()
+        meta.lines()
+            .find(|line| line.starts_with("cluster.id="))
+            .unwrap()
+            .to_owned()
     };
     let mut cluster = start_in_directory(&["2", "--controllers", "1", "--topic", "orders:1"]);
     let mut producer = Producer::start(&cluster.bootstrap, &[]);
@@ -238,7 +273,11 @@ fn a_duplicate_start_and_a_restart_of_the_only_in_memory_controller_are_rejected
     assert_eq!(cluster.execute("pause 2"), "paused 2");
     assert_eq!(cluster.execute("stop 2\nstart 2\nstart 2"), "error: node 2 is already waiting to start");
     assert_eq!(cluster.execute("kill 100"), "killed 100");
-    assert!(cluster.execute("start 100").starts_with("error: node 100 is the only controller"));
+    assert!(
+        cluster
+            .execute("start 100")
+            .starts_with("error: node 100 is the only controller")
+    );
 }
 
 #[test]
@@ -305,5 +344,9 @@ fn a_leader_is_moved_and_its_successor_is_awaited() {
     }
     assert_eq!(cluster.execute("kill 2"), "killed 2");
     assert_eq!(cluster.execute("leader orders 0"), "leader orders 0 1");
-    assert!(cluster.execute("move-leader orders 0 2").ends_with("to broker 2: the running brokers are 1"));
+    assert!(
+        cluster
+            .execute("move-leader orders 0 2")
+            .ends_with("to broker 2: the running brokers are 1")
+    );
 }

@@ -14,14 +14,21 @@ const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/inputs
 
 fn command(arguments: &[&str]) -> Command {
     let mut command = Command::new(binary());
-    command.current_dir(INPUTS).args(["broker", "--memory"]).args(arguments);
+    command
+        .current_dir(INPUTS)
+        .args(["broker", "--memory"])
+        .args(arguments);
     command
 }
 
 fn value(broker: &Broker, node: i32, key: &str) -> String {
     let describe = AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(node) };
     let Reply::Configs(entries) = administer(&broker.address, describe) else { panic!("no configuration") };
-    entries.into_iter().find(|entry| entry.name == key).and_then(|entry| entry.value).unwrap()
+    entries
+        .into_iter()
+        .find(|entry| entry.name == key)
+        .and_then(|entry| entry.value)
+        .unwrap()
 }
 
 fn advertised(bootstrap: &str) -> Address {
@@ -144,10 +151,18 @@ fn a_loopback_listener_serves_ipv4_and_ipv6() {
             assert_eq!(advertised(&format!("{host}:{port}")).port, port, "{address} through {host}");
         }
     };
-    for host in ["localhost", "127.0.0.1"].into_iter().chain(has_ipv6().then_some("[::1]")) {
+    for host in ["localhost", "127.0.0.1"]
+        .into_iter()
+        .chain(has_ipv6().then_some("[::1]"))
+    {
         assert_serves_both(&Broker::spawn(command(&["--set", &format!("listeners=PLAINTEXT://{host}:0")])).address);
     }
-    assert_serves_both(&steplog::testing::Cluster::builder().start().unwrap().bootstrap_servers());
+    assert_serves_both(
+        &steplog::testing::Cluster::builder()
+            .start()
+            .unwrap()
+            .bootstrap_servers(),
+    );
 }
 
 #[test]
@@ -190,14 +205,18 @@ fn bitnamis_variables_apply_to_kafkas_stock_file() {
     let directory = tempfile::tempdir().unwrap();
     let start = |more: &[(&str, &str)]| {
         let mut command = Command::new(binary());
-        command.args(["broker", "--from-env"]).env_clear().envs(more.iter().copied()).envs([
-            ("KAFKA_CFG_NODE_ID", "0"),
-            ("KAFKA_CFG_PROCESS_ROLES", "controller,broker"),
-            ("KAFKA_CFG_CONTROLLER_LISTENER_NAMES", "CONTROLLER"),
-            ("KAFKA_CFG_LISTENERS", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0"),
-            ("KAFKA_CFG_LOG_DIRS", directory.path().to_str().unwrap()),
-            ("KAFKA_ENABLE_KRAFT", "yes"),
-        ]);
+        command
+            .args(["broker", "--from-env"])
+            .env_clear()
+            .envs(more.iter().copied())
+            .envs([
+                ("KAFKA_CFG_NODE_ID", "0"),
+                ("KAFKA_CFG_PROCESS_ROLES", "controller,broker"),
+                ("KAFKA_CFG_CONTROLLER_LISTENER_NAMES", "CONTROLLER"),
+                ("KAFKA_CFG_LISTENERS", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0"),
+                ("KAFKA_CFG_LOG_DIRS", directory.path().to_str().unwrap()),
+                ("KAFKA_ENABLE_KRAFT", "yes"),
+            ]);
         Broker::spawn(command)
     };
     let id = "abcdefghijklmnopqrstuv";
@@ -223,7 +242,11 @@ fn bitnamis_variables_apply_to_kafkas_stock_file() {
     ]);
     assert_eq!(value(&broker, 0, "controller.quorum.voters"), "0@127.0.0.1:0");
     assert_eq!(value(&broker, 0, "offsets.topic.replication.factor"), "2");
-    assert!(std::fs::read_to_string(directory.path().join("meta.properties")).unwrap().contains(id));
+    assert!(
+        std::fs::read_to_string(directory.path().join("meta.properties"))
+            .unwrap()
+            .contains(id)
+    );
 }
 
 #[test]
@@ -231,6 +254,10 @@ fn the_quorum_reports_the_port_that_its_controller_has_bound() {
     let broker = Broker::start(&["--memory"]);
     let status = steplog(&["metadata-quorum", "--bootstrap-server", &broker.address, "describe", "--status"]);
     let status = String::from_utf8(status.stdout).unwrap();
-    let endpoint = status.split("CONTROLLER://").nth(1).and_then(|rest| rest.split('"').next()).expect(&status);
+    let endpoint = status
+        .split("CONTROLLER://")
+        .nth(1)
+        .and_then(|rest| rest.split('"').next())
+        .expect(&status);
     assert!(TcpStream::connect(endpoint).is_ok(), "{endpoint}");
 }

@@ -64,7 +64,12 @@ fn hexadecimal_may_have_spaces_and_come_from_a_pipe() {
         .spawn()
         .expect("the binary can be started");
     let lines = API_VERSIONS_REQUEST.replace("0001", " 00 01\n");
-    child.stdin.take().expect("a pipe").write_all(lines.as_bytes()).unwrap();
+    child
+        .stdin
+        .take()
+        .expect("a pipe")
+        .write_all(lines.as_bytes())
+        .unwrap();
     let output = child.wait_with_output().unwrap();
     assert_eq!(String::from_utf8(output.stdout).unwrap(), stdout(&["decode", API_VERSIONS_REQUEST]));
 }
@@ -134,7 +139,11 @@ fn a_truncated_frame_shows_a_partial_tree() {
     let output = steplog(&["decode", "--tree", "000300000000"]);
     assert_eq!(output.status.code(), Some(2));
     assert_eq!(
-        String::from_utf8(output.stdout).unwrap().lines().nth(1).map(str::trim_end),
+        String::from_utf8(output.stdout)
+            .unwrap()
+            .lines()
+            .nth(1)
+            .map(str::trim_end),
         Some("0–1  00 03                        request_api_key      3 Metadata")
     );
 }
@@ -152,7 +161,13 @@ const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/inputs
 fn decode_file(path: impl AsRef<std::path::Path>, arguments: &[&str]) -> Value {
     let path = std::path::Path::new(INPUTS).join(path);
     let file = std::fs::File::open(&path).unwrap();
-    let output = Command::new(binary()).arg("decode").args(arguments).arg("-").stdin(file).output().unwrap();
+    let output = Command::new(binary())
+        .arg("decode")
+        .args(arguments)
+        .arg("-")
+        .stdin(file)
+        .output()
+        .unwrap();
     assert!(output.status.success() && !stderr(&output).contains("ignored"), "{path:?}: {}", stderr(&output));
     serde_json::from_slice(&output.stdout).unwrap()
 }
@@ -169,8 +184,10 @@ fn every_dump_format_gives_the_same_request() {
     }
     // Long enough for `*` lines, with the formats' delimiters, and with a text column that looks like hexadecimal.
     let client_id = format!("a|b */ \"c\" {}cafe01f", "x".repeat(53));
-    let files: Vec<_> =
-        std::fs::read_dir(format!("{INPUTS}/dumps")).unwrap().map(|entry| entry.unwrap().path()).collect();
+    let files: Vec<_> = std::fs::read_dir(format!("{INPUTS}/dumps"))
+        .unwrap()
+        .map(|entry| entry.unwrap().path())
+        .collect();
     assert_eq!(files.len(), 20);
     for file in files {
         assert_eq!(decode_file(&file, &[]), api_versions(&client_id), "{file:?}");

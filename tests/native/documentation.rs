@@ -12,8 +12,13 @@ use crate::support::binary;
 const NOT_RUN: [&str; 5] = ["/tmp/kafka-logs", "server.properties", "127.0.0.1:9092", "--real", "--links"];
 
 fn run_examples(page: &str) -> usize {
-    let blocks = page.split("```sh\n").skip(1).map(|rest| rest.split_once("```").unwrap().0);
-    let examples = blocks.flat_map(str::lines).filter(|line| !NOT_RUN.iter().any(|part| line.contains(part)));
+    let blocks = page
+        .split("```sh\n")
+        .skip(1)
+        .map(|rest| rest.split_once("```").unwrap().0);
+    let examples = blocks
+        .flat_map(str::lines)
+        .filter(|line| !NOT_RUN.iter().any(|part| line.contains(part)));
     let path = format!("{}:{}", Path::new(binary()).parent().unwrap().display(), std::env::var("PATH").unwrap());
     let run = |example: &&str| {
         let is_server = example.contains("steplog broker") || example.contains("steplog cluster");
@@ -38,7 +43,14 @@ fn the_command_line_examples_run() {
 
 #[test]
 fn the_list_of_java_classes_is_current() {
-    let table = String::from_utf8(Command::new(binary()).args(["java", "--classes"]).output().unwrap().stdout).unwrap();
+    let table = String::from_utf8(
+        Command::new(binary())
+            .args(["java", "--classes"])
+            .output()
+            .unwrap()
+            .stdout,
+    )
+    .unwrap();
     assert!(table.contains("KafkaProducer"));
     assert!(include_str!("../../docs/reference/java-classes.md").ends_with(&table), "replace its table with:\n{table}");
 }

@@ -7,7 +7,12 @@ const HOLDS: &str = "1 of 1 structural facts hold";
 
 /// The exit code, and stdout followed by stderr.
 fn run(file: &str, options: &str) -> (i32, String) {
-    let output = steplog(&["run", file].into_iter().chain(options.split_whitespace()).collect::<Vec<_>>());
+    let output = steplog(
+        &["run", file]
+            .into_iter()
+            .chain(options.split_whitespace())
+            .collect::<Vec<_>>(),
+    );
     (output.status.code().expect("no signal"), String::from_utf8_lossy(&output.stdout).into_owned() + &stderr(&output))
 }
 
@@ -110,7 +115,9 @@ fn every_kind_of_fault_is_reported_if_it_never_began() {
 
 #[test]
 fn all_errors_are_shown_with_their_source_lines() {
-    let text = input("smallest").replace("send(t", "send(u").replace("count(ok)", "count(ok) = 1");
+    let text = input("smallest")
+        .replace("send(t", "send(u")
+        .replace("count(ok)", "count(ok) = 1");
     let (code, output) = run_bytes(text.as_bytes(), "");
     assert_eq!(code, 2);
     for expected in [
@@ -182,7 +189,12 @@ fn the_report_shows_compared_values_units_and_descriptions() {
     let facts = "\n[[fact]]\nis = 'count(failed) == 0 and count(ok) == 21'\n\
                  [[fact]]\nname = 'latency'\ntext = 'The longest wait'\nkind = 'timing'\nis = 'max(waited(ok))'";
     let (code, output) = run_bytes((input("smallest") + facts).as_bytes(), "");
-    assert!(output.lines().any(|line| line.contains(" timing ") && line.contains(" ms ")), "{output}");
+    assert!(
+        output
+            .lines()
+            .any(|line| line.contains(" timing ") && line.contains(" ms ")),
+        "{output}"
+    );
     assert!(output.contains("latency: The longest wait"), "{output}");
     assert_result((code, output), 1, "in part 2, left is 1, right is 21");
 }

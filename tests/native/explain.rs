@@ -7,7 +7,11 @@ use crate::support::binary;
 /// The exit code, stdout and stderr.
 fn explain(arguments: &[&str]) -> (i32, String, String) {
     let mut command = Command::new(binary());
-    let output = command.arg("explain").args(arguments).output().expect("steplog starts");
+    let output = command
+        .arg("explain")
+        .args(arguments)
+        .output()
+        .expect("steplog starts");
     let text = |bytes| String::from_utf8(bytes).unwrap();
     (output.status.code().unwrap(), text(output.stdout), text(output.stderr))
 }

@@ -102,9 +102,15 @@ fn deleting_a_topic_spares_a_directory_that_had_its_name_and_a_copy_of_its_parti
     assert_eq!(administer(&broker.address, AdminCommand::DeleteTopics { topics }), Reply::Done);
     let ending_in = |suffix: &str| {
         let paths = data.read_dir().unwrap().map(|entry| entry.unwrap().path());
-        paths.filter(|path| path.to_string_lossy().ends_with(suffix)).collect::<Vec<_>>()
+        paths
+            .filter(|path| path.to_string_lossy().ends_with(suffix))
+            .collect::<Vec<_>>()
     };
-    wait_until("the topics are gone", || ["/t-0", "/notes-0", "-delete"].iter().all(|end| ending_in(end).is_empty()));
+    wait_until("the topics are gone", || {
+        ["/t-0", "/notes-0", "-delete"]
+            .iter()
+            .all(|end| ending_in(end).is_empty())
+    });
     let [stray] = ending_in("-stray").try_into().unwrap();
     assert!(is_intact(&stray.join("a")));
     assert!(copy.join("00000000000000000000.log").metadata().unwrap().len() > 0);
@@ -134,7 +140,11 @@ fn java_replaces_its_own_files_and_keeps_an_edited_one() {
         output
     };
     let first = generate("acks=0");
-    let path = String::from_utf8_lossy(&first.stdout).lines().next().unwrap().to_owned();
+    let path = String::from_utf8_lossy(&first.stdout)
+        .lines()
+        .next()
+        .unwrap()
+        .to_owned();
     assert_eq!(stderr(&generate("acks=all")), "");
     let generated = std::fs::read_to_string(&path).unwrap();
     for (number, edited) in [(1, generated.replace("class ", "class  ")), (2, generated.clone() + "// mine\n")] {

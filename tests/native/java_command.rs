@@ -19,7 +19,9 @@ fn it_writes_one_file_per_program_with_the_text_that_it_prints() {
     assert_eq!(paths.lines().collect::<Vec<_>>(), expected.each_ref().map(|path| path.to_str().unwrap()));
     let files = expected.map(|path| {
         let text = std::fs::read_to_string(path).unwrap();
-        let (program, checksum) = text.split_once("// Checksum, by which steplog detects edits: ").unwrap();
+        let (program, checksum) = text
+            .split_once("// Checksum, by which steplog detects edits: ")
+            .unwrap();
         assert_eq!(checksum.len(), "01234567\n".len());
         program.to_owned()
     });

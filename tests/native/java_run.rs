@@ -30,11 +30,20 @@ fn run_with_log(arguments: &[&str]) -> (i32, String, String) {
 /// The same without the clients' log.
 fn run(arguments: &[&str]) -> (i32, String, String) {
     let (code, stdout, stderr) = run_with_log(arguments);
-    (code, stdout, stderr.split_inclusive('\n').filter(|line| !is_client_log(line)).collect())
+    (
+        code,
+        stdout,
+        stderr
+            .split_inclusive('\n')
+            .filter(|line| !is_client_log(line))
+            .collect(),
+    )
 }
 
 fn is_client_log(line: &str) -> bool {
-    ["INFO", "WARN"].iter().any(|level| line.contains(&format!("] {level} org.apache.kafka.clients.")))
+    ["INFO", "WARN"]
+        .iter()
+        .any(|level| line.contains(&format!("] {level} org.apache.kafka.clients.")))
 }
 
 fn ended(code: i32, stdout: &str, stderr: &str) -> (i32, String, String) {
@@ -65,7 +74,11 @@ impl Files {
 fn java_files(path: PathBuf) -> Vec<PathBuf> {
     match path.read_dir() {
         Ok(entries) => entries.flat_map(|entry| java_files(entry.unwrap().path())).collect(),
-        Err(_) => Vec::from_iter(path.extension().is_some_and(|extension| extension == "java").then_some(path)),
+        Err(_) => Vec::from_iter(
+            path.extension()
+                .is_some_and(|extension| extension == "java")
+                .then_some(path),
+        ),
     }
 }
 
@@ -76,7 +89,11 @@ fn every_test_program_prints_what_it_prints_on_the_jvm() {
     let difference = |program: &PathBuf| {
         let recorded = std::fs::read_to_string(program.with_extension("out")).expect("a recorded output");
         let (_, stdout, stderr) = run(&[program.to_str().unwrap(), "tests/java/Checks.java"]);
-        let line = recorded.lines().zip(stdout.lines()).take_while(|(jvm, ours)| jvm == ours).count();
+        let line = recorded
+            .lines()
+            .zip(stdout.lines())
+            .take_while(|(jvm, ours)| jvm == ours)
+            .count();
         let (jvm, ours) = (recorded.lines().nth(line), stdout.lines().nth(line));
         let place = format!("{}:{}", program.with_extension("out").display(), line + 1);
         (stdout != recorded).then(|| format!("{place}\n JVM: {jvm:?}\nours: {ours:?}\n{stderr}"))
@@ -159,7 +176,12 @@ fn the_clients_log_kafkas_lines() {
         "expired. This|assigned partitions:? \\[|Successfully joined|etting offset|no committed|retrying|\\{logged=|not supported",
     );
     let wanted = wanted.unwrap();
-    assert_eq!(kafkas.lines().find(|line| wanted.is_match(line) && absent_from(&log, line)), None);
+    assert_eq!(
+        kafkas
+            .lines()
+            .find(|line| wanted.is_match(line) && absent_from(&log, line)),
+        None
+    );
 }
 
 #[test]
@@ -370,7 +392,10 @@ fn on_an_existing_cluster_topics_keep_their_names_and_ctrl_c_runs_the_hooks() {
 fn fragments_run_with_the_customary_variables() {
     let fragments = ["Send", "Transaction", "Consumer"].map(|name| format!("tests/java/fragments/{name}.java"));
     let (code, stdout, stderr) = run(&[&fragments[0], &fragments[1], &fragments[2], "--until", "20s"]);
-    let mut values: Vec<&str> = stdout.lines().filter_map(|line| Some(line.split_once(' ')?.1)).collect();
+    let mut values: Vec<&str> = stdout
+        .lines()
+        .filter_map(|line| Some(line.split_once(' ')?.1))
+        .collect();
     values.sort_unstable();
     assert_eq!((code, values), (0, vec!["Order[id=7]", "order a", "order b"]), "{stderr}");
 }

@@ -8,13 +8,20 @@ use crate::support::binary;
 
 /// The exit code, stdout and stderr.
 fn steplog(arguments: &[&str]) -> (i32, String, String) {
-    let output = Command::new(binary()).args(arguments).output().expect("steplog starts");
+    let output = Command::new(binary())
+        .args(arguments)
+        .output()
+        .expect("steplog starts");
     let text = |bytes| String::from_utf8(bytes).unwrap();
     (output.status.code().unwrap(), text(output.stdout), text(output.stderr))
 }
 
 fn named<'a>(list: &'a Json, name: &str) -> &'a Json {
-    list.as_array().unwrap().iter().find(|element| element["name"] == name).expect(name)
+    list.as_array()
+        .unwrap()
+        .iter()
+        .find(|element| element["name"] == name)
+        .expect(name)
 }
 
 #[test]
@@ -33,7 +40,12 @@ fn facts_that_do_not_declare_the_chosen_values_are_marked() {
     let (code, stdout, stderr) = steplog(&["run", "acks-1-loss", "--knob", "acks=0"]);
     assert_eq!(code, 0, "{stderr}");
     assert!(stdout.contains("\nknobs acks=0\n"), "{stdout}");
-    assert!(stdout.lines().any(|line| line.starts_with(" lost ") && line.ends_with("not judged")), "{stdout}");
+    assert!(
+        stdout
+            .lines()
+            .any(|line| line.starts_with(" lost ") && line.ends_with("not judged")),
+        "{stdout}"
+    );
     assert!(stdout.contains("no structural fact is declared for these knob values"), "{stdout}");
 }
 
@@ -79,7 +91,12 @@ fn list_shows_the_knobs() {
     let wanted = json!([{ "name": "acks", "values": ["0", "1", "all"], "default": "1" }]);
     assert_eq!(named(&list, "acks-1-loss")["knobs"], wanted);
     let table = steplog(&["list"]).1;
-    assert!(table.lines().any(|line| line.contains("acks-1-loss") && line.ends_with("acks=1|0|all")), "{table}");
+    assert!(
+        table
+            .lines()
+            .any(|line| line.contains("acks-1-loss") && line.ends_with("acks=1|0|all")),
+        "{table}"
+    );
 }
 
 #[test]

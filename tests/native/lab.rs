@@ -167,7 +167,9 @@ fn a_failure_of_the_host_is_reported_in_chinese() {
     for (language, expected) in [("en", "cannot create a temporary directory: "), ("zh", "无法创建临时目录：")]
     {
         let mut command = Command::new(binary());
-        command.args(["run", "hello", "--real", "--lang", language]).env("TMPDIR", not_a_directory.path());
+        command
+            .args(["run", "hello", "--real", "--lang", language])
+            .env("TMPDIR", not_a_directory.path());
         let message = stderr(&command.output().unwrap());
         assert!(message.contains(expected), "{message}");
     }
@@ -189,7 +191,13 @@ fn without_a_site_it_says_how_to_build_one() {
     let empty = tempfile::tempdir().unwrap();
     let output = steplog(&["lab", "--site", empty.path().to_str().unwrap()]);
     assert_eq!(output.status.code(), Some(2));
-    assert!(["npm install", "npm run build"].iter().all(|way| stderr(&output).contains(way)), "{}", stderr(&output));
+    assert!(
+        ["npm install", "npm run build"]
+            .iter()
+            .all(|way| stderr(&output).contains(way)),
+        "{}",
+        stderr(&output)
+    );
 }
 
 #[test]

@@ -27,8 +27,15 @@ fn log_of(mut broker: Broker) -> String {
 #[track_caller]
 fn tool(broker: &Broker, line: &str, input: &str) -> String {
     let mut command = Command::new(binary());
-    command.args(line.split(' ')).args(["--bootstrap-server", &broker.address]);
-    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    command
+        .args(line.split(' '))
+        .args(["--bootstrap-server", &broker.address]);
+    let mut child = command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
     child.stdin.take().unwrap().write_all(input.as_bytes()).unwrap();
     let output = child.wait_with_output().unwrap();
     assert!(output.status.success(), "{line}: {}", stderr(&output));
@@ -188,7 +195,14 @@ fn a_connection_is_closed_when_unread_responses_exceed_their_limit() {
         uninterrupted(|| stream.peek(&mut [0])).unwrap();
         stream
     });
-    assert_eq!(streams.iter_mut().map(gets_response).filter(|is_complete| *is_complete).count(), 1);
+    assert_eq!(
+        streams
+            .iter_mut()
+            .map(gets_response)
+            .filter(|is_complete| *is_complete)
+            .count(),
+        1
+    );
     assert!(log_of(broker).contains("steplog.queued.max.response.bytes"));
 }
 
@@ -211,7 +225,12 @@ fn at_the_memory_limit_only_records_are_rejected_until_there_is_room() {
     fill();
     tool(&broker, "console-consumer --topic t --group g --from-beginning --max-messages 1", "");
     let group = tool(&broker, "consumer-groups --describe --group g", "");
-    assert!(group.lines().any(|line| line.split_whitespace().take(5).eq(["g", "t", "0", "1", "2"])), "{group}");
+    assert!(
+        group
+            .lines()
+            .any(|line| line.split_whitespace().take(5).eq(["g", "t", "0", "1", "2"])),
+        "{group}"
+    );
 
     tool(&broker, "topics --delete --topic t", "");
     tool(&broker, "topics --create --topic t", "");

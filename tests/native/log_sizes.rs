@@ -28,11 +28,16 @@ fn options(batch: &Value) -> Vec<String> {
     let mut options = vec!["--records".to_owned(), number("n").unwrap().to_string()];
     options.extend(["--interval".to_owned(), number("stepMs").unwrap().to_string()]);
     for (option, size) in [("--key-size", number("key")), ("--value-size", number("value"))] {
-        options.extend(size.into_iter().flat_map(|size| [option.to_owned(), size.to_string()]));
+        options.extend(
+            size.into_iter()
+                .flat_map(|size| [option.to_owned(), size.to_string()]),
+        );
     }
     for header in batch["headers"].as_array().unwrap() {
         let name = header[0].as_str().unwrap();
-        let value = header[1].as_u64().map(|size| format!("={}", "0".repeat(size as usize)));
+        let value = header[1]
+            .as_u64()
+            .map(|size| format!("={}", "0".repeat(size as usize)));
         options.extend(["--header".to_owned(), format!("{name}{}", value.unwrap_or_default())]);
     }
     options
@@ -58,7 +63,14 @@ fn a_batch_of_every_recorded_shape_has_kafkas_size() {
 #[test]
 fn the_fields_of_a_batch_sum_up_to_its_size() {
     let ours = sizes(&["--key", "key0", "--value", "value0", "--header", "a=b", "--records", "100", "--interval", "9"]);
-    let sum = |name: &str| ours[0][name].as_object().unwrap().values().map(|size| size.as_u64().unwrap()).sum::<u64>();
+    let sum = |name: &str| {
+        ours[0][name]
+            .as_object()
+            .unwrap()
+            .values()
+            .map(|size| size.as_u64().unwrap())
+            .sum::<u64>()
+    };
     assert_eq!(sum("header"), 61);
     assert_eq!(sum("fields"), ours[0]["unpacked_bytes"].as_u64().unwrap());
     assert_eq!(61 + sum("fields"), ours[0]["bytes"].as_u64().unwrap());
@@ -118,7 +130,10 @@ fn an_empty_log_is_reported_with_zero_totals() {
     std::fs::write(&file, []).unwrap();
     let text = stdout(&["log-sizes", file.to_str().unwrap()]);
     assert!(text.starts_with("The log is empty.\n"), "{text}");
-    let sums: Vec<&str> = text.lines().filter_map(|line| line.trim().strip_prefix("total")).collect();
+    let sums: Vec<&str> = text
+        .lines()
+        .filter_map(|line| line.trim().strip_prefix("total"))
+        .collect();
     assert_eq!(sums.len(), 2, "one of batches, one of fields: {text}");
     for number in sums.iter().flat_map(|sum| sum.split_whitespace()) {
         assert_eq!(number, "0", "{text}");

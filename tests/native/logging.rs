@@ -132,8 +132,12 @@ fn rebalances_are_logged() {
     let consumer = Client::consumer_from("test", settings.unwrap(), ConsumerPlugins::default(), 1);
     let mut consumer = NativeClient::start(consumer).unwrap();
     let to = node::SubscribeTo::Topics(vec!["orders".to_owned()]);
-    consumer.call(node::Command::Subscribe { to, listener: false }, TIMEOUT).unwrap();
-    consumer.call(node::Command::Poll { timeout: node::Duration::from_ms(20_000) }, TIMEOUT).unwrap();
+    consumer
+        .call(node::Command::Subscribe { to, listener: false }, TIMEOUT)
+        .unwrap();
+    consumer
+        .call(node::Command::Poll { timeout: node::Duration::from_ms(20_000) }, TIMEOUT)
+        .unwrap();
     let log = stop(broker);
     for message in ["Member joined", "Rebalance started", "Group is stable"] {
         assert_logged(&log, &[message, "group=\"billing\""]);
@@ -201,7 +205,10 @@ fn a_restart_reports_recovery_and_a_tail_damaged_after_a_clean_shutdown() {
 #[test]
 fn streams_heartbeats_are_rejected_as_disabled_and_logged_with_the_reason() {
     let bytes = |hex: &str| -> Vec<u8> {
-        (0..hex.len()).step_by(2).map(|at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap()).collect()
+        (0..hex.len())
+            .step_by(2)
+            .map(|at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap())
+            .collect()
     };
     let request = "0058000000000007000163000267026d00000000000000000000ffffffff01000000000202300202740101010101000000000000ff0000000000";
     let response = "000000070000000000002300010000000000000000000000000000000001000000000000000000";

@@ -11,7 +11,12 @@ fn assert_explained(line: &str, text: &str, parts: &[&str]) {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("mine.toml");
     std::fs::write(&file, text).unwrap();
-    let output = steplog(&line.replace("FILE", file.to_str().unwrap()).split(' ').collect::<Vec<_>>());
+    let output = steplog(
+        &line
+            .replace("FILE", file.to_str().unwrap())
+            .split(' ')
+            .collect::<Vec<_>>(),
+    );
     assert!(!output.status.success(), "{line}");
     assert_logged(&stderr(&output), parts);
 }

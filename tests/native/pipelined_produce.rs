@@ -39,7 +39,9 @@ fn produce(address: &str, acks: i16, numbers: Range<i64>) -> i64 {
     stream.set_read_timeout(Some(TIMEOUT)).unwrap();
     let mut exchange = |number: i64| {
         if number % IN_FLIGHT == 0 {
-            let requests: Vec<_> = (number..number + IN_FLIGHT).map(|number| request(number, acks)).collect();
+            let requests: Vec<_> = (number..number + IN_FLIGHT)
+                .map(|number| request(number, acks))
+                .collect();
             stream.write_all(&requests.concat()).ok()?;
         }
         let mut size = [0; 4];
@@ -48,9 +50,16 @@ fn produce(address: &str, acks: i16, numbers: Range<i64>) -> i64 {
         stream.read_exact(&mut response).ok()?;
         let (_, response) = decode_response::<ProduceResponse>(&response.into(), VERSION).unwrap();
         let results = &response.responses[0].partition_responses;
-        Some(results.iter().all(|result| (result.error_code, result.base_offset) == (0, number)))
+        Some(
+            results
+                .iter()
+                .all(|result| (result.error_code, result.base_offset) == (0, number)),
+        )
     };
-    numbers.clone().find(|number| exchange(*number) != Some(true)).unwrap_or(numbers.end)
+    numbers
+        .clone()
+        .find(|number| exchange(*number) != Some(true))
+        .unwrap_or(numbers.end)
 }
 
 fn segment(directory: &Path, partition: i32) -> PathBuf {
@@ -63,7 +72,9 @@ fn stored(directory: &Path) -> i64 {
         let file = bytes::Bytes::from(std::fs::read(segment(directory, partition)).unwrap());
         let batches = Batches::new(file).map_while(Result::ok).zip(0i64..);
         let is_right = |(batch, number): &(steplog::record::Batch<bytes::Bytes>, i64)| {
-            let ends_with_value = batch.compressed_records().ends_with(&[&number.to_be_bytes()[..], &[0]].concat());
+            let ends_with_value = batch
+                .compressed_records()
+                .ends_with(&[&number.to_be_bytes()[..], &[0]].concat());
             batch.is_crc_valid() && batch.base_offset() == *number && ends_with_value
         };
         batches.take_while(is_right).count() as i64

@@ -28,8 +28,13 @@ fn start() -> Cluster {
 }
 
 fn outcomes(cluster: &Cluster) -> Vec<(RequestOutcome, Option<&'static str>)> {
-    let requests = cluster.requests(RequestFilter::default().api(ApiKey::PRODUCE).topic("t")).unwrap();
-    requests.iter().map(|request| (request.outcome, request.fault)).collect()
+    let requests = cluster
+        .requests(RequestFilter::default().api(ApiKey::PRODUCE).topic("t"))
+        .unwrap();
+    requests
+        .iter()
+        .map(|request| (request.outcome, request.fault))
+        .collect()
 }
 
 fn produce(value: &str, acks: i16) -> ProduceRequest {
@@ -87,7 +92,9 @@ fn only_a_lost_response_without_idempotence_duplicates_a_record() -> Result<(), 
 fn cut_after_delivers_a_request_that_waits_behind_another() -> Result<(), Error> {
     let cluster = start();
     cluster.inject(RequestFault::cut_after().api(ApiKey::PRODUCE))?;
-    send(&cluster, &[slow_fetch(), frame(BY_NAME, 1, &produce("a", -1))]).read_to_end(&mut Vec::new()).unwrap();
+    send(&cluster, &[slow_fetch(), frame(BY_NAME, 1, &produce("a", -1))])
+        .read_to_end(&mut Vec::new())
+        .unwrap();
     assert_eq!(cluster.consume_count("t", 1, TIMEOUT)?[0].value, Some("a".into()));
     Ok(())
 }
@@ -106,8 +113,11 @@ fn an_injected_error_arrives_in_request_order_and_has_no_effect() -> Result<(), 
         assert_eq!((correlation_id, response.responses[0].partition_responses[0].error_code), expected);
     }
     assert_eq!(values(&cluster, "t"), ["a", "d"]);
-    let errors: Vec<_> =
-        cluster.requests(RequestFilter::default())?.into_iter().map(|request| request.errors).collect();
+    let errors: Vec<_> = cluster
+        .requests(RequestFilter::default())?
+        .into_iter()
+        .map(|request| request.errors)
+        .collect();
     assert_eq!(errors, [vec![], vec![], vec![error], vec![error], vec![]]);
     Ok(())
 }
@@ -115,14 +125,23 @@ fn an_injected_error_arrives_in_request_order_and_has_no_effect() -> Result<(), 
 #[test]
 fn an_error_matches_a_topic_id_and_closes_the_connection_with_acks_0() -> Result<(), Error> {
     let cluster = start();
-    cluster.inject(RequestFault::error(ErrorCode::NOT_LEADER_OR_FOLLOWER).api(ApiKey::PRODUCE).topic("t"))?;
+    cluster.inject(
+        RequestFault::error(ErrorCode::NOT_LEADER_OR_FOLLOWER)
+            .api(ApiKey::PRODUCE)
+            .topic("t"),
+    )?;
     let response =
         receive(&mut send(&cluster, &[frame(12, 0, &MetadataRequest { topics: None, ..Default::default() })]));
     let (_, metadata) = decode_response::<MetadataResponse>(&response, 12).unwrap();
     let mut request = produce("a", 0);
     request.topic_data[0].name.clear();
     request.topic_data[0].topic_id = metadata.topics[0].topic_id;
-    assert_eq!(send(&cluster, &[frame(BY_NAME + 1, 1, &request)]).read_to_end(&mut Vec::new()).unwrap(), 0);
+    assert_eq!(
+        send(&cluster, &[frame(BY_NAME + 1, 1, &request)])
+            .read_to_end(&mut Vec::new())
+            .unwrap(),
+        0
+    );
     assert_eq!(outcomes(&cluster), [(Disconnected, Some("error"))]);
     assert_eq!(values(&cluster, "t"), [""; 0]);
     Ok(())
@@ -150,7 +169,12 @@ fn a_hold_delays_only_its_connection_and_a_kill_disconnects_it() -> Result<(), E
 
 #[test]
 fn a_fault_affects_neither_replication_nor_the_clusters_methods_and_ends_when_cancelled() -> Result<(), Error> {
-    let cluster = Cluster::builder().brokers(2).controllers(1).set("min.insync.replicas", 2).topic("t", 1).start()?;
+    let cluster = Cluster::builder()
+        .brokers(2)
+        .controllers(1)
+        .set("min.insync.replicas", 2)
+        .topic("t", 1)
+        .start()?;
     let fault = cluster.inject(RequestFault::cut_before().until_cancelled())?;
     cluster.produce("t", 0, "a")?;
     assert_eq!(values(&cluster, "t"), ["a"]);
@@ -169,8 +193,15 @@ fn a_fault_or_filter_that_cannot_match_is_rejected() {
     let cluster = start();
     let error = cluster.inject(RequestFault::cut_after().broker(2)).unwrap_err();
     assert_eq!(error.to_string(), "cannot inject the fault: there is no broker 2; the brokers are 1");
-    let error = cluster.requests(RequestFilter::default().api(ApiKey::FETCH).group("g")).unwrap_err();
-    assert!(error.to_string().starts_with("cannot list requests: Fetch requests have no group"), "{error}");
+    let error = cluster
+        .requests(RequestFilter::default().api(ApiKey::FETCH).group("g"))
+        .unwrap_err();
+    assert!(
+        error
+            .to_string()
+            .starts_with("cannot list requests: Fetch requests have no group"),
+        "{error}"
+    );
 }
 
 #[test]
@@ -178,11 +209,20 @@ fn dropping_a_cluster_warns_of_a_fault_that_never_happened() {
     const IS_CHILD: &str = "STEPLOG_TEST_UNUSED_FAULT";
     if std::env::var_os(IS_CHILD).is_some() {
         let cluster = start();
-        cluster.inject(RequestFault::cut_after().api(ApiKey::PRODUCE)).unwrap();
-        return cluster.inject(RequestFault::cut_after().api(ApiKey::FETCH)).unwrap().cancel();
+        cluster
+            .inject(RequestFault::cut_after().api(ApiKey::PRODUCE))
+            .unwrap();
+        return cluster
+            .inject(RequestFault::cut_after().api(ApiKey::FETCH))
+            .unwrap()
+            .cancel();
     }
     let mut this_test = std::process::Command::new(std::env::current_exe().unwrap());
-    let output = this_test.arg("dropping_a_cluster_warns").env(IS_CHILD, "1").output().unwrap();
+    let output = this_test
+        .arg("dropping_a_cluster_warns")
+        .env(IS_CHILD, "1")
+        .output()
+        .unwrap();
     let expected = "steplog: warning: The injected fault `cut-after api=Produce` never happened.\n";
     assert_eq!(String::from_utf8_lossy(&output.stderr), expected);
 }

@@ -8,7 +8,10 @@ use serde_json::Value as Json;
 use crate::support::binary;
 
 fn steplog(arguments: &[&str]) -> Output {
-    Command::new(binary()).args(arguments).output().expect("steplog starts")
+    Command::new(binary())
+        .args(arguments)
+        .output()
+        .expect("steplog starts")
 }
 
 fn json(output: &Output) -> Json {
@@ -57,7 +60,12 @@ fn the_json_report_has_exactly_the_documented_keys() {
     assert_eq!(report["ok"], true);
     assert_eq!(report["trace_hash"].as_str().unwrap().len(), 16);
     let facts = report["facts"].as_array().unwrap();
-    let fact = |name: &str| facts.iter().find(|fact| fact["name"] == name).unwrap_or_else(|| panic!("{name}"));
+    let fact = |name: &str| {
+        facts
+            .iter()
+            .find(|fact| fact["name"] == name)
+            .unwrap_or_else(|| panic!("{name}"))
+    };
     for fact in facts {
         let keys: Vec<&str> = fact.as_object().unwrap().keys().map(String::as_str).collect();
         let mut documented = vec!["name", "kind", "value", "expected", "holds", "book", "expected_text"];
@@ -98,7 +106,12 @@ fn a_structural_fact_that_does_not_hold_exits_with_1() {
     assert_eq!(output.status.code(), Some(1));
     let report = json(&output);
     assert_eq!(report["ok"], false);
-    let failed: Vec<&Json> = report["facts"].as_array().unwrap().iter().filter(|fact| fact["holds"] == false).collect();
+    let failed: Vec<&Json> = report["facts"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter(|fact| fact["holds"] == false)
+        .collect();
     assert_eq!(failed.len(), 1);
     assert_eq!(failed[0]["name"], "sizes");
 }
@@ -141,7 +154,13 @@ fn until_stops_early_and_checks_no_facts() {
         "{}",
         report["elapsed_virtual_ms"]
     );
-    assert!(report["facts"].as_array().unwrap().iter().all(|fact| fact["holds"].is_null()));
+    assert!(
+        report["facts"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .all(|fact| fact["holds"].is_null())
+    );
 }
 
 #[test]
@@ -149,7 +168,11 @@ fn list_names_every_experiment_and_the_table_shows_every_fact() {
     let list = steplog(&["list"]);
     let list = String::from_utf8_lossy(&list.stdout).into_owned();
     for name in ["hello", "acks-0", "acks-1", "acks-all", "acks-0-prevented"] {
-        assert!(list.lines().any(|line| line.trim_start().starts_with(&format!("{name} "))), "{name}: {list}");
+        assert!(
+            list.lines()
+                .any(|line| line.trim_start().starts_with(&format!("{name} "))),
+            "{name}: {list}"
+        );
     }
     let hello = String::from_utf8_lossy(&steplog(&["run", "hello"]).stdout).into_owned();
     assert!(hello.contains("12 of 12 structural facts hold"), "{hello}");
@@ -160,8 +183,11 @@ fn list_names_every_experiment_and_the_table_shows_every_fact() {
 fn a_search_prints_the_titles_of_the_compiled_experiments() {
     for word in ["exercise", "lost", "playground"] {
         let text = String::from_utf8(steplog(&["list", word, word]).stdout).unwrap();
-        let rows: Vec<_> =
-            text.lines().filter_map(|line| line.split_once("  ")).filter(|row| !row.0.is_empty()).collect();
+        let rows: Vec<_> = text
+            .lines()
+            .filter_map(|line| line.split_once("  "))
+            .filter(|row| !row.0.is_empty())
+            .collect();
         assert!(!rows.is_empty(), "{text}");
         for (name, title) in rows {
             assert_eq!(title.trim(), steplog::native::experiment::find_lesson(name).unwrap().title.en);
@@ -172,7 +198,12 @@ fn a_search_prints_the_titles_of_the_compiled_experiments() {
 #[test]
 fn list_json_describes_the_cluster_that_an_experiment_needs() {
     let list = json(&steplog(&["list", "--json"]));
-    let acks_0 = list.as_array().unwrap().iter().find(|experiment| experiment["name"] == "acks-0").unwrap();
+    let acks_0 = list
+        .as_array()
+        .unwrap()
+        .iter()
+        .find(|experiment| experiment["name"] == "acks-0")
+        .unwrap();
     assert_eq!(acks_0["places"], serde_json::json!(["page", "run", "real", "bootstrap"]));
     assert_eq!(acks_0["nodes"], serde_json::json!([{ "id": 1, "roles": ["broker", "controller"], "config": {} }]));
     let topic = serde_json::json!({ "name": "a2.acks0", "partitions": 1, "replication_factor": 1, "assignment": [], "config": {} });

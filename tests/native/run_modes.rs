@@ -16,7 +16,11 @@ fn entries(directory: &Path) -> usize {
 /// Uses `directory` as `TMPDIR`, so that a test can check for leftover files.
 fn run_in(directory: &Path, arguments: &[&str]) -> Command {
     let mut command = Command::new(binary());
-    command.arg("run").args(arguments).env("TMPDIR", directory).stdin(Stdio::null());
+    command
+        .arg("run")
+        .args(arguments)
+        .env("TMPDIR", directory)
+        .stdin(Stdio::null());
     command.stdout(Stdio::piped()).stderr(Stdio::piped());
     command
 }
@@ -25,7 +29,9 @@ fn run_in(directory: &Path, arguments: &[&str]) -> Command {
 fn hello_runs_twice_on_real_processes_and_fetches_the_bytes_of_the_log_file() {
     let directory = tempfile::tempdir().unwrap();
     for _ in 0..2 {
-        let output = run_in(directory.path(), &["hello", "--real", "--json"]).output().unwrap();
+        let output = run_in(directory.path(), &["hello", "--real", "--json"])
+            .output()
+            .unwrap();
         assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
         let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
         assert_eq!((&report["place"], &report["ok"]), (&"real".into(), &true.into()));
@@ -64,14 +70,23 @@ fn a_scenario_exported_from_the_playground_has_the_same_counts_on_real_processes
         let output = run_in(directory.path(), mode).arg(&file).output().unwrap();
         assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
         let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
-        let counts: Vec<_> = report["facts"].as_array().unwrap().iter().map(|fact| fact["value"].as_i64()).collect();
+        let counts: Vec<_> = report["facts"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|fact| fact["value"].as_i64())
+            .collect();
         assert_eq!(counts, [6, 6, 0, 6].map(Some), "sent, acknowledged, failed and processed: {report}");
     }
 }
 
 /// Whether a partition other than the metadata log has a directory at any depth.
 fn has_partition(directory: &Path) -> bool {
-    let mut paths = std::fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
+    let mut paths = std::fs::read_dir(directory)
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(|entry| entry.path());
     paths.any(|path| {
         !path.ends_with("__cluster_metadata-0") && (path.ends_with("partition.metadata") || has_partition(&path))
     })
@@ -104,7 +119,12 @@ fn hello_runs_against_any_cluster_with_topics_of_its_own() {
             || String::from_utf8(steplog(&["topics", "--bootstrap-server", bootstrap, "--list"]).stdout).unwrap();
         let (left, remarks) = (topics(), stderr(&output));
         assert!(remarks.contains(&format!("topics left on the cluster: {}.", left.trim())), "{left}: {remarks}");
-        let delete = remarks.split("to delete the topics: steplog ").nth(1).unwrap().trim().replace('"', "");
+        let delete = remarks
+            .split("to delete the topics: steplog ")
+            .nth(1)
+            .unwrap()
+            .trim()
+            .replace('"', "");
         assert!(steplog(&delete.split(' ').collect::<Vec<_>>()).status.success());
         wait_until("the topics are deleted", || topics().trim().is_empty());
     }
@@ -122,7 +142,12 @@ fn a_fault_without_its_hook_exits_3_and_names_it() {
 fn the_released_hook_names_are_aliases() {
     let missing = |hooks: &[&str]| {
         let hooks = hooks.iter().flat_map(|hook| ["--on", hook]);
-        stderr(&steplog(&["run", "acks-0", "--bootstrap", "127.0.0.1:9"].into_iter().chain(hooks).collect::<Vec<_>>()))
+        stderr(&steplog(
+            &["run", "acks-0", "--bootstrap", "127.0.0.1:9"]
+                .into_iter()
+                .chain(hooks)
+                .collect::<Vec<_>>(),
+        ))
     };
     for pause in ["stop=true", "pause=true"] {
         assert!(missing(&[pause]).contains("need a `kill` command"));
@@ -163,7 +188,11 @@ fn a_different_broker_configuration_exits_3_and_names_the_key() {
 
 #[test]
 fn no_cluster_at_the_address_exits_1() {
-    let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
+    let free = std::net::TcpListener::bind("127.0.0.1:0")
+        .unwrap()
+        .local_addr()
+        .unwrap()
+        .port();
     let output = steplog(&["run", "hello", "--bootstrap", &format!("127.0.0.1:{free}")]);
     assert_eq!(output.status.code(), Some(1));
     let expected =

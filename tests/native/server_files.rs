@@ -26,8 +26,14 @@ struct Files {
 impl Files {
     fn write(nodes: usize) -> Files {
         let reserved: Vec<TcpSocket> = (0..nodes).map(|_| reserve_port()).collect();
-        let ports: Vec<u16> = reserved.iter().map(|socket| socket.local_addr().unwrap().port()).collect();
-        let voters: Vec<String> = (1..).zip(&ports).map(|(id, port)| format!("{id}@127.0.0.1:{port}")).collect();
+        let ports: Vec<u16> = reserved
+            .iter()
+            .map(|socket| socket.local_addr().unwrap().port())
+            .collect();
+        let voters: Vec<String> = (1..)
+            .zip(&ports)
+            .map(|(id, port)| format!("{id}@127.0.0.1:{port}"))
+            .collect();
         let files = Files { directory: tempfile::tempdir().unwrap(), voters: voters.join(","), _reserved: reserved };
         for (id, port) in (1..).zip(ports) {
             files.write_one(&id.to_string(), id, Some(port));
@@ -57,7 +63,9 @@ impl Files {
 
     fn command(&self, name: &str) -> Command {
         let mut command = Command::new(binary());
-        command.arg("broker").arg(self.path().join(format!("{name}.properties")));
+        command
+            .arg("broker")
+            .arg(self.path().join(format!("{name}.properties")));
         command
     }
 
@@ -69,8 +77,13 @@ impl Files {
 
 fn start_all(commands: impl Iterator<Item = Command>) -> Vec<Broker> {
     std::thread::scope(|scope| {
-        let starting: Vec<_> = commands.map(|command| scope.spawn(move || Broker::spawn(command))).collect();
-        starting.into_iter().map(|starting| starting.join().expect("the broker becomes ready")).collect()
+        let starting: Vec<_> = commands
+            .map(|command| scope.spawn(move || Broker::spawn(command)))
+            .collect();
+        starting
+            .into_iter()
+            .map(|starting| starting.join().expect("the broker becomes ready"))
+            .collect()
     })
 }
 
@@ -87,12 +100,21 @@ struct Unready(Child);
 impl Unready {
     fn start(command: &mut Command) -> Unready {
         command.arg("--log-level=warn");
-        Unready(command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap())
+        Unready(
+            command
+                .stdin(Stdio::null())
+                .stdout(Stdio::null())
+                .stderr(Stdio::piped())
+                .spawn()
+                .unwrap(),
+        )
     }
 
     fn first_log_line(&mut self) -> String {
         let mut line = String::new();
-        BufReader::new(self.0.stderr.take().expect("a pipe")).read_line(&mut line).unwrap();
+        BufReader::new(self.0.stderr.take().expect("a pipe"))
+            .read_line(&mut line)
+            .unwrap();
         line
     }
 }
@@ -128,7 +150,10 @@ fn a_full_log_directory_moves_leadership_and_the_other_directory_keeps_serving()
     let files = Files::write(3);
     for name in ["1", "2", "3"] {
         let own = files.path().join(name).display().to_string();
-        let mut file = File::options().append(true).open(files.path().join(format!("{name}.properties"))).unwrap();
+        let mut file = File::options()
+            .append(true)
+            .open(files.path().join(format!("{name}.properties")))
+            .unwrap();
         writeln!(file, "log.dirs={own}/one,{own}/two").unwrap();
     }
     // The limit of 12 MiB exceeds the 10 MiB that an index file preallocates. bash counts in KiB.
@@ -204,7 +229,10 @@ fn a_broker_starts_without_a_failed_directory_and_refuses_an_empty_one() {
 #[test]
 fn a_broker_that_cannot_join_its_cluster_says_why() {
     let files = Files::write(1);
-    ["2", "twin", "3"].into_iter().zip([2, 2, 3]).for_each(|(name, id)| files.write_one(name, id, None));
+    ["2", "twin", "3"]
+        .into_iter()
+        .zip([2, 2, 3])
+        .for_each(|(name, id)| files.write_one(name, id, None));
     let _running = (files.start_all(1), Broker::spawn(files.command("2")));
     let mut duplicate = Unready::start(&mut files.command("twin"));
     let mut foreign = Unready::start(files.command("3").arg("--cluster-id=elsewhere"));
@@ -284,9 +312,15 @@ fn a_broker_that_restarts_after_a_shutdown_says_that_it_waits_for_its_old_sessio
     let _controller = Broker::spawn(controller);
     assert!(Broker::spawn(files.command("2")).end(Some(Signal::TERM)).0.success());
     let mut command = files.command("2");
-    command.arg("--log-level=info").stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped());
+    command
+        .arg("--log-level=info")
+        .stdin(Stdio::null())
+        .stdout(Stdio::null())
+        .stderr(Stdio::piped());
     let mut again = Unready(command.spawn().unwrap());
-    let mut lines = BufReader::new(again.0.stderr.take().unwrap()).lines().map(Result::unwrap);
+    let mut lines = BufReader::new(again.0.stderr.take().unwrap())
+        .lines()
+        .map(Result::unwrap);
     let line = lines.find(|line| line.contains("Waiting for the previous session") || line.contains("Ready"));
     assert_logged(&line.unwrap(), &["INFO", "Waiting for the previous session"]);
 }

@@ -38,8 +38,16 @@ fn only_the_named_node_shuts_down() {
     assert!(status.success() && log.contains("Shutdown complete"), "{log}");
     assert_fails(&["server-stop", &file], 1, "no server to stop");
 
-    assert!(steplog(&["topics", "--list", "--bootstrap-server", &second.address]).status.success());
-    assert!(steplog(&["server-stop", directory.path().join("second").to_str().unwrap()]).status.success());
+    assert!(
+        steplog(&["topics", "--list", "--bootstrap-server", &second.address])
+            .status
+            .success()
+    );
+    assert!(
+        steplog(&["server-stop", directory.path().join("second").to_str().unwrap()])
+            .status
+            .success()
+    );
     assert!(second.end(None).0.success());
 }
 

@@ -15,7 +15,10 @@ use super::clients::{administer, create, keys, leader};
 
 pub fn values(cluster: &Cluster, topic: &str) -> Vec<String> {
     let records = cluster.consume(topic, 0).unwrap();
-    records.into_iter().map(|record| String::from_utf8(record.value.unwrap().to_vec()).unwrap()).collect()
+    records
+        .into_iter()
+        .map(|record| String::from_utf8(record.value.unwrap().to_vec()).unwrap())
+        .collect()
 }
 
 #[test]
@@ -35,7 +38,9 @@ fn records_survive_a_kill_a_shutdown_and_a_restart_of_all_brokers() -> Result<()
     assert_eq!(cluster.produce("t", 0, "c")?, 2);
 
     // The last one shuts down without a quorum, and the first one restarts without one.
-    (1..=3).filter(|id| *id != second).try_for_each(|id| cluster.shutdown(id))?;
+    (1..=3)
+        .filter(|id| *id != second)
+        .try_for_each(|id| cluster.shutdown(id))?;
     (1..=3).try_for_each(|id| cluster.restart(id))?;
     assert_eq!(values(&cluster, "t"), ["a", "b", "c"]);
     Ok(())
@@ -48,7 +53,9 @@ fn a_paused_leader_does_not_respond_and_is_replaced() -> Result<(), Error> {
     cluster.pause(leader)?;
     let mut stream = TcpStream::connect(cluster.address(leader).unwrap()).unwrap();
     // ApiVersions v0, with correlation id 7.
-    stream.write_all(&[0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 7, 0, 0]).unwrap();
+    stream
+        .write_all(&[0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 7, 0, 0])
+        .unwrap();
     assert_eq!(cluster.leader("t", 0)?, 3 - leader);
     cluster.produce("t", 0, "a")?;
     let mut response = [0; 8];
@@ -77,7 +84,12 @@ async fn a_cluster_works_in_an_async_task_and_is_cleaned_up_even_if_paused() {
         else {
             panic!("no configs");
         };
-        let directory = configs.into_iter().find(|entry| entry.name == "log.dirs").unwrap().value.unwrap();
+        let directory = configs
+            .into_iter()
+            .find(|entry| entry.name == "log.dirs")
+            .unwrap()
+            .value
+            .unwrap();
         assert!(Path::new(&directory).join("t-0").is_dir());
         tokio::task::yield_now().await;
         cluster.pause(1).unwrap();
@@ -103,7 +115,13 @@ fn mistakes_are_explained() {
     assert_eq!(cluster.restart(1).unwrap_err().to_string(), "cannot restart node 1: it is running");
     cluster.kill(1).unwrap();
     assert_eq!(cluster.pause(1).unwrap_err().to_string(), "cannot pause node 1: it is down");
-    assert!(cluster.produce("t", 0, "a").unwrap_err().to_string().ends_with("no broker is running"));
+    assert!(
+        cluster
+            .produce("t", 0, "a")
+            .unwrap_err()
+            .to_string()
+            .ends_with("no broker is running")
+    );
 }
 
 #[test]
@@ -119,8 +137,14 @@ fn a_cluster_can_be_shared_between_threads() {
 
 #[test]
 fn connection_limits_apply() {
-    let cluster = Cluster::builder().controllers(1).set("max.connections.per.ip", 10).start().unwrap();
-    let mut streams: Vec<_> = (0..11).map(|_| TcpStream::connect(cluster.bootstrap_servers()).unwrap()).collect();
+    let cluster = Cluster::builder()
+        .controllers(1)
+        .set("max.connections.per.ip", 10)
+        .start()
+        .unwrap();
+    let mut streams: Vec<_> = (0..11)
+        .map(|_| TcpStream::connect(cluster.bootstrap_servers()).unwrap())
+        .collect();
     let mut last = streams.pop().unwrap();
     last.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
     assert!(matches!(
@@ -171,7 +195,12 @@ fn consume_count_waits_for_the_topic_and_its_records() -> Result<(), Error> {
         cluster.produce("t", 0, "0")?;
         consumer.join().unwrap()
     })?;
-    assert!(records.into_iter().map(|record| record.value.unwrap()).eq((0..=1000).map(|n| n.to_string())));
+    assert!(
+        records
+            .into_iter()
+            .map(|record| record.value.unwrap())
+            .eq((0..=1000).map(|n| n.to_string()))
+    );
     assert_eq!(cluster.consume_count("t", 2, Duration::MAX)?.len(), 2);
     Ok(())
 }
@@ -187,7 +216,10 @@ fn produce_records_returns_where_each_record_is() -> Result<(), Error> {
         let found = read.iter().find(|found| found.key == record(n).key).unwrap();
         assert_eq!((&found.partition, found.offset), (&sent.partition, sent.offset));
     }
-    let error = cluster.produce_many("t", 0, [vec![0], vec![0; 2 << 20]]).unwrap_err().to_string();
+    let error = cluster
+        .produce_many("t", 0, [vec![0], vec![0; 2 << 20]])
+        .unwrap_err()
+        .to_string();
     assert!(error.starts_with("cannot produce to t-0: RecordTooLargeException"), "{error}");
     Ok(())
 }
@@ -198,7 +230,13 @@ fn a_group_of_either_protocol_is_described_with_its_members_and_lag() -> Result<
     cluster.produce_many("t", 0, ["a"; 5])?;
     let partition = TopicPartition { topic: "t".into(), partition: 0 };
     for protocol in ["classic", "consumer"] {
-        assert!(cluster.describe_group(protocol).unwrap_err().to_string().contains("GroupIdNotFoundException"));
+        assert!(
+            cluster
+                .describe_group(protocol)
+                .unwrap_err()
+                .to_string()
+                .contains("GroupIdNotFoundException")
+        );
         let config = [
             ("group.id", protocol),
             ("group.protocol", protocol),
@@ -216,8 +254,11 @@ fn a_group_of_either_protocol_is_described_with_its_members_and_lag() -> Result<
         });
         let group = cluster.describe_group(protocol)?;
         assert_eq!((&*group.protocol, &*group.state, group.coordinator), (protocol, "Stable", 1));
-        let members: Vec<_> =
-            group.members.iter().map(|member| (&*member.client_id, member.assignment.clone())).collect();
+        let members: Vec<_> = group
+            .members
+            .iter()
+            .map(|member| (&*member.client_id, member.assignment.clone()))
+            .collect();
         assert_eq!(members, [("billing", vec![partition.clone()])]);
         assert_eq!((group.offsets[0].committed, group.offsets[0].end_offset, group.lag), (None, 5, None));
 
@@ -282,7 +323,14 @@ fn clients_use_the_advertised_proxy_and_the_cluster_itself_does_not() -> Result<
     let [one, two] = proxies.each_ref().map(|proxy| proxy.local_addr().unwrap().port());
     let builder = Cluster::builder().brokers(2).topic("t", 1).bind("127.0.0.2");
     let builder = builder.advertise(&format!("127.0.0.1:{one},{two}"));
-    assert!(builder.clone().start().unwrap_err().to_string().ends_with("Choose them with port"));
+    assert!(
+        builder
+            .clone()
+            .start()
+            .unwrap_err()
+            .to_string()
+            .ends_with("Choose them with port")
+    );
 
     // The ports after a free one may be in use, so try several.
     let started = (0..20).find_map(|_| {
@@ -293,7 +341,10 @@ fn clients_use_the_advertised_proxy_and_the_cluster_itself_does_not() -> Result<
     assert_eq!(cluster.bootstrap_servers(), format!("127.0.0.1:{one},127.0.0.1:{two}"));
     cluster.produce("t", 0, "before the proxy")?;
 
-    proxies.into_iter().zip(first..).for_each(|(proxy, port)| forward(proxy, ("127.0.0.2", port)));
+    proxies
+        .into_iter()
+        .zip(first..)
+        .for_each(|(proxy, port)| forward(proxy, ("127.0.0.2", port)));
     let reply = Producer::start(&cluster.bootstrap_servers(), &[]).send("t", b"through the proxy");
     assert!(matches!(reply, Some(Reply::Acked(_))), "{reply:?}");
     assert_eq!(values(&cluster, "t"), ["before the proxy", "through the proxy"]);

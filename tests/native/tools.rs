@@ -20,8 +20,15 @@ fn broker() -> Broker {
 
 fn start(broker: &Broker, line: &str) -> Child {
     let mut command = Command::new(binary());
-    command.args(line.split(' ')).args(["--bootstrap-server", &broker.address]);
-    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
+    command
+        .args(line.split(' '))
+        .args(["--bootstrap-server", &broker.address]);
+    command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap()
 }
 
 #[track_caller]
@@ -43,7 +50,9 @@ fn records_pass_through_pipes_and_a_closed_pipe_ends_the_consumer() {
     assert!(run(&broker, "console-consumer --topic t --from-beginning --max-messages 3000", "") == lines);
 
     let mut consumer = start(&broker, "console-consumer --topic t --from-beginning");
-    BufReader::new(consumer.stdout.take().unwrap()).read_line(&mut String::new()).unwrap();
+    BufReader::new(consumer.stdout.take().unwrap())
+        .read_line(&mut String::new())
+        .unwrap();
     let output = consumer.wait_with_output().unwrap();
     assert!(stderr(&output).contains("Unable to write to standard out, closing consumer."), "{}", stderr(&output));
 }
@@ -64,7 +73,9 @@ fn ctrl_c_acknowledges_and_leaves_the_share_group() {
     run(&broker, "share-groups --group g --topic t --reset-offsets --to-earliest --execute", "");
     let mut consumer = start(&broker, "console-share-consumer --topic t --group g");
     let mut line = String::new();
-    BufReader::new(consumer.stdout.as_mut().unwrap()).read_line(&mut line).unwrap();
+    BufReader::new(consumer.stdout.as_mut().unwrap())
+        .read_line(&mut line)
+        .unwrap();
     assert_eq!(line, "a\n");
     kill_process(Pid::from_child(&consumer), Signal::INT).unwrap();
     assert_eq!(consumer.wait().unwrap().code(), Some(130));
@@ -78,7 +89,9 @@ fn ctrl_c_commits_and_leaves_the_group() {
     run(&broker, "console-producer --topic t --request-timeout-ms 30000", "a\r\n");
     let mut consumer = start(&broker, "console-consumer --topic t --from-beginning --group g");
     let mut line = String::new();
-    BufReader::new(consumer.stdout.as_mut().unwrap()).read_line(&mut line).unwrap();
+    BufReader::new(consumer.stdout.as_mut().unwrap())
+        .read_line(&mut line)
+        .unwrap();
     assert_eq!(line, "a\n");
     kill_process(Pid::from_child(&consumer), Signal::INT).unwrap();
     assert_eq!(consumer.wait().unwrap().code(), Some(130));

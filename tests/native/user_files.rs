@@ -15,7 +15,10 @@ const CLUSTER: &str = "cluster 1 --memory --until-eof --directory .";
 /// `setup` is a command of the shell that then runs steplog.
 fn run(directory: &Path, setup: &str, arguments: &str) -> Output {
     let mut shell = Command::new("sh");
-    shell.arg("-c").arg(format!("{setup}; exec \"$0\" {arguments}")).arg(binary());
+    shell
+        .arg("-c")
+        .arg(format!("{setup}; exec \"$0\" {arguments}"))
+        .arg(binary());
     shell.current_dir(directory).stdin(Stdio::null()).output().unwrap()
 }
 

@@ -109,7 +109,12 @@ fn processed_records_and_open_writes_can_be_inspected_during_a_run() {
     let lab = run_for_a_second(
         "wait for P\nrepeat 2:\n  assign(t-0, 1)\n  poll until 2 records\n  handle all\n  restart\ndb.begin\ndb.insert(a, k, v)\nwait 5 s",
     );
-    let processed: Vec<_> = lab.programs().processed(1).iter().map(|record| (record.run, record.offset)).collect();
+    let processed: Vec<_> = lab
+        .programs()
+        .processed(1)
+        .iter()
+        .map(|record| (record.run, record.offset))
+        .collect();
     assert_eq!(processed, [(0, 1), (0, 2), (1, 1), (1, 2)]);
     assert_eq!(lab.programs().uncommitted_writes(1)[0].key, "k");
     assert!(lab.programs().measures().tables["a"].is_empty());
@@ -144,7 +149,11 @@ fn internal_topics_are_replicated_when_the_cluster_has_several_brokers() {
 
 #[test]
 fn the_first_member_of_a_group_is_assigned_without_delay() {
-    assert!(run_for_a_second("subscribe(t)\npoll until assigned").programs().ended());
+    assert!(
+        run_for_a_second("subscribe(t)\npoll until assigned")
+            .programs()
+            .ended()
+    );
 }
 
 #[test]
@@ -156,7 +165,10 @@ fn an_admin_adds_partitions_and_deletes_a_topic() {
 #[test]
 fn a_run_on_a_shared_cluster_has_its_own_group() {
     let experiment = Arc::new(experiment("", &(TOPIC.to_string() + &clients("close"))).unwrap());
-    let client = Programs::new(experiment).with_topic_suffix(".run1").client_to_start(1).unwrap();
+    let client = Programs::new(experiment)
+        .with_topic_suffix(".run1")
+        .client_to_start(1)
+        .unwrap();
     assert!(client.config["group.id"].starts_with("g.run1."), "{client:?}");
 }
 
@@ -170,7 +182,12 @@ fn run_workers(start: &str, then: &str) -> (Vec<i64>, u64) {
     let producer = client("P", "producer", "repeat 3:\n  send(t, k, v{i})\nclose");
     let lab = run_clients(&(producer + &client("C", "consumer", &consumer)), None);
     let (programs, measures) = (lab.programs(), lab.programs().measures());
-    let index = lab.experiment().clients.iter().position(|client| client.name == "C").unwrap();
+    let index = lab
+        .experiment()
+        .clients
+        .iter()
+        .position(|client| client.name == "C")
+        .unwrap();
     let offsets = programs.processed(index).iter().map(|record| record.offset).collect();
     (offsets, (measures.ended["C"].0 - measures.reached["submitted"].0) / 1000)
 }

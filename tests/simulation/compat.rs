@@ -33,7 +33,10 @@ fn a_viewer_compares_its_branches_and_replays_their_links() {
     let mut viewer = open("acks-0", None);
     viewer.set(acks("all")).unwrap();
     let branches: Vec<_> = viewer.branches().collect();
-    let has_loss: Vec<_> = branches.iter().map(|branch| branch.fates.contains(&Some(RecordState::Lost))).collect();
+    let has_loss: Vec<_> = branches
+        .iter()
+        .map(|branch| branch.fates.contains(&Some(RecordState::Lost)))
+        .collect();
     assert_eq!((has_loss, branches[1].parent), (vec![true, false], Some(0)));
     assert_eq!(branches[1].differs.map(|differs| (differs.mark.kind, differs.here)), Some((MarkKind::Ok, false)));
 
@@ -41,7 +44,12 @@ fn a_viewer_compares_its_branches_and_replays_their_links() {
     viewer.seek(i64::MAX).unwrap();
     viewer.rerun_with(acks("1")).unwrap();
     assert!(viewer.at_end() && viewer.story().frames.is_sorted_by_key(|frame| frame.sent));
-    let frame = viewer.story().frames.iter().position(|frame| frame.records.0 == 10).unwrap();
+    let frame = viewer
+        .story()
+        .frames
+        .iter()
+        .position(|frame| frame.records.0 == 10)
+        .unwrap();
     viewer.act(frame, FrameAction::SendAgain).unwrap().unwrap();
     let mut opened = open("acks-0", None);
     assert_eq!(opened.apply_link(&viewer.link_actions()), 2);
@@ -61,8 +69,13 @@ fn a_viewer_shows_the_state_of_logs_and_applications() {
     };
     let log = final_state("transaction-visibility").logs.remove(0).unwrap();
     assert_eq!((log.markers.len(), log.aborted, log.open, log.last_stable_offset), (2, vec![3], vec![], 5));
-    let processed = final_state("at-least-once").applications.into_iter().flat_map(|program| program.processed);
-    let repeated = processed.filter(|record| record.repeated).map(|record| (record.offset, record.restarts));
+    let processed = final_state("at-least-once")
+        .applications
+        .into_iter()
+        .flat_map(|program| program.processed);
+    let repeated = processed
+        .filter(|record| record.repeated)
+        .map(|record| (record.offset, record.restarts));
     assert_eq!(repeated.collect::<Vec<_>>(), [(3, 1), (4, 1)]);
 }
 
@@ -118,7 +131,11 @@ fn a_timeline_seeks_branches_and_steps_with_any_spacing_of_keyframes() {
             timeline.act(increment);
         }
         assert_eq!([300, 50, 150, 201].map(|us| sum_at(&mut timeline, us)), [600, 50, 200, 303]);
-        let actions = timeline.journal(2).actions.into_iter().map(|taken| (taken.ordinal, taken.action));
+        let actions = timeline
+            .journal(2)
+            .actions
+            .into_iter()
+            .map(|taken| (taken.ordinal, taken.action));
         assert_eq!(actions.collect::<Vec<_>>(), [(100, 2), (200, 3)]);
         assert_eq!(timeline.parent(2), Some(EventId { branch: 1, ordinal: 200 }));
         let chain = why(&timeline, timeline.event_at(2, 200).unwrap().id, 1_000);

@@ -20,13 +20,22 @@ fn clients(body: &str) -> String {
 }
 
 fn printed(body: &str) -> Vec<String> {
-    let mut lines: Vec<String> = measured(&clients(body)).printed.iter().map(ToString::to_string).collect();
+    let mut lines: Vec<String> = measured(&clients(body))
+        .printed
+        .iter()
+        .map(ToString::to_string)
+        .collect();
     lines.sort();
     lines
 }
 
 fn java(body: &str) -> String {
-    experiment("", &(TOPIC.to_string() + &clients(body))).unwrap().java("C").unwrap().lines.join("\n")
+    experiment("", &(TOPIC.to_string() + &clients(body)))
+        .unwrap()
+        .java("C")
+        .unwrap()
+        .lines
+        .join("\n")
 }
 
 #[test]
@@ -139,7 +148,9 @@ fn mistakes_in_a_decision_say_how_to_fix_them() {
 fn conclusion(text: &str, knob: &str, value: &str) -> String {
     let lesson = read_lesson("mine", "mine.toml", text).unwrap();
     assert_eq!(lesson.warnings, []);
-    let variant = lesson.variant(&BTreeMap::from([(knob.to_string(), value.to_string())])).unwrap();
+    let variant = lesson
+        .variant(&BTreeMap::from([(knob.to_string(), value.to_string())]))
+        .unwrap();
     let explanation = Explanation::of(variant, &SceneOptions::new(12, 10)).unwrap();
     assert_eq!(explanation.problems, [""; 0]);
     explanation.steps.last().unwrap().0.text.zh.clone()
@@ -169,7 +180,9 @@ fn knobs_may_be_chinese_and_their_labels_plain_strings() {
 
 #[test]
 fn handle_may_collect_under_a_chinese_name() {
-    let text = POISON_RECORD.replace("handled.count", "成功.count").replace("handle\n", "handle as 成功\n");
+    let text = POISON_RECORD
+        .replace("handled.count", "成功.count")
+        .replace("handle\n", "handle as 成功\n");
     assert!(conclusion(&text, "fix", "dlq").contains("处理了 2 条"));
 }
 
@@ -177,13 +190,20 @@ fn handle_may_collect_under_a_chinese_name() {
 fn a_client_whose_program_ends_with_a_crash_is_shown_as_crashed() {
     let text = TOPIC.to_string() + &client("P", "producer", "await send(t, v)\ncrash");
     let lesson = read_lesson("mine", "mine.toml", &text).unwrap();
-    let end = Explanation::of(&lesson.variants[0], &SceneOptions::new(12, 10)).unwrap().end;
+    let end = Explanation::of(&lesson.variants[0], &SceneOptions::new(12, 10))
+        .unwrap()
+        .end;
     assert_eq!(end.clients[0].status, Status::Crashed);
 }
 
 fn warnings(rest: &str) -> Vec<String> {
     let text = TOPIC.to_string() + &client("P", "producer", "repeat forever every 1 s:\n  send(t, v)") + rest;
-    read_lesson("mine", "mine.toml", &text).unwrap().warnings.into_iter().map(|warning| warning.message).collect()
+    read_lesson("mine", "mine.toml", &text)
+        .unwrap()
+        .warnings
+        .into_iter()
+        .map(|warning| warning.message)
+        .collect()
 }
 
 fn goal(condition: &str) -> Vec<String> {

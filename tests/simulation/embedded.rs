@@ -11,7 +11,12 @@ fn started(brokers: u8) -> Cluster {
     setup.brokers = brokers;
     let mut cluster = Cluster::new(&setup).unwrap();
     advance(&mut cluster, 1_000);
-    assert!(cluster.brokers().iter().all(|broker| broker.state == BrokerState::Running));
+    assert!(
+        cluster
+            .brokers()
+            .iter()
+            .all(|broker| broker.state == BrokerState::Running)
+    );
     cluster
 }
 
@@ -34,7 +39,11 @@ fn advertised(cluster: &mut Cluster, socket: u64, broker: i32) -> Vec<String> {
         _ => None,
     });
     let (_, response) = decode_response::<MetadataResponse>(&frame.unwrap().slice(4..), 1).unwrap();
-    response.brokers.iter().map(|broker| format!("{}:{}", broker.host, broker.port)).collect()
+    response
+        .brokers
+        .iter()
+        .map(|broker| format!("{}:{}", broker.host, broker.port))
+        .collect()
 }
 
 #[test]

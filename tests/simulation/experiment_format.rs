@@ -23,12 +23,19 @@ fn compile(text: &str) -> Experiment {
 }
 
 fn values(text: &str, expressions: &[&str]) -> Vec<Option<Value>> {
-    let facts: String = expressions.iter().map(|is| format!("\n[[fact]]\nkind = 'timing'\nis = '''{is}'''")).collect();
+    let facts: String = expressions
+        .iter()
+        .map(|is| format!("\n[[fact]]\nkind = 'timing'\nis = '''{is}'''"))
+        .collect();
     let mut lab = Lab::new(Arc::new(compile(&(text.to_string() + &facts))), None).unwrap();
     lab.warm_up(&mut NoTrace).unwrap();
     lab.run(None, &mut NoTrace);
     assert!(lab.programs().ended() && lab.programs().measures().failures.is_empty(), "{text}");
-    lab.report(RunMode::Run, true).facts.into_iter().map(|fact| fact.value).collect()
+    lab.report(RunMode::Run, true)
+        .facts
+        .into_iter()
+        .map(|fact| fact.value)
+        .collect()
 }
 
 fn lists<const N: usize>(lists: [&[i64]; N]) -> [Option<Value>; N] {
@@ -39,7 +46,10 @@ fn lists<const N: usize>(lists: [&[i64]; N]) -> [Option<Value>; N] {
 fn errors(text: &str) -> Vec<(String, String)> {
     let units: Vec<u16> = text.encode_utf16().collect();
     let token = |from: u32, to: u32| String::from_utf16(&units[from as usize..to as usize]).unwrap();
-    diagnose(text).into_iter().map(|error| (token(error.from, error.to), error.message)).collect()
+    diagnose(text)
+        .into_iter()
+        .map(|error| (token(error.from, error.to), error.message))
+        .collect()
 }
 
 #[test]
@@ -61,12 +71,20 @@ fn each_spelling_of_a_value_gives_its_bytes_and_its_java() {
         ("\"他说“好”\"", "他说“好”", "\"他说“好”\""),
         ("nullable", "nullable", r#""nullable""#),
     ];
-    let sends: String =
-        cases.iter().map(|(written, ..)| format!("\n  await send(t, {written}) # it's \"fine")).collect();
+    let sends: String = cases
+        .iter()
+        .map(|(written, ..)| format!("\n  await send(t, {written}) # it's \"fine"))
+        .collect();
     let text = file(&format!("repeat 1:{sends}"), "");
     let bytes = cases.iter().map(|(_, bytes, _)| bytes.to_string()).collect();
     assert_eq!(values(&text, &["landed_values"]), [Some(Value::Texts(bytes))]);
-    let listing: String = compile(&text).java("P").unwrap().lines.concat().split_whitespace().collect();
+    let listing: String = compile(&text)
+        .java("P")
+        .unwrap()
+        .lines
+        .concat()
+        .split_whitespace()
+        .collect();
     for (_, _, java) in cases {
         assert!(listing.contains(&java.split_whitespace().collect::<String>()), "{java} is not in {listing}");
     }
@@ -233,8 +251,18 @@ fn the_vocabulary_has_the_keys_of_the_reader_and_is_documented() {
         include_str!("../../docs/reference/exercises.md"),
         include_str!("../../docs/reference/narration.md"),
     ];
-    let words = vocabulary.tables.values().flatten().chain(&vocabulary.statements).chain(&vocabulary.functions);
-    let missing: Vec<_> =
-        words.filter(|word| !pages.iter().any(|page| page.contains(word.trim_start_matches("batch.")))).collect();
+    let words = vocabulary
+        .tables
+        .values()
+        .flatten()
+        .chain(&vocabulary.statements)
+        .chain(&vocabulary.functions);
+    let missing: Vec<_> = words
+        .filter(|word| {
+            !pages
+                .iter()
+                .any(|page| page.contains(word.trim_start_matches("batch.")))
+        })
+        .collect();
     assert!(missing.is_empty(), "{missing:?}");
 }

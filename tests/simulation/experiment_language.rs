@@ -188,7 +188,9 @@ fn holds(measures: &Measures, condition: &str) -> bool {
     use steplog::experiment::{Names, QueryKind, expression};
     let kept = vec![("x", QueryKind::Describe), ("ends", QueryKind::Offsets), ("held", QueryKind::Logs)];
     let names = Names { kept, nodes: vec![1], labels: vec!["over"], ..Names::default() };
-    expression::parse(condition, &names).unwrap_or_else(|error| panic!("{condition}: {error}")).holds(measures)
+    expression::parse(condition, &names)
+        .unwrap_or_else(|error| panic!("{condition}: {error}"))
+        .holds(measures)
 }
 
 #[test]

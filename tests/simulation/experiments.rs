@@ -29,7 +29,10 @@ fn json_of(file: &str) -> Json {
 fn expand_braces(pointer: &str) -> Vec<String> {
     let Some((before, rest)) = pointer.split_once('{') else { return vec![pointer.to_string()] };
     let (choices, after) = rest.split_once('}').expect("an unclosed brace");
-    choices.split(',').map(|choice| format!("{before}{choice}{after}")).collect()
+    choices
+        .split(',')
+        .map(|choice| format!("{before}{choice}{after}"))
+        .collect()
 }
 
 /// Resolves a JSON pointer, in which `*` matches every array element.
@@ -42,11 +45,18 @@ fn resolve<'a>(json: &'a Json, pointer: &str) -> Vec<&'a Json> {
 /// The recorded values that a source refers to, in order. Panics if there are none.
 fn recorded(source: &Source) -> Vec<Json> {
     if source.file.ends_with(".log") {
-        return expand_braces(&source.pointer).iter().map(|pointer| digest_in_file(&source.file, pointer)).collect();
+        return expand_braces(&source.pointer)
+            .iter()
+            .map(|pointer| digest_in_file(&source.file, pointer))
+            .collect();
     }
     let document = json_of(&source.file);
     let pointers = expand_braces(&source.pointer);
-    let found: Vec<Json> = pointers.iter().flat_map(|pointer| resolve(&document, pointer)).cloned().collect();
+    let found: Vec<Json> = pointers
+        .iter()
+        .flat_map(|pointer| resolve(&document, pointer))
+        .cloned()
+        .collect();
     assert!(!found.is_empty(), "{}#{} matches nothing", source.file, source.pointer);
     found
 }
@@ -54,7 +64,10 @@ fn recorded(source: &Source) -> Vec<Json> {
 /// CRC-32C of the n-th batch of a segment file, its CRC, times and producer id zeroed.
 fn digest_in_file(file: &str, pointer: &str) -> Json {
     let bytes = std::fs::read(root().join(file)).unwrap_or_else(|error| panic!("{file}: {error}"));
-    let n: usize = pointer.trim_start_matches("/batch/").parse().expect("a batch's number");
+    let n: usize = pointer
+        .trim_start_matches("/batch/")
+        .parse()
+        .expect("a batch's number");
     let len_at = |at: usize| 12 + u32::from_be_bytes(bytes[at + 8..at + 12].try_into().unwrap()) as usize;
     let start = (0..n).fold(0, |at, _| at + len_at(at));
     let mut batch = bytes[start..start + len_at(start)].to_vec();
@@ -73,7 +86,10 @@ fn ids(text: &str) -> Vec<i64> {
         let (first, last) = part.split_once('-').unwrap_or((part, part));
         first.parse::<i64>().unwrap()..=last.parse().unwrap()
     };
-    text.split(',').filter(|text| !text.is_empty()).flat_map(part).collect()
+    text.split(',')
+        .filter(|text| !text.is_empty())
+        .flat_map(part)
+        .collect()
 }
 
 /// Converts a run of Kafka's client against Apache Kafka to `Measures`.
@@ -86,12 +102,21 @@ fn measures_of(experiment: &Experiment, run: &Json) -> Measures {
     for id in ids(text("ok_ids")) {
         let offset = match run["ok_offset_max"].as_i64() {
             Some(-1) => -1,
-            _ => landed.iter().position(|landed| *landed == id).map_or(-2, |offset| offset as i64),
+            _ => landed
+                .iter()
+                .position(|landed| *landed == id)
+                .map_or(-2, |offset| offset as i64),
         };
         outcomes.insert(id, Ok(Acked { partition: 0, offset, timestamp: 0 }));
     }
     for kind in run["failure_kinds"].as_array().unwrap() {
-        let class = kind["class"].as_str().unwrap().rsplit('.').next().unwrap().to_string();
+        let class = kind["class"]
+            .as_str()
+            .unwrap()
+            .rsplit('.')
+            .next()
+            .unwrap()
+            .to_string();
         let message = kind["example"].as_str().unwrap().replace("{topic}", topic);
         for id in ids(kind["ids"].as_str().unwrap()) {
             outcomes.insert(id, Err(Thrown { class: class.clone(), message: message.clone() }));
@@ -104,7 +129,9 @@ fn measures_of(experiment: &Experiment, run: &Json) -> Measures {
         sent_at: Duration::ZERO,
         returned_at: Some(Duration::ZERO),
         threw: false,
-        outcome: outcomes.get(&id).map(|result| Outcome { at: Duration::ZERO, result: result.clone() }),
+        outcome: outcomes
+            .get(&id)
+            .map(|result| Outcome { at: Duration::ZERO, result: result.clone() }),
     };
     Measures {
         sends: (0..run["sent"].as_i64().unwrap()).map(sent).collect(),
@@ -119,8 +146,18 @@ fn measures_of(experiment: &Experiment, run: &Json) -> Measures {
 /// The cases of a recorded run that the facts refer to. Each corresponds to one producer, in order.
 fn cases_of<'a>(experiment: &'a Experiment, file: &str, run: &Json) -> Vec<&'a str> {
     let mut cases: Vec<&str> = Vec::new();
-    for source in experiment.facts.iter().map(|fact| &fact.source).filter(|source| source.file == file) {
-        let case = source.pointer.trim_start_matches("/stable/").split('.').next().unwrap();
+    for source in experiment
+        .facts
+        .iter()
+        .map(|fact| &fact.source)
+        .filter(|source| source.file == file)
+    {
+        let case = source
+            .pointer
+            .trim_start_matches("/stable/")
+            .split('.')
+            .next()
+            .unwrap();
         if run[case].get("log").is_some() && !cases.contains(&case) {
             cases.push(case);
         }
@@ -132,7 +169,10 @@ fn cases_of<'a>(experiment: &'a Experiment, file: &str, run: &Json) -> Vec<&'a s
 fn measures_of_cases(experiment: &Experiment, cases: &[&str], run: &Json) -> Measures {
     let mut measures = Measures::default();
     let mut log = Vec::new();
-    let producers = experiment.clients.iter().filter(|client| client.kind == ClientKind::Producer);
+    let producers = experiment
+        .clients
+        .iter()
+        .filter(|client| client.kind == ClientKind::Producer);
     for (at, (case, producer)) in cases.iter().zip(producers).enumerate() {
         let first = measures.sends.len() as i64;
         for (id, offset) in (0..).zip(run[case]["offsets"].as_array().unwrap()) {
@@ -169,7 +209,9 @@ fn check_value(label: &str, expected: &Value, source: &Source, mismatches: &mut 
         Value::List(list) => found.iter().map(Json::as_i64).eq(list.iter().copied().map(Some)),
         Value::Text(text) => found.iter().all(|json| json == text.as_str()),
         Value::Texts(texts) if found.iter().all(Json::is_array) => found.iter().all(|json| *json == json!(texts)),
-        Value::Texts(texts) => found.iter().eq(texts.iter().map(|text| json!(text)).collect::<Vec<Json>>().iter()),
+        Value::Texts(texts) => found
+            .iter()
+            .eq(texts.iter().map(|text| json!(text)).collect::<Vec<Json>>().iter()),
         // An invariant is recorded as a description, so there is no value to compare.
         Value::Bool(_) => found.iter().all(|json| json.is_string() || json.is_array()),
     };
@@ -241,7 +283,13 @@ fn judged_variants() -> Vec<Experiment> {
 #[test]
 fn expected_values_and_book_figures_match_the_recordings() {
     let experiments = judged_variants();
-    assert!(experiments.iter().filter(|experiment| experiment.name == "acks-1-loss").count() >= 2);
+    assert!(
+        experiments
+            .iter()
+            .filter(|experiment| experiment.name == "acks-1-loss")
+            .count()
+            >= 2
+    );
     let mut mismatches = Mismatches::new();
     for experiment in &experiments {
         assert!(experiment.facts.iter().any(|fact| fact.kind == FactKind::Structural), "{}", experiment.name);
@@ -269,7 +317,10 @@ fn every_structural_fact_holds_in_every_recorded_run_of_apache_kafka() {
             for run in runs {
                 let cases = cases_of(&experiment, file, run);
                 let measures = measures_of_cases(&experiment, &cases, run);
-                let facts = experiment.facts.iter().filter(|fact| fact.kind == FactKind::Structural);
+                let facts = experiment
+                    .facts
+                    .iter()
+                    .filter(|fact| fact.kind == FactKind::Structural);
                 for fact in facts.filter(|fact| fact.source.file == file && !cases.is_empty()) {
                     let value = fact.is.value(&measures);
                     let holds = value.as_ref().is_some_and(|value| fact.expected.holds(value));
@@ -279,7 +330,11 @@ fn every_structural_fact_holds_in_every_recorded_run_of_apache_kafka() {
             }
             for run in runs.iter().filter(|run| run.get("ok_ids").is_some()) {
                 let measures = measures_of(&experiment, run);
-                for fact in experiment.facts.iter().filter(|fact| fact.kind == FactKind::Structural) {
+                for fact in experiment
+                    .facts
+                    .iter()
+                    .filter(|fact| fact.kind == FactKind::Structural)
+                {
                     let value = fact.is.value(&measures);
                     let holds = value.as_ref().is_some_and(|value| fact.expected.holds(value));
                     assert!(holds, "{}: {} is {value:?} in run {} of {file}", experiment.name, fact.name, run["run"]);
@@ -294,7 +349,11 @@ fn every_structural_fact_holds_in_every_recorded_run_of_apache_kafka() {
 /// What a recording stores in `ran`: `definition` in tests/oracle/kafka-client.mjs.
 fn definition(experiment: &Experiment) -> Json {
     let node = |node: &ServerNode| {
-        let roles: Vec<String> = node.roles.iter().map(|role| format!("{role:?}").to_lowercase()).collect();
+        let roles: Vec<String> = node
+            .roles
+            .iter()
+            .map(|role| format!("{role:?}").to_lowercase())
+            .collect();
         json!({ "id": node.id, "roles": roles, "config": node.config })
     };
     let client = |Client { name, config, .. }: &Client| {
@@ -320,8 +379,12 @@ fn without_empty_fields(json: &Json) -> Json {
     match json {
         Json::Array(items) => items.iter().map(without_empty_fields).collect(),
         Json::Object(fields) => {
-            let filled = fields.iter().filter(|(_, value)| **value != json!([]) && **value != json!({}));
-            filled.map(|(key, value)| (key.clone(), without_empty_fields(value))).collect()
+            let filled = fields
+                .iter()
+                .filter(|(_, value)| **value != json!([]) && **value != json!({}));
+            filled
+                .map(|(key, value)| (key.clone(), without_empty_fields(value)))
+                .collect()
         }
         _ => json.clone(),
     }
@@ -329,7 +392,9 @@ fn without_empty_fields(json: &Json) -> Json {
 
 fn check_definition(experiment: &Experiment, file: &str, recording: &Json, mismatches: &mut Mismatches) {
     let [ours, ran] = [&definition(experiment), &recording["ran"]].map(without_empty_fields);
-    for part in ["nodes", "features", "topics", "clients", "faults"].into_iter().filter(|part| ours[part] != ran[part])
+    for part in ["nodes", "features", "topics", "clients", "faults"]
+        .into_iter()
+        .filter(|part| ours[part] != ran[part])
     {
         mismatches.push(format!("{}: its {part} are not those of {file}", experiment.name));
     }
@@ -358,7 +423,9 @@ fn experiments_are_unchanged_since_they_were_recorded() {
     let mut check = |name: &str, file: &str, recording: &Json| {
         let mut parts = name.split('+');
         let lesson = experiment::find_lesson(parts.next().unwrap()).unwrap();
-        let knobs = parts.map(|knob| knob.split_once('=').unwrap()).map(|(knob, value)| (knob.into(), value.into()));
+        let knobs = parts
+            .map(|knob| knob.split_once('=').unwrap())
+            .map(|(knob, value)| (knob.into(), value.into()));
         check_definition(&lesson.variant(&knobs.collect()).unwrap().experiment, file, recording, &mut mismatches);
     };
     for entry in std::fs::read_dir(root().join("tests/oracle/facts")).unwrap() {
@@ -369,7 +436,10 @@ fn experiments_are_unchanged_since_they_were_recorded() {
             check(name, &file, &recording);
         }
     }
-    for (name, recording) in json_of("tests/oracle/facts/chapters.json")["experiments"].as_object().unwrap() {
+    for (name, recording) in json_of("tests/oracle/facts/chapters.json")["experiments"]
+        .as_object()
+        .unwrap()
+    {
         check(name, "chapters.json", recording);
     }
     assert!(mismatches.is_empty(), "record them again (tests/oracle/README.md): {mismatches:#?}");
@@ -400,8 +470,11 @@ fn the_experiments_on_acks_duplicates_and_order_support_all_run_modes() {
 
 #[test]
 fn every_group_and_transaction_experiment_supports_all_run_modes() {
-    let uses_coordinator =
-        |client: &Client| ["group.id", "transactional.id"].iter().any(|key| client.config.contains_key(*key));
+    let uses_coordinator = |client: &Client| {
+        ["group.id", "transactional.id"]
+            .iter()
+            .any(|key| client.config.contains_key(*key))
+    };
     let mut experiments = experiment::all().unwrap();
     experiments.retain(|experiment| !experiment.facts.is_empty() && experiment.clients.iter().any(uses_coordinator));
     assert!(experiments.iter().any(|experiment| experiment.name == "at-most-once"));
@@ -415,7 +488,9 @@ fn hello_with(from: &str, to: &str) -> String {
     let path: &Path = &root().join("book/experiments/hello/experiment.toml");
     let text = std::fs::read_to_string(path).unwrap();
     assert!(text.contains(from), "{from}");
-    experiment::read("hello", "hello.toml", &text.replacen(from, to, 1)).expect_err(to).to_string()
+    experiment::read("hello", "hello.toml", &text.replacen(from, to, 1))
+        .expect_err(to)
+        .to_string()
 }
 
 #[test]
@@ -518,7 +593,10 @@ fn built_in_experiments_have_their_texts_and_sources() {
         let name = &experiment.name;
         assert!(experiment.title.en != *name && !experiment.about.en.is_empty(), "{name} needs `title` and `about`");
         assert!(
-            experiment.left_out.iter().all(|left| !left.reason.en.contains("`places`")),
+            experiment
+                .left_out
+                .iter()
+                .all(|left| !left.reason.en.contains("`places`")),
             "{name} needs [[left_out]]"
         );
         for fact in &experiment.facts {

@@ -23,7 +23,12 @@ fn find(name: &str) -> Arc<Experiment> {
 }
 
 fn int(report: &Report, name: &str) -> i64 {
-    match report.facts.iter().find(|fact| fact.name == name).map(|fact| fact.value.clone()) {
+    match report
+        .facts
+        .iter()
+        .find(|fact| fact.name == name)
+        .map(|fact| fact.value.clone())
+    {
         Some(Some(Value::Int(int))) => int,
         other => panic!("{name} is {other:?}"),
     }
@@ -45,10 +50,21 @@ fn the_outage_is_long_enough_for_three_failures_of_five_seconds_each() {
 fn hello_fetches_the_bytes_of_the_log_file() {
     let (lab, _) = run(&find("hello"), 1);
     let drained = lab.programs().measures().drained.as_ref().unwrap();
-    let fetched: Vec<u8> = drained.batches.iter().flat_map(|batch| batch.bytes.to_vec()).collect();
-    let server = lab.world().machine(lab.servers()[&1]).and_then(|machine| machine.as_server()).unwrap();
-    let files: Vec<_> =
-        server.disk().files().filter(|(path, _)| path.contains("hello-0/") && path.ends_with(".log")).collect();
+    let fetched: Vec<u8> = drained
+        .batches
+        .iter()
+        .flat_map(|batch| batch.bytes.to_vec())
+        .collect();
+    let server = lab
+        .world()
+        .machine(lab.servers()[&1])
+        .and_then(|machine| machine.as_server())
+        .unwrap();
+    let files: Vec<_> = server
+        .disk()
+        .files()
+        .filter(|(path, _)| path.contains("hello-0/") && path.ends_with(".log"))
+        .collect();
     assert_eq!(files.len(), 1);
     assert_eq!(fetched.len(), 216);
     assert_eq!(fetched, files[0].1);

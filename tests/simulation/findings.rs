@@ -14,11 +14,20 @@ use crate::recording::{connect_to_coordinator, open, recording_client, scene_at}
 use crate::request_faults::{Client, example};
 
 fn findings(client: &Client) -> Vec<(FindingKind, u32)> {
-    client.cluster.findings().iter().map(|finding| (finding.kind, finding.count)).collect()
+    client
+        .cluster
+        .findings()
+        .iter()
+        .map(|finding| (finding.kind, finding.count))
+        .collect()
 }
 
 fn exceeded_limits(client: &Client) -> Vec<FindingCause> {
-    let incomplete = client.cluster.findings().iter().filter(|finding| finding.kind == FindingKind::Incomplete);
+    let incomplete = client
+        .cluster
+        .findings()
+        .iter()
+        .filter(|finding| finding.kind == FindingKind::Incomplete);
     incomplete.filter_map(|finding| finding.cause).collect()
 }
 
@@ -32,7 +41,10 @@ fn new_producer(client: &mut Client) -> i64 {
     client.connect();
     let request = InitProducerIdRequest { transactional_id: None, ..Default::default() };
     let mut responses = (0..10).map(|_| client.call::<InitProducerIdResponse>(4, &request));
-    responses.find(|response| response.error_code == 0).unwrap().producer_id
+    responses
+        .find(|response| response.error_code == 0)
+        .unwrap()
+        .producer_id
 }
 
 /// Always the same value, on a new connection.

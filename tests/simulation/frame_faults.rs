@@ -33,7 +33,9 @@ fn run(config: &str, fault: &str) -> Measures {
 fn value(measures: &Measures, expression: &str) -> Value {
     let names = Names { clients: vec!["producer"], nodes: vec![1], faults: 1, ..Names::default() };
     let expression = expression::parse(expression, &names).unwrap_or_else(|error| panic!("{error}"));
-    expression.value(measures).unwrap_or_else(|| panic!("{expression:?} was not measured"))
+    expression
+        .value(measures)
+        .unwrap_or_else(|| panic!("{expression:?} was not measured"))
 }
 
 fn int(measures: &Measures, expression: &str) -> i64 {

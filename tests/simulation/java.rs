@@ -6,11 +6,18 @@ use steplog::native::experiment::all;
 use crate::experiment_language::{TOPIC, client, experiment};
 
 fn listing(clients: &str, name: &str) -> JavaListing {
-    experiment("", &[TOPIC, clients].concat()).unwrap().java(name).unwrap()
+    experiment("", &[TOPIC, clients].concat())
+        .unwrap()
+        .java(name)
+        .unwrap()
 }
 
 fn highlighted(listing: &JavaListing) -> Vec<&str> {
-    listing.line_of.iter().map(|line| listing.lines[*line].trim()).collect()
+    listing
+        .line_of
+        .iter()
+        .map(|line| listing.lines[*line].trim())
+        .collect()
 }
 
 #[test]
@@ -99,11 +106,22 @@ fn programs_that_wait_for_each_other_name_each_other_in_their_headers() {
     .concat();
     let [producer, consumer, last] = ["P", "C", "last-one"].map(|name| listing(&clients, name));
     assert_eq!(highlighted(&consumer)[0], "// Wait until P signals \"written\".");
-    assert!(producer.complete.contains("// Run at the same time, in the same directory: CApp.java\n"));
-    assert!(consumer.complete.contains("// Run at the same time, in the same directory: PApp.java\n"));
+    assert!(
+        producer
+            .complete
+            .contains("// Run at the same time, in the same directory: CApp.java\n")
+    );
+    assert!(
+        consumer
+            .complete
+            .contains("// Run at the same time, in the same directory: PApp.java\n")
+    );
     assert_eq!(last.class_name, "LastOneApp");
     assert!(last.complete.contains("// Run first: CApp.java\n"));
-    assert!(last.complete.contains("waitUntil(() -> askUser(\"count(ok) == 1\"));"));
+    assert!(
+        last.complete
+            .contains("waitUntil(() -> askUser(\"count(ok) == 1\"));")
+    );
 }
 
 #[test]
@@ -113,9 +131,15 @@ fn every_listing_is_part_of_its_complete_program_and_raw_clients_have_none() {
         for client in &experiment.clients {
             let label = format!("{} of {}", client.name, experiment.name);
             let program = experiment.program_of(&client.name);
-            let is_script =
-                |program: &&Program| !program.steps.iter().any(|it| matches!(it.what, StatementKind::Java(_)));
-            let program = program.filter(is_script).filter(|_| client.kind != steplog::experiment::ClientKind::Raw);
+            let is_script = |program: &&Program| {
+                !program
+                    .steps
+                    .iter()
+                    .any(|it| matches!(it.what, StatementKind::Java(_)))
+            };
+            let program = program
+                .filter(is_script)
+                .filter(|_| client.kind != steplog::experiment::ClientKind::Raw);
             let java = experiment.java(&client.name);
             assert_eq!(java.is_some(), program.is_some(), "{label}");
             let (Some(java), Some(program)) = (java, program) else { continue };
@@ -124,7 +148,10 @@ fn every_listing_is_part_of_its_complete_program_and_raw_clients_have_none() {
             let complete = compact(&java.complete);
             let mut rest = complete.as_str();
             for line in &java.lines {
-                rest = rest.split_once(&compact(line)).unwrap_or_else(|| panic!("{label}: {line}")).1;
+                rest = rest
+                    .split_once(&compact(line))
+                    .unwrap_or_else(|| panic!("{label}: {line}"))
+                    .1;
             }
         }
     }

@@ -39,8 +39,17 @@ fn facts_hold_for_each_knob_value_and_a_rewind_repeats_the_trace() {
 #[test]
 fn it_is_read_back_as_it_was_written() {
     let written = lesson().variant(&BTreeMap::new()).unwrap().experiment.to_toml();
-    assert_eq!(read_lesson("mine", "mine.toml", &written).unwrap().variants[0].experiment.to_toml(), written);
-    assert!(["int count = 6;", "class Orders", "start_at", "stop_at"].iter().all(|part| written.contains(part)));
+    assert_eq!(
+        read_lesson("mine", "mine.toml", &written).unwrap().variants[0]
+            .experiment
+            .to_toml(),
+        written
+    );
+    assert!(
+        ["int count = 6;", "class Orders", "start_at", "stop_at"]
+            .iter()
+            .all(|part| written.contains(part))
+    );
 }
 
 #[test]
@@ -54,8 +63,14 @@ fn the_results_of_handle_are_written_too() {
 #[test]
 fn an_uncaught_exception_fails_the_run() {
     let text = "[[client]]\nname = 'a'\nkind = 'admin'\njava = 'throw new IllegalStateException(\"no\");'";
-    let mut lab =
-        Lab::new(read_lesson("a", "a.toml", text).unwrap().variants[0].experiment.clone().into(), None).unwrap();
+    let mut lab = Lab::new(
+        read_lesson("a", "a.toml", text).unwrap().variants[0]
+            .experiment
+            .clone()
+            .into(),
+        None,
+    )
+    .unwrap();
     run(&mut lab);
     let what = &lab.programs().measures().failures[0].what;
     assert!(what.contains("status 1") && what.contains("java.lang.IllegalStateException: no"), "{what}");

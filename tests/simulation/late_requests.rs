@@ -14,7 +14,10 @@ fn runs(name: &str) -> Vec<(Json, Report)> {
     let run = |case: &Json| {
         let mut experiment = experiment::find(name).unwrap();
         let version = case["transaction.version"].as_i64().unwrap().try_into().unwrap();
-        experiment.cluster.features.insert("transaction.version".to_string(), version);
+        experiment
+            .cluster
+            .features
+            .insert("transaction.version".to_string(), version);
         let verification = case["verification"].as_bool().unwrap_or(true).to_string();
         experiment.cluster.nodes[0]
             .config
@@ -29,7 +32,14 @@ fn runs(name: &str) -> Vec<(Json, Report)> {
 }
 
 fn fact(report: &Report, name: &str) -> Value {
-    report.facts.iter().find(|fact| fact.name == name).unwrap().value.clone().unwrap()
+    report
+        .facts
+        .iter()
+        .find(|fact| fact.name == name)
+        .unwrap()
+        .value
+        .clone()
+        .unwrap()
 }
 
 #[test]

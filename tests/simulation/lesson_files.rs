@@ -9,7 +9,10 @@ use steplog::native::experiment::{self, read_lesson};
 /// The complete example in the guide to lessons.
 fn example() -> &'static str {
     let page = include_str!("../../docs/embed/writing-lessons.md");
-    page.split("```toml\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap()
+    page.split("```toml\n")
+        .nth(1)
+        .and_then(|rest| rest.split("```").next())
+        .unwrap()
 }
 
 fn example_with(from: &str, to: &str) -> String {
@@ -22,7 +25,14 @@ fn compile(text: &str) -> Lesson {
 }
 
 fn variant<'a>(lesson: &'a Lesson, choices: &[(&str, &str)]) -> &'a Variant {
-    lesson.variant(&choices.iter().map(|(knob, value)| (knob.to_string(), value.to_string())).collect()).unwrap()
+    lesson
+        .variant(
+            &choices
+                .iter()
+                .map(|(knob, value)| (knob.to_string(), value.to_string()))
+                .collect(),
+        )
+        .unwrap()
 }
 
 /// The error must point at the `§` in `marked`.
@@ -96,7 +106,11 @@ fn a_fact_is_judged_only_for_the_values_that_it_declares() {
         fact("late", "expected = { knob = 'linger', 5 = 3 }\nonly = { linger = 5 }"),
     ];
     let lesson = compile(&text.concat());
-    let unjudged = |acks, linger| variant(&lesson, &[("acks", acks), ("linger", linger)]).unjudged.join(" ");
+    let unjudged = |acks, linger| {
+        variant(&lesson, &[("acks", acks), ("linger", linger)])
+            .unjudged
+            .join(" ")
+    };
     let all = [unjudged("1", "0"), unjudged("all", "0"), unjudged("1", "5"), unjudged("all", "5")];
     assert_eq!(all, ["", "plain", "plain both", "plain both late"]);
     let plain = variant(&lesson, &[("linger", "5")]).experiment.fact("plain").unwrap();

@@ -52,9 +52,15 @@ fn produce_to_pair(client: &mut Client) -> Vec<(i32, i16, i64)> {
         }
     };
     request.topic_data[0].partition_data = vec![data(0), data(1)];
-    let results = client.call::<ProduceResponse>(13, &request).responses.remove(0).partition_responses;
-    let mut results: Vec<_> =
-        results.iter().map(|result| (result.index, result.error_code, result.base_offset)).collect();
+    let results = client
+        .call::<ProduceResponse>(13, &request)
+        .responses
+        .remove(0)
+        .partition_responses;
+    let mut results: Vec<_> = results
+        .iter()
+        .map(|result| (result.index, result.error_code, result.base_offset))
+        .collect();
     results.sort_unstable();
     results
 }
@@ -78,7 +84,10 @@ fn a_produce_appends_to_its_other_partition() {
     }];
     let response: ListOffsetsResponse =
         client.call(7, &ListOffsetsRequest { replica_id: -1, topics, ..Default::default() });
-    let found = response.topics[0].partitions.iter().map(|one| (one.partition_index, one.error_code, one.offset));
+    let found = response.topics[0]
+        .partitions
+        .iter()
+        .map(|one| (one.partition_index, one.error_code, one.offset));
     assert_eq!(found.collect::<Vec<_>>(), [(1, 0, 1), (0, DENIED, -1)]);
 }
 
@@ -123,19 +132,26 @@ fn metadata_keeps_its_brokers_and_its_other_topics() {
     let client = &mut Client::new();
     create(client, &["pair"]);
     let metadata = |client: &mut Client, names: &[&str]| -> MetadataResponse {
-        let topics = names.iter().map(|name| MetadataRequestTopic { name: Some((*name).into()), ..Default::default() });
+        let topics = names
+            .iter()
+            .map(|name| MetadataRequestTopic { name: Some((*name).into()), ..Default::default() });
         client.call(13, &MetadataRequest { topics: Some(topics.collect()), ..Default::default() })
     };
     deny(client, "api=Metadata topic=new");
     let MetadataResponse { brokers, topics, error_code, .. } = metadata(client, &["pair", "new"]);
-    let topics: Vec<_> = topics.iter().map(|topic| (topic.error_code, topic.partitions.len())).collect();
+    let topics: Vec<_> = topics
+        .iter()
+        .map(|topic| (topic.error_code, topic.partitions.len()))
+        .collect();
     assert_eq!((brokers.len(), error_code, topics), (2, 0, vec![(0, 2), (DENIED, 0)]));
     assert!(client.cluster.metadata().unwrap().topic("new").is_none());
 
     client.inject("error api=Metadata error=LEADER_NOT_AVAILABLE partition=1");
     let partitions = metadata(client, &["pair"]).topics.remove(0).partitions;
-    let mut leaders: Vec<_> =
-        partitions.iter().map(|one| (one.partition_index, one.error_code, one.leader_id)).collect();
+    let mut leaders: Vec<_> = partitions
+        .iter()
+        .map(|one| (one.partition_index, one.error_code, one.leader_id))
+        .collect();
     leaders.sort_unstable();
     assert_eq!(leaders, [(0, 0, 1), (1, 5, -1)]);
 
@@ -158,14 +174,27 @@ fn other_topics_are_created_and_deleted_but_not_added_to_a_transaction() {
     };
     let results = client.call::<DeleteTopicsResponse>(5, &request).responses;
     assert_eq!(results.iter().map(|topic| topic.error_code).collect::<Vec<_>>(), [0, DENIED]);
-    let names: Vec<_> = client.cluster.metadata().unwrap().topics_by_name().map(|topic| topic.name.clone()).collect();
+    let names: Vec<_> = client
+        .cluster
+        .metadata()
+        .unwrap()
+        .topics_by_name()
+        .map(|topic| topic.name.clone())
+        .collect();
     assert_eq!(names, ["a", "orders"]);
 
     deny(client, "api=AddPartitionsToTxn partition=1");
     let mut request: AddPartitionsToTxnRequest = example(3, Uuid::ZERO);
     request.v3_and_below_topics[0].partitions.push(1);
-    let results = client.call::<AddPartitionsToTxnResponse>(3, &request).results_by_topic_v3_and_below.remove(0);
-    let errors: Vec<_> = results.results_by_partition.iter().map(|result| result.partition_error_code).collect();
+    let results = client
+        .call::<AddPartitionsToTxnResponse>(3, &request)
+        .results_by_topic_v3_and_below
+        .remove(0);
+    let errors: Vec<_> = results
+        .results_by_partition
+        .iter()
+        .map(|result| result.partition_error_code)
+        .collect();
     assert_eq!(errors, [ErrorCode::OPERATION_NOT_ATTEMPTED.0, DENIED]);
 }
 
@@ -178,7 +207,9 @@ fn a_commit_fails_in_part_for_an_error_of_a_topic_and_whole_for_one_of_the_group
         topics: example::<OffsetCommitRequest>(8, Uuid::ZERO).topics,
         ..Default::default()
     };
-    commit.topics.push(OffsetCommitRequestTopic { name: "audit".into(), ..commit.topics[0].clone() });
+    commit
+        .topics
+        .push(OffsetCommitRequestTopic { name: "audit".into(), ..commit.topics[0].clone() });
     client.inject("error api=OffsetCommit error=NOT_COORDINATOR topic=audit");
     deny(client, "api=OffsetCommit topic=audit");
     for errors in [[16, 16], [0, DENIED]] {
@@ -195,7 +226,9 @@ fn a_commit_fails_in_part_for_an_error_of_a_topic_and_whole_for_one_of_the_group
     for expected in [[(88, -1), (0, -1)], [(0, 0), (0, -1)]] {
         let topics = client.call::<OffsetFetchResponse>(7, &fetch).topics;
         assert_eq!(
-            [0, 1].map(|index| &topics[index].partitions[0]).map(|one| (one.error_code, one.committed_offset)),
+            [0, 1]
+                .map(|index| &topics[index].partitions[0])
+                .map(|one| (one.error_code, one.committed_offset)),
             expected
         );
     }
@@ -241,7 +274,11 @@ impl ShareSession {
             ..Default::default()
         };
         let response: ShareFetchResponse = self.client.call(self.version, &request);
-        let data = response.responses.first().map(|topic| topic.partitions[0].clone()).unwrap_or_default();
+        let data = response
+            .responses
+            .first()
+            .map(|topic| topic.partitions[0].clone())
+            .unwrap_or_default();
         let deliveries = data.acquired_records.first().map_or(0, |range| range.delivery_count);
         [response.error_code, data.error_code, data.acknowledge_error_code, deliveries]
     }
@@ -257,7 +294,13 @@ impl ShareSession {
             ..Default::default()
         };
         let response: ShareAcknowledgeResponse = self.client.call(self.version, &request);
-        [response.error_code, response.responses.first().map_or(0, |topic| topic.partitions[0].error_code)]
+        [
+            response.error_code,
+            response
+                .responses
+                .first()
+                .map_or(0, |topic| topic.partitions[0].error_code),
+        ]
     }
 }
 
@@ -268,7 +311,9 @@ fn a_failed_share_request_acquires_and_acknowledges_nothing_and_keeps_the_sessio
         let mut session = ShareSession::open(version);
         for api in ["ShareFetch", "ShareAcknowledge"] {
             [DENIED, of_group, of_record].iter().for_each(|error| {
-                _ = session.client.inject(&format!("error api={api} error={error} topic=orders group=g"))
+                _ = session
+                    .client
+                    .inject(&format!("error api={api} error={error} topic=orders group=g"))
             });
         }
         assert_eq!([(); 3].map(|()| session.fetch(Vec::new())), [[0, DENIED, 0, 0], [of_group, 0, 0, 0], [0, 0, 0, 1]]);

@@ -26,7 +26,8 @@ pub fn open(client: &mut Client) -> Session {
 fn download(session: &mut Session, client: &mut Client, chunk_bytes: usize) {
     loop {
         let part = client.cluster.recording(session.recording().unwrap().bytes).unwrap();
-        part.chunks(chunk_bytes).for_each(|chunk| session.append_recording(chunk).unwrap());
+        part.chunks(chunk_bytes)
+            .for_each(|chunk| session.append_recording(chunk).unwrap());
         if part.len() < 1 << 20 {
             return;
         }
@@ -79,7 +80,13 @@ fn equal_records_are_a_duplicate_only_after_a_failed_request() {
     assert_eq!(client.produce(&["orders"]), [Ok(4)]);
     let Scene { totals, clients, .. } = scene_at(&mut open(&mut client), i64::MAX);
     assert_eq!((totals.sent, totals.acknowledged, totals.in_log, totals.duplicates), (4, 4, 5, 1));
-    assert_eq!(clients.iter().map(|card| (&*card.name, card.acknowledged.total)).collect::<Vec<_>>(), [("app", 4)]);
+    assert_eq!(
+        clients
+            .iter()
+            .map(|card| (&*card.name, card.acknowledged.total))
+            .collect::<Vec<_>>(),
+        [("app", 4)]
+    );
 }
 
 #[test]
@@ -92,12 +99,25 @@ fn at_its_limit_a_recording_stops_and_stays_viewable_while_the_cluster_serves() 
         client.send_record("orders", 1, &value);
         advance(&mut client.cluster, 10)
     });
-    assert_eq!(stops.filter(|event| matches!(event, Event::RecordingStopped(_))).count(), 1);
+    assert_eq!(
+        stops
+            .filter(|event| matches!(event, Event::RecordingStopped(_)))
+            .count(),
+        1
+    );
     assert_eq!(client.produce(&["orders"]), [Ok(281)]);
     let last = client.cluster.findings().last().unwrap();
     assert_eq!((last.kind, last.cause), (FindingKind::Incomplete, Some(FindingCause::RecordingStopped)));
     download(&mut session, &mut client, usize::MAX);
-    assert!(session.recording().unwrap().stopped.as_ref().unwrap().contains("the brokers' logs exceed 256 MiB"));
+    assert!(
+        session
+            .recording()
+            .unwrap()
+            .stopped
+            .as_ref()
+            .unwrap()
+            .contains("the brokers' logs exceed 256 MiB")
+    );
 
     assert_eq!(scene_at(&mut session, early_us + 505_000).totals.in_log, 52);
     assert!(session.timeline().unwrap().rewind_from_us > early_us);
@@ -114,7 +134,13 @@ fn a_damaged_recording_is_an_error() {
     bytes[value] ^= 1;
     let mut session = Session::of_recording(&bytes).unwrap();
     session.run_until(i64::MAX);
-    assert!(session.work(&mut || false).unwrap_err().to_string().contains("damaged"));
+    assert!(
+        session
+            .work(&mut || false)
+            .unwrap_err()
+            .to_string()
+            .contains("damaged")
+    );
 }
 
 #[test]
@@ -127,7 +153,9 @@ fn a_socket_without_a_request_is_reset_when_its_broker_crashes() {
 
 pub fn connect_to_coordinator(client: &mut Client) {
     let find = FindCoordinatorRequest { key: "g".into(), ..Default::default() };
-    let found = (0..10).map(|_| client.call::<FindCoordinatorResponse>(3, &find)).find(|found| found.error_code == 0);
+    let found = (0..10)
+        .map(|_| client.call::<FindCoordinatorResponse>(3, &find))
+        .find(|found| found.error_code == 0);
     client.connect_to(found.unwrap().node_id);
 }
 
@@ -174,9 +202,23 @@ fn real_share_consumers_have_cards_and_locks_and_may_come_and_go_without_finding
     }
     let scene = scene_at(&mut open(&mut client), i64::MAX);
     let members = scene.clients.iter().filter(|card| card.group.is_some());
-    assert_eq!(members.map(|card| (&*card.name, card.received.total)).collect::<Vec<_>>(), [("app", 1), ("app #3", 1)]);
-    let ranges = scene.partitions.iter().flat_map(|partition| &partition.shares).flat_map(|share| &share.ranges);
-    assert_eq!(ranges.map(|range| &range.lock.as_ref().unwrap().holder).collect::<Vec<_>>(), ["app", "app #3"]);
+    assert_eq!(
+        members
+            .map(|card| (&*card.name, card.received.total))
+            .collect::<Vec<_>>(),
+        [("app", 1), ("app #3", 1)]
+    );
+    let ranges = scene
+        .partitions
+        .iter()
+        .flat_map(|partition| &partition.shares)
+        .flat_map(|share| &share.ranges);
+    assert_eq!(
+        ranges
+            .map(|range| &range.lock.as_ref().unwrap().holder)
+            .collect::<Vec<_>>(),
+        ["app", "app #3"]
+    );
     for member_epoch in [0, -1].repeat(7) {
         share_heartbeat(&mut client, "m3", member_epoch);
     }

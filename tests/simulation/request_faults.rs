@@ -96,7 +96,8 @@ impl Client {
             ..Default::default()
         };
         for chunk in encode_request(&header, body).unwrap() {
-            self.cluster.socket_input(self.socket, SocketInput::Data(chunk.to_bytes().unwrap()));
+            self.cluster
+                .socket_input(self.socket, SocketInput::Data(chunk.to_bytes().unwrap()));
         }
     }
 
@@ -186,7 +187,11 @@ fn cut_before_loses_the_request_and_cut_after_only_the_response() {
         assert!(client.produce(&["orders"]).is_empty() && client.is_closed);
         client.connect();
         assert_eq!(client.produce(&["orders"]), [Ok(next_offset)]);
-        let logged: Vec<_> = client.requests("topic=orders").iter().map(|one| (one.outcome, one.fault)).collect();
+        let logged: Vec<_> = client
+            .requests("topic=orders")
+            .iter()
+            .map(|one| (one.outcome, one.fault))
+            .collect();
         assert_eq!(logged, [(Responded, None), (Disconnected, Some(kind)), (Responded, None)]);
     }
 }
@@ -265,7 +270,10 @@ fn every_version_has_the_error_where_kafka_puts_it() {
             let logged = client.requests(&format!("api={api}")).pop().unwrap();
             assert_eq!(logged.errors, [ErrorCode::REQUEST_TIMED_OUT], "{api} {version}");
             let response = serde_json::from_str(&logged.response.unwrap()).unwrap();
-            let (_, depths) = depths_from_version.iter().rfind(|(from, _)| *from <= version).unwrap();
+            let (_, depths) = depths_from_version
+                .iter()
+                .rfind(|(from, _)| *from <= version)
+                .unwrap();
             assert_eq!(error_depths(&response, 0), *depths, "{api} {version}: {response}");
         }
     }
@@ -309,7 +317,11 @@ fn an_incremental_fetch_matches_the_topics_of_its_session() {
             let request = FetchRequest { session_id, session_epoch, forgotten_topics_data, ..Default::default() };
             assert_eq!(client.call::<FetchResponse>(version, &request).error_code, 0);
         }
-        let topics: Vec<String> = client.requests("").iter().map(|request| request.topics.join(" ")).collect();
+        let topics: Vec<String> = client
+            .requests("")
+            .iter()
+            .map(|request| request.topics.join(" "))
+            .collect();
         assert_eq!(topics, ["audit orders", "audit orders", "audit", "audit"]);
         assert_eq!(client.hits(), [1]);
     }
@@ -335,13 +347,22 @@ fn a_share_fetch_matches_its_group_and_the_topics_of_its_session() {
         };
         assert_eq!(client.call::<ShareFetchResponse>(2, &request).error_code, 0);
     }
-    let topics: Vec<String> = client.requests("group=workers").iter().map(|request| request.topics.join(" ")).collect();
+    let topics: Vec<String> = client
+        .requests("group=workers")
+        .iter()
+        .map(|request| request.topics.join(" "))
+        .collect();
     assert_eq!(topics, ["audit orders", "audit orders", "audit", "audit"]);
     assert_eq!(client.hits(), [2]);
 
     client.send(0, &example::<AlterShareGroupOffsetsRequest>(0, Uuid::ZERO));
     client.receive();
-    assert_eq!(client.requests("api=AlterShareGroupOffsets topic=orders group=orders").len(), 1);
+    assert_eq!(
+        client
+            .requests("api=AlterShareGroupOffsets topic=orders group=orders")
+            .len(),
+        1
+    );
 }
 
 #[test]
@@ -381,7 +402,9 @@ fn a_malformed_request_is_logged_without_a_body_and_closes_its_connection() {
     let mut client = Client::new();
     client.inject("error api=Produce error=7");
     let truncated: &[u8] = &[0, 0, 0, 11, 0, 0, 0, 3, 0, 0, 0, 1, 255, 255, 9];
-    client.cluster.socket_input(client.socket, SocketInput::Data(truncated.into()));
+    client
+        .cluster
+        .socket_input(client.socket, SocketInput::Data(truncated.into()));
     assert!(client.receive().is_empty() && client.is_closed);
     assert_eq!(client.requests("")[0].request, "null");
 }
@@ -408,7 +431,9 @@ fn why_names_the_injected_error_that_reordered_a_record() {
     client.call::<MetadataResponse>(12, &MetadataRequest { topics: None, ..Default::default() });
     client.inject("error api=Produce error=NOT_ENOUGH_REPLICAS");
     for values in [&["first", "second"][..], &["first"]] {
-        values.iter().for_each(|value| client.send_record("orders", -1, value));
+        values
+            .iter()
+            .for_each(|value| client.send_record("orders", -1, value));
         client.receive();
     }
     let mut session = Session::of_recording(&client.cluster.recording(0).unwrap()).unwrap();
@@ -428,7 +453,12 @@ fn the_text_form_round_trips() {
     for (fault, text) in [
         (RequestFault::cut_before().client_id(""), r#"cut-before clientId="""#),
         (
-            RequestFault::cut_after().topic("a.b").partition(0).broker(2).skip(1).times(3),
+            RequestFault::cut_after()
+                .topic("a.b")
+                .partition(0)
+                .broker(2)
+                .skip(1)
+                .times(3),
             "cut-after topic=a.b partition=0 broker=2 skip=1 times=3",
         ),
         (RequestFault::hold(std::time::Duration::from_secs(2)).until_cancelled(), "hold ms=2000 times=Infinity"),
@@ -474,7 +504,17 @@ fn a_misspelt_fault_or_one_that_cannot_match_is_refused() {
         let message = text.parse().and_then(|fault| cluster.inject(fault)).unwrap_err();
         assert!(message.contains(expected), "{text}: {message}");
     }
-    assert!(cluster.inject(RequestFault::hold(std::time::Duration::MAX)).unwrap_err().contains("at most"));
-    assert!("skip=1".parse::<RequestFilter>().unwrap_err().contains("there is no key `skip`"));
+    assert!(
+        cluster
+            .inject(RequestFault::hold(std::time::Duration::MAX))
+            .unwrap_err()
+            .contains("at most")
+    );
+    assert!(
+        "skip=1"
+            .parse::<RequestFilter>()
+            .unwrap_err()
+            .contains("there is no key `skip`")
+    );
     assert_eq!(cluster.faults(), []);
 }

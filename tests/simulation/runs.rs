@@ -23,8 +23,13 @@ pub fn measures(experiment: &Experiment, run: &Json) -> Measures {
     let hooks = array(&run["hooks"]);
     // Reversed so that a node's first hook wins, as in steplog's own runs.
     let node_at = |actions: &[&str]| {
-        let hooks = hooks.iter().rev().filter(|hook| actions.contains(&hook["action"].as_str().unwrap()));
-        hooks.map(|hook| (hook["node"].as_i64().unwrap() as i32, duration(&hook["end_ms"]))).collect()
+        let hooks = hooks
+            .iter()
+            .rev()
+            .filter(|hook| actions.contains(&hook["action"].as_str().unwrap()));
+        hooks
+            .map(|hook| (hook["node"].as_i64().unwrap() as i32, duration(&hook["end_ms"])))
+            .collect()
     };
     let polled = array(&run["polled"]).iter().filter_map(|value| {
         let sent = |((_, name), _): &(&(String, String), &i64)| *name == text(value);
@@ -37,14 +42,22 @@ pub fn measures(experiment: &Experiment, run: &Json) -> Measures {
         dead_at: node_at(&["kill", "term", "power-cut", "disk-lost"]),
         serving_at: node_at(&["start"]),
         ended: ended.map(|(client, at)| (client.clone(), duration(at))).collect(),
-        counters: counters.map(|(name, count)| (name.clone(), count.as_i64().unwrap())).collect(),
+        counters: counters
+            .map(|(name, count)| (name.clone(), count.as_i64().unwrap()))
+            .collect(),
         answers: entries(&run["answers"])
             .map(|(name, responses)| (name, array(responses).iter().map(raw_response).collect()))
             .collect(),
-        kept: entries(&run["kept"]).map(|(name, json)| (name.clone(), kept(experiment, &name, json))).collect(),
-        reached: entries(&run["reached"]).map(|(label, at)| (label, duration(at))).collect(),
+        kept: entries(&run["kept"])
+            .map(|(name, json)| (name.clone(), kept(experiment, &name, json)))
+            .collect(),
+        reached: entries(&run["reached"])
+            .map(|(label, at)| (label, duration(at)))
+            .collect(),
         printed,
-        tables: entries(&run["tables"]).map(|(name, rows)| (name, rows_of(rows))).collect(),
+        tables: entries(&run["tables"])
+            .map(|(name, rows)| (name, rows_of(rows)))
+            .collect(),
         ..Measures::default()
     }
 }
@@ -55,7 +68,10 @@ fn array(json: &Json) -> &[Json] {
 
 /// The entries of an object, or none if it is absent.
 fn entries(json: &Json) -> impl Iterator<Item = (String, &Json)> {
-    json.as_object().into_iter().flatten().map(|(name, value)| (name.clone(), value))
+    json.as_object()
+        .into_iter()
+        .flatten()
+        .map(|(name, value)| (name.clone(), value))
 }
 
 fn raw_response(json: &Json) -> RawResponse {
@@ -69,7 +85,10 @@ fn raw_response(json: &Json) -> RawResponse {
 /// A stored result, field by field.
 fn kept(experiment: &Experiment, name: &str, json: &Json) -> QueryResult {
     let mut results = experiment.programs.iter().flat_map(|program| &program.kept);
-    let fields = results.find(|(known, _)| known == name).into_iter().flat_map(|(_, asks)| asks.fields());
+    let fields = results
+        .find(|(known, _)| known == name)
+        .into_iter()
+        .flat_map(|(_, asks)| asks.fields());
     let value = |json: &Json, of: Type| match of {
         Type::Number => Value::Int(json.as_i64().unwrap()),
         Type::Text => Value::Text(text(json)),
@@ -77,11 +96,15 @@ fn kept(experiment: &Experiment, name: &str, json: &Json) -> QueryResult {
         _ => Value::List(array(json).iter().map(|number| number.as_i64().unwrap()).collect()),
     };
     // Java's Admin does not report every field, such as a share group's assignor.
-    fields.filter_map(|(name, field, of)| Some((field, value(json.get(name)?, of)))).collect()
+    fields
+        .filter_map(|(name, field, of)| Some((field, value(json.get(name)?, of))))
+        .collect()
 }
 
 fn text(json: &Json) -> String {
-    json.as_str().unwrap_or_else(|| panic!("{json} is not a string")).to_string()
+    json.as_str()
+        .unwrap_or_else(|| panic!("{json} is not a string"))
+        .to_string()
 }
 
 fn duration(ms: &Json) -> Duration {
@@ -131,7 +154,12 @@ fn drained(experiment: &Experiment, run: &Json, ids: &BTreeMap<(String, String),
         .collect();
     let mut drained = Drained::default();
     for topic in &topics {
-        let partitions = experiment.topics.iter().find(|known| known.name == **topic).unwrap().partitions;
+        let partitions = experiment
+            .topics
+            .iter()
+            .find(|known| known.name == **topic)
+            .unwrap()
+            .partitions;
         for partition in 0..partitions {
             for hex in array(&run["logs"][format!("{topic}-{partition}")]) {
                 let bytes = bytes(hex);
@@ -158,5 +186,8 @@ fn drained(experiment: &Experiment, run: &Json, ids: &BTreeMap<(String, String),
 
 fn bytes(hex: &Json) -> Vec<u8> {
     let hex = text(hex);
-    (0..hex.len()).step_by(2).map(|at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap()).collect()
+    (0..hex.len())
+        .step_by(2)
+        .map(|at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap())
+        .collect()
 }

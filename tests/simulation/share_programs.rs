@@ -69,7 +69,11 @@ fn what_a_client_lacks_is_an_error_with_the_fix() {
 #[test]
 fn alter_config_tells_a_group_from_a_topic_named_group() {
     let file = |program| experiment("", &format!("[[topic]]\nname = \"group\"\n{}", client("A", "admin", program)));
-    let java = file("alter_config(group, retention.ms=1)").unwrap().java("A").unwrap().complete;
+    let java = file("alter_config(group, retention.ms=1)")
+        .unwrap()
+        .java("A")
+        .unwrap()
+        .complete;
     assert!(java.contains("Type.TOPIC"), "{java}");
     assert_eq!(file("alter_config(group h, a=1)").unwrap_err().message, "no client has the group.id `h`");
 }

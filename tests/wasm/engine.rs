@@ -74,7 +74,9 @@ pub static EXPERIMENTS: LazyLock<BTreeMap<String, Vec<u8>>> = LazyLock::new(|| {
     let library: Vec<_> = files(&JAVA).into_iter().collect();
     set_java_library(&to_js(json!(library)));
     let sources = files(&SOURCES);
-    let named = sources.iter().filter_map(|(path, text)| Some((path.strip_suffix("/experiment.toml")?, text)));
+    let named = sources
+        .iter()
+        .filter_map(|(path, text)| Some((path.strip_suffix("/experiment.toml")?, text)));
     let compiled = compile_catalog(&to_js(json!({ "experiments": named.collect::<Vec<_>>(), "files": [] })));
     let entry = |one| (get(one, "name").as_string().unwrap(), Uint8Array::new(&get(one, "bytes")).to_vec());
     compiled.iter().map(entry).collect()

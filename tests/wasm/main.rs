@@ -32,8 +32,12 @@ fn check_facts(name: &str) -> usize {
     let mut facts = Array::from(&get(&checks, "facts")).to_vec();
     facts.retain(|fact| !get(fact, "holds").is_undefined());
     for fact in &facts {
-        let [which, value, expected] = ["name", "value", "expected"]
-            .map(|key| JSON::stringify(&get(fact, key)).unwrap().as_string().unwrap_or_else(|| "missing".to_owned()));
+        let [which, value, expected] = ["name", "value", "expected"].map(|key| {
+            JSON::stringify(&get(fact, key))
+                .unwrap()
+                .as_string()
+                .unwrap_or_else(|| "missing".to_owned())
+        });
         assert!(get(fact, "holds") == true, "{name}: the fact {which} is {value}, but {expected} was recorded");
     }
     facts.len()
@@ -43,7 +47,10 @@ fn check_facts(name: &str) -> usize {
 fn check_experiments(with_java: bool) {
     let listings = include_str!("../../book/listings.toml");
     let mut listed = 0;
-    for (name, _) in EXPERIMENTS.iter().filter(|(_, compiled)| has_java(compiled) == with_java) {
+    for (name, _) in EXPERIMENTS
+        .iter()
+        .filter(|(_, compiled)| has_java(compiled) == with_java)
+    {
         let checked = check_facts(name);
         if listings.contains(&format!("experiment = {name:?}")) {
             assert!(checked > 0, "{name}: no fact was checked");
@@ -93,6 +100,13 @@ fn seeking_back_restores_the_same_views() {
 
 #[wasm_bindgen_test]
 fn a_truncated_lesson_is_rejected_with_a_message() {
-    let error = Session::new(&EXPERIMENTS["acks-0"][..40], None, &Object::new()).err().unwrap();
-    assert!(get(&error, "message").as_string().unwrap().contains("truncated or corrupt"));
+    let error = Session::new(&EXPERIMENTS["acks-0"][..40], None, &Object::new())
+        .err()
+        .unwrap();
+    assert!(
+        get(&error, "message")
+            .as_string()
+            .unwrap()
+            .contains("truncated or corrupt")
+    );
 }

@@ -96,7 +96,14 @@ impl Broker {
             self.shares.on_partition_change(&self.replicas, key);
             self.try_complete_watchers(cx, key);
         }
-        if self.replicas.logs.dirs.all.get(dir_index).is_some_and(|log_dir| log_dir.id.is_some()) {
+        if self
+            .replicas
+            .logs
+            .dirs
+            .all
+            .get(dir_index)
+            .is_some_and(|log_dir| log_dir.id.is_some())
+        {
             self.report_log_dir_failure(cx);
             self.replicas.send_assignments(cx, &self.metadata.image);
         }
@@ -106,7 +113,8 @@ impl Broker {
     /// Closes all connections and logs for a clean shutdown.
     pub fn stop(&mut self, cx: &mut Context<'_>) -> Result<(), String> {
         self.connections.close_all(cx);
-        self.replicas.close(cx, self.lifecycle.is_publishing, self.lifecycle.previous_broker_epoch)
+        self.replicas
+            .close(cx, self.lifecycle.is_publishing, self.lifecycle.previous_broker_epoch)
     }
 
     pub fn tick_lifecycle(&mut self, cx: &mut Context<'_>) {
@@ -139,7 +147,13 @@ impl Broker {
             listeners: registration_listeners(advertised),
             features: supported_features(),
             rack: self.metadata.config.get(broker_key!("broker.rack" as Option<String>)),
-            log_dirs: self.replicas.logs.dirs.online().filter_map(|log_dir| log_dir.id).collect(),
+            log_dirs: self
+                .replicas
+                .logs
+                .dirs
+                .online()
+                .filter_map(|log_dir| log_dir.id)
+                .collect(),
             previous_broker_epoch: self.lifecycle.previous_broker_epoch,
             ..Default::default()
         };
@@ -152,7 +166,13 @@ impl Broker {
         if self.lifecycle.heartbeat_in_flight {
             return;
         }
-        let offline_log_dirs: Vec<Uuid> = self.replicas.logs.dirs.offline().filter_map(|log_dir| log_dir.id).collect();
+        let offline_log_dirs: Vec<Uuid> = self
+            .replicas
+            .logs
+            .dirs
+            .offline()
+            .filter_map(|log_dir| log_dir.id)
+            .collect();
         self.lifecycle.failures_reported = offline_log_dirs.len();
         let body = BrokerHeartbeatRequest {
             broker_id: self.metadata.config.node_id,
@@ -200,7 +220,13 @@ impl Broker {
         self.lifecycle.heartbeat_in_flight = false;
         if response.error_code == ErrorCode::NONE.0 && self.lifecycle.failure_due.is_some() {
             if self.lifecycle.failures_reported
-                == self.replicas.logs.dirs.offline().filter(|log_dir| log_dir.id.is_some()).count()
+                == self
+                    .replicas
+                    .logs
+                    .dirs
+                    .offline()
+                    .filter(|log_dir| log_dir.id.is_some())
+                    .count()
             {
                 self.lifecycle.failure_due = None;
             } else {
@@ -232,7 +258,11 @@ impl Broker {
     /// Reports a failed log directory in an immediate heartbeat, so that its partitions get new leaders. The broker
     /// shuts down cleanly if the report is not acknowledged in time.
     pub fn report_log_dir_failure(&mut self, cx: &mut Context<'_>) {
-        let due = cx.now() + self.metadata.config.get(broker_key!("log.dir.failure.timeout.ms" as Duration));
+        let due = cx.now()
+            + self
+                .metadata
+                .config
+                .get(broker_key!("log.dir.failure.timeout.ms" as Duration));
         self.lifecycle.failure_due.get_or_insert(due);
         if self.lifecycle.broker_epoch >= 0 {
             self.send_heartbeat(cx);
@@ -243,8 +273,14 @@ impl Broker {
         if self.lifecycle.failure_due.is_some_and(|due| due <= cx.now()) {
             let error = "no controller acknowledged the failure within log.dir.failure.timeout.ms, so the broker exits"
                 .to_string();
-            let log_dir =
-                self.replicas.logs.dirs.offline().next().map(|log_dir| log_dir.path.clone()).unwrap_or_default();
+            let log_dir = self
+                .replicas
+                .logs
+                .dirs
+                .offline()
+                .next()
+                .map(|log_dir| log_dir.path.clone())
+                .unwrap_or_default();
             cx.out.note(Note::LogDirFailed { log_dir, error });
             self.lifecycle.failure_due = None;
             self.lifecycle.stage = BrokerState::Stopping;
@@ -254,16 +290,21 @@ impl Broker {
     fn start_serving(&mut self, cx: &mut Context<'_>) {
         self.lifecycle.stage = BrokerState::Serving;
         for (number, listener) in (0..).zip(&self.metadata.config.listeners) {
-            cx.out.emit(EffectKind::Listen { listener: ListenerId(number), address: listener.address.clone() });
+            cx.out
+                .emit(EffectKind::Listen { listener: ListenerId(number), address: listener.address.clone() });
         }
-        cx.out.note(Note::Serving { broker_epoch: self.lifecycle.broker_epoch });
+        cx.out
+            .note(Note::Serving { broker_epoch: self.lifecycle.broker_epoch });
     }
 
     /// Starts the shutdown, as on SIGTERM. A second call skips the rest of the controlled shutdown, which cannot finish
     /// without a controller quorum.
     pub fn begin_shutdown(&mut self, cx: &mut Context<'_>, call: CallId) {
         self.lifecycle.shutdown.get_or_insert(call);
-        let is_controlled = self.metadata.config.get(broker_key!("controlled.shutdown.enable" as bool));
+        let is_controlled = self
+            .metadata
+            .config
+            .get(broker_key!("controlled.shutdown.enable" as bool));
         if is_controlled && self.lifecycle.stage == BrokerState::Serving {
             self.lifecycle.stage = BrokerState::ControlledShutdown;
             self.lifecycle.shutdown_due = Some(cx.now() + SHUTDOWN_TIMEOUT);

@@ -36,21 +36,33 @@ impl MetadataCache {
 
     /// Fails with UNKNOWN_TOPIC_OR_PARTITION unless the partition exists.
     pub fn partition_key(&self, topic: &str, index: i32) -> Result<PartitionKey, ErrorCode> {
-        let topic = self.image.topic(topic).filter(|topic| topic.partitions.contains_key(&index));
-        topic.map(|topic| (topic.id, index)).ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
+        let topic = self
+            .image
+            .topic(topic)
+            .filter(|topic| topic.partitions.contains_key(&index));
+        topic
+            .map(|topic| (topic.id, index))
+            .ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
     }
 
     /// The unfenced broker that leads a partition.
     pub fn leader(&self, topic: &str, index: i32) -> Result<i32, ErrorCode> {
         let partition = self.image.topic(topic).and_then(|topic| topic.partitions.get(&index));
-        let leader = self.image.brokers.get(&partition.ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?.leader);
-        leader.filter(|broker| !broker.fenced).map(|broker| broker.broker_id).ok_or(ErrorCode::LEADER_NOT_AVAILABLE)
+        let leader = self
+            .image
+            .brokers
+            .get(&partition.ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?.leader);
+        leader
+            .filter(|broker| !broker.fenced)
+            .map(|broker| broker.broker_id)
+            .ok_or(ErrorCode::LEADER_NOT_AVAILABLE)
     }
 
     /// The broker that coordinates a group or a transactional id.
     pub fn coordinator(&self, topic: InternalTopic, key: &str) -> Result<i32, ErrorCode> {
         let index = topic.partition_for(key, &self.image, &self.config);
-        self.leader(topic.name(), index).or(Err(ErrorCode::COORDINATOR_NOT_AVAILABLE))
+        self.leader(topic.name(), index)
+            .or(Err(ErrorCode::COORDINATOR_NOT_AVAILABLE))
     }
 
     /// A broker's address for clients of `listener`: that of its listener with the same name. If this node registered
@@ -59,7 +71,11 @@ impl MetadataCache {
         if let Some(address) = self.forwarded.get(&(listener, broker.broker_id)) {
             return Some(address.clone());
         }
-        let name = self.config.listeners.get(usize::try_from(listener.0).ok()?).map(|listener| &listener.name)?;
+        let name = self
+            .config
+            .listeners
+            .get(usize::try_from(listener.0).ok()?)
+            .map(|listener| &listener.name)?;
         let registered = broker.listeners.get(name)?;
         if broker.broker_id == self.config.node_id && registered.port == 0 {
             return Some(self.bound.get(&listener).unwrap_or(registered).clone());
@@ -74,7 +90,12 @@ impl MetadataCache {
     }
 
     pub fn inter_broker_address(&self, id: i32) -> Option<Address> {
-        self.image.brokers.get(&id)?.listeners.get(&self.config.inter_broker_listener_name).cloned()
+        self.image
+            .brokers
+            .get(&id)?
+            .listeners
+            .get(&self.config.inter_broker_listener_name)
+            .cloned()
     }
 
     /// Whether a broker is unfenced and has an address for clients of `listener`.
@@ -87,9 +108,14 @@ impl MetadataCache {
     pub fn offline_replicas(&self, partition: &PartitionRegistration, listener: ListenerId) -> Vec<i32> {
         let has_disk = |id: i32| {
             let broker = self.image.brokers.get(&id);
-            partition.directory(id).zip(broker).is_none_or(|(log_dir, broker)| broker.has_online_dir(log_dir))
+            partition
+                .directory(id)
+                .zip(broker)
+                .is_none_or(|(log_dir, broker)| broker.has_online_dir(log_dir))
         };
         let replicas = partition.replicas.iter().copied();
-        replicas.filter(|id| !self.is_reachable(*id, listener) || !has_disk(*id)).collect()
+        replicas
+            .filter(|id| !self.is_reachable(*id, listener) || !has_disk(*id))
+            .collect()
     }
 }

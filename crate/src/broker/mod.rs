@@ -138,7 +138,8 @@ impl Broker {
                     self.controller.call(&body, ControllerCall::AlterPartition, cause)
                 }
                 ReplicaRequest::AssignReplicasToDirs(body) => {
-                    self.controller.call(&body, ControllerCall::AssignReplicasToDirs, cause)
+                    self.controller
+                        .call(&body, ControllerCall::AssignReplicasToDirs, cause)
                 }
             }
         }
@@ -161,14 +162,17 @@ impl Broker {
             ControllerCall::Forwarded(request) => self.connections.respond_frame(&mut cx, request, response.frame),
             ControllerCall::AlterConfigs(call) => configs_altered(&mut self.connections, &mut cx, call, &response),
             ControllerCall::AutoCreate { topic } => {
-                self.controller.auto_create_finished(&mut cx.out, topic, response.read())
+                self.controller
+                    .auto_create_finished(&mut cx.out, topic, response.read())
             }
             ControllerCall::ProducerIds => self.coordinators.on_producer_ids(response.read()),
             ControllerCall::AlterPartition => {
-                self.replicas.handle_alter_partition_response(&mut cx, &self.metadata.image, response.read())
+                self.replicas
+                    .handle_alter_partition_response(&mut cx, &self.metadata.image, response.read())
             }
             ControllerCall::AssignReplicasToDirs => {
-                self.replicas.handle_assignments_response(&mut cx, &self.metadata.image, response.read().as_ref())
+                self.replicas
+                    .handle_assignments_response(&mut cx, &self.metadata.image, response.read().as_ref())
             }
         }
     }

@@ -55,13 +55,15 @@ impl Broker {
                 Change::Broker(_) | Change::Nothing => {}
             }
         }
-        cx.out.note(Note::MetadataCommitted { offset: self.metadata.image.end_offset });
+        cx.out
+            .note(Note::MetadataCommitted { offset: self.metadata.image.end_offset });
         for id in created_topics {
             if let Some(topic) = self.metadata.image.topic_by_id(id)
                 && self.lifecycle.is_publishing
             {
                 let partitions = topic.partitions.len() as i32;
-                cx.out.note(Note::TopicCreated { topic: topic.name.clone(), partitions });
+                cx.out
+                    .note(Note::TopicCreated { topic: topic.name.clone(), partitions });
             }
         }
         if self.lifecycle.is_publishing {
@@ -75,11 +77,18 @@ impl Broker {
     pub fn apply_snapshot(&mut self, cx: &mut Context<'_>, end_offset: i64, records: &[Arc<MetadataRecord>]) {
         self.metadata.image = MetadataImage::of_snapshot(end_offset, records);
         self.coordinators.is_metadata_changed = true;
-        self.replicas.reconfigure(cx, &self.metadata.image, BROKER_RESOURCE, "");
+        self.replicas
+            .reconfigure(cx, &self.metadata.image, BROKER_RESOURCE, "");
         if !self.lifecycle.is_publishing {
             return self.begin_publishing(cx);
         }
-        let all = self.replicas.partitions().keys().copied().chain(self.all_partitions()).collect();
+        let all = self
+            .replicas
+            .partitions()
+            .keys()
+            .copied()
+            .chain(self.all_partitions())
+            .collect();
         self.publish(cx, &all);
     }
 
@@ -87,8 +96,9 @@ impl Broker {
     /// or renamed as a stray.
     pub fn publish_all(&mut self, cx: &mut Context<'_>) {
         self.replicas.logs.remove_strays(cx, &self.metadata.image);
-        let assigned =
-            self.all_partitions().filter(|key| is_replica(&self.metadata.image, self.metadata.config.node_id, *key));
+        let assigned = self
+            .all_partitions()
+            .filter(|key| is_replica(&self.metadata.image, self.metadata.config.node_id, *key));
         // On a new disk there may be thousands of logs to create.
         let (loaded, mut new): (Vec<_>, Vec<_>) = assigned.partition(|key| self.replicas.logs.is_loaded(*key));
         let later = new.split_off(new.len().min(LOGS_PER_SLICE));
@@ -99,7 +109,11 @@ impl Broker {
     }
 
     fn all_partitions(&self) -> impl Iterator<Item = PartitionKey> {
-        self.metadata.image.topics.values().flat_map(|topic| topic.partitions.keys().map(|index| (topic.id, *index)))
+        self.metadata
+            .image
+            .topics
+            .values()
+            .flat_map(|topic| topic.partitions.keys().map(|index| (topic.id, *index)))
     }
 
     /// Queues the changed partitions, and starts to apply their metadata.
@@ -149,7 +163,8 @@ impl Broker {
             left -= 1;
             self.note_partition_change(cx, key);
             let is_shutting_down = self.lifecycle.stage == BrokerState::ControlledShutdown;
-            self.replicas.update_partition(cx, &self.metadata.image, key, is_shutting_down);
+            self.replicas
+                .update_partition(cx, &self.metadata.image, key, is_shutting_down);
             self.shares.on_partition_change(&self.replicas, key);
             needs_assignment |= self.replicas.needs_assignment(&self.metadata.image, key);
         }

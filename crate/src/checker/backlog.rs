@@ -32,12 +32,17 @@ impl Backlog {
 
         let mut sends = Vec::new();
         for copy in copies.clone() {
-            sends.extend(originals.iter().map(|original| Control::Send {
-                client: producer.to_owned(),
-                topic: original.record.partition.topic.clone(),
-                key: original.key.as_ref().map(|key| String::from_utf8_lossy(key).into_owned()),
-                value: Some(numbered(&original.record.value, copy)),
-                partition: Some(original.record.partition.partition),
+            sends.extend(originals.iter().map(|original| {
+                Control::Send {
+                    client: producer.to_owned(),
+                    topic: original.record.partition.topic.clone(),
+                    key: original
+                        .key
+                        .as_ref()
+                        .map(|key| String::from_utf8_lossy(key).into_owned()),
+                    value: Some(numbered(&original.record.value, copy)),
+                    partition: Some(original.record.partition.partition),
+                }
             }));
         }
 

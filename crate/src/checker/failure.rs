@@ -66,13 +66,21 @@ impl Failure {
         let (steps, last_fault) = (&trial.trace.steps, trial.points.last());
         let repeated = trial.trace.repeated_step(REPEATS_MAX);
         let call = match last_fault {
-            Some(point) => [&point.step, &point.previous].into_iter().flatten().find_map(Step::call),
+            Some(point) => [&point.step, &point.previous]
+                .into_iter()
+                .flatten()
+                .find_map(Step::call),
             None => repeated.and_then(|(step, _)| step.call()),
         };
-        let call =
-            call.or(concerned).or_else(|| steps.iter().rev().filter(|it| it.concerns(item)).find_map(Step::call));
+        let call = call
+            .or(concerned)
+            .or_else(|| steps.iter().rev().filter(|it| it.concerns(item)).find_map(Step::call));
         let is_named = matches!(problem, Problem::Unmet(Unmet::Requirement { item: named, .. }) if item == Some(named));
-        let mut causes: Vec<_> = trial.points.iter().map(|point| cause(point, item, is_named)).collect();
+        let mut causes: Vec<_> = trial
+            .points
+            .iter()
+            .map(|point| cause(point, item, is_named))
+            .collect();
         if let ([first, second], Some(point)) = (causes.as_mut_slice(), last_fault) {
             // The first cause may name another item, so "it" would be ambiguous.
             let later = message!("check-later", cause = cause(point, item, false));
@@ -91,10 +99,19 @@ impl Failure {
         causes.extend(feedback);
         causes.extend(trial.trace.has_zombie(&trial.lab).then(|| message!("check-zombie")));
         let begun = trial.lab.begun().unwrap_or_default();
-        let own = call.map(|call| call.at).or(steps.last().map(|step| step.at)).unwrap_or(trial.trace.active_at);
+        let own = call
+            .map(|call| call.at)
+            .or(steps.last().map(|step| step.at))
+            .unwrap_or(trial.trace.active_at);
         let at = trial.before_fault.map_or(own, |(_, at)| at);
-        let knob = round.choice.clone().map(|(name, it)| Entry::from_start(UserAction::Knob { name, value: it.value }));
-        let owner = last_fault.map(|point| point.owner).or(trial.trace.owners().next()).unwrap_or(0);
+        let knob = round
+            .choice
+            .clone()
+            .map(|(name, it)| Entry::from_start(UserAction::Knob { name, value: it.value }));
+        let owner = last_fault
+            .map(|point| point.owner)
+            .or(trial.trace.owners().next())
+            .unwrap_or(0);
         Ok(Failure {
             problem: described.unwrap_or_else(|| describe(problem)),
             causes,
@@ -102,7 +119,11 @@ impl Failure {
             exception: exception(trial),
             faults: trial.points.iter().map(|point| point.fault).collect(),
             line: call.map(|call| call.line),
-            actions: knob.iter().chain(&journal(trial, &round.experiment)?).map(Entry::to_string).collect(),
+            actions: knob
+                .iter()
+                .chain(&journal(trial, &round.experiment)?)
+                .map(Entry::to_string)
+                .collect(),
             program: trial.name_of(owner).clone(),
             us: since(begun, at),
             event: trial.before_fault.map(|(event, _)| event),
@@ -112,17 +133,29 @@ impl Failure {
 
 fn history(Round { trial, baseline, .. }: &Round, items: &[String]) -> Vec<Message> {
     let Some(item) = items.first() else { return Vec::new() };
-    let known = [&trial.trace.history, baseline].into_iter().map(|run| run.sources_of(item)).find(|it| !it.is_empty());
+    let known = [&trial.trace.history, baseline]
+        .into_iter()
+        .map(|run| run.sources_of(item))
+        .find(|it| !it.is_empty());
     let sources = known.unwrap_or_else(|| Vec::from_iter(find_record(&trial.lab, &trial.trace, item)));
     let name_of = |owner| (trial.trace.owners().count() > 1).then(|| trial.name_of(owner).clone());
-    let is_sent = trial.trace.steps.iter().any(|step| step.kind == StepKind::Send && step.concerns(Some(item)));
+    let is_sent = trial
+        .trace
+        .steps
+        .iter()
+        .any(|step| step.kind == StepKind::Send && step.concerns(Some(item)));
     let setting = weakening_setting(trial).filter(|_| is_sent && !trial.points.is_empty());
-    setting.into_iter().chain(trial.trace.history.describe(&Subject { items, sources }, &name_of)).collect()
+    setting
+        .into_iter()
+        .chain(trial.trace.history.describe(&Subject { items, sources }, &name_of))
+        .collect()
 }
 
 /// The one by which the program's producer gives up a guarantee of Kafka's defaults.
 fn weakening_setting(trial: &Trial) -> Option<Message> {
-    let mut configs = trial.clients().filter_map(|client| trial.lab.running_client(client)?.producer_config());
+    let mut configs = trial
+        .clients()
+        .filter_map(|client| trial.lab.running_client(client)?.producer_config());
     let config = configs.find(|config| !config.idempotence)?;
     Some(match (config.acks, config.retries) {
         (0, _) => message!("history-acks-0"),
@@ -138,7 +171,9 @@ fn feedback_loop(trial @ Trial { lab, trace, .. }: &Trial) -> Option<Message> {
     let far = positions.filter(|(_, offset)| offset.is_some_and(|offset| offset > REPEATS_MAX as i64));
     let read = Vec::from_iter(far.map(|(partition, _)| partition.topic));
     let written = trace.steps.iter().flat_map(|step| step.kind.topics());
-    let topic = written.filter_map(|id| lab.metadata()?.topic_by_id(id)).find(|topic| read.contains(&topic.name))?;
+    let topic = written
+        .filter_map(|id| lab.metadata()?.topic_by_id(id))
+        .find(|topic| read.contains(&topic.name))?;
     Some(message!("check-reads-own-records", topic = excerpt(&topic.name)))
 }
 
@@ -154,10 +189,25 @@ pub(super) fn uncaught(trial: &Trial) -> Option<Message> {
 
 fn exception(trial: &Trial) -> Option<Message> {
     // The exit status after a signal is no error.
-    let is_signalled = trial.points.iter().any(|point| point.fault == ExerciseFault::Shutdown);
+    let is_signalled = trial
+        .points
+        .iter()
+        .any(|point| point.fault == ExerciseFault::Shutdown);
     uncaught(trial)
-        .or_else(|| trial.instances().find_map(|instance| instance.last_error).filter(|_| !is_signalled).cloned())
-        .or_else(|| trial.trace.task_failure.as_ref().map(|exception| message!("check-task-failed", exception)))
+        .or_else(|| {
+            trial
+                .instances()
+                .find_map(|instance| instance.last_error)
+                .filter(|_| !is_signalled)
+                .cloned()
+        })
+        .or_else(|| {
+            trial
+                .trace
+                .task_failure
+                .as_ref()
+                .map(|exception| message!("check-task-failed", exception))
+        })
 }
 
 fn describe(problem: &Problem) -> Message {
@@ -190,7 +240,11 @@ fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
     let has_response = step.is_none_or(|step| !matches!(step.kind, StepKind::Produce { has_response: false, .. }));
     let record = excerpt(step.and_then(|step| step.items.first()).map_or("", String::as_str));
     let steps = [step, point.previous.as_ref()];
-    let is_alone = is_named && steps.iter().flatten().all(|step| step.concerns(item) || step.items.is_empty());
+    let is_alone = is_named
+        && steps
+            .iter()
+            .flatten()
+            .all(|step| step.concerns(item) || step.items.is_empty());
     let [step, previous] = steps.map(|step| step.map(|step| phrase(step, item, is_alone)));
     let Some(step) = step else {
         return match point.variation {
@@ -238,7 +292,9 @@ fn phrase(step: &Step, item: Option<&str>, is_alone: bool) -> Message {
         _ if step.kind.commits_offsets() => message!("check-offsets"),
         first => message!("check-item", item = excerpt(first.map_or("", String::as_str))),
     };
-    let who = step.line.map_or_else(|| message!("check-the-program"), |line| message!("check-line", line));
+    let who = step
+        .line
+        .map_or_else(|| message!("check-the-program"), |line| message!("check-line", line));
     match &step.kind {
         StepKind::Handle { .. } => message!("check-step-handle", who, what),
         StepKind::Write { table, value: Some(_) } => message!("check-step-write", who, what, table = excerpt(table)),
@@ -272,7 +328,9 @@ fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<Entry>, Ru
         };
         run.set_horizon(TimePosition { us, events });
         while run.advance() {}
-        let intervention = run.locate(&placement).filter(|_| run.lab().world().trace_hash().value() == trace_hash);
+        let intervention = run
+            .locate(&placement)
+            .filter(|_| run.lab().world().trace_hash().value() == trace_hash);
         run.act(intervention.ok_or(ReplayDiverged { branch: 0, ordinal })?);
     }
     Ok(run.entries())

@@ -69,20 +69,28 @@ impl FrameFaults {
             }
             // A program that sleeps between its sends must still have the batch in its retries when it sends the next.
             _ => {
-                let last_send = point.run.iter().rfind(|step| step.kind == StepKind::Send).map_or(point.at, |it| it.at);
+                let last_send = point
+                    .run
+                    .iter()
+                    .rfind(|step| step.kind == StepKind::Send)
+                    .map_or(point.at, |it| it.at);
                 let remaining = last_send.max(point.at).since(point.at);
                 (ErrorCode::NOT_ENOUGH_REPLICAS, Some(point.at + LONG_FAULT.min(remaining + remaining)))
             }
         };
         if let Some((topic, value)) = step.kind.topics().next().zip(step.items.first().cloned()) {
             // It outlasts one restart, because a program may recover with other code.
-            self.refusals.push(Refusal { topic, value, error, failures: 0, starts_max: starts + 1, until });
+            self.refusals
+                .push(Refusal { topic, value, error, failures: 0, starts_max: starts + 1, until });
         }
     }
 
     /// The value of a record that is rejected permanently, and that the program does not stop sending.
     pub fn endless_retry(&self) -> Option<&String> {
-        self.refusals.iter().find(|refusal| refusal.failures > FAILURES_MAX).map(|refusal| &refusal.value)
+        self.refusals
+            .iter()
+            .find(|refusal| refusal.failures > FAILURES_MAX)
+            .map(|refusal| &refusal.value)
     }
 
     /// `requests` are the program's in this event.
@@ -96,7 +104,11 @@ impl FrameFaults {
                     action: FrameAction::CutAfter(CONNECTION_CLOSES_AFTER),
                     is_repeat: false,
                 });
-            } else if let Some(refusal) = self.refusals.iter_mut().rfind(|refusal| refusal.applies_to(step, starts)) {
+            } else if let Some(refusal) = self
+                .refusals
+                .iter_mut()
+                .rfind(|refusal| refusal.applies_to(step, starts))
+            {
                 affected.push(Affected {
                     write,
                     action: FrameAction::Error(refusal.error.0),

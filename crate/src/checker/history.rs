@@ -110,10 +110,16 @@ impl History {
 
     /// The process's last poll has stopped at this offset.
     pub fn unread(&mut self, owner: usize, partition: &TopicPartition, offset: i64) {
-        let last =
-            self.entries.iter_mut().rfind(|it| it.owner == owner && matches!(it.incident, Incident::Polled { .. }));
+        let last = self
+            .entries
+            .iter_mut()
+            .rfind(|it| it.owner == owner && matches!(it.incident, Incident::Polled { .. }));
         if let Some(Entry { incident: Incident::Polled { records, returned }, .. }) = last.map(Arc::make_mut) {
-            *returned = records.iter().take(*returned).take_while(|record| !record.is_from(partition, offset)).count();
+            *returned = records
+                .iter()
+                .take(*returned)
+                .take_while(|record| !record.is_from(partition, offset))
+                .count();
         }
     }
 
@@ -131,7 +137,10 @@ impl History {
     }
 
     fn committed_offset(&self, partition: &TopicPartition) -> i64 {
-        self.committed.iter().find(|(of, _)| of == partition).map_or(0, |(_, offset)| *offset)
+        self.committed
+            .iter()
+            .find(|(of, _)| of == partition)
+            .map_or(0, |(_, offset)| *offset)
     }
 
     /// Whether a `poll` has returned the record to the program.
@@ -143,7 +152,9 @@ impl History {
     }
 
     pub fn is_committed(&self, item: &str) -> bool {
-        self.sources_of(item).iter().any(|record| record.offset < self.committed_offset(&record.partition))
+        self.sources_of(item)
+            .iter()
+            .any(|record| record.offset < self.committed_offset(&record.partition))
     }
 
     /// The fetched record with this value. Otherwise the likely ones of the last poll before the program first wrote the item.
@@ -227,11 +238,18 @@ impl Sentence {
 fn shortened(sentences: &[Sentence]) -> Vec<Message> {
     let (start, rest) = sentences.split_at(sentences.len().min(SENTENCES_MAX / 2));
     let (middle, end) = rest.split_at(rest.len().saturating_sub(SENTENCES_MAX / 2));
-    let middle = middle.chunk_by(|one, other| !one.is_fault && !other.is_fault).map(|part| match part {
-        [only] => only.message(),
-        _ => message!("history-more", count = part.len()),
-    });
-    start.iter().map(Sentence::message).chain(middle).chain(end.iter().map(Sentence::message)).collect()
+    let middle = middle
+        .chunk_by(|one, other| !one.is_fault && !other.is_fault)
+        .map(|part| match part {
+            [only] => only.message(),
+            _ => message!("history-more", count = part.len()),
+        });
+    start
+        .iter()
+        .map(Sentence::message)
+        .chain(middle)
+        .chain(end.iter().map(Sentence::message))
+        .collect()
 }
 
 /// What a history is about.
@@ -255,7 +273,11 @@ impl Subject<'_> {
     /// What a process does right after it has met the subject, and that misses it: a commit that stops one short, or
     /// a send of other bytes after `poll` has thrown.
     fn near_miss(&self, incident: &Incident, owner: usize, earlier: &[Arc<Entry>]) -> Option<Message> {
-        let mut own = earlier.iter().rev().filter(|entry| entry.owner == owner).map(|entry| &entry.incident);
+        let mut own = earlier
+            .iter()
+            .rev()
+            .filter(|entry| entry.owner == owner)
+            .map(|entry| &entry.incident);
         match incident {
             Incident::Committed { partition, to, is_in_transaction: false, .. } => {
                 let what = self.sources_in(partition, *to..to.saturating_add(1))?;
@@ -279,7 +301,10 @@ impl Subject<'_> {
     }
 
     fn sources_in(&self, partition: &TopicPartition, offsets: std::ops::Range<i64>) -> Option<Message> {
-        let within = self.sources.iter().filter(|it| it.partition == *partition && offsets.contains(&it.offset));
+        let within = self
+            .sources
+            .iter()
+            .filter(|it| it.partition == *partition && offsets.contains(&it.offset));
         named(&mut within.map(|record| &record.value))
     }
 
@@ -296,7 +321,9 @@ impl Subject<'_> {
                 )
             }
             Incident::Polled { records, returned } => {
-                let own = records[..*returned].iter().filter(|record| self.sources.contains(record));
+                let own = records[..*returned]
+                    .iter()
+                    .filter(|record| self.sources.contains(record));
                 message!("history-polled", what = named(&mut own.map(|record| &record.value))?)
             }
             Incident::Positioned(partition, offset) => {
@@ -375,11 +402,21 @@ fn place(of: &TopicPartition, offset: i64) -> Message {
 /// A value that is made from a record often ends as that does, as `invoice-31` and `order-31` do.
 fn most_similar(records: &[Record], item: &str) -> Vec<Record> {
     let similarity = |record: &Record| {
-        let shared = record.value.bytes().rev().zip(item.bytes().rev()).take_while(|(one, other)| one == other).count();
+        let shared = record
+            .value
+            .bytes()
+            .rev()
+            .zip(item.bytes().rev())
+            .take_while(|(one, other)| one == other)
+            .count();
         shared.saturating_sub(1)
     };
     let best = records.iter().map(similarity).max();
-    records.iter().filter(|record| Some(similarity(record)) == best).cloned().collect()
+    records
+        .iter()
+        .filter(|record| Some(similarity(record)) == best)
+        .cloned()
+        .collect()
 }
 
 /// The first few different ones. `None` if there is none.

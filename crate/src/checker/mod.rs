@@ -74,7 +74,9 @@ impl Checker {
     /// `text` replaces the exercise's starter.
     pub fn new(mut data_sets: Vec<DataSet>, text: &str) -> Result<Checker, CheckError> {
         for DataSet { experiment, exercise, .. } in &mut data_sets {
-            experiment.replace_java(&exercise.client, text).map_err(CheckError::Compile)?;
+            experiment
+                .replace_java(&exercise.client, text)
+                .map_err(CheckError::Compile)?;
         }
         let first = data_sets.first().ok_or(CheckError::NoExercise)?.clone();
         let round = Round::new(first, RoundKind::First).map_err(CheckError::Run)?;

@@ -47,10 +47,13 @@ impl Situation {
 /// Whether the run has no step that writes to the same topics, or that does the same on the same line.
 fn is_new(step: &Step, run: &[Step]) -> bool {
     match step.kind {
-        StepKind::Produce { .. } => {
-            step.kind.topics().any(|topic| run.iter().flat_map(|it| it.kind.topics()).all(|known| known != topic))
-        }
-        _ => run.iter().all(|it| (it.line, it.kind.table()) != (step.line, step.kind.table())),
+        StepKind::Produce { .. } => step
+            .kind
+            .topics()
+            .any(|topic| run.iter().flat_map(|it| it.kind.topics()).all(|known| known != topic)),
+        _ => run
+            .iter()
+            .all(|it| (it.line, it.kind.table()) != (step.line, step.kind.table())),
     }
 }
 
@@ -99,14 +102,19 @@ impl Pairs {
             (next, situation)
         });
         let index = self.singles.partition_point(|other| other.point.fault <= first.fault);
-        self.singles.insert(index, Single { point: first.clone(), following: following.collect() });
+        self.singles
+            .insert(index, Single { point: first.clone(), following: following.collect() });
     }
 
     /// `steps` are those of the run in which `first` has passed. An error handler or a rebalance listener may have
     /// committed records that are still in work, so the crash comes there. Without such a place, the first rebalance
     /// gets a crash after the next commit, or else at its end.
     pub fn add_following_crash(&mut self, first: &Point, steps: &Arc<[Step]>) {
-        let chosen = self.following_crashes.iter().filter(|pair| pair[0].fault == first.fault).count();
+        let chosen = self
+            .following_crashes
+            .iter()
+            .filter(|pair| pair[0].fault == first.fault)
+            .count();
         if chosen == FOLLOWING_CRASHES_MAX {
             return;
         }
@@ -116,8 +124,11 @@ impl Pairs {
         let usual = crashes.iter().find(|crash| crash.follows_commit()).or(crashes.last());
         let early = crashes.iter().find(|crash| crash.is_after_its_commit());
         if let Some(crash) = early.or(usual.filter(|_| is_first_rebalance)) {
-            let index = self.following_crashes.partition_point(|pair| pair[0].fault <= first.fault);
-            self.following_crashes.insert(index, vec![first.clone(), crash.clone()]);
+            let index = self
+                .following_crashes
+                .partition_point(|pair| pair[0].fault <= first.fault);
+            self.following_crashes
+                .insert(index, vec![first.clone(), crash.clone()]);
         }
     }
 

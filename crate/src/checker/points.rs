@@ -65,7 +65,10 @@ impl Variation {
             Variation::LongFailover => first_of_each_topic(usual),
             _ => sample(usual, 1),
         };
-        points.into_iter().map(|point| Point { variation: Some(self), ..point }).collect()
+        points
+            .into_iter()
+            .map(|point| Point { variation: Some(self), ..point })
+            .collect()
     }
 }
 
@@ -125,7 +128,9 @@ impl Point {
     }
 
     pub fn duration_max(&self) -> Duration {
-        self.variation.and_then(Variation::long_duration).unwrap_or(self.fault.duration_max())
+        self.variation
+            .and_then(Variation::long_duration)
+            .unwrap_or(self.fault.duration_max())
     }
 
     /// The long form of a short fault is not, because a second fault could then make a send expire.
@@ -137,7 +142,9 @@ impl Point {
 /// In the order of their steps. Of more than `limit`, it takes an even sample.
 pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) -> Vec<Point> {
     let is_repeat = |step: &Step| {
-        let mut earlier = steps.iter().filter(|it| it.at < step.at && it.kind.topics().eq(step.kind.topics()));
+        let mut earlier = steps
+            .iter()
+            .filter(|it| it.at < step.at && it.kind.topics().eq(step.kind.topics()));
         earlier.any(|it| it.concerns(step.items.first().map(String::as_str)))
     };
     let applies = |step: &Step| match (fault, &step.kind) {
@@ -155,7 +162,10 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
         _ => false,
     };
     let point = |at, owner, step| {
-        let previous = steps.iter().rfind(|earlier| earlier.owner == owner && earlier.at < at).cloned();
+        let previous = steps
+            .iter()
+            .rfind(|earlier| earlier.owner == owner && earlier.at < at)
+            .cloned();
         Point { fault, variation: None, at, owner, step, previous, run: Arc::clone(steps) }
     };
     let at = |step: &Step| match step.kind {
@@ -166,8 +176,11 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
         }
         _ => step.at,
     };
-    let mut points: Vec<_> =
-        steps.iter().filter(|step| applies(step)).map(|step| point(at(step), step.owner, Some(step.clone()))).collect();
+    let mut points: Vec<_> = steps
+        .iter()
+        .filter(|step| applies(step))
+        .map(|step| point(at(step), step.owner, Some(step.clone())))
+        .collect();
     if fault == ExerciseFault::Crash {
         points.extend(steps.last().map(|last| point(right_after(last.at), last.owner, None)));
     }
@@ -175,7 +188,10 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
         points.dedup_by_key(|point| (point.at, point.owner));
     }
     let variations = Variation::of(fault).map(|variation| variation.points(&points));
-    sample(&points, limit).into_iter().chain(variations.into_iter().flatten()).collect()
+    sample(&points, limit)
+        .into_iter()
+        .chain(variations.into_iter().flatten())
+        .collect()
 }
 
 /// The instant of a point whose fault acts only after `event`. A fault may act one `LEAD` before its point.
@@ -185,13 +201,23 @@ fn right_after(event: Instant) -> Instant {
 
 pub(super) fn sample(points: &[Point], limit: usize) -> Vec<Point> {
     let kept = spread(points.len(), limit);
-    points.iter().enumerate().filter(|(index, _)| kept.contains(index)).map(|(_, point)| point.clone()).collect()
+    points
+        .iter()
+        .enumerate()
+        .filter(|(index, _)| kept.contains(index))
+        .map(|(_, point)| point.clone())
+        .collect()
 }
 
 fn first_of_each_topic(points: &[Point]) -> Vec<Point> {
     let mut seen = BTreeSet::new();
-    let is_first =
-        |point: &&Point| point.step.iter().flat_map(|step| step.kind.topics()).any(|topic| seen.insert(topic));
+    let is_first = |point: &&Point| {
+        point
+            .step
+            .iter()
+            .flat_map(|step| step.kind.topics())
+            .any(|topic| seen.insert(topic))
+    };
     points.iter().filter(is_first).cloned().collect()
 }
 

@@ -69,7 +69,9 @@ impl State<'_> {
         Ok(match condition {
             Condition::AllIn { items, within } | Condition::NoneIn { items, within } => {
                 let (within, is_forbidden) = (self.items(within)?, matches!(condition, Condition::NoneIn { .. }));
-                self.items(items)?.into_iter().find(|item| within.contains(item) == is_forbidden)
+                self.items(items)?
+                    .into_iter()
+                    .find(|item| within.contains(item) == is_forbidden)
             }
             Condition::NoDuplicates(items) => {
                 let items = self.items(items)?;
@@ -81,11 +83,16 @@ impl State<'_> {
             }
             Condition::InOrder { items, topic } => first_out_of_order(self.items(items)?, &self.records(topic)?),
             Condition::Committed { group, topic } => {
-                let offsets =
-                    groups(self.lab).into_iter().filter(|known| known.id == *group).flat_map(|known| known.offsets);
+                let offsets = groups(self.lab)
+                    .into_iter()
+                    .filter(|known| known.id == *group)
+                    .flat_map(|known| known.offsets);
                 let offsets: Vec<_> = offsets.collect();
                 let committed = |record: &Record| offsets.iter().find(|of| of.partition == record.partition)?.committed;
-                self.records(topic)?.into_iter().find(|it| committed(it) <= Some(it.offset)).map(|record| record.value)
+                self.records(topic)?
+                    .into_iter()
+                    .find(|it| committed(it) <= Some(it.offset))
+                    .map(|record| record.value)
             }
             Condition::Row { table, key, value } => {
                 let rows = self.lab.programs().measures().tables.get(table).into_iter().flatten();
@@ -95,7 +102,10 @@ impl State<'_> {
             Condition::Copies { topic, from } => {
                 let originals = self.read(from)?;
                 let is_copy = |stored: &Stored| originals.iter().any(|original| stored.is_copy_of(original));
-                self.read(topic)?.into_iter().find(|stored| !is_copy(stored)).map(|stored| stored.record.value)
+                self.read(topic)?
+                    .into_iter()
+                    .find(|stored| !is_copy(stored))
+                    .map(|stored| stored.record.value)
             }
             Condition::PollsWithin(most) => (peak > most.0).then(|| (peak / 1000).to_string()),
             Condition::UnhandledAtMost(most) => (peak > *most as u64).then(|| peak.to_string()),
@@ -113,8 +123,10 @@ impl State<'_> {
         items.extend(rows.map(|(key, _)| key.clone()));
         items.extend(self.trace.handled.iter().filter(|_| *handled).cloned());
         let is_tested = |name: &str| self.trace.owners().any(|owner| clients[owner].name == name);
-        let sends =
-            measures.sends.iter().filter(|sent| *acknowledged && sent.acked().is_some() && is_tested(&sent.client));
+        let sends = measures
+            .sends
+            .iter()
+            .filter(|sent| *acknowledged && sent.acked().is_some() && is_tested(&sent.client));
         items.extend(sends.map(|sent| sent.value.to_string()));
         Ok(items)
     }
@@ -122,19 +134,34 @@ impl State<'_> {
     /// What a `read_committed` consumer gets, partition by partition.
     fn read(&self, topic: &str) -> Read<Vec<Stored>> {
         let (lab, mut all) = (self.lab, Vec::new());
-        for partition in 0..lab.topics().iter().find(|known| known.name == topic).map_or(1, |known| known.partitions) {
+        for partition in 0..lab
+            .topics()
+            .iter()
+            .find(|known| known.name == topic)
+            .map_or(1, |known| known.partitions)
+        {
             let name = TopicPartition { topic: topic.to_owned(), partition };
-            let is_running =
-                |node: &i32| lab.servers().get(node).is_some_and(|it| lab.world().state(*it) == ProcessState::Running);
-            let leader = latest_leader(lab, topic, partition).map(|(node, _)| node).filter(is_running);
+            let is_running = |node: &i32| {
+                lab.servers()
+                    .get(node)
+                    .is_some_and(|it| lab.world().state(*it) == ProcessState::Running)
+            };
+            let leader = latest_leader(lab, topic, partition)
+                .map(|(node, _)| node)
+                .filter(is_running);
             let mut add = |it: crate::record::Record<'_>| {
                 all.push(Stored {
                     record: Record { partition: name.clone(), offset: it.offset, value: text_of(it.value) },
                     key: it.key.map(<[u8]>::to_vec),
-                    headers: it.headers().map(|(key, value)| (key.to_vec(), value.map(<[u8]>::to_vec))).collect(),
+                    headers: it
+                        .headers()
+                        .map(|(key, value)| (key.to_vec(), value.map(<[u8]>::to_vec)))
+                        .collect(),
                 });
             };
-            leader.and_then(|node| ReplicaLog::read_committed(lab, &name, node, &mut add)).ok_or(name)?;
+            leader
+                .and_then(|node| ReplicaLog::read_committed(lab, &name, node, &mut add))
+                .ok_or(name)?;
         }
         Ok(all)
     }
@@ -147,7 +174,11 @@ impl State<'_> {
     fn subjects(&self, condition: &Condition, item: &String) -> Read<Vec<String>> {
         Ok(match condition {
             Condition::InOrder { items, .. } => {
-                let earlier = self.items(items)?.into_iter().take_while(|earlier| earlier != item).last();
+                let earlier = self
+                    .items(items)?
+                    .into_iter()
+                    .take_while(|earlier| earlier != item)
+                    .last();
                 [item.clone()].into_iter().chain(earlier).collect()
             }
             Condition::Row { key, .. } => vec![key.clone()],
@@ -172,13 +203,20 @@ impl Stored {
 
 /// Those of all the experiment's topics.
 pub(super) fn stored_records(lab: &Lab, trace: &ProgramTrace) -> Vec<Stored> {
-    let topics = lab.experiment().topics.iter().filter_map(|topic| (State { lab, trace }).read(&topic.name).ok());
+    let topics = lab
+        .experiment()
+        .topics
+        .iter()
+        .filter_map(|topic| (State { lab, trace }).read(&topic.name).ok());
     topics.flatten().collect()
 }
 
 /// The first record with this value in the experiment's topics.
 pub(super) fn find_record(lab: &Lab, trace: &ProgramTrace, value: &str) -> Option<Record> {
-    stored_records(lab, trace).into_iter().map(|stored| stored.record).find(|record| record.value == value)
+    stored_records(lab, trace)
+        .into_iter()
+        .map(|stored| stored.record)
+        .find(|record| record.value == value)
 }
 
 /// The first item that is missing, in another partition than the first item, or ahead of the one before it.
@@ -188,6 +226,8 @@ fn first_out_of_order(items: Vec<String>, records: &[Record]) -> Option<String> 
         let mut copies = records.iter().filter(|record| record.value == *item);
         let Some(first) = copies.next() else { return true };
         copies.any(|copy| copy.partition != first.partition)
-            || previous.replace(first).is_some_and(|it| !first.is_from(&it.partition, it.offset))
+            || previous
+                .replace(first)
+                .is_some_and(|it| !first.is_from(&it.partition, it.offset))
     })
 }

@@ -144,7 +144,12 @@ impl Round {
     /// How many runs there may be from the current one on, with so many later rounds.
     #[cfg(target_arch = "wasm32")]
     pub fn runs_left(&self, later_rounds: usize) -> usize {
-        let sampled: usize = self.exercise.faults.iter().map(|fault| RoundKind::OtherData.points_max(*fault)).sum();
+        let sampled: usize = self
+            .exercise
+            .faults
+            .iter()
+            .map(|fault| RoundKind::OtherData.points_max(*fault))
+            .sum();
         let singles = if self.trial.points.is_empty() { sampled } else { self.untried.len() };
         1 + singles + self.pairs.left(self.kind == RoundKind::First) + later_rounds * (1 + sampled)
     }
@@ -159,8 +164,10 @@ impl Round {
         self.pairs.count_event();
         let (steps, status) = (self.trial.trace.steps.len(), self.trial.advance());
         if self.trial.trace.steps.len() > steps && self.trial.points.is_empty() {
-            self.commits_automatically |=
-                self.trial.consumers().any(|consumer| consumer.auto_commit.is_some() && !consumer.positions.is_empty());
+            self.commits_automatically |= self
+                .trial
+                .consumers()
+                .any(|consumer| consumer.auto_commit.is_some() && !consumer.positions.is_empty());
             self.keep_keyframe();
         }
         match status {
@@ -194,7 +201,13 @@ impl Round {
     pub fn start_next_run(&mut self, first_faults: &[ExerciseFault]) -> bool {
         let steps = self.trial.trace.steps.as_slice().into();
         let of_kind = |fault: &ExerciseFault| self.kind.points(*fault, &steps);
-        let all = || self.exercise.faults.iter().flat_map(of_kind).filter(|point| self.trial.can_inject(point));
+        let all = || {
+            self.exercise
+                .faults
+                .iter()
+                .flat_map(of_kind)
+                .filter(|point| self.trial.can_inject(point))
+        };
         match self.trial.points.as_slice() {
             [] => {
                 self.untried = in_order(all().collect(), first_faults);
@@ -209,7 +222,8 @@ impl Round {
             }
             [first] => {
                 if self.kind == RoundKind::First && first.is_paired() {
-                    self.pairs.add_single(first, all(), self.trial.trace.largest_poll > self.largest_poll);
+                    self.pairs
+                        .add_single(first, all(), self.trial.trace.largest_poll > self.largest_poll);
                 }
                 if self.kind != RoundKind::Backlog && self.exercise.faults.contains(&ExerciseFault::Crash) {
                     self.pairs.add_following_crash(first, &steps);
@@ -219,7 +233,9 @@ impl Round {
         }
         let single = self.untried.pop().map(|point| vec![point]);
         let Some(points) = single.or_else(|| self.pairs.take_next()) else { return false };
-        let earlier = self.keyframes.partition_point(|keyframe| keyframe.now() < points[0].begins());
+        let earlier = self
+            .keyframes
+            .partition_point(|keyframe| keyframe.now() < points[0].begins());
         self.trial =
             self.keyframes[earlier.saturating_sub(1)].with_faults(points, Arc::clone(&self.exercise), self.exits);
         true
@@ -231,7 +247,10 @@ fn in_order(points: Vec<Point>, first_faults: &[ExerciseFault]) -> Vec<Point> {
     let kinds = points.chunk_by(|one, other| one.fault == other.fault);
     let mut numbered = Vec::from_iter(kinds.flat_map(|kind| kind.iter().enumerate()));
     numbered.shared_sort_by_key(|(number, point)| {
-        let rank = first_faults.iter().position(|fault| *fault == point.fault).unwrap_or(usize::MAX);
+        let rank = first_faults
+            .iter()
+            .position(|fault| *fault == point.fault)
+            .unwrap_or(usize::MAX);
         let is_late = *number >= EARLY_POINTS && point.fault != ExerciseFault::Crash;
         // The long failover comes last, so that a program that fails at any expiry is told of the plain one.
         (rank, point.is(Variation::LongFailover), is_late)

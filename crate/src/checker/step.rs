@@ -74,8 +74,9 @@ impl StepKind {
     pub fn produce(request: &RequestFrame) -> Option<(StepKind, Vec<String>)> {
         let request = request.read::<ProduceRequest>()?;
         let topics = request.topic_data.iter();
-        let partitions =
-            topics.flat_map(|topic| topic.partition_data.iter().map(|it| (topic.topic_id, it.index))).collect();
+        let partitions = topics
+            .flat_map(|topic| topic.partition_data.iter().map(|it| (topic.topic_id, it.index)))
+            .collect();
         let (mut is_first, mut values) = (false, Vec::new());
         for partition in request.topic_data.into_iter().flat_map(|topic| topic.partition_data) {
             let Some(Slice::Bytes(bytes)) = partition.records else { continue };
@@ -107,7 +108,9 @@ impl StepKind {
     }
 
     pub fn topics(&self) -> impl Iterator<Item = Uuid> {
-        self.partitions().chunk_by(|one, other| one.0 == other.0).map(|of_topic| of_topic[0].0)
+        self.partitions()
+            .chunk_by(|one, other| one.0 == other.0)
+            .map(|of_topic| of_topic[0].0)
     }
 
     pub fn table(&self) -> Option<&str> {

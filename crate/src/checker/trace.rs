@@ -97,21 +97,37 @@ impl Process {
     /// Returns the values of the polled records that no earlier commit has passed, and these offsets do.
     fn commit(&mut self, offsets: Option<&[(TopicPartition, i64)]>) -> Vec<String> {
         let is_passed = |record: &Record| {
-            offsets
-                .is_none_or(|offsets| offsets.iter().any(|(of, next)| *of == record.partition && record.offset < *next))
+            offsets.is_none_or(|offsets| {
+                offsets
+                    .iter()
+                    .any(|(of, next)| *of == record.partition && record.offset < *next)
+            })
         };
         let known = self.committed.len();
-        let new = self.polled.iter().filter(|record| is_passed(record) && !self.committed.contains(record));
+        let new = self
+            .polled
+            .iter()
+            .filter(|record| is_passed(record) && !self.committed.contains(record));
         self.committed.extend(new.cloned().collect::<Vec<_>>());
-        self.committed[known..].iter().map(|record| record.value.clone()).collect()
+        self.committed[known..]
+            .iter()
+            .map(|record| record.value.clone())
+            .collect()
     }
 
     fn take_call(&mut self, id: CallId) -> Option<Step> {
-        Some(self.calls.remove(self.calls.iter().position(|(call, _)| *call == id)?).1)
+        Some(
+            self.calls
+                .remove(self.calls.iter().position(|(call, _)| *call == id)?)
+                .1,
+        )
     }
 
     fn complete(&mut self, id: CallId) {
-        if self.calls.iter().any(|(call, step)| *call == id && step.kind != StepKind::Send)
+        if self
+            .calls
+            .iter()
+            .any(|(call, step)| *call == id && step.kind != StepKind::Send)
             && let Some(Step { kind: StepKind::EndTransaction { .. }, .. }) = self.take_call(id)
         {
             self.in_transaction.clear();
@@ -134,7 +150,13 @@ impl Process {
     }
 
     fn request_step(&mut self, request: &RequestFrame, at: Instant) -> Option<Step> {
-        let caller = |api| self.calls.iter().map(|(_, step)| step).rfind(|step| step.kind.api() == Some(api)).cloned();
+        let caller = |api| {
+            self.calls
+                .iter()
+                .map(|(_, step)| step)
+                .rfind(|step| step.kind.api() == Some(api))
+                .cloned()
+        };
         match request.api_key() {
             ApiKey::PRODUCE => StepKind::produce(request).map(|(kind, values)| self.step(at, None, kind, values)),
             // `close` aborts an open transaction.
@@ -177,10 +199,21 @@ impl ProgramTrace {
 
     /// The step with a line that occurs most often, and how often, if that is more than `times`.
     pub fn repeated_step(&self, times: usize) -> Option<(&Step, usize)> {
-        let count =
-            |step: &Step| self.steps.iter().filter(|it| (it.line, &it.items) == (step.line, &step.items)).count();
-        let steps = self.steps.iter().filter(|step| step.line.is_some() && !step.items.is_empty());
-        steps.rev().map(|step| (step, count(step))).max_by_key(|(_, count)| *count).filter(|(_, count)| *count > times)
+        let count = |step: &Step| {
+            self.steps
+                .iter()
+                .filter(|it| (it.line, &it.items) == (step.line, &step.items))
+                .count()
+        };
+        let steps = self
+            .steps
+            .iter()
+            .filter(|step| step.line.is_some() && !step.items.is_empty());
+        steps
+            .rev()
+            .map(|step| (step, count(step)))
+            .max_by_key(|(_, count)| *count)
+            .filter(|(_, count)| *count > times)
     }
 
     /// `lab` is right after the event. Returns the program's requests in it.
@@ -200,7 +233,10 @@ impl ProgramTrace {
             self.finish_handling(process, now);
             if sender == Some(owner) {
                 requests = self.add_requests(process, event);
-                if !operations.clone().any(|(operation, _)| matches!(operation, Operation::Polled(_))) {
+                if !operations
+                    .clone()
+                    .any(|(operation, _)| matches!(operation, Operation::Polled(_)))
+                {
                     self.add_positions(process, event);
                 }
             }
@@ -259,7 +295,9 @@ impl ProgramTrace {
             }
             Operation::Acknowledged(id, partition, offset) => {
                 let Some(Step { owner, line, items, .. }) = process.take_call(*id) else { return };
-                return self.history.add(owner, line, Incident::Acknowledged(items, partition.clone(), *offset));
+                return self
+                    .history
+                    .add(owner, line, Incident::Acknowledged(items, partition.clone(), *offset));
             }
             Operation::Polled(records) => return self.add_polled(process, records, now),
             Operation::Effect(effect, at) => {
@@ -344,7 +382,11 @@ impl ProgramTrace {
                 process.polled.push(record.clone());
             }
         }
-        let unhandled = process.polled.iter().filter(|record| !process.handled.contains(record)).count();
+        let unhandled = process
+            .polled
+            .iter()
+            .filter(|record| !process.handled.contains(record))
+            .count();
         self.unhandled.raise(unhandled as u64, now, process.poll_line);
         self.history.add_poll(process.owner, process.poll_line, records);
     }
@@ -357,7 +399,8 @@ impl ProgramTrace {
             let line = process.seek_line.take();
             if line.is_some() || !is_call {
                 process.rewind(partition, *offset);
-                self.history.add(process.owner, line, Incident::Positioned(partition.clone(), *offset));
+                self.history
+                    .add(process.owner, line, Incident::Positioned(partition.clone(), *offset));
             }
         }
     }
@@ -391,7 +434,10 @@ impl ProgramTrace {
             match note {
                 Note::RequestReceived { conn, correlation_id, .. } => {
                     let is_it = |request: Request| (request.conn, request.correlation_id) == (*conn, *correlation_id);
-                    commit = self.commits.extract_if(.., |step| step.request.is_some_and(is_it)).next();
+                    commit = self
+                        .commits
+                        .extract_if(.., |step| step.request.is_some_and(is_it))
+                        .next();
                 }
                 Note::OffsetCommitted { partition, offset, .. } if let Some(step) = &commit => {
                     self.history.add_commit(step, partition, *offset);

@@ -49,12 +49,18 @@ impl RunCounts {
 
     /// The kinds of fault whose runs of the first round have all passed.
     pub(super) fn survived(&self, round: &Round) -> impl Iterator<Item = ExerciseFault> {
-        self.single.iter().map(|(fault, _)| *fault).filter(|fault| !round.awaits(*fault))
+        self.single
+            .iter()
+            .map(|(fault, _)| *fault)
+            .filter(|fault| !round.awaits(*fault))
     }
 
     fn kinds(&self) -> Message {
         let without_faults = message!("check-runs-without-faults", count = self.without_faults);
-        let single = self.single.iter().map(|&(fault, count)| message!("check-runs", count, fault = noun(fault)));
+        let single = self
+            .single
+            .iter()
+            .map(|&(fault, count)| message!("check-runs", count, fault = noun(fault)));
         let pairs = (self.pairs > 0).then(|| message!("check-runs-pairs", count = self.pairs));
         Message::list(std::iter::once(without_faults).chain(single).chain(pairs).collect())
     }
@@ -63,7 +69,10 @@ impl RunCounts {
 impl Verdict {
     pub(super) fn failed(runs: &RunCounts, round: &Round, failure: Failure) -> Verdict {
         let number = runs.total();
-        let survived: Vec<_> = runs.survived(round).filter(|fault| failure.faults != [*fault]).collect();
+        let survived: Vec<_> = runs
+            .survived(round)
+            .filter(|fault| failure.faults != [*fault])
+            .collect();
         let summary = match (round.kind, &round.choice) {
             (RoundKind::OtherSchedule, _) => message!("check-failed-schedule", number),
             (RoundKind::DueAutoCommit, _) => message!("check-failed-auto-commit", number),
@@ -82,7 +91,9 @@ impl Verdict {
     pub(super) fn passed(runs: &RunCounts, data_sets: &[DataSet], uncaught: Option<Message>) -> Verdict {
         let mut summary = message!("check-passed", count = runs.total(), kinds = runs.kinds());
         let untried = faults(data_sets).filter(|fault| runs.single.iter().all(|(tried, _)| tried != fault));
-        let untried: Vec<_> = untried.map(|fault| Message::verbatim(format!("`{}`", fault.name()))).collect();
+        let untried: Vec<_> = untried
+            .map(|fault| Message::verbatim(format!("`{}`", fault.name())))
+            .collect();
         if !untried.is_empty() {
             summary = message!("check-passed-untried", passed = summary, faults = Message::list(untried));
         }
@@ -105,7 +116,11 @@ pub(crate) fn checked_with(data_sets: &[DataSet]) -> Message {
     if faults(data_sets).any(can_last_long) {
         sentence = message!("check-with-long", sentence);
     }
-    for (_, value) in data_sets.iter().skip(1).filter_map(|data_set| data_set.choice.as_ref()) {
+    for (_, value) in data_sets
+        .iter()
+        .skip(1)
+        .filter_map(|data_set| data_set.choice.as_ref())
+    {
         sentence = message!("check-with-data", sentence, data = label(value));
     }
     sentence
@@ -113,11 +128,17 @@ pub(crate) fn checked_with(data_sets: &[DataSet]) -> Message {
 
 pub(crate) fn faults(data_sets: &[DataSet]) -> impl Iterator<Item = ExerciseFault> {
     let all = ExerciseFault::ALL.into_iter().map(|(_, fault)| fault);
-    all.filter(|fault| data_sets.iter().any(|data_set| data_set.exercise.faults.contains(fault)))
+    all.filter(|fault| {
+        data_sets
+            .iter()
+            .any(|data_set| data_set.exercise.faults.contains(fault))
+    })
 }
 
 fn label(KnobValue { value, label }: &KnobValue) -> Message {
-    label.clone().map_or_else(|| Message::verbatim(value), |text| Message::translated(text.en, text.zh))
+    label
+        .clone()
+        .map_or_else(|| Message::verbatim(value), |text| Message::translated(text.en, text.zh))
 }
 
 fn noun(fault: ExerciseFault) -> Message {

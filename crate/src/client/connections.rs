@@ -106,7 +106,9 @@ impl Connection {
     /// Whether the previous request is fully written and fewer than `max_in_flight` requests are in flight
     /// (InFlightRequests.canSendMore).
     pub fn can_send_more(&self, max_in_flight: usize) -> bool {
-        self.in_flight.back().is_none_or(|last| last.written && self.in_flight.len() < max_in_flight)
+        self.in_flight
+            .back()
+            .is_none_or(|last| last.written && self.in_flight.len() < max_in_flight)
     }
 
     pub fn connecting(&mut self, token: ConnectToken, now_ms: i64) {
@@ -155,9 +157,16 @@ impl Connection {
     pub fn next_timeout_ms(&self, max_idle_ms: i64) -> Option<i64> {
         match self.state {
             State::Disconnected => None,
-            State::Connecting(_) => Some(self.last_attempt_ms.saturating_add(self.setup_timeout_ms).saturating_add(1)),
+            State::Connecting(_) => Some(
+                self.last_attempt_ms
+                    .saturating_add(self.setup_timeout_ms)
+                    .saturating_add(1),
+            ),
             State::CheckingApiVersions(_) | State::Ready(_) => {
-                let requests = self.in_flight.iter().map(|r| r.sent_ms.saturating_add(r.timeout_ms).saturating_add(1));
+                let requests = self
+                    .in_flight
+                    .iter()
+                    .map(|r| r.sent_ms.saturating_add(r.timeout_ms).saturating_add(1));
                 let idle = (max_idle_ms >= 0).then(|| self.last_used_ms.saturating_add(max_idle_ms).saturating_add(1));
                 requests.chain(idle).min()
             }

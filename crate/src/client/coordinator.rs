@@ -89,7 +89,11 @@ impl Coordinator {
         self.state = State::Unknown;
         self.next_lookup_ms = network.retry_at_ms(outbox);
         let found = done.response::<FindCoordinatorResponse>().and_then(|response| {
-            let found = response.coordinators.into_iter().next().ok_or(ErrorCode::COORDINATOR_NOT_AVAILABLE)?;
+            let found = response
+                .coordinators
+                .into_iter()
+                .next()
+                .ok_or(ErrorCode::COORDINATOR_NOT_AVAILABLE)?;
             exceptions::check(found.error_code)?;
             let port = u16::try_from(found.port).map_err(|_| ErrorCode::COORDINATOR_NOT_AVAILABLE)?;
             Ok((found.node_id, Address { host: found.host, port }))

@@ -21,11 +21,19 @@ pub(super) type Offsets = BTreeMap<TopicPartition, OffsetAndMetadata>;
 pub(super) fn without_epochs<T: FromIterator<(TopicPartition, OffsetAndMetadata)>>(
     offsets: &[(TopicPartition, i64)],
 ) -> T {
-    offsets.iter().map(|(partition, offset)| (partition.clone(), (*offset).into())).collect()
+    offsets
+        .iter()
+        .map(|(partition, offset)| (partition.clone(), (*offset).into()))
+        .collect()
 }
 
 pub(super) fn reply(offsets: Offsets) -> Reply {
-    Reply::Offsets(offsets.into_iter().map(|(partition, position)| (partition, position.offset)).collect())
+    Reply::Offsets(
+        offsets
+            .into_iter()
+            .map(|(partition, position)| (partition, position.offset))
+            .collect(),
+    )
 }
 
 pub(super) fn commit_request(member: GroupMetadata, offsets: &Offsets) -> OffsetCommitRequest {
@@ -56,7 +64,11 @@ pub(super) fn commit_request(member: GroupMetadata, offsets: &Offsets) -> Offset
 /// The first error of any partition.
 pub(super) fn commit_result(done: &Completion) -> Result<(), ErrorCode> {
     let response: OffsetCommitResponse = done.response()?;
-    response.topics.iter().flat_map(|topic| &topic.partitions).try_for_each(|partition| check(partition.error_code))
+    response
+        .topics
+        .iter()
+        .flat_map(|topic| &topic.partitions)
+        .try_for_each(|partition| check(partition.error_code))
 }
 
 /// `None` requests every partition that has an offset.
@@ -73,7 +85,10 @@ pub(super) fn fetch_request(
 
 /// The partitions that have a committed offset, or the first error.
 pub(super) fn fetch_result(done: &Completion) -> Result<Offsets, ErrorCode> {
-    fetched_entries(done)?.into_iter().filter(|entry| !matches!(entry, Ok((_, found)) if found.offset < 0)).collect()
+    fetched_entries(done)?
+        .into_iter()
+        .filter(|entry| !matches!(entry, Ok((_, found)) if found.offset < 0))
+        .collect()
 }
 
 type FetchedEntry = Result<(TopicPartition, OffsetAndMetadata), ErrorCode>;

@@ -2,12 +2,16 @@
 
 /// String.hashCode.
 pub(crate) fn of_string(text: &str) -> u32 {
-    text.encode_utf16().fold(0, |hash: u32, unit| hash.wrapping_mul(31).wrapping_add(unit.into()))
+    text.encode_utf16()
+        .fold(0, |hash: u32, unit| hash.wrapping_mul(31).wrapping_add(unit.into()))
 }
 
 /// TopicPartition.hashCode.
 pub(crate) fn of_partition(topic: &str, partition: i32) -> u32 {
-    31_u32.wrapping_add(partition as u32).wrapping_mul(31).wrapping_add(of_string(topic))
+    31_u32
+        .wrapping_add(partition as u32)
+        .wrapping_mul(31)
+        .wrapping_add(of_string(topic))
 }
 
 /// The bucket mask of a map with this many entries. A HashMap is at most three quarters full.

@@ -176,7 +176,10 @@ impl Metadata {
         let mut cluster = ClusterMetadata { version: Some(self.update_version), ..(*self.reported).clone() };
         for topic in &mut cluster.topics {
             for info in &mut topic.partitions {
-                let known = self.topics.get(&topic.name).and_then(|known| known.partitions.get(&info.partition));
+                let known = self
+                    .topics
+                    .get(&topic.name)
+                    .and_then(|known| known.partitions.get(&info.partition));
                 info.state.leader = known.and_then(|known| known.leader).unwrap_or(-1);
             }
         }
@@ -221,16 +224,25 @@ impl Metadata {
     }
 
     pub fn topic_name(&self, id: Uuid) -> Option<&str> {
-        self.topics.iter().find(|(_, topic)| topic.id == id && !id.is_zero()).map(|(name, _)| name.as_str())
+        self.topics
+            .iter()
+            .find(|(_, topic)| topic.id == id && !id.is_zero())
+            .map(|(name, _)| name.as_str())
     }
 
     pub fn partition(&self, partition: &TopicPartition) -> Option<PartitionMetadata> {
-        self.topics.get(&partition.topic)?.partitions.get(&partition.partition).copied()
+        self.topics
+            .get(&partition.topic)?
+            .partitions
+            .get(&partition.partition)
+            .copied()
     }
 
     /// The leader, if both its id and its address are known.
     pub fn leader(&self, partition: &TopicPartition) -> Option<i32> {
-        self.partition(partition)?.leader.filter(|leader| self.nodes.contains_key(leader))
+        self.partition(partition)?
+            .leader
+            .filter(|leader| self.nodes.contains_key(leader))
     }
 
     /// The error that the last response gave for this topic.
@@ -360,8 +372,15 @@ impl Metadata {
         self.equivalent_responses += 1;
 
         let mut reported = describe_response(&response);
-        let racks = response.brokers.iter().filter_map(|broker| Some((broker.node_id, broker.rack.clone()?))).collect();
-        let brokers = response.brokers.into_iter().filter_map(|node| node_address(node.node_id, node.host, node.port));
+        let racks = response
+            .brokers
+            .iter()
+            .filter_map(|broker| Some((broker.node_id, broker.rack.clone()?)))
+            .collect();
+        let brokers = response
+            .brokers
+            .into_iter()
+            .filter_map(|node| node_address(node.node_id, node.host, node.port));
         let mut topics = BTreeMap::new();
         let mut returned = BTreeSet::new();
         self.errors.clear();
@@ -391,7 +410,13 @@ impl Metadata {
         } else {
             self.nodes = brokers.collect();
         }
-        reported.topics.extend(self.reported.topics.iter().filter(|topic| !returned.contains(&topic.name)).cloned());
+        reported.topics.extend(
+            self.reported
+                .topics
+                .iter()
+                .filter(|topic| !returned.contains(&topic.name))
+                .cloned(),
+        );
         reported.topics.retain(|topic| topics.contains_key(&topic.name));
         self.reported = Arc::new(reported);
         self.topics = topics;
@@ -426,7 +451,11 @@ impl Metadata {
         let mut racks: BTreeMap<i32, BTreeSet<String>> = BTreeMap::new();
         for partition in topic.partitions {
             let index = partition.partition_index;
-            for rack in partition.replica_nodes.iter().filter_map(|replica| broker_racks.get(replica)) {
+            for rack in partition
+                .replica_nodes
+                .iter()
+                .filter_map(|replica| broker_racks.get(replica))
+            {
                 racks.entry(index).or_default().insert(rack.clone());
             }
             let reported = PartitionMetadata {
@@ -472,7 +501,10 @@ impl Metadata {
             {
                 continue;
             }
-            let partitions = self.topics.get_mut(&new.partition.topic).map(|topic| &mut topic.partitions);
+            let partitions = self
+                .topics
+                .get_mut(&new.partition.topic)
+                .map(|topic| &mut topic.partitions);
             let Some(partition) = partitions.and_then(|all| all.get_mut(&new.partition.partition)) else { continue };
             *partition = PartitionMetadata { leader: Some(new.leader), leader_epoch: Some(new.leader_epoch) };
             self.last_seen_leader_epochs.insert(new.partition, new.leader_epoch);
@@ -490,21 +522,30 @@ pub(super) fn describe_response(response: &MetadataResponse) -> ClusterMetadata 
         let (id, address) = node_address(broker.node_id, broker.host.clone(), broker.port)?;
         Some((ClusterNode { id, address }, broker.rack.clone()))
     });
-    let topics = response.topics.iter().filter(|topic| topic.error_code == 0).map(|topic| {
-        let partitions = topic.partitions.iter().map(|partition| PartitionInfo {
-            partition: partition.partition_index,
-            state: PartitionState {
-                leader: partition.leader_id,
-                leader_epoch: partition.leader_epoch,
-                replicas: partition.replica_nodes.clone(),
-                isr: partition.isr_nodes.clone(),
-                ..PartitionState::default()
-            },
-            offline_replicas: partition.offline_replicas.clone(),
+    let topics = response
+        .topics
+        .iter()
+        .filter(|topic| topic.error_code == 0)
+        .map(|topic| {
+            let partitions = topic.partitions.iter().map(|partition| PartitionInfo {
+                partition: partition.partition_index,
+                state: PartitionState {
+                    leader: partition.leader_id,
+                    leader_epoch: partition.leader_epoch,
+                    replicas: partition.replica_nodes.clone(),
+                    isr: partition.isr_nodes.clone(),
+                    ..PartitionState::default()
+                },
+                offline_replicas: partition.offline_replicas.clone(),
+            });
+            let name = topic.name.clone().unwrap_or_default();
+            TopicDescription {
+                name,
+                id: topic.topic_id,
+                is_internal: topic.is_internal,
+                partitions: partitions.collect(),
+            }
         });
-        let name = topic.name.clone().unwrap_or_default();
-        TopicDescription { name, id: topic.topic_id, is_internal: topic.is_internal, partitions: partitions.collect() }
-    });
     let (cluster_id, controller) = (response.cluster_id.clone(), response.controller_id);
     ClusterMetadata { version: None, cluster_id, controller, brokers: brokers.collect(), topics: topics.collect() }
 }

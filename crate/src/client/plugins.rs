@@ -120,8 +120,12 @@ pub struct ProducerPlugins {
 impl ProducerPlugins {
     pub(super) fn configure(&mut self, outbox: &mut Outbox<'_>) {
         let mut console = Console::default();
-        self.partitioner.iter_mut().for_each(|partitioner| partitioner.configure(&mut console));
-        self.interceptors.iter_mut().for_each(|interceptor| interceptor.configure(&mut console));
+        self.partitioner
+            .iter_mut()
+            .for_each(|partitioner| partitioner.configure(&mut console));
+        self.interceptors
+            .iter_mut()
+            .for_each(|interceptor| interceptor.configure(&mut console));
         console.flush(CallId::NONE, outbox);
     }
 
@@ -160,8 +164,12 @@ impl ProducerPlugins {
 
     pub(super) fn close(&mut self, call: CallId, outbox: &mut Outbox<'_>) {
         let mut console = Console::default();
-        self.interceptors.iter_mut().for_each(|interceptor| interceptor.close(&mut console));
-        self.partitioner.iter_mut().for_each(|partitioner| partitioner.close(&mut console));
+        self.interceptors
+            .iter_mut()
+            .for_each(|interceptor| interceptor.close(&mut console));
+        self.partitioner
+            .iter_mut()
+            .for_each(|partitioner| partitioner.close(&mut console));
         console.flush(call, outbox);
     }
 }
@@ -175,7 +183,9 @@ pub struct ConsumerPlugins {
 impl ConsumerPlugins {
     pub(super) fn configure(&mut self, outbox: &mut Outbox<'_>) {
         let mut console = Console::default();
-        self.interceptors.iter_mut().for_each(|interceptor| interceptor.configure(&mut console));
+        self.interceptors
+            .iter_mut()
+            .for_each(|interceptor| interceptor.configure(&mut console));
         console.flush(CallId::NONE, outbox);
     }
 
@@ -198,7 +208,9 @@ impl ConsumerPlugins {
 
     pub(super) fn close(&mut self, call: CallId, outbox: &mut Outbox<'_>) {
         let mut console = Console::default();
-        self.interceptors.iter_mut().for_each(|interceptor| interceptor.close(&mut console));
+        self.interceptors
+            .iter_mut()
+            .for_each(|interceptor| interceptor.close(&mut console));
         console.flush(call, outbox);
     }
 }

@@ -13,7 +13,10 @@ pub(crate) fn by_topic<'a, P, T>(
     for (partition, entry) in entries {
         topics.entry(&partition.topic).or_default().push(entry);
     }
-    topics.into_iter().map(|(name, entries)| topic(name.to_owned(), entries)).collect()
+    topics
+        .into_iter()
+        .map(|(name, entries)| topic(name.to_owned(), entries))
+        .collect()
 }
 
 /// Groups partition indexes by topic name.
@@ -21,14 +24,23 @@ pub(crate) fn indexes_by_topic<'a, T>(
     partitions: impl IntoIterator<Item = &'a TopicPartition>,
     topic: impl Fn(String, Vec<i32>) -> T,
 ) -> Vec<T> {
-    by_topic(partitions.into_iter().map(|partition| (partition, partition.partition)), topic)
+    by_topic(
+        partitions
+            .into_iter()
+            .map(|partition| (partition, partition.partition)),
+        topic,
+    )
 }
 
 /// The inverse of [`indexes_by_topic`]: sorted, without duplicates.
 pub(crate) fn flatten(topics: impl IntoIterator<Item = (String, Vec<i32>)>) -> Vec<TopicPartition> {
     let mut partitions = Vec::new();
     for (topic, indexes) in topics {
-        partitions.extend(indexes.into_iter().map(|partition| TopicPartition { topic: topic.clone(), partition }));
+        partitions.extend(
+            indexes
+                .into_iter()
+                .map(|partition| TopicPartition { topic: topic.clone(), partition }),
+        );
     }
     partitions.shared_sort();
     partitions.dedup();

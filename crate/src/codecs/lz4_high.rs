@@ -54,7 +54,9 @@ impl Chains<'_> {
         let mut best: Option<Match> = None;
         let mut candidate = *self.newest.get(self.hash(at)?)?;
         for _ in 0..self.attempts {
-            let Some(position) = (candidate as usize).checked_sub(1).filter(|position| at - position <= OFFSET_MAX)
+            let Some(position) = (candidate as usize)
+                .checked_sub(1)
+                .filter(|position| at - position <= OFFSET_MAX)
             else {
                 break;
             };

@@ -19,7 +19,9 @@ pub fn compress(bytes: &[u8]) -> Vec<u8> {
         let start = length_at + 4;
         out.resize(start + snap::raw::max_compress_len(chunk.len()), 0);
         // Cannot fail: a chunk is far below snappy's 4 GiB limit, and the buffer has the worst-case size.
-        let compressed = encoder.compress(chunk, out.get_mut(start..).unwrap_or_default()).unwrap_or(0);
+        let compressed = encoder
+            .compress(chunk, out.get_mut(start..).unwrap_or_default())
+            .unwrap_or(0);
         out.truncate(start + compressed);
         if let Some(length) = out.get_mut(length_at..start) {
             length.copy_from_slice(&(compressed as u32).to_be_bytes());

@@ -38,7 +38,11 @@ mod tests {
         let (first, second) = (&file[..72], &file[72..144]);
         let text = file_text([first, second]);
         let lines: Vec<&str> = text.lines().filter(|line| line.starts_with("baseOffset")).collect();
-        let wanted: Vec<&str> = recorded.lines().filter(|line| line.starts_with("baseOffset")).take(2).collect();
+        let wanted: Vec<&str> = recorded
+            .lines()
+            .filter(|line| line.starts_with("baseOffset"))
+            .take(2)
+            .collect();
         assert_eq!(lines, wanted);
         assert!(text.contains("\n  00000048  00 00 00 00 00 00 00 01 00 00 00 3c"), "{text}");
     }

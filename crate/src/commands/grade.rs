@@ -44,8 +44,11 @@ impl Grade<'_> {
         for DataSet { experiment, exercise, .. } in &data_sets {
             text = experiment.without_jvm_stand_ins(&exercise.client, &text);
         }
-        let others =
-            Vec::from_iter(files[1..].iter().map(|it| Source::new(file_name(&it.name).to_owned(), &it.text, "")));
+        let others = Vec::from_iter(
+            files[1..]
+                .iter()
+                .map(|it| Source::new(file_name(&it.name).to_owned(), &it.text, "")),
+        );
         for DataSet { experiment, exercise, .. } in &mut data_sets {
             experiment.add_answer_files(&exercise.client, &text, &others);
         }
@@ -73,8 +76,9 @@ impl Grade<'_> {
         let refuse = |why: &str| Output::error(ExitStatus::Invalid, &why);
         if self.variant.presentation.exercise.is_none() {
             self.invalid(&self.no_exercise())
-        } else if let Some((path, _)) =
-            arguments.iter().find(|(_, files)| files.iter().all(|it| it.why_skipped().is_some()))
+        } else if let Some((path, _)) = arguments
+            .iter()
+            .find(|(_, files)| files.iter().all(|it| it.why_skipped().is_some()))
         {
             refuse(&message!("grade-no-files", path).text(self.language))
         } else if let [(given, files)] = &arguments[..]
@@ -82,7 +86,9 @@ impl Grade<'_> {
             && path == given
             && let [Answer { files, .. }] = &answers(files)[..]
         {
-            files.as_ref().map_or_else(|why| refuse(why), |files| self.check_one(files))
+            files
+                .as_ref()
+                .map_or_else(|why| refuse(why), |files| self.check_one(files))
         } else {
             self.check_each(&Vec::from_iter(arguments.into_iter().flat_map(|(_, files)| files)))
         }
@@ -98,12 +104,16 @@ impl Grade<'_> {
 
     fn check_each(self, submissions: &[Submission]) -> Output {
         let cell = |message: &Message| escape_controls(message.text(self.language).lines().next().unwrap_or_default());
-        let headings =
-            [message!("grade-file"), message!("grade-result"), message!("grade-reason")].each_ref().map(cell);
+        let headings = [message!("grade-file"), message!("grade-result"), message!("grade-reason")]
+            .each_ref()
+            .map(cell);
         let (mut rows, mut files, mut passed) = (table::new(&headings.each_ref().map(String::as_str)), Vec::new(), 0);
         let path_cell = |path: &str| escape_controls(path).replace('\n', "\\n").replace('\t', "\\t");
         for Answer { path, files: sources } in answers(submissions) {
-            let verdict = sources.as_ref().map_err(Message::verbatim).and_then(|sources| self.verdict(sources));
+            let verdict = sources
+                .as_ref()
+                .map_err(Message::verbatim)
+                .and_then(|sources| self.verdict(sources));
             let (result, reason) = match verdict.as_ref().map(|verdict| &verdict.failure) {
                 Ok(None) => {
                     passed += 1;
@@ -126,7 +136,10 @@ impl Grade<'_> {
             files.push(file);
         }
         let mut skipped = Vec::new();
-        for (path, why) in submissions.iter().filter_map(|it| Some((&it.path, it.why_skipped()?))) {
+        for (path, why) in submissions
+            .iter()
+            .filter_map(|it| Some((&it.path, it.why_skipped()?)))
+        {
             rows.add_row([path_cell(path), cell(&message!("grade-skipped")), cell(&why)]);
             skipped.push(json!({ "file": path, "reason": why.text(self.language) }));
         }
@@ -149,7 +162,9 @@ impl Grade<'_> {
     pub fn listing(self, is_solution: bool) -> Output {
         let Variant { experiment, presentation, .. } = self.variant;
         let Some(exercise) = &presentation.exercise else { return self.invalid(&self.no_exercise()) };
-        let starter = experiment.java_program(&exercise.client).and_then(|program| program.files.first());
+        let starter = experiment
+            .java_program(&exercise.client)
+            .and_then(|program| program.files.first());
         let (about, code) = match is_solution {
             true => (&exercise.explanation, exercise.solution.as_str()),
             false => (&exercise.task, starter.map_or("", |file| &file.text)),
@@ -158,9 +173,15 @@ impl Grade<'_> {
             return self.invalid(&message!("check-no-solution", name = experiment.name));
         }
         let conditions = (!is_solution).then(|| checked_with(&self.lesson.data_sets(self.variant)).text(self.language));
-        let about = self.language.of(about).lines().chain(conditions.iter().flat_map(|text| text.lines()));
+        let about = self
+            .language
+            .of(about)
+            .lines()
+            .chain(conditions.iter().flat_map(|text| text.lines()));
         // Java reads a Unicode escape in a comment too.
-        let comment: String = about.map(|line| format!("// {}\n", line.replace("\\u", "\\ u"))).collect();
+        let comment: String = about
+            .map(|line| format!("// {}\n", line.replace("\\u", "\\ u")))
+            .collect();
         let stdout = escape_controls(&format!("{comment}{}\n", code.trim_end().replace('\t', "    ")));
         output(stdout, true)
     }
@@ -183,9 +204,16 @@ impl Grade<'_> {
         if let Some(failure) = &verdict.failure {
             let messages = std::iter::once(&failure.problem).chain(&failure.causes);
             lines.extend(messages.map(|message| message.text(self.language)));
-            lines.extend(failure.history.iter().map(|sentence| format!("  {}", sentence.text(self.language))));
+            lines.extend(
+                failure
+                    .history
+                    .iter()
+                    .map(|sentence| format!("  {}", sentence.text(self.language))),
+            );
             lines.extend(failure.exception.as_ref().map(|message| message.text(self.language)));
-            let code = failure.line.and_then(|line| Some((line, text.lines().nth(line as usize - 1)?)));
+            let code = failure
+                .line
+                .and_then(|line| Some((line, text.lines().nth(line as usize - 1)?)));
             lines.extend(code.map(|(line, code)| format!("{path}:{line}: {}", code.trim())));
         }
         escape_controls(&(lines.join("\n") + "\n"))
@@ -194,7 +222,9 @@ impl Grade<'_> {
     fn json_of(self, Verdict { summary, runs, failure, .. }: &Verdict) -> Value {
         let text = |message: &Message| message.text(self.language);
         let mut counts = json!({ "total": runs.total(), "without-faults": runs.without_faults, "pairs": runs.pairs });
-        runs.single.iter().for_each(|(fault, count)| counts[fault.name()] = json!(count));
+        runs.single
+            .iter()
+            .for_each(|(fault, count)| counts[fault.name()] = json!(count));
         let failure = failure.as_ref().map(|failure| {
             json!({
                 "problem": text(&failure.problem),

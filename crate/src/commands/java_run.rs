@@ -41,7 +41,9 @@ pub(crate) struct CompiledFile {
 
 /// For a shared cluster, where a topic with a sample's name may be somebody else's.
 pub(crate) fn refuse_invented_topics(files: &[CompiledFile]) -> Result<(), Message> {
-    let found = files.iter().find_map(|file| Some((&file.path, file.invented_topic.as_ref()?)));
+    let found = files
+        .iter()
+        .find_map(|file| Some((&file.path, file.invented_topic.as_ref()?)));
     found.map_or(Ok(()), |(path, name)| Err(message!("run-java-invented-topic", path, name)))
 }
 
@@ -60,16 +62,25 @@ pub(crate) fn compile_files(
         let check = JavaCheck::in_text(ordered, Some(index));
         let (notes, sources) = (notes(&check, path), check.sources);
         for CompileError { source, line, column, message, .. } in check.errors {
-            let file = all.iter().position(|other| source > 0 && *other == sources[source]).unwrap_or(index);
+            let file = all
+                .iter()
+                .position(|other| source > 0 && *other == sources[source])
+                .unwrap_or(index);
             let error = ReadError { file: files[file].0.clone(), line, column, message };
             errors.extend((!errors.contains(&error)).then_some(error));
         }
-        compiled.extend(check.compilation.map(|compilation| CompiledFile {
-            path: path.clone(),
-            sources,
-            compilation,
-            notes,
-            invented_topic: check.supplied.into_iter().find(|it| it.invents_topic).map(|it| it.name),
+        compiled.extend(check.compilation.map(|compilation| {
+            CompiledFile {
+                path: path.clone(),
+                sources,
+                compilation,
+                notes,
+                invented_topic: check
+                    .supplied
+                    .into_iter()
+                    .find(|it| it.invents_topic)
+                    .map(|it| it.name),
+            }
         }));
     }
     if errors.is_empty() { Ok(compiled) } else { Err(errors) }
@@ -99,7 +110,10 @@ fn notes(check: &JavaCheck, file: &str) -> Vec<Message> {
         .iter()
         .map(|it| message!("fragment-setting", key = it.key, value = it.value, default = it.default));
     let notes = check.notes.iter().chain(&check.mistakes);
-    supplied.chain(settings).chain(notes.map(|note| Message::verbatim(file).with_detail(note))).collect()
+    supplied
+        .chain(settings)
+        .chain(notes.map(|note| Message::verbatim(file).with_detail(note)))
+        .collect()
 }
 
 pub(super) fn file_name(path: &str) -> &str {
@@ -155,13 +169,19 @@ impl JavaOptions {
 
     fn check(&self) -> Result<(), Message> {
         let of_option = |option: &str, why: Message| Message::verbatim(option).with_detail(&why);
-        if self.brokers.is_some_and(|brokers| !(1..=NODES_MAX).contains(&brokers)) {
+        if self
+            .brokers
+            .is_some_and(|brokers| !(1..=NODES_MAX).contains(&brokers))
+        {
             return Err(of_option("--brokers", message!("run-java-broker-count", max = NODES_MAX)));
         }
         let mut names = BTreeSet::new();
         for NewTopic { name, replication_factor: replicas, .. } in &self.topics {
             check_new_topic_name(name, &mut names).map_err(|why| of_option("--topic", why))?;
-            if self.brokers.is_some_and(|brokers| usize::try_from(*replicas).is_ok_and(|needed| needed > brokers)) {
+            if self
+                .brokers
+                .is_some_and(|brokers| usize::try_from(*replicas).is_ok_and(|needed| needed > brokers))
+            {
                 return Err(of_option("--topic", message!("run-java-too-few-brokers", name, replicas)));
             }
         }
@@ -210,7 +230,11 @@ impl JavaRun {
         options.check()?;
         let (mut clients, mut programs, mut tests) = (Vec::new(), Vec::new(), Vec::new());
         for CompiledFile { path, sources, compilation, .. } in files.iter().filter(|file| file.compilation.can_run) {
-            let is_unique = files.iter().filter(|other| file_name(&other.path) == file_name(path)).count() == 1;
+            let is_unique = files
+                .iter()
+                .filter(|other| file_name(&other.path) == file_name(path))
+                .count()
+                == 1;
             let name = if is_unique { file_name(path) } else { path };
             tests.extend(compilation.has_tests.then(|| name.to_owned()));
             clients.push(Client { name: name.to_owned(), kind: compilation.kind, config: BTreeMap::new() });
@@ -266,7 +290,9 @@ impl JavaRun {
         let mut lab = Lab::for_programs(self.load(EPOCH_MS), self.options.seed).map_err(RunError::Config)?;
         while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
         loop {
-            lab.take_written().iter().for_each(|(stream, text)| print(*stream, text));
+            lab.take_written()
+                .iter()
+                .for_each(|(stream, text)| print(*stream, text));
             if lab.world().next_ordinal().is_multiple_of(PROGRESS_EVENTS) {
                 self.report_progress(&lab, print);
             }
@@ -281,7 +307,10 @@ impl JavaRun {
     }
 
     fn report_progress(&self, lab: &Lab, print: Print<'_>) {
-        let count: u64 = self.activities(lab.programs()).map(|(_, activity)| activity.sent).sum();
+        let count: u64 = self
+            .activities(lab.programs())
+            .map(|(_, activity)| activity.sent)
+            .sum();
         if count > 0 {
             let progress = message!("run-java-progress", time = seconds(lab.elapsed()), count);
             print(Stream::Error, &own_lines(&[progress], self.options.language));
@@ -305,7 +334,11 @@ impl JavaRun {
         let mut lines = Vec::new();
         for (name, activity) in self.activities(programs) {
             let notices = [activity.problems(), activity.notices()].concat();
-            lines.extend(notices.iter().map(|notice| Message::verbatim(name).with_detail(notice)));
+            lines.extend(
+                notices
+                    .iter()
+                    .map(|notice| Message::verbatim(name).with_detail(notice)),
+            );
         }
         let stopped = exits.iter().filter(|(.., is_timed)| *is_timed);
         let stopped: Vec<Message> = stopped.map(|(name, ..)| Message::verbatim(name)).collect();
@@ -324,7 +357,13 @@ impl JavaRun {
             .iter()
             .filter(|(name, _, is_timed)| !is_timed || self.tests.contains(name))
             .map(|(_, code, _)| code.unwrap_or(1));
-        let exit_code = programs.failure_messages().iter().map(|_| 1).chain(own).find(|code| *code != 0).unwrap_or(0);
+        let exit_code = programs
+            .failure_messages()
+            .iter()
+            .map(|_| 1)
+            .chain(own)
+            .find(|code| *code != 0)
+            .unwrap_or(0);
         // Like the operating system, it keeps the lowest byte.
         Conclusion { stderr: own_lines(&lines, self.options.language), status: exit_code as u8 }
     }

@@ -51,7 +51,10 @@ impl Listing<'_> {
     }
 
     pub fn lessons(&self, query: &str) -> Result<Vec<Lesson>, Message> {
-        self.find(query)?.iter().map(|found| (self.compile)(&found.name)).collect()
+        self.find(query)?
+            .iter()
+            .map(|found| (self.compile)(&found.name))
+            .collect()
     }
 
     /// In a pipe, the whole list has one line for each experiment, however long.
@@ -67,7 +70,11 @@ impl Listing<'_> {
     fn paragraphs(&self, query: &str) -> Result<Output, Message> {
         let found = self.find(query)?;
         let shown = if query.is_empty() { found.len() } else { MATCHES_MAX };
-        let text: String = found.iter().take(shown).map(|lesson| self.paragraph(lesson)).collect();
+        let text: String = found
+            .iter()
+            .take(shown)
+            .map(|lesson| self.paragraph(lesson))
+            .collect();
         let more = (found.len() > shown).then(|| message!("list-best-matches", shown, count = found.len()));
         let note = Message::joined(more.into_iter().chain([message!("list-next-step")]).collect(), "\n");
         Ok(self.output(&text, Some(note)))
@@ -76,14 +83,21 @@ impl Listing<'_> {
     /// A name such as `rebalance` may have been meant as a word, so a note names its best matches.
     pub fn one(&self, entry: Entry<'_>) -> Output {
         let name = &entry.0.name;
-        let others = search(&self.summaries, name, self.words_file).into_iter().filter(|other| other.name != *name);
-        let names: Vec<_> = others.take(RELATED_MAX).map(|other| Message::verbatim(&other.name)).collect();
+        let others = search(&self.summaries, name, self.words_file)
+            .into_iter()
+            .filter(|other| other.name != *name);
+        let names: Vec<_> = others
+            .take(RELATED_MAX)
+            .map(|other| Message::verbatim(&other.name))
+            .collect();
         let note = (!names.is_empty()).then(|| message!("list-see-also", names = Message::list(names)));
         self.output(&self.table(&[entry]), note)
     }
 
     fn output(&self, text: &str, note: Option<Message>) -> Output {
-        let stderr = note.map(|note| format!("\n{}\n", note.text(self.language))).unwrap_or_default();
+        let stderr = note
+            .map(|note| format!("\n{}\n", note.text(self.language)))
+            .unwrap_or_default();
         Output { stdout: escape_controls(text), stderr, status: ExitStatus::Success }
     }
 
@@ -112,7 +126,9 @@ impl Listing<'_> {
 
     /// The name and the title. Below the title, whether it is narrated, and its knobs.
     fn paragraph(&self, lesson: &Summary) -> String {
-        let narrated = lesson.is_narrated().then(|| format!("[{}]", message!("list-narrated").text(self.language)));
+        let narrated = lesson
+            .is_narrated()
+            .then(|| format!("[{}]", message!("list-narrated").text(self.language)));
         let name = lesson.name.as_str();
         let (above, beside) = if name.len() > NAME_WIDTH { (format!("{name}\n"), "") } else { (String::new(), name) };
         let mut lines = vec![format!("{above}{beside:NAME_WIDTH$}  {}", self.language.of(&lesson.title))];
@@ -128,7 +144,13 @@ impl Listing<'_> {
 }
 
 pub(crate) fn default_entry(lesson: &Lesson) -> Result<Entry<'_>, Message> {
-    Ok((lesson, &lesson.variant(&BTreeMap::new()).map_err(|error| error.to_message())?.experiment))
+    Ok((
+        lesson,
+        &lesson
+            .variant(&BTreeMap::new())
+            .map_err(|error| error.to_message())?
+            .experiment,
+    ))
 }
 
 pub(crate) fn default_entries(lessons: &[Lesson]) -> Result<Vec<Entry<'_>>, Message> {

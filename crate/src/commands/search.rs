@@ -24,20 +24,35 @@ const STEM_LENGTH_MIN: usize = 4;
 pub(crate) fn search<'a>(lessons: &'a [Summary], query: &str, words_file: &str) -> Vec<&'a Summary> {
     let file = DeTable::parse_recoverable(words_file).0.into_inner();
     let keywords = |name: &str| strings(file.get("keywords").and_then(|table| table.get_ref().get(name)));
-    let documents: Vec<_> = lessons.iter().map(|lesson| Document::new(lesson, keywords(&lesson.name))).collect();
+    let documents: Vec<_> = lessons
+        .iter()
+        .map(|lesson| Document::new(lesson, keywords(&lesson.name)))
+        .collect();
     let dictionary = Dictionary {
         ignored: strings(file.get("ignored")),
-        synonyms: items(file.get("synonyms")).map(|group| strings(Some(group))).collect(),
+        synonyms: items(file.get("synonyms"))
+            .map(|group| strings(Some(group)))
+            .collect(),
         documents: &documents,
     };
-    let query = normalize(query).split('=').map(str::trim).collect::<Vec<_>>().join("=");
+    let query = normalize(query)
+        .split('=')
+        .map(str::trim)
+        .collect::<Vec<_>>()
+        .join("=");
     let words = dictionary.words(&query);
     let terms: Vec<Vec<&str>> = words.iter().map(|word| dictionary.term(word)).collect();
     let names = [query.as_str(), &words.join(" ")];
     // A term that few lessons have says more.
     let weight = |term: &[&str]| 2 * documents.len() / (1 + documents.iter().filter(|one| one.score(term) > 0).count());
-    let terms: Vec<_> = terms.iter().map(|term| (term.as_slice(), weight(term).min(WEIGHT_MAX))).collect();
-    let mut rated: Vec<_> = lessons.iter().zip(documents.iter().map(|one| one.rate(names, &terms))).collect();
+    let terms: Vec<_> = terms
+        .iter()
+        .map(|term| (term.as_slice(), weight(term).min(WEIGHT_MAX)))
+        .collect();
+    let mut rated: Vec<_> = lessons
+        .iter()
+        .zip(documents.iter().map(|one| one.rate(names, &terms)))
+        .collect();
     let most = rated.iter().map(|(_, rating)| rating.terms_found).max().unwrap_or(0);
     rated.retain(|(_, rating)| rating.terms_found == most && most > 0 && 2 * most >= terms.len());
     // Someone who searches wants an explanation first.
@@ -52,7 +67,10 @@ fn items<'a>(list: Option<&'a Node<'a>>) -> impl Iterator<Item = &'a Node<'a>> {
 }
 
 fn strings(list: Option<&Node<'_>>) -> Vec<String> {
-    items(list).filter_map(|item| item.get_ref().as_str()).map(normalize).collect()
+    items(list)
+        .filter_map(|item| item.get_ref().as_str())
+        .map(normalize)
+        .collect()
 }
 
 /// In lower case, with ASCII for the full-width characters of a Chinese keyboard.
@@ -76,7 +94,9 @@ fn is_chinese(c: char) -> bool {
 fn occurrences(text: &str, word: &str) -> usize {
     let mut stems = SUFFIXES.iter().filter_map(|suffix| word.strip_suffix(suffix));
     let stem = stems.find(|stem| stem.len() >= STEM_LENGTH_MIN).unwrap_or(word);
-    text.match_indices(stem).filter(|(at, _)| !(word.starts_with(is_latin) && text[..*at].ends_with(is_latin))).count()
+    text.match_indices(stem)
+        .filter(|(at, _)| !(word.starts_with(is_latin) && text[..*at].ends_with(is_latin)))
+        .count()
 }
 
 /// A lesson's normalized texts in both languages, one on each line.
@@ -150,20 +170,27 @@ impl Dictionary<'_> {
 
     /// The word with its synonyms.
     fn term<'a>(&'a self, word: &'a str) -> Vec<&'a str> {
-        self.group(word).map_or(vec![word], |group| group.iter().map(String::as_str).collect())
+        self.group(word)
+            .map_or(vec![word], |group| group.iter().map(String::as_str).collect())
     }
 
     /// The bytes of the word with which `text` begins.
     fn word_length(&self, text: &str) -> usize {
         let listed = self.listed_length(text);
         // The section number of `2.5.LEO`.
-        let number = text.split(|c: char| !c.is_ascii_digit() && c != '.').next().unwrap_or(text);
+        let number = text
+            .split(|c: char| !c.is_ascii_digit() && c != '.')
+            .next()
+            .unwrap_or(text);
         if number.ends_with('.') {
             return number.len();
         }
         if text.starts_with(is_latin) {
             // With the punctuation inside `min.insync.replicas` or `acks=all`.
-            let word = text.split(|c| !is_latin(c) && !"._='-".contains(c)).next().unwrap_or(text);
+            let word = text
+                .split(|c| !is_latin(c) && !"._='-".contains(c))
+                .next()
+                .unwrap_or(text);
             return word.trim_end_matches(|c| !is_latin(c)).len().max(listed.unwrap_or(0));
         }
         listed.unwrap_or_else(|| self.chinese_length(text))
@@ -174,16 +201,27 @@ impl Dictionary<'_> {
             let after = text.strip_prefix(word.as_str());
             !word.is_empty() && after.is_some_and(|after| !(word.ends_with(is_latin) && after.starts_with(is_latin)))
         };
-        self.ignored.iter().chain(self.synonyms.iter().flatten()).filter(begins).map(String::len).max()
+        self.ignored
+            .iter()
+            .chain(self.synonyms.iter().flatten())
+            .filter(begins)
+            .map(String::len)
+            .max()
     }
 
     /// Chinese has no spaces, so a word is the longest piece that some lesson has, up to the next listed word.
     fn chinese_length(&self, text: &str) -> usize {
-        let is_known =
-            |piece: &str| self.documents.iter().any(|one| one.headings.contains(piece) || one.text.contains(piece));
+        let is_known = |piece: &str| {
+            self.documents
+                .iter()
+                .any(|one| one.headings.contains(piece) || one.text.contains(piece))
+        };
         let ends_word = |&(at, c): &(usize, char)| {
             !is_chinese(c) || self.listed_length(&text[at..]).is_some() || !is_known(&text[..at + c.len_utf8()])
         };
-        text.char_indices().skip(1).find(ends_word).map_or(text.len(), |(at, _)| at)
+        text.char_indices()
+            .skip(1)
+            .find(ends_word)
+            .map_or(text.len(), |(at, _)| at)
     }
 }

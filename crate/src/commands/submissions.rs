@@ -81,17 +81,34 @@ pub(super) fn answers(submissions: &[Submission]) -> Vec<Answer<'_>> {
     let with_classes = |own: &JavaFile<'_>| {
         // Another program may be another student's, so it lends its class only as it would for javac.
         let offers_classes = |it: &&JavaFile<'_>| it.root == own.root && (!it.is_program || it.is_named_after_class);
-        let mut others = Vec::from_iter(files.iter().flatten().filter(|it| own.is_program && offers_classes(it)));
+        let mut others = Vec::from_iter(
+            files
+                .iter()
+                .flatten()
+                .filter(|it| own.is_program && offers_classes(it)),
+        );
         // The first of several classes with one name is taken.
         let outline = Outline::of_text(&own.source.text);
         others.shared_sort_by_key(|it| {
-            let is_imported = it.package.as_ref().is_some_and(|package| outline.imports_from(package));
+            let is_imported = it
+                .package
+                .as_ref()
+                .is_some_and(|package| outline.imports_from(package));
             (!is_imported, it.package != own.package, !it.is_named_after_class)
         });
         OtherListings::new(&Vec::from_iter(others.iter().map(|it| it.source.clone()))).with_dependencies(&own.source)
     };
-    let sources = Vec::from_iter(files.iter().map(|file| file.as_ref().map(with_classes).unwrap_or_default()));
-    let is_used = |path: &str| sources.iter().flat_map(|all| all.iter().skip(1)).any(|used| used.name == path);
+    let sources = Vec::from_iter(
+        files
+            .iter()
+            .map(|file| file.as_ref().map(with_classes).unwrap_or_default()),
+    );
+    let is_used = |path: &str| {
+        sources
+            .iter()
+            .flat_map(|all| all.iter().skip(1))
+            .any(|used| used.name == path)
+    };
     let mut answers = Vec::new();
     for ((Submission { path, content }, file), sources) in submissions.iter().zip(&files).zip(&sources) {
         if let SubmissionContent::Unreadable(why) = content {

@@ -4,7 +4,10 @@ use comfy_table::{ColumnConstraint, ContentArrangement, Table, Width};
 
 pub(crate) fn new(headings: &[&str]) -> Table {
     let mut table = Table::new();
-    table.load_preset("     ──            ").set_content_arrangement(ContentArrangement::Dynamic).set_header(headings);
+    table
+        .load_preset("     ──            ")
+        .set_content_arrangement(ContentArrangement::Dynamic)
+        .set_header(headings);
     table
 }
 

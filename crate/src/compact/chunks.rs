@@ -50,7 +50,9 @@ impl<T> Chunks<T> {
 
     #[inline(never)]
     pub fn end(&self) -> Position {
-        self.chunks.last().map_or(Position(0), |last| Position::new(self.chunks.len() - 1, last.len()))
+        self.chunks
+            .last()
+            .map_or(Position(0), |last| Position::new(self.chunks.len() - 1, last.len()))
     }
 
     #[inline(never)]
@@ -93,7 +95,9 @@ impl<T> Chunks<T> {
         } else {
             let (Ok(chunk) | Err(chunk)) = bisect(others, |items| compare(&items[items.len() - 1], key));
             let position = |index| Position::new(chunk, index);
-            bisect(&self.chunks[chunk], |item| compare(item, key)).map(position).map_err(position)
+            bisect(&self.chunks[chunk], |item| compare(item, key))
+                .map(position)
+                .map_err(position)
         };
         let (Ok(at) | Err(at)) = found;
         self.hint.store(at.0, Relaxed);
@@ -210,13 +214,16 @@ impl<T> Chunks<T> {
 
     pub fn range_mut(&mut self, range: Range<Position>) -> impl DoubleEndedIterator<Item = &mut T> + use<'_, T> {
         let ((first, start), (last, end)) = (range.start.parts(), range.end.parts());
-        self.chunks.get_mut(first..=last).unwrap_or_default().iter_mut().zip(first..last + 1).flat_map(
-            move |(items, chunk)| {
+        self.chunks
+            .get_mut(first..=last)
+            .unwrap_or_default()
+            .iter_mut()
+            .zip(first..last + 1)
+            .flat_map(move |(items, chunk)| {
                 let (start, end) =
                     (if chunk == first { start } else { 0 }, if chunk == last { end } else { items.len() });
                 items.get_mut(start..end).unwrap_or_default()
-            },
-        )
+            })
     }
 }
 
@@ -269,7 +276,10 @@ impl<'a, T> Iter<'a, T> {
 
     #[inline(never)]
     pub fn next_back(&mut self) -> Option<&'a T> {
-        self.range.end = self.chunks.before(self.range.end).filter(|_| !self.range.is_empty())?;
+        self.range.end = self
+            .chunks
+            .before(self.range.end)
+            .filter(|_| !self.range.is_empty())?;
         self.chunks.get(self.range.end)
     }
 }

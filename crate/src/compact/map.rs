@@ -195,7 +195,9 @@ impl<K: Ord, V> BTreeMap<K, V> {
     }
 
     pub fn range_mut(&mut self, range: impl RangeBounds<K>) -> impl DoubleEndedIterator<Item = (&K, &mut V)> {
-        self.0.range_mut(self.positions(&range)).map(|(key, value)| (&*key, value))
+        self.0
+            .range_mut(self.positions(&range))
+            .map(|(key, value)| (&*key, value))
     }
 
     fn value_at(&mut self, found: Position) -> &mut V {
@@ -345,7 +347,8 @@ impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for BTreeMap<K, V> {
 impl<K: Serialize, V: Serialize> Serialize for BTreeMap<K, V> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut map = serializer.serialize_map(Some(self.len()))?;
-        self.iter().try_for_each(|(key, value)| map.serialize_entry(key, value))?;
+        self.iter()
+            .try_for_each(|(key, value)| map.serialize_entry(key, value))?;
         map.end()
     }
 }

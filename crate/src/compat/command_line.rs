@@ -96,7 +96,12 @@ pub fn parse(line: &str) -> Result<CommandLine, String> {
 }
 
 fn words(command: &Command) -> Option<Vec<String>> {
-    command.words.iter().map(Word::unexpanded).collect::<Option<_>>().filter(|_| command.redirections.is_empty())
+    command
+        .words
+        .iter()
+        .map(Word::unexpanded)
+        .collect::<Option<_>>()
+        .filter(|_| command.redirections.is_empty())
 }
 
 fn program(Launch { name, args, .. }: &Launch<'_>, input: Option<Vec<String>>) -> Result<Program, String> {

@@ -16,13 +16,20 @@ impl Difference {
     /// Compares the marks from event `from` on. It ignores those of `action_event`, the action that began the branch.
     pub(super) fn first(new: &Story, old: &Story, from: u64, action_event: u64) -> Option<Difference> {
         let foreground_marks = |story: &Story| -> Vec<Mark> {
-            let marks = story.marks.iter().filter(|mark| mark.event >= from && mark.at >= 0 && !mark.background);
+            let marks = story
+                .marks
+                .iter()
+                .filter(|mark| mark.event >= from && mark.at >= 0 && !mark.background);
             marks.copied().collect()
         };
         let (mut here, there) = (foreground_marks(new), foreground_marks(old));
         here.retain(|mark| mark.event != action_event);
         let same = |a: &Mark, b: &Mark| (a.lane, a.kind, content(new, a)) == (b.lane, b.kind, content(old, b));
-        let common = here.iter().zip(&there).take_while(|(a, b)| a.at == b.at && same(a, b)).count();
+        let common = here
+            .iter()
+            .zip(&there)
+            .take_while(|(a, b)| a.at == b.at && same(a, b))
+            .count();
         let (a, b) = (here.get(common), there.get(common));
         match (a, b) {
             (Some(mark), other) if other.is_none_or(|other| mark.at < other.at) => {

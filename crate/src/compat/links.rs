@@ -9,15 +9,26 @@ use crate::session::link::{ACTIONS_MAX, Translation};
 impl Viewer {
     /// The actions that led to the current branch, as a share link holds them.
     pub fn link_actions(&self) -> Vec<String> {
-        let settings = self.initial_settings().into_iter().map(UserAction::client_setting).map(Entry::from_start);
-        settings.chain(self.run().entries()).map(|entry| entry.to_string()).collect()
+        let settings = self
+            .initial_settings()
+            .into_iter()
+            .map(UserAction::client_setting)
+            .map(Entry::from_start);
+        settings
+            .chain(self.run().entries())
+            .map(|entry| entry.to_string())
+            .collect()
     }
 
     /// Applies the actions of a share link in order, at most 100, and returns how many were applied. It stops at the
     /// first that is malformed or has no counterpart in this run, because later ones depend on it. Knobs, topic
     /// settings, broker settings and direct control need a [`crate::session::Session`].
     pub fn apply_link(&mut self, actions: &[String]) -> usize {
-        actions.iter().take(ACTIONS_MAX).map_while(|action| self.apply_action(action)).count()
+        actions
+            .iter()
+            .take(ACTIONS_MAX)
+            .map_while(|action| self.apply_action(action))
+            .count()
     }
 
     /// As [`Viewer::apply_link`], for a link of release 0.1.0 on a newly opened viewer. `hash` is the link's experiment
@@ -29,7 +40,11 @@ impl Viewer {
                 break placements;
             }
         };
-        placements.iter().take(ACTIONS_MAX).map_while(|placement| self.place(placement)).count()
+        placements
+            .iter()
+            .take(ACTIONS_MAX)
+            .map_while(|placement| self.place(placement))
+            .count()
     }
 
     fn apply_action(&mut self, text: &str) -> Option<()> {

@@ -32,7 +32,11 @@ impl Run {
 
     /// A partition's registration, from the broker with the newest metadata.
     pub(super) fn decided(&self, partition: usize) -> Option<&PartitionRegistration> {
-        let known = self.lab().servers().keys().filter_map(|node| Some(self.replica(partition, *node)?.0));
+        let known = self
+            .lab()
+            .servers()
+            .keys()
+            .filter_map(|node| Some(self.replica(partition, *node)?.0));
         known.max_by_key(|ends| ends.heard).map(|ends| ends.registration)
     }
 

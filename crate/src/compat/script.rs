@@ -33,7 +33,9 @@ pub fn parse_program(client: &str, kind: ClientKind, text: &str, names: &Names<'
 }
 
 pub fn parse(text: &str, names: &Names<'_>) -> Result<Expr, SyntaxError> {
-    expression::parse_fact(text, names).map(|(expr, _)| expr).map_err(in_english)
+    expression::parse_fact(text, names)
+        .map(|(expr, _)| expr)
+        .map_err(in_english)
 }
 
 pub fn node(text: &str, names: &Names<'_>) -> Result<Expr, SyntaxError> {

@@ -72,7 +72,11 @@ fn released(story: &Story, view: typed::MarkView) -> MarkView {
         MarkEvent::Fault { fault, .. } => (Some(fault.verb), fault.error),
         _ => (None, None),
     };
-    let detail = error.map(|error| error.name()).or_else(|| story.text_of(mark)).unwrap_or_default().to_owned();
+    let detail = error
+        .map(|error| error.name())
+        .or_else(|| story.text_of(mark))
+        .unwrap_or_default()
+        .to_owned();
     let (a, b, quantities, in_share_group) = (mark.a, mark.b, what.numbers(None), view.in_share_group);
     MarkView {
         event,
@@ -103,6 +107,9 @@ impl Session {
     /// The marks of the last event since t = 0 that has any, without background ones.
     pub fn latest_marks(&self) -> Result<Vec<MarkView>, SessionError> {
         let run = self.run()?;
-        Ok(typed::latest_marks(run).into_iter().map(|mark| released(run.story(), mark)).collect())
+        Ok(typed::latest_marks(run)
+            .into_iter()
+            .map(|mark| released(run.story(), mark))
+            .collect())
     }
 }

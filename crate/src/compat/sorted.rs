@@ -198,7 +198,10 @@ impl<K: Ord, V> BTreeMap<K, V> {
     /// Returns the previous value.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.search(&key) {
-            Ok(at) => self.entries.get_mut(at).map(|(_, place)| std::mem::replace(place, value)),
+            Ok(at) => self
+                .entries
+                .get_mut(at)
+                .map(|(_, place)| std::mem::replace(place, value)),
             Err(at) => {
                 self.entries.insert(at, (key, value));
                 None
@@ -307,18 +310,26 @@ impl<T: Ord> BTreeSet<T> {
     where
         T: Borrow<Q>,
     {
-        self.entries.binary_search_by(|known| known.borrow().cmp(item)).is_ok()
+        self.entries
+            .binary_search_by(|known| known.borrow().cmp(item))
+            .is_ok()
     }
     /// Returns whether it is new.
     pub fn insert(&mut self, item: T) -> bool {
-        self.entries.binary_search(&item).map_err(|at| self.entries.insert(at, item)).is_err()
+        self.entries
+            .binary_search(&item)
+            .map_err(|at| self.entries.insert(at, item))
+            .is_err()
     }
     /// Returns whether it was present.
     pub fn remove<Q: Ord + ?Sized>(&mut self, item: &Q) -> bool
     where
         T: Borrow<Q>,
     {
-        self.entries.binary_search_by(|known| known.borrow().cmp(item)).map(|at| self.entries.remove(at)).is_ok()
+        self.entries
+            .binary_search_by(|known| known.borrow().cmp(item))
+            .map(|at| self.entries.remove(at))
+            .is_ok()
     }
     pub fn range<Q: Ord + ?Sized>(&self, range: impl RangeBounds<Q>) -> std::slice::Iter<'_, T>
     where

@@ -77,7 +77,9 @@ impl Viewer {
         StateView {
             groups: groups(self.lab()),
             transactions: transactions(self.lab()),
-            logs: (0..self.story().partitions.len()).map(|partition| log(self, partition)).collect(),
+            logs: (0..self.story().partitions.len())
+                .map(|partition| log(self, partition))
+                .collect(),
             applications: applications(self.lab()),
             database: database(self.lab()),
         }
@@ -86,7 +88,11 @@ impl Viewer {
 
 fn log(viewer: &Viewer, partition: usize) -> Option<TransactionalLogView> {
     let shown = viewer.story().partitions.get(partition)?;
-    let server = viewer.lab().world().machine(viewer.leader(partition)?.1)?.as_server()?;
+    let server = viewer
+        .lab()
+        .world()
+        .machine(viewer.leader(partition)?.1)?
+        .as_server()?;
     let segments = segments(server, &shown.topic, shown.partition);
     let batches: Vec<_> = batches_from(&segments, 0).filter(Batch::is_transactional).collect();
     if batches.is_empty() {
@@ -103,14 +109,19 @@ fn log(viewer: &Viewer, partition: usize) -> Option<TransactionalLogView> {
             None => open.extend(offsets),
         }
     }
-    let last_stable_offset = server.partition_transactions(&shown.topic, shown.partition)?.last_stable_offset;
+    let last_stable_offset = server
+        .partition_transactions(&shown.topic, shown.partition)?
+        .last_stable_offset;
     Some(TransactionalLogView { last_stable_offset, markers, aborted, open })
 }
 
 fn applications(lab: &Lab) -> Vec<ApplicationView> {
     let (experiment, programs) = (lab.experiment(), lab.programs());
     let views = experiment.programs.iter().filter_map(|program| {
-        let client = experiment.clients.iter().position(|client| client.name == program.client)?;
+        let client = experiment
+            .clients
+            .iter()
+            .position(|client| client.name == program.client)?;
         Some(ApplicationView {
             name: program.client.clone(),
             processed: processed(programs.processed(client)),

@@ -10,7 +10,13 @@ struct EventList<'a>(&'a [&'a Event]);
 
 impl Events for EventList<'_> {
     fn get(&self, id: EventId) -> Option<&Event> {
-        self.0.get(self.0.binary_search_by_key(&id.ordinal, |event| event.id.ordinal).ok()?).copied()
+        self.0
+            .get(
+                self.0
+                    .binary_search_by_key(&id.ordinal, |event| event.id.ordinal)
+                    .ok()?,
+            )
+            .copied()
     }
 }
 
@@ -47,7 +53,10 @@ impl Story {
 
     /// The instants of key events, such as faults, ascending.
     pub fn moments(&self) -> Vec<i64> {
-        let moments = self.marks.iter().filter(|mark| mark.kind.is_moment() && !mark.background);
+        let moments = self
+            .marks
+            .iter()
+            .filter(|mark| mark.kind.is_moment() && !mark.background);
         moments.map(|mark| mark.at).collect()
     }
 }

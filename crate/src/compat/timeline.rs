@@ -110,7 +110,9 @@ impl<T: Replayable> Timeline<T> {
 
     /// The parent of a branch, and the ordinal of the fork.
     pub fn parent(&self, branch: u32) -> Option<EventId> {
-        self.forks(branch).next().map(|(parent, taken)| EventId { branch: *parent, ordinal: taken.ordinal })
+        self.forks(branch)
+            .next()
+            .map(|(parent, taken)| EventId { branch: *parent, ordinal: taken.ordinal })
     }
 
     /// Every action that led to this branch.
@@ -122,22 +124,31 @@ impl<T: Replayable> Timeline<T> {
 
     /// The event with this ordinal on a branch, or on an ancestor if it precedes the fork.
     pub fn event_at(&self, branch: u32, ordinal: u64) -> Option<&Event> {
-        self.branches.get(self.owner(branch, ordinal) as usize)?.store.at(ordinal)
+        self.branches
+            .get(self.owner(branch, ordinal) as usize)?
+            .store
+            .at(ordinal)
     }
 
     /// The events of a branch after its fork.
     pub fn events(&self, branch: u32) -> &[Event] {
-        self.branches.get(branch as usize).map_or(&[], |branch| branch.store.events())
+        self.branches
+            .get(branch as usize)
+            .map_or(&[], |branch| branch.store.events())
     }
 
     /// All computed events of a branch, including those inherited from its ancestors.
     pub fn lineage(&self, branch: u32) -> Vec<&Event> {
-        (0..self.computed(branch)).filter_map(|ordinal| self.event_at(branch, ordinal)).collect()
+        (0..self.computed(branch))
+            .filter_map(|ordinal| self.event_at(branch, ordinal))
+            .collect()
     }
 
     /// The number of computed events of a branch, including inherited ones.
     pub fn computed(&self, branch: u32) -> u64 {
-        self.branches.get(branch as usize).map_or(0, |branch| branch.store.ordinals().end)
+        self.branches
+            .get(branch as usize)
+            .map_or(0, |branch| branch.store.ordinals().end)
     }
 
     /// Computes up to `events` more events of the current branch without moving. Returns false if the branch has ended.
@@ -153,7 +164,10 @@ impl<T: Replayable> Timeline<T> {
     /// Moves to just after the last event at or before `instant`.
     pub fn seek(&mut self, instant: Instant) -> Result<Position, ReplayDiverged> {
         self.compute_until(instant);
-        let later = self.forks(self.position.branch).take_while(|(_, taken)| taken.at > instant).last();
+        let later = self
+            .forks(self.position.branch)
+            .take_while(|(_, taken)| taken.at > instant)
+            .last();
         let (branch, end) = later.map_or((self.position.branch, u64::MAX), |(parent, taken)| (*parent, taken.ordinal));
         self.go_to(self.branches[branch as usize].store.first_after(instant).min(end))?;
         self.position.at = self.position.at.max(instant);
@@ -191,7 +205,9 @@ impl<T: Replayable> Timeline<T> {
     /// Moves to just after the previous event that matches `wanted`, if any. It skips the latest event.
     pub fn previous(&mut self, wanted: impl Fn(&Event) -> bool) -> Result<Option<Position>, ReplayDiverged> {
         let earlier = self.branches[0].keyframes[0].next_ordinal()..self.position.ordinal.saturating_sub(1);
-        let found = earlier.rev().find(|ordinal| self.event_at(self.position.branch, *ordinal).is_some_and(&wanted));
+        let found = earlier
+            .rev()
+            .find(|ordinal| self.event_at(self.position.branch, *ordinal).is_some_and(&wanted));
         found.map(|ordinal| self.go_to(ordinal + 1)).transpose()
     }
 
@@ -201,7 +217,8 @@ impl<T: Replayable> Timeline<T> {
         self.state.set_branch(branch);
         self.state.act(at, &action);
         let fork = (self.owner(current, ordinal), Taken { at, ordinal, action });
-        self.branches.push(Branch::new(Some(fork), &self.state, Store::starting_at(ordinal)));
+        self.branches
+            .push(Branch::new(Some(fork), &self.state, Store::starting_at(ordinal)));
         (self.state_of, self.position.branch) = (branch, branch);
         self.position
     }
@@ -214,7 +231,10 @@ impl<T: Replayable> Timeline<T> {
 
     /// The branch that stores this ordinal: `branch` itself or an ancestor.
     fn owner(&self, branch: u32, ordinal: u64) -> u32 {
-        self.forks(branch).take_while(|(_, taken)| ordinal < taken.ordinal).last().map_or(branch, |(parent, _)| *parent)
+        self.forks(branch)
+            .take_while(|(_, taken)| ordinal < taken.ordinal)
+            .last()
+            .map_or(branch, |(parent, _)| *parent)
     }
 
     /// Computes one more event of the current branch.
@@ -228,7 +248,11 @@ impl<T: Replayable> Timeline<T> {
         if ordinal.is_multiple_of(CHECK_EVERY) {
             branch.checks.insert(ordinal, branch.frontier.state_hash());
         }
-        if branch.keyframes.last().is_none_or(|last| ordinal - last.next_ordinal() >= self.keyframe_every) {
+        if branch
+            .keyframes
+            .last()
+            .is_none_or(|last| ordinal - last.next_ordinal() >= self.keyframe_every)
+        {
             branch.keyframes.push(branch.frontier.clone());
         }
         true
@@ -238,7 +262,9 @@ impl<T: Replayable> Timeline<T> {
     fn go_to(&mut self, ordinal: u64) -> Result<Position, ReplayDiverged> {
         let owner = self.owner(self.position.branch, ordinal);
         let Branch { keyframes, checks, .. } = &self.branches[owner as usize];
-        let keyframe = &keyframes[keyframes.partition_point(|state| state.next_ordinal() <= ordinal).saturating_sub(1)];
+        let keyframe = &keyframes[keyframes
+            .partition_point(|state| state.next_ordinal() <= ordinal)
+            .saturating_sub(1)];
         // If the current state lies between the keyframe and the target, replaying from it is cheaper.
         if self.state_of != owner || !(keyframe.next_ordinal()..=ordinal).contains(&self.state.next_ordinal()) {
             (self.state, self.state_of) = (keyframe.clone(), owner);

@@ -191,7 +191,11 @@ impl Viewer {
     /// at the end if it was there. On an error nothing changes.
     pub fn rerun_with(&mut self, setting: Setting) -> Result<(), Unplayable> {
         let mut experiment = self.experiment().clone();
-        let Some(client) = experiment.clients.iter_mut().find(|client| client.name == setting.client) else {
+        let Some(client) = experiment
+            .clients
+            .iter_mut()
+            .find(|client| client.name == setting.client)
+        else {
             return Err(Unplayable::Config(BadConfig { of: setting.client, why: "there is no such client".into() }));
         };
         client.config.insert(setting.key.clone(), setting.value.clone());
@@ -223,7 +227,9 @@ impl Viewer {
 
     /// Makes a run that shares `shared` events with the current one the current branch.
     fn add_branch(&mut self, run: Run, shared: u64, acted: Option<Acted>) {
-        let parent = self.ancestors().find(|branch| self.branches[*branch as usize].shared() <= shared);
+        let parent = self
+            .ancestors()
+            .find(|branch| self.branches[*branch as usize].shared() <= shared);
         let event = run.action_event().unwrap_or(shared);
         let differs =
             |parent| Difference::first(run.story(), self.branches[parent as usize].run.story(), shared, event);
@@ -254,7 +260,13 @@ impl Viewer {
             acted: branch.acted.clone(),
             differs: branch.differs,
             ends: Some(branch.run.frontier().report(RunMode::Page, true)),
-            fates: branch.run.story().records.iter().map(|record| record.state(u64::MAX)).collect(),
+            fates: branch
+                .run
+                .story()
+                .records
+                .iter()
+                .map(|record| record.state(u64::MAX))
+                .collect(),
         })
     }
 
@@ -325,6 +337,10 @@ impl Viewer {
     /// Records that have been sent at the position.
     pub fn records(&self) -> impl Iterator<Item = (usize, &RecordStory)> {
         let ordinal = self.ordinal();
-        self.story().records.iter().enumerate().take_while(move |(_, record)| record.sent < ordinal)
+        self.story()
+            .records
+            .iter()
+            .enumerate()
+            .take_while(move |(_, record)| record.sent < ordinal)
     }
 }

@@ -97,7 +97,10 @@ impl Session {
     /// The causes of a record's state at the position. Empty if nothing is known yet.
     pub fn why(&self, record: usize) -> Result<Vec<WhyStep>, SessionError> {
         let run = self.run()?;
-        Ok(links(run, record).into_iter().map(|link| released(typed::step(run, link))).collect())
+        Ok(links(run, record)
+            .into_iter()
+            .map(|link| released(typed::step(run, link)))
+            .collect())
     }
 
     /// As [`Session::why`] for one copy of a record, and with the cause of its anomaly.

@@ -101,8 +101,10 @@ impl<'a> BrokerConfigs<'a> {
 
     /// The same, unless it is the default.
     fn explicit(&self, name: &str) -> Option<&'a str> {
-        let dynamic =
-            |name: &str| self.set(ConfigSource::Broker, name).or(self.set(ConfigSource::ClusterDefault, name));
+        let dynamic = |name: &str| {
+            self.set(ConfigSource::Broker, name)
+                .or(self.set(ConfigSource::ClusterDefault, name))
+        };
         if let Some(value) = dynamic(name) {
             return Some(value);
         }
@@ -118,13 +120,20 @@ impl<'a> BrokerConfigs<'a> {
     }
 
     pub(super) fn number(&self, name: &str) -> i64 {
-        self.value(name).and_then(|value| value.trim().parse().ok()).unwrap_or_default()
+        self.value(name)
+            .and_then(|value| value.trim().parse().ok())
+            .unwrap_or_default()
     }
 
     /// The dynamically set keys that are either unknown (in Kafka, meant for plugins) or dynamic-only quota keys.
     pub fn set_beside_the_known(&self) -> impl Iterator<Item = &'a str> {
-        let names = [self.node, self.cluster].into_iter().flatten().flat_map(|layer| layer.keys());
-        names.map(String::as_str).filter(|name| BROKER_KEYS.find(name).is_none() || QUOTA_KEYS.find(name).is_some())
+        let names = [self.node, self.cluster]
+            .into_iter()
+            .flatten()
+            .flat_map(|layer| layer.keys());
+        names
+            .map(String::as_str)
+            .filter(|name| BROKER_KEYS.find(name).is_none() || QUOTA_KEYS.find(name).is_some())
     }
 }
 
@@ -145,8 +154,11 @@ mod tests {
         let node = BTreeMap::from([("log.retention.ms".to_string(), "5".to_string())]);
         let after = BrokerConfigs { node: Some(&node), cluster: None, server: &server };
         assert_eq!((after.value("log.retention.ms"), after.value("log.retention.hours")), (Some("5"), Some("168")));
-        let sources: Vec<ConfigSource> =
-            after.synonyms("log.retention.ms").into_iter().map(|synonym| synonym.source).collect();
+        let sources: Vec<ConfigSource> = after
+            .synonyms("log.retention.ms")
+            .into_iter()
+            .map(|synonym| synonym.source)
+            .collect();
         assert_eq!(sources, [ConfigSource::Broker, ConfigSource::StaticBroker, ConfigSource::Default]);
     }
 }

@@ -26,7 +26,9 @@ pub fn check_client_metrics(subscription: &str, configs: &BTreeMap<String, Strin
         return request(format!("Unknown client metrics configuration: {name}"));
     }
     value::check_all(CLIENT_METRICS_KEYS, configs).or_else(|error| config(error.to_string()))?;
-    let interval = configs.get("interval.ms").and_then(|value| value.trim().parse::<i32>().ok());
+    let interval = configs
+        .get("interval.ms")
+        .and_then(|value| value.trim().parse::<i32>().ok());
     if let Some(interval) = interval.filter(|interval| !(100..=3_600_000).contains(interval)) {
         return request(format!(
             "Invalid value {interval} for interval.ms, interval must be between 100 and 3600000 (1 hour)"

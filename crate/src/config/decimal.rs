@@ -39,13 +39,22 @@ impl Decimal {
             (true, _) => 0,
             (false, negative) => 1 - 2 * i8::from(negative),
         };
-        let by_size = self.exponent.cmp(&other.exponent).then_with(|| self.digits.cmp(&other.digits));
-        sign(self).cmp(&sign(other)).then(if self.negative { by_size.reverse() } else { by_size })
+        let by_size = self
+            .exponent
+            .cmp(&other.exponent)
+            .then_with(|| self.digits.cmp(&other.digits));
+        sign(self)
+            .cmp(&sign(other))
+            .then(if self.negative { by_size.reverse() } else { by_size })
     }
 
     /// The first six decimal places of a number from 0 to 1, as an integer.
     pub fn millionths(&self) -> u32 {
-        let digits = self.digits.iter().chain(std::iter::repeat(&b'0')).take((self.exponent + 6).clamp(0, 7) as usize);
+        let digits = self
+            .digits
+            .iter()
+            .chain(std::iter::repeat(&b'0'))
+            .take((self.exponent + 6).clamp(0, 7) as usize);
         digits.fold(0, |number, digit| number * 10 + u32::from(digit - b'0'))
     }
 
@@ -84,7 +93,11 @@ mod tests {
 
     #[test]
     fn numbers_print_as_in_java() {
-        let java = |text: &str| Decimal::parse(text).map(|number| number.to_java()).unwrap_or_default();
+        let java = |text: &str| {
+            Decimal::parse(text)
+                .map(|number| number.to_java())
+                .unwrap_or_default()
+        };
         let pairs = [
             ("0.5", "0.5"),
             ("5e-1", "0.5"),

@@ -69,10 +69,16 @@ pub fn check_broker_change(
 /// The checks of `KafkaConfig.validateValues` that involve dynamic configs.
 fn check_requirements(changed: BrokerConfigs<'_>) -> Result<(), ConfigError> {
     let failed = |why: String| Err(ConfigError::Conflict(format!("requirement failed: {why}")));
-    if changed.get(broker_key!("log.roll.ms" as Option<i64>)).is_some_and(|ms| ms < 1) {
+    if changed
+        .get(broker_key!("log.roll.ms" as Option<i64>))
+        .is_some_and(|ms| ms < 1)
+    {
         return failed("log.roll.ms must be greater than or equal to 1".to_string());
     }
-    if changed.get(broker_key!("log.roll.jitter.ms" as Option<i64>)).is_some_and(|ms| ms < 0) {
+    if changed
+        .get(broker_key!("log.roll.jitter.ms" as Option<i64>))
+        .is_some_and(|ms| ms < 0)
+    {
         return failed("log.roll.jitter.ms must be greater than or equal to 0".to_string());
     }
     if changed.get(broker_key!("log.retention.ms" as Option<i64>)) == Some(0) {
@@ -94,7 +100,9 @@ fn check_requirements(changed: BrokerConfigs<'_>) -> Result<(), ConfigError> {
 impl BrokerConfigs<'_> {
     /// Rejects a configuration under which nobody could connect.
     pub(crate) fn check_connections_per_ip(&self) -> Result<(), ConfigError> {
-        let has_overrides = self.value("max.connections.per.ip.overrides").is_some_and(|value| !value.is_empty());
+        let has_overrides = self
+            .value("max.connections.per.ip.overrides")
+            .is_some_and(|value| !value.is_empty());
         if self.number("max.connections.per.ip") == 0 && !has_overrides {
             return Err(ConfigError::Conflict(
                 "requirement failed: max.connections.per.ip can be set to zero only if \

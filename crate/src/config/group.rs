@@ -16,7 +16,11 @@ pub(crate) struct GroupConfigs<'a> {
 impl GroupConfigs<'_> {
     /// The effective value of a key.
     pub fn get<T: Value>(&self, key: TypedKey<Group, T>) -> T {
-        key.parse(self.own_number(key.name()).or_else(|| group_value(&key.key, self.group, self.broker).0).as_deref())
+        key.parse(
+            self.own_number(key.name())
+                .or_else(|| group_value(&key.key, self.group, self.broker).0)
+                .as_deref(),
+        )
     }
 
     /// The group's own number within the broker's bounds, which may have changed since it was set (KIP-1240).
@@ -41,7 +45,9 @@ pub fn group_value(
 ) -> (Option<String>, Option<&'static str>) {
     let broker_name = broker_name(key.name);
     let own = own.and_then(|own| own.get(key.name)).map(String::as_str);
-    let value = own.or_else(|| broker_name.and_then(|name| broker.value(name))).or(key.default);
+    let value = own
+        .or_else(|| broker_name.and_then(|name| broker.value(name)))
+        .or(key.default);
     (value.map(str::to_string), broker_name)
 }
 
@@ -53,7 +59,10 @@ pub fn check_group_configs(own: &BTreeMap<String, String>, broker: BrokerConfigs
     }
     value::check_all(GROUP_KEYS, own)?;
     let number = |key: &Key| -> i64 {
-        group_value(key, Some(own), broker).0.and_then(|value| value.trim().parse().ok()).unwrap_or_default()
+        group_value(key, Some(own), broker)
+            .0
+            .and_then(|value| value.trim().parse().ok())
+            .unwrap_or_default()
     };
     for key in GROUP_KEYS.keys() {
         // The broker's default assignment interval may be outside the bounds that apply to group overrides.

@@ -134,7 +134,10 @@ impl ServerConfig {
             );
         }
         let controller_names = values.required(broker_key!("controller.listener.names" as Option<Vec<String>>))?;
-        let controller_names: Vec<String> = controller_names.iter().map(|name| name.to_ascii_uppercase()).collect();
+        let controller_names: Vec<String> = controller_names
+            .iter()
+            .map(|name| name.to_ascii_uppercase())
+            .collect();
         let all = parse_listeners(&values, broker_key!("listeners" as Option<Vec<String>>))?;
         if process_roles.controller && !all.iter().any(|listener| controller_names.contains(&listener.name)) {
             return Err(ConfigError::Conflict(
@@ -144,11 +147,13 @@ impl ServerConfig {
             )
             .into());
         }
-        let (controller_listeners, listeners): (Vec<Listener>, Vec<Listener>) =
-            all.into_iter().partition(|listener| controller_names.contains(&listener.name));
+        let (controller_listeners, listeners): (Vec<Listener>, Vec<Listener>) = all
+            .into_iter()
+            .partition(|listener| controller_names.contains(&listener.name));
         let advertised = parse_listeners(&values, broker_key!("advertised.listeners" as Option<Vec<String>>))?;
-        let (of_controller, advertised_listeners): (Vec<Listener>, Vec<Listener>) =
-            advertised.into_iter().partition(|listener| controller_names.contains(&listener.name));
+        let (of_controller, advertised_listeners): (Vec<Listener>, Vec<Listener>) = advertised
+            .into_iter()
+            .partition(|listener| controller_names.contains(&listener.name));
         let inter_broker_listener_name = values
             .get(broker_key!("inter.broker.listener.name" as Option<String>))
             .as_deref()
@@ -167,8 +172,9 @@ impl ServerConfig {
         let advertised_controller_listeners =
             advertised_by_controller(&controller_listeners, &of_controller, voters.get(&node_id));
         // As after formatting with `--standalone`: without configured voters, the controller is the only voter.
-        if let Some(own) =
-            advertised_controller_listeners.first().filter(|_| process_roles.controller && voters.is_empty())
+        if let Some(own) = advertised_controller_listeners
+            .first()
+            .filter(|_| process_roles.controller && voters.is_empty())
         {
             voters.insert(node_id, own.address.clone());
         }
@@ -182,7 +188,11 @@ impl ServerConfig {
         }
         check_roles(process_roles, node_id, &voters, &controller_listeners, &listeners)?;
         let reachable = if advertised_listeners.is_empty() { &listeners } else { &advertised_listeners };
-        if process_roles.broker && !reachable.iter().any(|listener| listener.name == inter_broker_listener_name) {
+        if process_roles.broker
+            && !reachable
+                .iter()
+                .any(|listener| listener.name == inter_broker_listener_name)
+        {
             return Err(ConfigError::Conflict(format!(
                 "inter.broker.listener.name must be a listener name defined in advertised.listeners. The valid options \
                  based on currently configured listeners are {}",
@@ -190,10 +200,11 @@ impl ServerConfig {
             ))
             .into());
         }
-        if !reachable
-            .iter()
-            .all(|advertised_listener| listeners.iter().any(|listener| listener.name == advertised_listener.name))
-        {
+        if !reachable.iter().all(|advertised_listener| {
+            listeners
+                .iter()
+                .any(|listener| listener.name == advertised_listener.name)
+        }) {
             return Err(ConfigError::Conflict(format!(
                 "advertised.listeners listener names must be equal to or a subset of the ones defined in listeners. Found \
                  {}. The valid options based on the current configuration are {}",
@@ -210,8 +221,9 @@ impl ServerConfig {
             )
             .into());
         };
-        let metadata_log_dir =
-            values.get(broker_key!("metadata.log.dir" as Option<String>)).unwrap_or_else(|| first.clone());
+        let metadata_log_dir = values
+            .get(broker_key!("metadata.log.dir" as Option<String>))
+            .unwrap_or_else(|| first.clone());
         let mut config = ServerConfig {
             node_id,
             process_roles,
@@ -340,7 +352,9 @@ fn parse_voters(entries: &[String]) -> Result<BTreeMap<i32, Address>, Localized<
     for entry in entries {
         let invalid = |why| malformed("controller.quorum.voters", entry, why);
         let form = message!("server-config-voter-form");
-        let voter = entry.split_once('@').and_then(|(id, address)| Some((id.trim().parse().ok()?, address)));
+        let voter = entry
+            .split_once('@')
+            .and_then(|(id, address)| Some((id.trim().parse().ok()?, address)));
         let (id, address) = voter.ok_or_else(|| invalid(form.clone()))?;
         let address =
             Address::parse(address).map_err(|why| invalid(message!("server-config-voter-address", form, why)))?;
@@ -353,7 +367,10 @@ fn parse_voters(entries: &[String]) -> Result<BTreeMap<i32, Address>, Localized<
 /// uses the node's voter address if it binds every interface (`KafkaConfig.effectiveAdvertisedControllerListeners`).
 fn advertised_by_controller(listeners: &[Listener], advertised: &[Listener], voter: Option<&Address>) -> Vec<Listener> {
     let of = |(index, listener): (usize, &Listener)| {
-        let given = advertised.iter().find(|given| given.name == listener.name).map(|given| &given.address);
+        let given = advertised
+            .iter()
+            .find(|given| given.name == listener.name)
+            .map(|given| &given.address);
         let voter = voter.filter(|_| index == 0 && listener.address.host == WILDCARD_HOST);
         Listener { name: listener.name.clone(), address: given.or(voter).unwrap_or(&listener.address).clone() }
     };
@@ -401,7 +418,11 @@ fn check_roles(
 }
 
 fn names(listeners: &[Listener]) -> String {
-    listeners.iter().map(|listener| listener.name.as_str()).collect::<Vec<_>>().join(",")
+    listeners
+        .iter()
+        .map(|listener| listener.name.as_str())
+        .collect::<Vec<_>>()
+        .join(",")
 }
 
 /// `NAME://host:port,…`. An empty host means every interface.
@@ -420,7 +441,10 @@ fn parse_listeners(
         if listeners.iter().any(|listener| listener.name == name) {
             return Err(invalid(Message::verbatim("Each listener must have a different name")));
         }
-        if port != 0 && listeners.iter().any(|listener| listener.address.port == port && listener.address.host == host)
+        if port != 0
+            && listeners
+                .iter()
+                .any(|listener| listener.address.port == port && listener.address.host == host)
         {
             return Err(invalid(Message::verbatim("Each listener must have a different port")));
         }
@@ -498,7 +522,11 @@ mod tests {
     #[test]
     fn missing_controllers_and_multi_node_dynamic_quorums_are_rejected() {
         let error = standalone(&[("process.roles", "broker")]).expect_err("nobody to ask");
-        assert!(error.to_string().starts_with("If using process.roles, either controller.quorum.bootstrap.servers "));
+        assert!(
+            error
+                .to_string()
+                .starts_with("If using process.roles, either controller.quorum.bootstrap.servers ")
+        );
         let key = "controller.quorum.bootstrap.servers";
         assert!(standalone(&[(key, "localhost:9093")]).is_ok(), "as in Kafka's own server.properties");
         let several = standalone(&[(key, "localhost:9093,localhost:9094")]);
@@ -510,7 +538,12 @@ mod tests {
         let host = |key, value| {
             let config =
                 standalone(&[("listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"), (key, value)]).expect("valid");
-            assert!(config.advertised_listeners.iter().all(|listener| listener.name == "PLAINTEXT"));
+            assert!(
+                config
+                    .advertised_listeners
+                    .iter()
+                    .all(|listener| listener.name == "PLAINTEXT")
+            );
             config.advertised_controller_listeners[0].address.host.clone()
         };
         // As in Kafka's own server.properties.
@@ -522,7 +555,9 @@ mod tests {
     fn advertised_listeners_must_exist_and_include_the_inter_broker_listener() {
         let refusal = |advertised| {
             let listeners = ("listeners", "PLAINTEXT://:9092,OUTSIDE://:9094,CONTROLLER://:9093");
-            standalone(&[listeners, ("advertised.listeners", advertised)]).expect_err(advertised).to_string()
+            standalone(&[listeners, ("advertised.listeners", advertised)])
+                .expect_err(advertised)
+                .to_string()
         };
         assert!(refusal("OUTSIDE://a:9094").starts_with("inter.broker.listener.name must be "));
         assert!(refusal("PLAINTEXT://a:9092,OTHER://a:9094").contains("Found PLAINTEXT,OTHER."));

@@ -27,13 +27,17 @@ impl std::fmt::Display for MalformedEscape {
 
 pub fn parse(text: &str) -> Result<Vec<Property>, MalformedEscape> {
     let text = crate::pasted::with_line_feeds(text);
-    logical_lines(&text).map(|(line, text)| parse_entry(line, &text)).collect()
+    logical_lines(&text)
+        .map(|(line, text)| parse_entry(line, &text))
+        .collect()
 }
 
 /// Formats the keys as a file that [`parse`] can read.
 #[cfg(not(target_arch = "wasm32"))]
 pub fn write(keys: &std::collections::BTreeMap<String, String>) -> String {
-    keys.iter().map(|(key, value)| format!("{key}={}\n", value.trim().replace('\\', "\\\\"))).collect()
+    keys.iter()
+        .map(|(key, value)| format!("{key}={}\n", value.trim().replace('\\', "\\\\")))
+        .collect()
 }
 
 /// Lines without comments and blanks, with continued lines joined.
@@ -93,7 +97,10 @@ fn unescape(
             Some(Some('u')) => {
                 let mut unit = 0;
                 for _ in 0..4 {
-                    let digit = rest.next().and_then(|c| c.to_digit(16)).ok_or(MalformedEscape { line })?;
+                    let digit = rest
+                        .next()
+                        .and_then(|c| c.to_digit(16))
+                        .ok_or(MalformedEscape { line })?;
                     unit = unit * 16 + digit as u16;
                 }
                 units.push(unit);
@@ -112,7 +119,11 @@ mod tests {
     use super::*;
 
     fn pairs(text: &str) -> Vec<(String, String)> {
-        parse(text).unwrap().into_iter().map(|property| (property.key, property.value)).collect()
+        parse(text)
+            .unwrap()
+            .into_iter()
+            .map(|property| (property.key, property.value))
+            .collect()
     }
 
     #[test]
@@ -138,7 +149,11 @@ mod tests {
 
     #[test]
     fn entries_have_line_numbers() {
-        let lines: Vec<usize> = parse("#\na=1,\\\n2\n\nb=3").unwrap().iter().map(|property| property.line).collect();
+        let lines: Vec<usize> = parse("#\na=1,\\\n2\n\nb=3")
+            .unwrap()
+            .iter()
+            .map(|property| property.line)
+            .collect();
         assert_eq!(lines, [2, 5]);
     }
 

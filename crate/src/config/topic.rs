@@ -99,19 +99,26 @@ impl TopicConfigs<'_> {
             return Some((value.clone(), ConfigSource::Topic));
         }
         let synonyms = synonyms(name);
-        [ConfigSource::Broker, ConfigSource::ClusterDefault, ConfigSource::StaticBroker].into_iter().find_map(
-            |source| {
-                synonyms.iter().find_map(|(key, factor)| Some((scaled(self.broker.set(source, key)?, *factor), source)))
-            },
-        )
+        [ConfigSource::Broker, ConfigSource::ClusterDefault, ConfigSource::StaticBroker]
+            .into_iter()
+            .find_map(|source| {
+                synonyms
+                    .iter()
+                    .find_map(|(key, factor)| Some((scaled(self.broker.set(source, key)?, *factor), source)))
+            })
     }
 
     /// Every topic key sorted by name, as CreateTopics lists them. Internal keys appear only if the topic sets them.
     pub fn all(&self) -> impl Iterator<Item = (&'static str, String, ConfigSource)> + '_ {
         let own = |name: &str| self.topic.is_some_and(|configs| configs.contains_key(name));
-        TOPIC_KEYS.keys().filter(move |key| !key.is_internal() || own(key.name)).filter_map(|key| {
-            self.explicit(key.name).or_else(|| default_value(&key)).map(|(value, source)| (key.name, value, source))
-        })
+        TOPIC_KEYS
+            .keys()
+            .filter(move |key| !key.is_internal() || own(key.name))
+            .filter_map(|key| {
+                self.explicit(key.name)
+                    .or_else(|| default_value(&key))
+                    .map(|(value, source)| (key.name, value, source))
+            })
     }
 
     /// The effective value of a key.

@@ -72,7 +72,10 @@ impl Value for Vec<String> {
     const TYPES: &'static [Type] = &[Type::List];
 
     fn parse(text: Option<&str>) -> Vec<String> {
-        list(text.unwrap_or_default()).into_iter().map(str::to_owned).collect()
+        list(text.unwrap_or_default())
+            .into_iter()
+            .map(str::to_owned)
+            .collect()
     }
 }
 

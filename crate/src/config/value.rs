@@ -76,7 +76,9 @@ pub fn check(key: &Key, value: &str) -> Result<String, ConfigError> {
 
 /// Validates the value of each key that `table` has.
 pub(super) fn check_all(table: Table, configs: &BTreeMap<String, String>) -> Result<(), ConfigError> {
-    configs.iter().try_for_each(|(name, value)| table.find(name).map_or(Ok(()), |key| check(&key, value).map(drop)))
+    configs
+        .iter()
+        .try_for_each(|(name, value)| table.find(name).map_or(Ok(()), |key| check(&key, value).map(drop)))
 }
 
 /// The key's value as DescribeConfigs returns it.
@@ -113,12 +115,20 @@ fn canonical(kind: Type, value: &str) -> Result<String, &'static str> {
             return Ok(value.to_ascii_lowercase());
         }
         Type::Boolean => return Err("Expected value to be either true or false"),
-        Type::Int => value.parse::<i32>().map(i64::from).map_err(|_| "Not a number of type INT"),
-        Type::Short => value.parse::<i16>().map(i64::from).map_err(|_| "Not a number of type SHORT"),
+        Type::Int => value
+            .parse::<i32>()
+            .map(i64::from)
+            .map_err(|_| "Not a number of type INT"),
+        Type::Short => value
+            .parse::<i16>()
+            .map(i64::from)
+            .map_err(|_| "Not a number of type SHORT"),
         Type::Long => value.parse::<i64>().map_err(|_| "Not a number of type LONG"),
         Type::Double if value == "NaN" => return Ok(value.to_string()),
         Type::Double => {
-            return Decimal::parse(value).map(|number| number.to_java()).ok_or("Not a number of type DOUBLE");
+            return Decimal::parse(value)
+                .map(|number| number.to_java())
+                .ok_or("Not a number of type DOUBLE");
         }
         Type::List => return Ok(list(value).join(",")),
         Type::Class | Type::Password | Type::String => return Ok(value.to_string()),
@@ -198,7 +208,10 @@ fn check_choice(key: &Key, value: &str) -> Result<(), ConfigError> {
 fn check_throttled_replicas(name: &str, parsed: &str) -> Result<(), ConfigError> {
     let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     let is_replica = |entry: &str| {
-        entry.is_empty() || entry.split_once(':').is_some_and(|(left, right)| is_number(left) && is_number(right))
+        entry.is_empty()
+            || entry
+                .split_once(':')
+                .is_some_and(|(left, right)| is_number(left) && is_number(right))
     };
     let entries = list(parsed);
     if entries.iter().all(|entry| is_replica(entry)) || entries.concat() == "*" {
@@ -215,7 +228,10 @@ fn check_throttled_replicas(name: &str, parsed: &str) -> Result<(), ConfigError>
 fn check_offset_reset(parsed: &str) -> Option<String> {
     let known = parsed == "earliest"
         || parsed == "latest"
-        || parsed.strip_prefix("by_duration:").and_then(super::duration_ms).is_some();
+        || parsed
+            .strip_prefix("by_duration:")
+            .and_then(super::duration_ms)
+            .is_some();
     (!known).then(|| {
         format!(
             "Invalid value `{parsed}` for configuration share.auto.offset.reset. The value must be either 'earliest', \

@@ -21,7 +21,10 @@ pub(super) fn meant_command(name: &str) -> Option<String> {
     let names = command_names();
     let nearest = nearest_within(name, names.iter().map(String::as_str), (name.len() / 5).min(3));
     let is_swapped = |known: &&String| known.len() == name.len() && known.len() > 3 && is_typo(name, known);
-    nearest.or(names.iter().find(is_swapped).map(String::as_str)).filter(|known| *known != name).map(str::to_owned)
+    nearest
+        .or(names.iter().find(is_swapped).map(String::as_str))
+        .filter(|known| *known != name)
+        .map(str::to_owned)
 }
 
 /// `# kafka-topics --list` is a comment, or a command behind root's prompt.
@@ -33,7 +36,10 @@ pub(super) fn commented_command(line: &str) -> Outcome {
             let words: Vec<String> = command.words.iter().filter_map(Word::unexpanded).collect();
             let Launch { name, args, .. } = Launch::of(&words);
             let is_known = name == "kcat" || is_kafka_script(&name);
-            is_known && args.iter().any(|arg| arg.starts_with('-') || arg.ends_with(".properties"))
+            is_known
+                && args
+                    .iter()
+                    .any(|arg| arg.starts_with('-') || arg.ends_with(".properties"))
         })
     };
     match sh::parse(command) {
@@ -61,7 +67,10 @@ impl Corrector<'_> {
     pub fn absent_tool(&self, call: &Call<'_>, tool: &AbsentTool) -> Outcome {
         let (name, (_, mut arguments)) = (tool.name, call.split_program());
         let mut outcome = Outcome::refusal(tool.explanation());
-        outcome.hints.extend(call.is_one_of(ZOOKEEPER_SHELLS).then(|| message!("console-metadata-tools")));
+        outcome.hints.extend(
+            call.is_one_of(ZOOKEEPER_SHELLS)
+                .then(|| message!("console-metadata-tools")),
+        );
         let (kind, flags): (_, &[&str]) = match name {
             "kafka-preferred-replica-election" if arguments.has("path-to-json-file") => {
                 (ToolKind::LeaderElection, &["--election-type", "preferred"])
@@ -109,11 +118,16 @@ impl Corrector<'_> {
         let (name, (_, arguments)) = (call.name, call.split_program());
         if let Some(start) = call.args.iter().position(|arg| is_kafka_script(sh::base_name(arg))) {
             // Such as `watch`, `timeout`, or a prompt that is not recognized.
-            let rest: Vec<&str> = call.program[1 + start..].iter().map(|field| field.source.as_str()).collect();
+            let rest: Vec<&str> = call.program[1 + start..]
+                .iter()
+                .map(|field| field.source.as_str())
+                .collect();
             return Outcome::refusal(message!("console-no-command", name)).correct(rest.join(" "));
         }
-        if let Some(script) =
-            call.program.first().and_then(|path| self.files.text_of(self.cluster, &path.value, &mut Outcome::default()))
+        if let Some(script) = call
+            .program
+            .first()
+            .and_then(|path| self.files.text_of(self.cluster, &path.value, &mut Outcome::default()))
         {
             return Outcome::refusal(message!("console-no-script-files")).instead(script.trim_end());
         }
@@ -134,7 +148,10 @@ impl Corrector<'_> {
                 // An option, or a tool without the space after it, is no program of the author's.
                 let is_torn = flag_name(name).is_some() || name.starts_with("kafka") && name.contains("--");
                 let limit = (!is_torn).then(|| message!("console-no-command", name));
-                missing.hint(message!("console-see-help")).offer("help").limited(limit)
+                missing
+                    .hint(message!("console-see-help"))
+                    .offer("help")
+                    .limited(limit)
             }
         }
     }

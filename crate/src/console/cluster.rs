@@ -53,7 +53,10 @@ pub(crate) struct NodeStatus<'a> {
 
 /// The last number in a name.
 pub(super) fn last_number(name: &str) -> Option<i32> {
-    name.rsplit(|c: char| !c.is_ascii_digit()).find(|digits| !digits.is_empty())?.parse().ok()
+    name.rsplit(|c: char| !c.is_ascii_digit())
+        .find(|digits| !digits.is_empty())?
+        .parse()
+        .ok()
 }
 
 impl dyn Cluster + '_ {
@@ -66,18 +69,23 @@ impl dyn Cluster + '_ {
     }
 
     pub(super) fn is_stopped(&self, id: i32) -> bool {
-        self.node(id).is_some_and(|node| node.state == ProcessState::Down || node.is_shutting_down)
+        self.node(id)
+            .is_some_and(|node| node.state == ProcessState::Down || node.is_shutting_down)
     }
 
     /// The node that a container name stands for: any name that ends in its id (`kafka2`, or Compose's `app-kafka2-1`),
     /// or a tutorial's name for its only broker. A service beside the brokers, such as `kafka-ui`, is none.
     pub(super) fn container(&self, name: &str) -> Option<i32> {
-        let last_word = name.rsplit(|c: char| !c.is_ascii_alphabetic()).find(|word| !word.is_empty());
+        let last_word = name
+            .rsplit(|c: char| !c.is_ascii_alphabetic())
+            .find(|word| !word.is_empty());
         if matches!(last_word, Some("ui" | "manager" | "connect" | "exporter" | "registry")) {
             return None;
         }
         let service = name.strip_suffix("-1").or(name.strip_suffix("_1"));
-        let name = service.filter(|service| service.ends_with(|c: char| c.is_ascii_digit())).unwrap_or(name);
+        let name = service
+            .filter(|service| service.ends_with(|c: char| c.is_ascii_digit()))
+            .unwrap_or(name);
         match last_number(name).filter(|_| name.ends_with(|c: char| c.is_ascii_digit())) {
             Some(id) => self.node(id).map(|node| node.id),
             None if name.contains("kafka") || name.contains("broker") => {
@@ -101,7 +109,10 @@ impl dyn Cluster + '_ {
 
     /// The groups that a tool works on.
     pub(super) fn group_ids(&self, tool: Option<ToolKind>) -> Vec<String> {
-        let groups = self.groups().into_iter().filter(|group| tool.is_none_or(|tool| is_for(tool, group)));
+        let groups = self
+            .groups()
+            .into_iter()
+            .filter(|group| tool.is_none_or(|tool| is_for(tool, group)));
         groups.map(|group| group.group_id).collect()
     }
 }

@@ -45,7 +45,14 @@ impl Call<'_> {
     /// The program as it was written, and its arguments.
     pub fn split_program(&self) -> (String, Arguments) {
         let (program, args) = self.program.split_at(self.program.len() - self.args.len());
-        (program.iter().map(|field| field.source.as_str()).collect::<Vec<_>>().join(" "), Arguments::of_fields(args))
+        (
+            program
+                .iter()
+                .map(|field| field.source.as_str())
+                .collect::<Vec<_>>()
+                .join(" "),
+            Arguments::of_fields(args),
+        )
     }
 
     /// `names` are separated by spaces.
@@ -54,7 +61,11 @@ impl Call<'_> {
     }
 
     pub fn operands(&self) -> Vec<&str> {
-        self.args.iter().map(String::as_str).filter(|arg| !arg.starts_with('-')).collect()
+        self.args
+            .iter()
+            .map(String::as_str)
+            .filter(|arg| !arg.starts_with('-'))
+            .collect()
     }
 }
 
@@ -100,9 +111,11 @@ impl Shell<'_> {
             _ if name.len() == 2 && name.ends_with(':') => Outcome::default(),
             "ls" | "ll" | "dir" => files.on_nodes(self.cluster).ls(call)?,
             "type" => files.read(self.cluster, call.node, name, args)?,
-            "vi" | "vim" | "nano" | "notepad" | "gedit" | "code" => {
-                self.edit_file(call.operands().first().ok_or_else(|| message!("sh-usage", usage = "vi FILE"))?)
-            }
+            "vi" | "vim" | "nano" | "notepad" | "gedit" | "code" => self.edit_file(
+                call.operands()
+                    .first()
+                    .ok_or_else(|| message!("sh-usage", usage = "vi FILE"))?,
+            ),
             "cp" | "copy" | "mv" => files.copy(self.cluster, call)?,
             "rm" | "del" => files.remove(self.cluster, call)?,
             "mkdir" | "touch" => files.create(self.cluster, call)?,
@@ -118,8 +131,9 @@ impl Shell<'_> {
             "kafka-server-start" => self.nodes().start_server(call)?,
             "kafka-server-stop" => self.nodes().stop_server(call)?,
             "kafka-run-class" => {
-                let class =
-                    args.first().ok_or_else(|| message!("sh-usage", usage = "kafka-run-class CLASS [ARGUMENT]..."))?;
+                let class = args
+                    .first()
+                    .ok_or_else(|| message!("sh-usage", usage = "kafka-run-class CLASS [ARGUMENT]..."))?;
                 let error = Outcome::error(format!("Error: Could not find or load main class {class}"));
                 // Kafka 4 has moved or removed the tools of its own package.
                 let limit = (!class.starts_with("kafka.")).then(|| message!("console-no-command", name = class));
@@ -155,7 +169,11 @@ impl Shell<'_> {
     /// The page saves the text with a command, which is how it gets into the journal.
     pub fn edit_file(&mut self, path: &str) -> Outcome {
         let mut outcome = Outcome::default();
-        let text = self.console.files.text_of(self.cluster, path, &mut outcome).unwrap_or_default();
+        let text = self
+            .console
+            .files
+            .text_of(self.cluster, path, &mut outcome)
+            .unwrap_or_default();
         self.console.terminals[self.terminal].editing =
             Some(EditedFile { path: path.to_owned(), word: quote(path), text });
         outcome
@@ -180,5 +198,6 @@ fn sleep_duration(args: &[String]) -> Check<Duration> {
     let ms = format!("{whole}{fraction:0<3}").parse::<u64>().ok();
     let ms = ms
         .filter(|ms| args.len() == 1 && !seconds.is_empty() && fraction.len() <= 3 && *ms <= SLEEP_SECONDS_MAX * 1_000);
-    ms.map(Duration::from_ms).ok_or_else(|| message!("console-sleep-limit", max = SLEEP_SECONDS_MAX))
+    ms.map(Duration::from_ms)
+        .ok_or_else(|| message!("console-sleep-limit", max = SLEEP_SECONDS_MAX))
 }

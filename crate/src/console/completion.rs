@@ -16,22 +16,34 @@ pub(super) struct Completer<'a> {
 impl Completer<'_> {
     pub fn complete(&self, line: &str) -> Vec<String> {
         let (before, word) = line.rsplit_once(char::is_whitespace).unwrap_or(("", line));
-        let command = without_prompt(before).rsplit(['|', ';', '&', '(']).next().unwrap_or_default();
+        let command = without_prompt(before)
+            .rsplit(['|', ';', '&', '('])
+            .next()
+            .unwrap_or_default();
         let words: Vec<&str> = command.split_whitespace().filter(|word| *word != "\\").collect();
         let candidates: BTreeSet<String> = self.candidates(None, &words, word).into_iter().collect();
-        candidates.into_iter().filter(|candidate| candidate.starts_with(word)).collect()
+        candidates
+            .into_iter()
+            .filter(|candidate| candidate.starts_with(word))
+            .collect()
     }
 
     fn candidates(&self, node: Option<i32>, before: &[&str], word: &str) -> Vec<String> {
         let topics = || self.cluster.topic_names();
         let ids = || self.cluster.node_ids().iter().map(ToString::to_string).collect();
-        let groups = || self.cluster.group_ids(before.iter().find_map(|word| ToolKind::from_name(word)));
+        let groups = || {
+            self.cluster
+                .group_ids(before.iter().find_map(|word| ToolKind::from_name(word)))
+        };
         match before {
             [] => {
                 // As in `bin/kafka-topics.sh`.
                 let directory = &word[..word.rfind('/').map_or(0, |slash| slash + 1)];
                 let extension = if directory.is_empty() { "" } else { ".sh" };
-                command_line::command_names().into_iter().map(|name| format!("{directory}{name}{extension}")).collect()
+                command_line::command_names()
+                    .into_iter()
+                    .map(|name| format!("{directory}{name}{extension}"))
+                    .collect()
             }
             ["docker"] => DOCKER_COMMANDS.map(str::to_owned).to_vec(),
             ["docker", "exec", rest @ ..] => match rest.iter().position(|word| !word.starts_with('-')) {
@@ -49,13 +61,20 @@ impl Completer<'_> {
             [.., "--entity-name"] => topics(),
             [.., "--broker" | "--broker-id"] => ids(),
             [.., "--group"] => groups(),
-            [.., "--transactional-id"] => {
-                self.cluster.experiment().client_values("transactional.id").into_iter().map(str::to_owned).collect()
-            }
+            [.., "--transactional-id"] => self
+                .cluster
+                .experiment()
+                .client_values("transactional.id")
+                .into_iter()
+                .map(str::to_owned)
+                .collect(),
             [.., "--bootstrap-server"] => vec!["localhost:9092".to_owned()],
             [command, ..] => match ToolKind::from_name(command) {
                 Some(kind) => kind.flags(),
-                None if before.iter().any(|word| word.contains("dump-log") || word.contains("DumpLog")) => {
+                None if before
+                    .iter()
+                    .any(|word| word.contains("dump-log") || word.contains("DumpLog")) =>
+                {
                     dump_log::flags()
                 }
                 None => Vec::new(),
@@ -65,9 +84,17 @@ impl Completer<'_> {
 
     fn paths(&self, node: Option<i32>, word: &str) -> Vec<String> {
         let directory = &word[..word.rfind('/').map_or(0, |slash| slash + 1)];
-        let mut paths: Vec<String> =
-            self.files.list_directory(directory).iter().map(|name| format!("{directory}{name}")).collect();
-        if let Ok(container) = self.files.on_nodes(self.cluster).files_of(node, &[&format!("{word}*")]) {
+        let mut paths: Vec<String> = self
+            .files
+            .list_directory(directory)
+            .iter()
+            .map(|name| format!("{directory}{name}"))
+            .collect();
+        if let Ok(container) = self
+            .files
+            .on_nodes(self.cluster)
+            .files_of(node, &[&format!("{word}*")])
+        {
             for name in container.list(directory) {
                 let path = format!("{directory}{name}");
                 paths.push(if container.list(&path).is_empty() { path } else { path + "/" });

@@ -33,18 +33,22 @@ impl Corrector<'_> {
     /// A placeholder counts as a failure too, and so does a reset that finds no group to take its topics from.
     pub fn correct(&self, call: &Call<'_>, kind: ToolKind, has_failed: bool) -> Outcome {
         let (program, given) = call.split_program();
-        let has_placeholder =
-            ["topic", "group"].iter().any(|flag| given.value(flag).is_some_and(|value| is_placeholder_of(flag, value)));
+        let has_placeholder = ["topic", "group"]
+            .iter()
+            .any(|flag| given.value(flag).is_some_and(|value| is_placeholder_of(flag, value)));
         let mut outcome = Outcome::default();
         if has_failed || has_placeholder {
             outcome = self.correct_arguments(&program, kind, given.clone(), Some(&given));
         } else if given.has("all-topics")
             && let Some(first) = self.provide_group(kind, &given, &mut outcome)
         {
-            outcome.offers.insert(0, Offer::Corrected { first, program: given.after(&program) });
+            outcome
+                .offers
+                .insert(0, Offer::Corrected { first, program: given.after(&program) });
         }
-        let named =
-            given.value("group").and_then(|id| self.cluster.groups().into_iter().find(|group| group.group_id == id));
+        let named = given
+            .value("group")
+            .and_then(|id| self.cluster.groups().into_iter().find(|group| group.group_id == id));
         match named {
             Some(group) if !is_for(kind, &group) => outcome.hint(if group.group_type == "share" {
                 message!("correction-share-group")
@@ -68,11 +72,17 @@ impl Corrector<'_> {
     ) -> Outcome {
         let (mut program, mut outcome) = (program.to_owned(), Outcome::default());
         let left_out = update_flags(kind, &mut arguments);
-        outcome.hints.extend(left_out.iter().map(|flag| message!("correction-leaves-out", flag)));
+        outcome
+            .hints
+            .extend(left_out.iter().map(|flag| message!("correction-leaves-out", flag)));
         self.fill_placeholders(kind, &mut arguments, &mut outcome);
         self.correct_files(kind, &mut arguments, &mut outcome);
         let brokers = self.cluster.experiment().brokers().count();
-        if arguments.value("replication-factor").and_then(|n| n.parse::<usize>().ok()).is_some_and(|n| n > brokers) {
+        if arguments
+            .value("replication-factor")
+            .and_then(|n| n.parse::<usize>().ok())
+            .is_some_and(|n| n > brokers)
+        {
             arguments.replace("replication-factor", &["--replication-factor", &brokers.to_string()]);
             outcome.hints.push(message!("correction-replication-factor", brokers));
         }
@@ -98,11 +108,15 @@ impl Corrector<'_> {
         }
         // A guess must not change another topic.
         let only_reads = arguments.has("describe") || kind == ToolKind::GetOffsets;
-        if let Some(similar) =
-            arguments.value("topic").filter(|_| only_reads).and_then(|topic| self.similar_topic(topic))
+        if let Some(similar) = arguments
+            .value("topic")
+            .filter(|_| only_reads)
+            .and_then(|topic| self.similar_topic(topic))
         {
             arguments.replace("topic", &["--topic", &similar]);
-            outcome.offers.insert(0, Offer::Corrected { first: String::new(), program: arguments.after(&program) });
+            outcome
+                .offers
+                .insert(0, Offer::Corrected { first: String::new(), program: arguments.after(&program) });
         }
         outcome
     }
@@ -117,7 +131,12 @@ impl Corrector<'_> {
 
     /// Tutorials often count their brokers from 0.
     fn correct_broker_ids(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) {
-        let ids: Vec<String> = self.cluster.experiment().brokers().map(|node| node.id.to_string()).collect();
+        let ids: Vec<String> = self
+            .cluster
+            .experiment()
+            .brokers()
+            .map(|node| node.id.to_string())
+            .collect();
         let (flag, count) = match kind {
             ToolKind::ReassignPartitions | ToolKind::LogDirs => ("broker-list", ids.len()),
             ToolKind::Configs if arguments.has("delete-config") => return,
@@ -126,13 +145,17 @@ impl Corrector<'_> {
             _ => return,
         };
         let is_known = |id: &str| ids.iter().any(|known| known == id.trim());
-        let is_wrong = arguments.value(flag).is_some_and(|listed| !listed.split(',').all(is_known));
+        let is_wrong = arguments
+            .value(flag)
+            .is_some_and(|listed| !listed.split(',').all(is_known));
         if is_wrong {
             arguments.replace(flag, &[&format!("--{flag}"), &ids.get(..count).unwrap_or_default().join(",")]);
         }
         // A reassignment's file has ids too.
         if is_wrong || kind == ToolKind::ReassignPartitions {
-            outcome.hints.push(message!("correction-broker-ids", ids = ids.join(", ")));
+            outcome
+                .hints
+                .push(message!("correction-broker-ids", ids = ids.join(", ")));
         }
     }
 
@@ -140,8 +163,10 @@ impl Corrector<'_> {
     fn provide_topic(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) -> Option<String> {
         let mut needed = self.named_partitions(arguments);
         needed.retain(|(topic, _)| check_topic_name(topic).is_ok() && !topic.starts_with("__"));
-        if let Some(similar) =
-            needed.first().filter(|_| !arguments.has("create")).and_then(|(topic, _)| self.similar_topic(topic))
+        if let Some(similar) = needed
+            .first()
+            .filter(|_| !arguments.has("create"))
+            .and_then(|(topic, _)| self.similar_topic(topic))
         {
             outcome.hints.push(message!("correction-similar-topic", similar));
         }
@@ -155,10 +180,19 @@ impl Corrector<'_> {
             return None;
         }
         let is_missing = |(topic, partition): &&(String, i64)| {
-            self.cluster.partition_count(topic).is_none_or(|count| i64::from(count) <= *partition)
+            self.cluster
+                .partition_count(topic)
+                .is_none_or(|count| i64::from(count) <= *partition)
         };
-        let (topic, _) = needed.iter().find(is_missing).filter(|_| kind != ToolKind::ConsoleProducer)?;
-        let last = needed.iter().filter(|(other, _)| other == topic).map(|(_, partition)| *partition).max()?;
+        let (topic, _) = needed
+            .iter()
+            .find(is_missing)
+            .filter(|_| kind != ToolKind::ConsoleProducer)?;
+        let last = needed
+            .iter()
+            .filter(|(other, _)| other == topic)
+            .map(|(_, partition)| *partition)
+            .max()?;
         let (action, hint) = match self.cluster.partition_count(topic) {
             // An earlier offer of a pasted block may create it first.
             None => ("create --if-not-exists", message!("correction-missing-topic", topic)),
@@ -172,21 +206,27 @@ impl Corrector<'_> {
     fn missing_group<'a>(&self, kind: ToolKind, arguments: &'a Arguments) -> Option<&'a str> {
         // The groups of a coordinator that is down are not listed, and no offer may reset their offsets.
         let offsets = self.cluster.metadata()?.topic("__consumer_offsets");
-        let mut coordinators =
-            offsets.iter().flat_map(|topic| topic.partitions.values()).map(|partition| partition.leader);
+        let mut coordinators = offsets
+            .iter()
+            .flat_map(|topic| topic.partitions.values())
+            .map(|partition| partition.leader);
         if !matches!(kind, ToolKind::ConsumerGroups | ToolKind::ShareGroups)
             || coordinators.any(|node| node < 0 || self.cluster.is_stopped(node))
         {
             return None;
         }
         let known = self.cluster.group_ids(None);
-        arguments.values("group").into_iter().find(|id| !is_placeholder(id) && !known.iter().any(|known| known == id))
+        arguments
+            .values("group")
+            .into_iter()
+            .find(|id| !is_placeholder(id) && !known.iter().any(|known| known == id))
     }
 
     /// The command that creates a group which the arguments need, by giving it offsets.
     fn provide_group(&self, kind: ToolKind, arguments: &Arguments, outcome: &mut Outcome) -> Option<String> {
-        let needs_group =
-            ["describe", "delete", "delete-offsets", "all-topics", "shift-by"].iter().any(|flag| arguments.has(flag));
+        let needs_group = ["describe", "delete", "delete-offsets", "all-topics", "shift-by"]
+            .iter()
+            .any(|flag| arguments.has(flag));
         let id = needs_group.then(|| self.missing_group(kind, arguments))??;
         outcome.hints.push(message!("correction-missing-group", id));
         if let Some(similar) = nearest_within(id, self.cluster.group_ids(Some(kind)).iter().map(String::as_str), 2) {
@@ -194,38 +234,65 @@ impl Corrector<'_> {
         }
         let tool = format!("{}.sh {}", kind.script(), BOOTSTRAP.join(" "));
         outcome.offers.push(Offer::Command(format!("{tool} --list")));
-        let (id, topic) = (quote(id), arguments.value("topic").map_or_else(|| self.cluster.example_topic(), quote));
+        let (id, topic) = (
+            quote(id),
+            arguments
+                .value("topic")
+                .map_or_else(|| self.cluster.example_topic(), quote),
+        );
         let create = format!("{tool} --group {id} --topic {topic} --reset-offsets --to-earliest --execute");
         (!arguments.has("delete")).then_some(create)
     }
 
     /// In the arguments, and in the JSON file of a reassignment, an election or a deletion.
     fn named_partitions(&self, arguments: &Arguments) -> Vec<(String, i64)> {
-        let entity = arguments.value("entity-name").filter(|_| arguments.value("entity-type") == Some("topics"));
-        let named = arguments.value("topic").or(arguments.value("t")).or(entity).map(|named| {
-            let mut parts = named.split(':');
-            let (topic, partition) = (parts.next().unwrap_or(named), parts.next());
-            let partition = partition.or(arguments.value("partition")).or(arguments.value("p"));
-            let partition = partition.and_then(|list| list.rsplit(',').next()?.parse().ok()).unwrap_or(0);
-            topic.split(',').map(move |topic| (topic.to_owned(), partition))
-        });
-        let path = arguments.flags().find_map(|(_, flag, path)| path.filter(|_| flag.ends_with("json-file")));
-        let text =
-            path.and_then(|path| self.files.text_of(self.cluster, path, &mut Outcome::default())).unwrap_or_default();
+        let entity = arguments
+            .value("entity-name")
+            .filter(|_| arguments.value("entity-type") == Some("topics"));
+        let named = arguments
+            .value("topic")
+            .or(arguments.value("t"))
+            .or(entity)
+            .map(|named| {
+                let mut parts = named.split(':');
+                let (topic, partition) = (parts.next().unwrap_or(named), parts.next());
+                let partition = partition.or(arguments.value("partition")).or(arguments.value("p"));
+                let partition = partition
+                    .and_then(|list| list.rsplit(',').next()?.parse().ok())
+                    .unwrap_or(0);
+                topic.split(',').map(move |topic| (topic.to_owned(), partition))
+            });
+        let path = arguments
+            .flags()
+            .find_map(|(_, flag, path)| path.filter(|_| flag.ends_with("json-file")));
+        let text = path
+            .and_then(|path| self.files.text_of(self.cluster, path, &mut Outcome::default()))
+            .unwrap_or_default();
         let plan: Value = serde_json::from_str(&text).unwrap_or_default();
-        let entries = ["partitions", "topics"].into_iter().filter_map(|list| plan[list].as_array()).flatten();
+        let entries = ["partitions", "topics"]
+            .into_iter()
+            .filter_map(|list| plan[list].as_array())
+            .flatten();
         let planned =
             |entry: &Value| Some((entry["topic"].as_str()?.to_owned(), entry["partition"].as_i64().unwrap_or(0)));
-        named.into_iter().flatten().chain(entries.filter_map(planned)).collect()
+        named
+            .into_iter()
+            .flatten()
+            .chain(entries.filter_map(planned))
+            .collect()
     }
 
     /// A client's settings can be left out. Any other file must be written, or may be the cause.
     fn correct_files(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) {
-        for (file_kind, path) in
-            kind.files(&arguments.words()).into_iter().filter(|(_, path)| !path.starts_with("/dev/"))
+        for (file_kind, path) in kind
+            .files(&arguments.words())
+            .into_iter()
+            .filter(|(_, path)| !path.starts_with("/dev/"))
         {
             let text = self.files.text_of(self.cluster, &path, &mut Outcome::default());
-            let is_secured = text.as_ref().is_some_and(|text| SECURITY_KEYS.iter().any(|key| text.contains(key)));
+            let is_secured = text
+                .as_ref()
+                .is_some_and(|text| SECURITY_KEYS.iter().any(|key| text.contains(key)));
             if is_secured {
                 outcome.hints.push(message!("correction-no-security"));
             } else if text.as_ref().is_some_and(|text| text.contains(PROPOSED_HEADING)) {
@@ -237,7 +304,10 @@ impl Corrector<'_> {
             } else if text.is_none() || file_kind == FileKind::Text {
                 outcome.offers.push(Offer::Command(format!("vi {}", quote(&path))));
             }
-            let flag = arguments.flags().find(|(.., value)| *value == Some(&path)).map(|(_, flag, _)| flag.to_owned());
+            let flag = arguments
+                .flags()
+                .find(|(.., value)| *value == Some(&path))
+                .map(|(_, flag, _)| flag.to_owned());
             if let Some(flag) = flag.filter(|_| file_kind == FileKind::Properties && (is_secured || text.is_none())) {
                 arguments.replace(&flag, &[]);
                 outcome.hints.push(message!("correction-leaves-out", flag));

@@ -89,10 +89,14 @@ impl DryRun {
     pub fn enter(&mut self, line: &str) -> DryLine {
         let text = self.console.terminals[0].continued.clone() + line;
         self.console.dry_line = Some(Box::default());
-        self.console.enter_line(&mut self.cluster, 0, line.to_owned(), EventId::default());
+        self.console
+            .enter_line(&mut self.cluster, 0, line.to_owned(), EventId::default());
         let terminal = &self.console.terminals[0];
         let failures = &terminal.outcome.failures;
-        let editor = terminal.editing.as_ref().map(|file| message!("console-needs-editor", path = file.path));
+        let editor = terminal
+            .editing
+            .as_ref()
+            .map(|file| message!("console-needs-editor", path = file.path));
         let (is_invalid, later_limit) = match sh::parse(&text) {
             Err(SyntaxError::Invalid(_)) => (true, None),
             Err(SyntaxError::IncompleteUnsupported(limit)) => (true, Some(limit)),
@@ -102,14 +106,19 @@ impl DryRun {
             is_incomplete: !terminal.continued.is_empty(),
             is_invalid,
             has_mistake: failures.iter().any(|failure| failure.limit.is_none()),
-            limit: failures.iter().find_map(|failure| failure.limit.clone()).or(editor).or(later_limit),
+            limit: failures
+                .iter()
+                .find_map(|failure| failure.limit.clone())
+                .or(editor)
+                .or(later_limit),
             ..*self.console.dry_line.take().unwrap_or_default()
         }
     }
 
     /// Discards an incomplete command.
     pub fn interrupt(&mut self) {
-        self.console.signal(&mut self.cluster, 0, Signal::Interrupt, EventId::default());
+        self.console
+            .signal(&mut self.cluster, 0, Signal::Interrupt, EventId::default());
     }
 }
 
@@ -122,7 +131,10 @@ impl DryLine {
 /// Also the optional parts of a synopsis, such as `[--partition N]`. A format or a pattern in quotes is none.
 fn placeholders(arguments: &Arguments) -> Vec<String> {
     let is_one = |(index, Field { value, source, .. }): &(usize, &Field)| {
-        let flag = arguments.flags().find(|(at, ..)| at + 1 == *index).map_or("", |(_, flag, _)| flag);
+        let flag = arguments
+            .flags()
+            .find(|(at, ..)| at + 1 == *index)
+            .map_or("", |(_, flag, _)| flag);
         let is_literal = source.contains(['"', '\'']) && !["topic", "group", "entity-name"].contains(&flag);
         // A word in place of a number is a mistake, unless it is in capitals or in another language.
         let is_named = is_placeholder_of(flag, value) && !(value.is_ascii() && value.contains(char::is_lowercase));
@@ -130,7 +142,13 @@ fn placeholders(arguments: &Arguments) -> Vec<String> {
         let is_synopsis = opens_bracket || value.starts_with("[-") || value.ends_with("...") || value == "…";
         !is_literal && !value.starts_with('$') && (is_placeholder(value) || is_named || is_synopsis)
     };
-    arguments.0.iter().enumerate().filter(is_one).map(|(_, field)| field.value.clone()).collect()
+    arguments
+        .0
+        .iter()
+        .enumerate()
+        .filter(is_one)
+        .map(|(_, field)| field.value.clone())
+        .collect()
 }
 
 /// Also `host:port`.
@@ -144,7 +162,9 @@ fn address_placeholder(kind: ToolKind, arguments: &Arguments, variables: &Variab
     let is_one = if address.contains('$') {
         variable_for_reader(variables, address).is_some()
     } else {
-        let has_named_port = address.rsplit_once(':').is_some_and(|(_, port)| port.starts_with(char::is_alphabetic));
+        let has_named_port = address
+            .rsplit_once(':')
+            .is_some_and(|(_, port)| port.starts_with(char::is_alphabetic));
         has_named_port || is_placeholder_of("topic", address) || address.contains('{')
     };
     is_one.then(|| arguments.0[index + 1].source.clone())
@@ -184,7 +204,9 @@ impl Shell<'_> {
             properties,
             files: environment.text_files.into_values().collect(),
             lacks_file: missing.is_some(),
-            limit: missing.or(is_secured.then(|| message!("console-no-security"))).or(limit),
+            limit: missing
+                .or(is_secured.then(|| message!("console-no-security")))
+                .or(limit),
             ..self.listed(call, if refusal.is_some() { &updated } else { &given })
         }))
     }
@@ -194,7 +216,9 @@ impl Shell<'_> {
         let mut values = flags().map(|(_, value)| value).chain(call.input);
         ListedCall {
             program: call.name.to_owned(),
-            options: flags().map(|(name, value)| (name.to_owned(), value.to_owned())).collect(),
+            options: flags()
+                .map(|(name, value)| (name.to_owned(), value.to_owned()))
+                .collect(),
             operands: call.operands().into_iter().map(str::to_owned).collect(),
             unset_variable: values.find_map(|text| variable_for_reader(&self.console.variables, text)),
             ..ListedCall::default()
@@ -202,7 +226,12 @@ impl Shell<'_> {
     }
 
     fn list(&mut self, call: ListedCall) -> Outcome {
-        if let Some(line) = self.console.dry_line.as_mut().filter(|line| line.calls.len() < CALLS_MAX) {
+        if let Some(line) = self
+            .console
+            .dry_line
+            .as_mut()
+            .filter(|line| line.calls.len() < CALLS_MAX)
+        {
             line.calls.push(call);
         }
         Outcome::default()

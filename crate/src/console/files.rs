@@ -28,11 +28,15 @@ const SAMPLES: [(&str, &str); 2] = [
 
 fn is_node_configuration(path: &str) -> bool {
     let name = file_name(path);
-    name.ends_with(".properties") && ["server", "broker", "controller"].iter().any(|role| name.starts_with(role))
+    name.ends_with(".properties")
+        && ["server", "broker", "controller"]
+            .iter()
+            .any(|role| name.starts_with(role))
 }
 
 fn is_below(path: &str, directory: &str) -> bool {
-    path.strip_prefix(directory.trim_end_matches('/')).is_some_and(|rest| rest.starts_with('/'))
+    path.strip_prefix(directory.trim_end_matches('/'))
+        .is_some_and(|rest| rest.starts_with('/'))
 }
 
 #[derive(Clone, Default)]
@@ -93,8 +97,10 @@ impl Files {
     pub fn text_of(&self, cluster: &dyn Cluster, path: &str, outcome: &mut Outcome) -> Option<String> {
         let (absolute, files) = (self.absolute(path), &self.texts);
         let name = file_name(&absolute);
-        let namesakes: Vec<_> =
-            files.iter().filter(|(known, _)| file_name(known) == name && !name.is_empty()).collect();
+        let namesakes: Vec<_> = files
+            .iter()
+            .filter(|(known, _)| file_name(known) == name && !name.is_empty())
+            .collect();
         match (files.get(&absolute), namesakes.as_slice()) {
             (Some(text), _) => Some(text.to_string()),
             (None, [(known, text)]) => {
@@ -102,12 +108,18 @@ impl Files {
                 Some(text.to_string())
             }
             _ if is_node_configuration(name) => {
-                let properties =
-                    cluster.experiment().brokers().next()?.properties(cluster.experiment(), simulated_address);
+                let properties = cluster
+                    .experiment()
+                    .brokers()
+                    .next()?
+                    .properties(cluster.experiment(), simulated_address);
                 let lines = properties.iter().map(|(key, value)| format!("{key}={value}\n"));
                 Some(lines.chain([format!("log.dirs={}\n", LOG_DIRS[0])]).collect())
             }
-            _ => SAMPLES.iter().find(|(sample, _)| *sample == name).map(|(_, text)| (*text).to_owned()),
+            _ => SAMPLES
+                .iter()
+                .find(|(sample, _)| *sample == name)
+                .map(|(_, text)| (*text).to_owned()),
         }
     }
 
@@ -134,7 +146,10 @@ impl Files {
     /// Creates or empties it, and returns its absolute path.
     pub fn open(&mut self, cluster: &dyn Cluster, path: &str, appends: bool) -> Check<(String, Outcome)> {
         let (absolute, mut outcome) = (self.absolute(path), Outcome::default());
-        let text = self.text_of(cluster, path, &mut outcome).filter(|_| appends).unwrap_or_default();
+        let text = self
+            .text_of(cluster, path, &mut outcome)
+            .filter(|_| appends)
+            .unwrap_or_default();
         outcome.hints.retain(|_| appends);
         if self.is_directory(&absolute) {
             return Err(message!("console-is-directory", path));
@@ -169,7 +184,10 @@ impl Files {
         let samples = SAMPLES.iter().map(|(name, _)| *name).chain(["server.properties"]);
         let stock = scripts.map(|name| format!("{KAFKA_HOME}/bin/{name}.sh"));
         let stock = stock.chain(samples.map(|name| format!("{KAFKA_HOME}/config/{name}")));
-        stock.chain([format!("{}/", LOG_DIRS[0])]).chain(self.texts.keys().cloned()).collect()
+        stock
+            .chain([format!("{}/", LOG_DIRS[0])])
+            .chain(self.texts.keys().cloned())
+            .collect()
     }
 
     /// Whether bash could find a file for a pattern. A bracket expression is taken to match any character.
@@ -204,7 +222,15 @@ impl Files {
     /// The names in one of these directories. That of a directory ends in `/`.
     pub fn list_directory(&self, path: &str) -> BTreeSet<String> {
         let directory = self.absolute(path).trim_end_matches('/').to_owned() + "/";
-        let below = |known: String| Some(known.strip_prefix(&directory)?.split_inclusive('/').next()?.to_owned());
+        let below = |known: String| {
+            Some(
+                known
+                    .strip_prefix(&directory)?
+                    .split_inclusive('/')
+                    .next()?
+                    .to_owned(),
+            )
+        };
         self.known_paths().into_iter().filter_map(below).collect()
     }
 
@@ -217,7 +243,9 @@ impl Files {
         names.retain(|name| name == pattern || pattern.contains('*') && matches(pattern, name.trim_end_matches('/')));
         let entry = |name: &String| {
             let size = || {
-                self.text_of(cluster, &format!("{directory}/{name}"), &mut Outcome::default()).unwrap_or_default().len()
+                self.text_of(cluster, &format!("{directory}/{name}"), &mut Outcome::default())
+                    .unwrap_or_default()
+                    .len()
             };
             list_entry(name.trim_end_matches('/'), is_long, (!name.ends_with('/')).then(|| size() as u64))
         };
@@ -259,7 +287,11 @@ impl Files {
     }
 
     pub fn remove(&mut self, cluster: &dyn Cluster, call: &Call<'_>) -> Done {
-        let has = |option| call.args.iter().any(|arg| arg.starts_with('-') && arg.contains(option));
+        let has = |option| {
+            call.args
+                .iter()
+                .any(|arg| arg.starts_with('-') && arg.contains(option))
+        };
         for path in call.operands() {
             let (absolute, before) = (self.absolute(path), self.texts.len());
             let is_named = |known: &str| match absolute.contains('*') {

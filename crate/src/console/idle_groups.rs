@@ -10,7 +10,9 @@ const UNKNOWN: &str = "$unknown";
 
 impl Arguments {
     pub(super) fn changes_group(&self) -> bool {
-        ["reset-offsets", "delete", "delete-offsets"].iter().any(|flag| self.has(flag))
+        ["reset-offsets", "delete", "delete-offsets"]
+            .iter()
+            .any(|flag| self.has(flag))
     }
 }
 
@@ -23,7 +25,9 @@ struct BeforeRun<'a> {
 impl Scope for BeforeRun<'_> {
     fn variable(&self, name: &str) -> Option<String> {
         let value = self.console.variables.get(name, self.console.files.directory());
-        value.filter(|_| !self.assigned.contains(&name)).or_else(|| Some(UNKNOWN.to_owned()))
+        value
+            .filter(|_| !self.assigned.contains(&name))
+            .or_else(|| Some(UNKNOWN.to_owned()))
     }
 
     fn output(&self, _: usize) -> &str {
@@ -35,8 +39,12 @@ impl Scope for BeforeRun<'_> {
 
 impl<'a> BeforeRun<'a> {
     fn changes(&mut self, command: &'a Command, group: &str) -> bool {
-        self.assigned.extend(command.assignments.iter().map(|(name, _)| name.as_str()));
-        let fields = command.words.iter().flat_map(|word| word.fields(self).unwrap_or_default());
+        self.assigned
+            .extend(command.assignments.iter().map(|(name, _)| name.as_str()));
+        let fields = command
+            .words
+            .iter()
+            .flat_map(|word| word.fields(self).unwrap_or_default());
         let words: Vec<String> = fields.map(|field| field.value).collect();
         let Launch { name, args, .. } = Launch::of(&words);
         let arguments = Arguments::new(args);

@@ -186,7 +186,9 @@ impl Shell<'_> {
             Operation::BeginLoop(words) => {
                 let fields = self.expand(words)?;
                 self.refuse_file_patterns(&fields)?;
-                self.job.loops.push(fields.into_iter().map(|field| field.value).collect());
+                self.job
+                    .loops
+                    .push(fields.into_iter().map(|field| field.value).collect());
             }
             Operation::NextValue { variable, end } => match job.loops.last_mut().and_then(VecDeque::pop_front) {
                 Some(value) => {
@@ -206,7 +208,8 @@ impl Shell<'_> {
                 return Err(unsupported("IFS", message!("sh-use-words")));
             }
             let more = word.fields(self)?;
-            self.job.spend(0, more.iter().map(|field| field.value.len() + 1).sum())?;
+            self.job
+                .spend(0, more.iter().map(|field| field.value.len() + 1).sum())?;
             fields.extend(more);
         }
         Ok(fields)
@@ -214,7 +217,10 @@ impl Shell<'_> {
 
     /// Bash leaves a pattern as it is if no file matches, and so does the console.
     pub fn refuse_file_patterns(&self, fields: &[Field]) -> Check {
-        match fields.iter().find(|field| field.is_pattern && self.console.files.may_match(&field.value)) {
+        match fields
+            .iter()
+            .find(|field| field.is_pattern && self.console.files.may_match(&field.value))
+        {
             Some(pattern) => Err(unsupported(&pattern.value, message!("sh-use-file-names"))),
             None => Ok(()),
         }

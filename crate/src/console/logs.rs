@@ -50,9 +50,13 @@ impl<'a> Container<'a> {
     /// The disk's name for a path. Of another machine's path, it keeps the partition's directory and the file.
     fn resolve(self, path: &str) -> String {
         let path = self.files.absolute(path);
-        let mut roots = LOG_DIRS.into_iter().chain([self.server.config().metadata_log_dir.as_str()]);
-        let below =
-            roots.find_map(|root| path.strip_prefix(root).filter(|rest| rest.is_empty() || rest.starts_with('/')));
+        let mut roots = LOG_DIRS
+            .into_iter()
+            .chain([self.server.config().metadata_log_dir.as_str()]);
+        let below = roots.find_map(|root| {
+            path.strip_prefix(root)
+                .filter(|rest| rest.is_empty() || rest.starts_with('/'))
+        });
         let names: Vec<&str> = path.split('/').collect();
         let disk = self.server.disk();
         match (below, names.iter().rposition(|name| is_log_root(name) || is_partition(name))) {
@@ -82,13 +86,17 @@ impl<'a> Container<'a> {
         let (name, below) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
         let entries = self.list(if is_partition(name) { LOG_DIRS[0] } else { directory });
         let found = entries.into_iter().filter(|entry| matches(name, entry));
-        found.flat_map(|entry| self.expand(&format!("{directory}{entry}{below}"))).collect()
+        found
+            .flat_map(|entry| self.expand(&format!("{directory}{entry}{below}")))
+            .collect()
     }
 
     /// Says which node was read, unless the command named it.
     fn describe(self, named: Option<i32>, path: &str) -> Option<Message> {
         let own = format!("{}/{}", LOG_DIRS[0], self.resolve(path));
-        named.is_none().then(|| message!("console-read-on-broker", path = own.trim_end_matches('/'), node = self.node))
+        named
+            .is_none()
+            .then(|| message!("console-read-on-broker", path = own.trim_end_matches('/'), node = self.node))
     }
 
     fn dump(self, args: &[String]) -> Outcome {
@@ -118,7 +126,9 @@ pub(super) fn matches(pattern: &str, name: &str) -> bool {
     let mut parts = pattern.split('*');
     let (first, last) = (parts.next().unwrap_or_default(), parts.next_back().unwrap_or_default());
     let middle = name.strip_prefix(first).and_then(|rest| rest.strip_suffix(last));
-    middle.and_then(|middle| parts.try_fold(middle, |rest, part| Some(rest.split_once(part)?.1))).is_some()
+    middle
+        .and_then(|middle| parts.try_fold(middle, |rest, part| Some(rest.split_once(part)?.1)))
+        .is_some()
 }
 
 /// A line of `ls`. A directory has no size.
@@ -138,16 +148,21 @@ struct DiskCopy<'a> {
 
 impl DiskCopy<'_> {
     fn size(&mut self, path: &str) -> Option<u64> {
-        self.disk.open(&self.container.resolve(path), false).and_then(|file| self.disk.len(file)).ok()
+        self.disk
+            .open(&self.container.resolve(path), false)
+            .and_then(|file| self.disk.len(file))
+            .ok()
     }
 }
 
 impl dump_log::Files for DiskCopy<'_> {
     fn contents(&mut self, path: &str) -> Result<Slice, DiskError> {
-        self.disk.contents(&self.container.resolve(path)).map_err(|error| match error {
-            DiskError::NotFound { .. } => DiskError::NotFound { path: path.to_owned() },
-            error => error,
-        })
+        self.disk
+            .contents(&self.container.resolve(path))
+            .map_err(|error| match error {
+                DiskError::NotFound { .. } => DiskError::NotFound { path: path.to_owned() },
+                error => error,
+            })
     }
 }
 
@@ -161,18 +176,28 @@ impl NodeFiles<'_> {
     /// The files of the node, or else of the first broker that has one of the paths.
     pub fn files_of(&self, node: Option<i32>, paths: &[&str]) -> Check<Container<'_>> {
         let container = |node| Some(Container { files: self.files, node, server: self.cluster.node(node)?.server });
-        let brokers = || self.cluster.experiment().brokers().filter_map(|node| container(node.id));
+        let brokers = || {
+            self.cluster
+                .experiment()
+                .brokers()
+                .filter_map(|node| container(node.id))
+        };
         let has_path = |container: &Container<'_>| paths.iter().any(|path| !container.expand(path).is_empty());
-        let found = node.and_then(container).or_else(|| brokers().find(has_path)).or_else(|| brokers().next());
+        let found = node
+            .and_then(container)
+            .or_else(|| brokers().find(has_path))
+            .or_else(|| brokers().next());
         found.ok_or_else(|| message!("console-no-broker"))
     }
 
     pub fn is_on_node(&self, call: &Call<'_>, path: &str) -> bool {
-        self.files_of(call.node, &[path]).is_ok_and(|container| !container.expand(path).is_empty())
+        self.files_of(call.node, &[path])
+            .is_ok_and(|container| !container.expand(path).is_empty())
     }
 
     pub fn is_log_directory(&self, call: &Call<'_>, path: &str) -> bool {
-        self.files_of(call.node, &[path]).is_ok_and(|container| !container.list(path).is_empty())
+        self.files_of(call.node, &[path])
+            .is_ok_and(|container| !container.list(path).is_empty())
     }
 
     /// A checkpoint or another small file of a log directory.
@@ -192,7 +217,9 @@ impl NodeFiles<'_> {
             return Err(message!("sh-only", usage = "ls [-lah] [PATH]...").into());
         }
         let is_long = call.name != "ls" || flags().any(|flag| flag.contains('l'));
-        let patterns = Some(call.operands()).filter(|paths| !paths.is_empty()).unwrap_or(vec!["."]);
+        let patterns = Some(call.operands())
+            .filter(|paths| !paths.is_empty())
+            .unwrap_or(vec!["."]);
         let (container, mut outcome) = (self.files_of(call.node, &patterns)?, Outcome::default());
         let (mut copy, mut paths) = (is_long.then(|| container.copy()), Vec::new());
         let mut size = |path: &str| copy.as_mut()?.size(path);
@@ -204,7 +231,9 @@ impl NodeFiles<'_> {
             let found = container.expand(&pattern.replace('\\', "/"));
             if found.is_empty() {
                 let error = Outcome::error(format!("ls: cannot access '{pattern}': No such file or directory"));
-                return Ok(error.offer(format!("ls {}", LOG_DIRS[0])).limited(self.files.never_written(pattern)));
+                return Ok(error
+                    .offer(format!("ls {}", LOG_DIRS[0]))
+                    .limited(self.files.never_written(pattern)));
             }
             outcome.hints.extend(container.describe(call.node, pattern));
             paths.extend(found);
@@ -217,7 +246,9 @@ impl NodeFiles<'_> {
                 continue;
             }
             let heading = if paths.len() > 1 { format!("{path}:\n") } else { String::new() };
-            let entries = names.iter().map(|name| list_entry(name, is_long, size(&format!("{path}/{name}"))));
+            let entries = names
+                .iter()
+                .map(|name| list_entry(name, is_long, size(&format!("{path}/{name}"))));
             directories.push(heading + &entries.collect::<String>());
         }
         let files = Some(outcome.stdout).filter(|files| !files.is_empty());
@@ -236,10 +267,14 @@ impl NodeFiles<'_> {
 
         let container = self.files_of(call.node, &paths)?;
         let expanded = |path: &&str| Some(container.expand(path)).filter(|found| !found.is_empty());
-        let found: Vec<String> =
-            paths.iter().flat_map(|path| expanded(path).unwrap_or(vec![(*path).to_owned()])).collect();
-        let args =
-            arguments.0.iter().map(|field| if field.value == given { found.join(",") } else { field.value.clone() });
+        let found: Vec<String> = paths
+            .iter()
+            .flat_map(|path| expanded(path).unwrap_or(vec![(*path).to_owned()]))
+            .collect();
+        let args = arguments
+            .0
+            .iter()
+            .map(|field| if field.value == given { found.join(",") } else { field.value.clone() });
         let args: Vec<String> = args.collect();
         let mut outcome = container.dump(&args);
 
@@ -252,15 +287,25 @@ impl NodeFiles<'_> {
             && end + 1 < outcome.stdout.len()
         {
             outcome.stdout.truncate(end + 1);
-            outcome.hints.push(message!("console-dump-truncated", max = DUMP_LINES_MAX));
+            outcome
+                .hints
+                .push(message!("console-dump-truncated", max = DUMP_LINES_MAX));
         }
         match paths.iter().find(|path| expanded(path).is_none()) {
-            None => outcome.hints.extend(paths.iter().filter_map(|path| container.describe(call.node, path))),
+            None => outcome
+                .hints
+                .extend(paths.iter().filter_map(|path| container.describe(call.node, path))),
             Some(missing) => {
-                outcome.hints.push(message!("console-not-on-brokers", path = container.resolve(missing)));
-                let extension = file_name(missing).rsplit_once('.').map_or("log", |(_, extension)| extension);
-                let partition =
-                    missing.rsplit('/').nth(1).filter(|name| is_partition(name) && self.is_on_node(call, name));
+                outcome
+                    .hints
+                    .push(message!("console-not-on-brokers", path = container.resolve(missing)));
+                let extension = file_name(missing)
+                    .rsplit_once('.')
+                    .map_or("log", |(_, extension)| extension);
+                let partition = missing
+                    .rsplit('/')
+                    .nth(1)
+                    .filter(|name| is_partition(name) && self.is_on_node(call, name));
                 let partition = partition.map_or_else(|| format!("{}-0", self.cluster.example_topic()), str::to_owned);
                 arguments.replace("files", &["--files", &format!("{}/{partition}/*.{extension}", LOG_DIRS[0])]);
                 outcome = match self.is_on_node(call, &partition) {

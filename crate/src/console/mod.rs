@@ -108,11 +108,17 @@ impl Console {
     }
 
     pub fn line_outcome(&self, cluster: &dyn Cluster, id: usize) -> LineOutcome {
-        self.terminals.get(id).map(|terminal| terminal.line_outcome(cluster)).unwrap_or_default()
+        self.terminals
+            .get(id)
+            .map(|terminal| terminal.line_outcome(cluster))
+            .unwrap_or_default()
     }
 
     pub fn scrolled_lines(&self, id: usize) -> ScrolledLines {
-        self.terminals.get(id).map(|terminal| terminal.scrollback.lines()).unwrap_or_default()
+        self.terminals
+            .get(id)
+            .map(|terminal| terminal.scrollback.lines())
+            .unwrap_or_default()
     }
 
     /// The whole words that can replace the last one, sorted. A directory ends in `/`.
@@ -122,8 +128,10 @@ impl Console {
 
     /// The incomplete command that the terminal's next line continues. Usually it is empty.
     pub fn continued_command(&self, id: usize) -> Check<&str> {
-        let terminal =
-            self.terminals.get(id).ok_or_else(|| message!("console-no-terminal", id, last = TERMINALS - 1))?;
+        let terminal = self
+            .terminals
+            .get(id)
+            .ok_or_else(|| message!("console-no-terminal", id, last = TERMINALS - 1))?;
         Ok(&terminal.continued)
     }
 
@@ -132,7 +140,8 @@ impl Console {
         let line = with_line_feeds(line.strip_suffix('\r').unwrap_or(&line));
         match &terminal.job {
             Some(job) if job.reads_terminal => {
-                line.split('\n').for_each(|line| terminal.push(TerminalLineKind::Input, line.to_owned()));
+                line.split('\n')
+                    .for_each(|line| terminal.push(TerminalLineKind::Input, line.to_owned()));
                 self.give_lines(cluster, id, &format!("{line}\n"), event);
             }
             _ => {
@@ -162,10 +171,14 @@ impl Console {
                 Err(SyntaxError::Invalid(message)) => {
                     terminal.status = 1;
                     let failure = CommandFailure::exit(sh::without_prompt(&text), 1);
-                    terminal.outcome.add_failure(CommandFailure { limit: limits::as_limit(&message), ..failure });
+                    terminal
+                        .outcome
+                        .add_failure(CommandFailure { limit: limits::as_limit(&message), ..failure });
                     terminal.trial.iter_mut().for_each(|trial| *trial = Trial::INVALID);
                     terminal.hint(&message);
-                    pasted_characters(&text).iter().for_each(|pasted| terminal.hint(pasted));
+                    pasted_characters(&text)
+                        .iter()
+                        .for_each(|pasted| terminal.hint(pasted));
                 }
                 Ok(Line { script, repairs, repaired }) => {
                     terminal.outcome = LineOutcome { repairs, repaired, ..LineOutcome::default() };
@@ -234,7 +247,8 @@ impl Console {
     }
 
     fn give_lines(&mut self, cluster: &mut dyn Cluster, id: usize, text: &str, event: EventId) {
-        self.history.record(cluster.elapsed(), id, ConsoleEventKind::Input(text.to_owned()));
+        self.history
+            .record(cluster.elapsed(), id, ConsoleEventKind::Input(text.to_owned()));
         for line in text.lines() {
             self.terminals[id].give_input(cluster, ConsoleInput::Line(Bytes::copy_from_slice(line.as_bytes())), event);
         }

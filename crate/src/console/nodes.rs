@@ -56,10 +56,18 @@ impl NodeCommands<'_> {
     }
 
     pub fn restart_if_wanted(&mut self, exited: ProcessId, event: EventId) {
-        let node = self.cluster.nodes().iter().find(|node| node.process == exited).map(|node| node.id);
+        let node = self
+            .cluster
+            .nodes()
+            .iter()
+            .find(|node| node.process == exited)
+            .map(|node| node.id);
         if let Some(node) = node
             && let Some(delay) = self.starts.pending.remove(&node)
-            && self.cluster.command_node(node, NodeCommand::Start, delay, event).is_ok()
+            && self
+                .cluster
+                .command_node(node, NodeCommand::Start, delay, event)
+                .is_ok()
         {
             self.record(0, ConsoleEventKind::Node { node, command: NodeCommand::Start, delay });
         }
@@ -76,7 +84,12 @@ impl NodeCommands<'_> {
             | "create" => {
                 return Ok(Outcome::ignored().hint(message!("console-installed")));
             }
-            "up" if !self.cluster.node_ids().iter().any(|node| self.cluster.is_stopped(*node)) => {
+            "up" if !self
+                .cluster
+                .node_ids()
+                .iter()
+                .any(|node| self.cluster.is_stopped(*node)) =>
+            {
                 return Ok(Outcome::ignored().hint(message!("console-installed")));
             }
             "up" => NodeCommand::Start,
@@ -90,18 +103,29 @@ impl NodeCommands<'_> {
         let delay = match verb {
             _ if self.starts.are_containers_instant => Duration::ZERO,
             "kill" => {
-                outcome.hints.push(message!("console-container-exit", ms = CONTAINER_EXIT.as_ms()));
+                outcome
+                    .hints
+                    .push(message!("console-container-exit", ms = CONTAINER_EXIT.as_ms()));
                 outcome.pause = Some(Duration(CONTAINER_EXIT.0 + SETTLING.0));
                 CONTAINER_EXIT
             }
             "start" => {
-                outcome.hints.push(message!("console-container-boot", ms = CONTAINER_BOOT.as_ms()));
+                outcome
+                    .hints
+                    .push(message!("console-container-boot", ms = CONTAINER_BOOT.as_ms()));
                 CONTAINER_BOOT
             }
             _ => Duration::ZERO,
         };
         let applies = |node: &&ServerNode| self.cluster.is_stopped(node.id) == (command == NodeCommand::Start);
-        let all = self.cluster.experiment().cluster.nodes.iter().filter(applies).map(ServerNode::host);
+        let all = self
+            .cluster
+            .experiment()
+            .cluster
+            .nodes
+            .iter()
+            .filter(applies)
+            .map(ServerNode::host);
         let names: Vec<String> =
             if names.is_empty() { all.collect() } else { names.iter().map(|name| (*name).to_owned()).collect() };
         for name in names {
@@ -122,7 +146,9 @@ impl NodeCommands<'_> {
             outcome.stdout += &format!("{name}\n");
         }
         Ok(if verb == "down" {
-            outcome.hint(message!("console-data-kept")).offer("docker compose up -d")
+            outcome
+                .hint(message!("console-data-kept"))
+                .offer("docker compose up -d")
         } else {
             outcome
         })

@@ -44,7 +44,11 @@ impl Shell<'_> {
                 Err(outcome) => return self.refuse(*outcome),
             }
         }
-        if let Some(absent) = stages.iter().skip(1).position(|stage| !reads_pipe(&Launch::of(&stage.words).name)) {
+        if let Some(absent) = stages
+            .iter()
+            .skip(1)
+            .position(|stage| !reads_pipe(&Launch::of(&stage.words).name))
+        {
             return self.refuse(self.absent_filter(&stages, absent + 1));
         }
         self.job.pipeline = Pipeline { stages, ..Pipeline::default() };
@@ -66,8 +70,13 @@ impl Shell<'_> {
             return Outcome::refusal(message!("did-you-mean", message = missing, nearest));
         }
         let outcome = Outcome::refusal(message!("console-no-filter", name));
-        let has_tool = stages.range(index..).any(|stage| ToolKind::from_name(&Launch::of(&stage.words).name).is_some());
-        let dropped = stages[index].range.as_ref().zip(stages.back().and_then(|last| last.range.as_ref()));
+        let has_tool = stages
+            .range(index..)
+            .any(|stage| ToolKind::from_name(&Launch::of(&stage.words).name).is_some());
+        let dropped = stages[index]
+            .range
+            .as_ref()
+            .zip(stages.back().and_then(|last| last.range.as_ref()));
         match dropped.and_then(|(first, last)| self.job.statement.around(first.start..last.end)) {
             Some((kept, rest)) if !has_tool => {
                 outcome.instead(kept.trim_end_matches([' ', '\\', '\n', '|']).to_owned() + rest)
@@ -85,7 +94,13 @@ impl Shell<'_> {
         let is_filter = own.is_some();
         let (mut stdout, mut filters) = (stage.stdout.clone(), Vec::from_iter(own));
         while stdout == Sink::Pipe
-            && let Some(next) = self.job.pipeline.stages.front().filter(|next| next.input.is_none()).cloned()
+            && let Some(next) = self
+                .job
+                .pipeline
+                .stages
+                .front()
+                .filter(|next| next.input.is_none())
+                .cloned()
             && let Some((filter, files)) = self.filter(&next)?
             && files.is_empty()
         {
@@ -105,7 +120,9 @@ impl Shell<'_> {
             _ if launch.name.is_empty() && stage.source.contains("$(") => {
                 Ok(Outcome { status: self.job.status, ..Outcome::default() })
             }
-            _ => self.run_command(&call).map(|outcome| self.on_foreground(outcome, &stage, &stdout)),
+            _ => self
+                .run_command(&call)
+                .map(|outcome| self.on_foreground(outcome, &stage, &stdout)),
         };
         let outcome = done.unwrap_or_else(|outcome| *outcome);
         self.line_outcome().has_run |= !outcome.is_ignored;
@@ -171,7 +188,9 @@ impl Shell<'_> {
             self.line_outcome().add_tool(&stage.source, &activity);
             let has_failed = status == 1 || activity.error.is_some();
             if status != INTERRUPTED {
-                outcome = self.corrector().correct(&self.call(&stage, &launch), kind, has_failed);
+                outcome = self
+                    .corrector()
+                    .correct(&self.call(&stage, &launch), kind, has_failed);
             }
             if has_failed {
                 self.fail_trial(&outcome);
@@ -196,7 +215,9 @@ impl Shell<'_> {
         while !self.job.pipeline.filters.is_empty() {
             let (filter, copies) = self.job.pipeline.filters.remove(0);
             let (text, status) = filter.finish();
-            copies.iter().try_for_each(|path| self.console.files.append(path, &text))?;
+            copies
+                .iter()
+                .try_for_each(|path| self.console.files.append(path, &text))?;
             self.write(&Sink::Pipe, &text)?;
             self.job.status = status;
         }
@@ -240,7 +261,9 @@ impl Shell<'_> {
         let mut text = text.to_owned();
         for (filter, copies) in &mut self.job.pipeline.filters {
             text = filter.write(&text)?;
-            copies.iter().try_for_each(|path| self.console.files.append(path, &text))?;
+            copies
+                .iter()
+                .try_for_each(|path| self.console.files.append(path, &text))?;
         }
         self.deliver(&self.job.pipeline.stdout.clone(), &text)
     }

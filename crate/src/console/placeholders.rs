@@ -42,7 +42,11 @@ impl Corrector<'_> {
                 "topic" | "t" | "entity-name" | "topic-list" if !names_broker => &topic,
                 _ if deletes => continue,
                 "group" | "G" => {
-                    let existing = self.cluster.group_ids(Some(kind)).pop().filter(|_| !given.has("reset-offsets"));
+                    let existing = self
+                        .cluster
+                        .group_ids(Some(kind))
+                        .pop()
+                        .filter(|_| !given.has("reset-offsets"));
                     &existing.unwrap_or_else(|| "test-group".to_owned())
                 }
                 "partitions" if given.has("alter") => {
@@ -62,6 +66,8 @@ impl Corrector<'_> {
 
     fn unused_topic(&self) -> String {
         let mut names = (1..).map(|number| if number == 1 { "test".to_owned() } else { format!("test-{number}") });
-        names.find(|name| self.cluster.partition_count(name).is_none()).unwrap_or_default()
+        names
+            .find(|name| self.cluster.partition_count(name).is_none())
+            .unwrap_or_default()
     }
 }

@@ -18,14 +18,19 @@ pub(crate) struct Reassignments<'a> {
 impl<'a> Reassignments<'a> {
     pub fn new(image: Option<&'a MetadataImage>) -> Reassignments<'a> {
         let (mut partitions, mut counts) = (Vec::new(), BTreeMap::new());
-        for topic in
-            image.into_iter().flat_map(MetadataImage::topics_by_name).filter(|topic| !topic.name.starts_with("__"))
+        for topic in image
+            .into_iter()
+            .flat_map(MetadataImage::topics_by_name)
+            .filter(|topic| !topic.name.starts_with("__"))
         {
             for (index, partition) in topic.partitions.iter() {
                 if !partition.adding_replicas.is_empty() {
                     return Reassignments::new(None);
                 }
-                partition.replicas.iter().for_each(|replica| *counts.entry(*replica).or_insert(0) += 1);
+                partition
+                    .replicas
+                    .iter()
+                    .for_each(|replica| *counts.entry(*replica).or_insert(0) += 1);
                 partitions.push((topic.name.as_str(), *index, &partition.replicas[..]));
             }
         }
@@ -41,13 +46,20 @@ impl<'a> Reassignments<'a> {
         }
         let (mut counts, mut moves) = (self.counts.clone(), Vec::new());
         counts.insert(node, own);
-        for (topic, index, replicas) in self.partitions.iter().filter(|(.., replicas)| !replicas.contains(&node)) {
+        for (topic, index, replicas) in self
+            .partitions
+            .iter()
+            .filter(|(.., replicas)| !replicas.contains(&node))
+        {
             let source = *replicas.iter().max_by_key(|replica| counts[replica])?;
             if counts[&node] > 0 && counts[&source] <= counts[&node] + 1 {
                 continue;
             }
             counts.extend([(source, counts[&source] - 1), (node, counts[&node] + 1)]);
-            let replicas: Vec<i32> = replicas.iter().map(|id| if *id == source { node } else { *id }).collect();
+            let replicas: Vec<i32> = replicas
+                .iter()
+                .map(|id| if *id == source { node } else { *id })
+                .collect();
             moves.push(format!(r#"  {{"topic": "{topic}", "partition": {index}, "replicas": {replicas:?}}}"#));
         }
         let plan = format!("{{\"version\": 1, \"partitions\": [\n{}\n]}}", moves.join(",\n"));

@@ -20,7 +20,11 @@ fn process_id(node: i32) -> i64 {
 
 impl NodeCommands<'_> {
     fn running_nodes(&self) -> Vec<i32> {
-        self.cluster.node_ids().into_iter().filter(|node| !self.cluster.is_stopped(*node)).collect()
+        self.cluster
+            .node_ids()
+            .into_iter()
+            .filter(|node| !self.cluster.is_stopped(*node))
+            .collect()
     }
 
     pub fn list_processes(&self, has_arguments: bool) -> String {
@@ -49,14 +53,27 @@ impl NodeCommands<'_> {
             _ => return Ok(Outcome::refusal(message!("console-kill-signals"))),
         };
         let running = self.running_nodes();
-        let node_of = |process: &String| running.iter().copied().find(|node| process_id(*node).to_string() == *process);
-        let Some(nodes) = processes.iter().map(node_of).collect::<Option<Vec<_>>>().filter(|nodes| !nodes.is_empty())
+        let node_of = |process: &String| {
+            running
+                .iter()
+                .copied()
+                .find(|node| process_id(*node).to_string() == *process)
+        };
+        let Some(nodes) = processes
+            .iter()
+            .map(node_of)
+            .collect::<Option<Vec<_>>>()
+            .filter(|nodes| !nodes.is_empty())
         else {
             let refusal = Outcome::refusal(message!("console-process-ids"));
-            let corrections = running.iter().map(|node| format!("kill -{signal} {}", process_id(*node)));
+            let corrections = running
+                .iter()
+                .map(|node| format!("kill -{signal} {}", process_id(*node)));
             return Ok(corrections.fold(refusal, Outcome::correct));
         };
-        nodes.into_iter().try_for_each(|node| self.command(call, node, command, Duration::ZERO))?;
+        nodes
+            .into_iter()
+            .try_for_each(|node| self.command(call, node, command, Duration::ZERO))?;
         Ok(Outcome { pause: Some(SETTLING), ..Outcome::default() })
     }
 
@@ -69,16 +86,26 @@ impl NodeCommands<'_> {
         // A reader who has written a second file for a cluster of one node wants a second node.
         let is_written = self.files.has_name(file) && last_number(file).is_some();
         if let ([only], true) = (&self.running_nodes()[..], is_written && ids.len() == 1) {
-            self.starts.by_file.entry("server.properties".to_owned()).or_insert(*only);
+            self.starts
+                .by_file
+                .entry("server.properties".to_owned())
+                .or_insert(*only);
         }
         let started_with = &self.starts.by_file;
         let is_free = |node: &i32| ids.contains(node) && !started_with.values().any(|taken| taken == node);
         let overrides = Arguments::new(call.args).pairs(&["override"]);
-        let named = overrides.get("node.id").or(overrides.get("broker.id")).and_then(|id| id.parse().ok());
+        let named = overrides
+            .get("node.id")
+            .or(overrides.get("broker.id"))
+            .and_then(|id| id.parse().ok());
         let named = named.or(call.node).filter(|node| ids.contains(node));
         let mut free = ids.iter().copied().filter(is_free);
-        let node = named.or(started_with.get(file).copied()).or(last_number(file).filter(is_free));
-        let node = node.or(free.clone().find(|node| self.cluster.is_stopped(*node))).or(free.next());
+        let node = named
+            .or(started_with.get(file).copied())
+            .or(last_number(file).filter(is_free));
+        let node = node
+            .or(free.clone().find(|node| self.cluster.is_stopped(*node)))
+            .or(free.next());
         let starting = |hint: Message| Outcome { pause: Some(STARTING), ..Outcome::remark(hint) };
         let (node, mut outcome) = match node {
             Some(node) if !self.cluster.is_stopped(node) => {
@@ -109,7 +136,11 @@ impl NodeCommands<'_> {
 
     pub fn stop_server(&mut self, call: &Call<'_>) -> Done {
         let arguments = Arguments::new(call.args);
-        let by_file = call.operands().into_iter().map(file_name).find(|file| file.ends_with(".properties"));
+        let by_file = call
+            .operands()
+            .into_iter()
+            .map(file_name)
+            .find(|file| file.ends_with(".properties"));
         let by_file = by_file.and_then(|file| self.starts.by_file.get(file).copied().or(last_number(file)));
         let by_id = arguments.value("node-id").map(|id| id.parse().unwrap_or(-1));
         let named = by_id.or(by_file).or(call.node);
@@ -122,8 +153,15 @@ impl NodeCommands<'_> {
         let is_meant = |node: &&ServerNode| {
             !self.cluster.is_stopped(node.id) && named.map_or(has_role(node), |named| named == node.id)
         };
-        let nodes: Vec<i32> =
-            self.cluster.experiment().cluster.nodes.iter().filter(is_meant).map(|node| node.id).collect();
+        let nodes: Vec<i32> = self
+            .cluster
+            .experiment()
+            .cluster
+            .nodes
+            .iter()
+            .filter(is_meant)
+            .map(|node| node.id)
+            .collect();
         Ok(match nodes[..] {
             [] => Outcome { status: 1, ..Outcome::text("No kafka server to stop\n".to_owned()) }.offer("docker ps"),
             [node] => {

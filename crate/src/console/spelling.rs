@@ -33,8 +33,10 @@ const REMOVED: [(&str, &str); 12] = [
 pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) -> Vec<String> {
     let mut left_out = Vec::new();
     if kind == ToolKind::Kcat {
-        let has_property =
-            arguments.pairs(&["X"]).keys().any(|key| key.contains("bootstrap") || key.contains("broker.list"));
+        let has_property = arguments
+            .pairs(&["X"])
+            .keys()
+            .any(|key| key.contains("bootstrap") || key.contains("broker.list"));
         if !has_property && !arguments.flags().any(|(_, flag, _)| flag.contains('b')) {
             arguments.replace("F", &[]);
             arguments.0.splice(..0, ["-b", BOOTSTRAP[1]].map(Field::new));
@@ -51,7 +53,11 @@ pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) -> Vec<Str
     let takes = |flag: &str| known.iter().any(|known| known.strip_prefix("--") == Some(flag));
     let given = arguments.clone();
     for (_, flag, _) in given.flags().filter(|(_, flag, _)| !takes(flag)) {
-        let is_abbreviation = known.iter().filter(|known| known.trim_start_matches('-').starts_with(flag)).count() == 1;
+        let is_abbreviation = known
+            .iter()
+            .filter(|known| known.trim_start_matches('-').starts_with(flag))
+            .count()
+            == 1;
         match REMOVED.iter().find(|(removed, _)| *removed == flag) {
             _ if nearest_within(flag, ADDRESS_FLAGS, 1).is_some_and(|meant| !takes(meant)) => {
                 let words: &[&str] = if arguments.has("bootstrap-server") { &[] } else { &BOOTSTRAP };
@@ -71,7 +77,9 @@ pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) -> Vec<Str
             None => {
                 let nearest =
                     nearest_within(&format!("--{flag}"), known.iter().map(String::as_str), (flag.len() / 4).max(2));
-                nearest.into_iter().for_each(|nearest| arguments.rename(flag, nearest));
+                nearest
+                    .into_iter()
+                    .for_each(|nearest| arguments.rename(flag, nearest));
             }
         }
     }
@@ -88,16 +96,23 @@ pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) -> Vec<Str
         };
         of_other_actions.iter().for_each(|flag| leave_out(arguments, flag));
     }
-    let is_valid =
-        |addresses: &str| addresses.split(',').all(|one| Address::parse(one).is_ok() && !is_placeholder(one));
-    let has_property = arguments.0.iter().any(|field| field.value.starts_with("bootstrap.servers="));
+    let is_valid = |addresses: &str| {
+        addresses
+            .split(',')
+            .all(|one| Address::parse(one).is_ok() && !is_placeholder(one))
+    };
+    let has_property = arguments
+        .0
+        .iter()
+        .any(|field| field.value.starts_with("bootstrap.servers="));
     if arguments.has("bootstrap-server") && !arguments.value("bootstrap-server").is_some_and(is_valid) {
         arguments.replace("bootstrap-server", &BOOTSTRAP);
     } else if takes("bootstrap-server") && arguments.abbreviated("bootstrap-server", 2).is_none() && !has_property {
         arguments.0.splice(..0, BOOTSTRAP.map(Field::new));
     }
-    if let Some(class) =
-        arguments.value("formatter").filter(|class| !class.starts_with("org.apache.kafka.tools.consumer."))
+    if let Some(class) = arguments
+        .value("formatter")
+        .filter(|class| !class.starts_with("org.apache.kafka.tools.consumer."))
     {
         let name = class.rsplit(['.', '$']).next().unwrap_or(class);
         if class.starts_with("kafka.") {
@@ -112,7 +127,10 @@ pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) -> Vec<Str
 /// A flag that another one requires, with its value.
 fn missing_flag(kind: ToolKind, arguments: &Arguments) -> &'static [&'static str] {
     let lacks = |flag: &str, needed: &[&str]| {
-        arguments.has(flag) && needed.iter().all(|one| !arguments.has(one) && arguments.abbreviated(one, 3).is_none())
+        arguments.has(flag)
+            && needed
+                .iter()
+                .all(|one| !arguments.has(one) && arguments.abbreviated(one, 3).is_none())
     };
     match kind {
         ToolKind::ConsoleConsumer if lacks("offset", &["partition"]) => &["--partition", "0"],
@@ -126,7 +144,11 @@ fn missing_flag(kind: ToolKind, arguments: &Arguments) -> &'static [&'static str
 fn repair_words(arguments: &mut Arguments, flags: &[String]) {
     for index in (0..arguments.0.len()).rev() {
         let word = as_typed(&arguments.0[index].value);
-        let next = arguments.0.get(index + 1).map(|next| next.value.as_str()).filter(|_| !flags.contains(&word));
+        let next = arguments
+            .0
+            .get(index + 1)
+            .map(|next| next.value.as_str())
+            .filter(|_| !flags.contains(&word));
         let is_split = |flag: &&String| {
             flag.strip_prefix(&word).is_some_and(|rest| {
                 next.is_some_and(|next| rest.trim_start_matches('-') == next.trim_start_matches('-'))
@@ -149,7 +171,11 @@ fn repair_words(arguments: &mut Arguments, flags: &[String]) {
 fn remove_remark(kind: ToolKind, arguments: &mut Arguments) {
     let Some((last, flag, _)) = arguments.flags().last() else { return };
     let end = last + if kind.is_switch(flag) { 1 } else { 2 };
-    if arguments.0.get(end).is_some_and(|word| word.value.starts_with('(') || !word.value.is_ascii()) {
+    if arguments
+        .0
+        .get(end)
+        .is_some_and(|word| word.value.starts_with('(') || !word.value.is_ascii())
+    {
         arguments.0.truncate(end);
     }
 }
@@ -176,7 +202,9 @@ pub(super) fn rejoin_values(arguments: &mut Arguments, subcommands: &[String]) {
             && is_value(&second)
             && (first.ends_with([',', '/', '-', '.', ':', '=']) || second.starts_with([',', ':', '=']))
         {
-            arguments.0.splice(index - 1..=index, [Field::new(&(first + &second))]);
+            arguments
+                .0
+                .splice(index - 1..=index, [Field::new(&(first + &second))]);
         }
     }
 }
@@ -188,7 +216,12 @@ pub(super) fn split_topic_configs(arguments: &mut Arguments) -> Option<Arguments
         true => format!("{key}=[{value}]"),
         false => format!("{key}={value}"),
     };
-    let added = arguments.pairs(&["config"]).into_iter().map(enclosed).collect::<Vec<_>>().join(",");
+    let added = arguments
+        .pairs(&["config"])
+        .into_iter()
+        .map(enclosed)
+        .collect::<Vec<_>>()
+        .join(",");
     let deleted = arguments.values("delete-config").join(",");
     if !arguments.has("alter") || (added.is_empty() && deleted.is_empty()) {
         return None;

@@ -86,7 +86,11 @@ impl Shell<'_> {
             match redirection {
                 Redirection::Input(path) => {
                     let path = self.path(path)?;
-                    match self.console.files.read(self.cluster, self.node_of(None), "bash", &[path]) {
+                    match self
+                        .console
+                        .files
+                        .read(self.cluster, self.node_of(None), "bash", &[path])
+                    {
                         Ok(read) => stage.input = Some(self.hinted(read).stdout),
                         Err(outcome) => return Ok(Err(outcome)),
                     }
@@ -127,7 +131,11 @@ impl Shell<'_> {
 
         let written: Vec<String> = command.words.iter().map(|word| word.source.clone()).collect();
         if Launch::of(&written).container.is_some() {
-            for name in command.inherited_variables.iter().filter(|name| variables.is_assigned(name)) {
+            for name in command
+                .inherited_variables
+                .iter()
+                .filter(|name| variables.is_assigned(name))
+            {
                 hidden.insert(name.clone(), Unset::OutsideContainer);
             }
         }
@@ -154,10 +162,15 @@ impl Shell<'_> {
     pub fn filter(&mut self, stage: &Stage) -> Check<Option<(Copied, Vec<String>)>> {
         let Launch { name, args, .. } = Launch::of(&stage.words);
         if name != "tee" {
-            return Ok(Filter::new(&name, args).transpose()?.map(|(filter, files)| ((filter, Vec::new()), files)));
+            return Ok(Filter::new(&name, args)
+                .transpose()?
+                .map(|(filter, files)| ((filter, Vec::new()), files)));
         }
         let appends = args.iter().any(|arg| arg == "-a" || arg == "--append");
-        let paths = args.iter().filter(|arg| !arg.starts_with('-')).map(|path| self.open_file(path, appends));
+        let paths = args
+            .iter()
+            .filter(|arg| !arg.starts_with('-'))
+            .map(|path| self.open_file(path, appends));
         Ok(Some(((Filter::default(), paths.collect::<Check<_>>()?), Vec::new())))
     }
 

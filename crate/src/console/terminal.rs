@@ -134,7 +134,8 @@ impl Terminal {
             && let Some(oldest) = lines.pop_front().filter(|oldest| !oldest.is_echo)
             && matches!(oldest.kind, TerminalLineKind::Stdout | TerminalLineKind::Stderr)
         {
-            self.scrollback.push(&oldest.text, oldest.kind == TerminalLineKind::Stderr);
+            self.scrollback
+                .push(&oldest.text, oldest.kind == TerminalLineKind::Stderr);
         }
         lines.push_back(Arc::new(line));
         self.is_line_open = false;
@@ -144,7 +145,10 @@ impl Terminal {
     pub fn write(&mut self, kind: TerminalLineKind, output: &str) {
         for piece in output.split_inclusive('\n') {
             let text = piece.strip_suffix('\n').unwrap_or(piece);
-            match Arc::make_mut(&mut self.lines).back_mut().filter(|last| self.is_line_open && last.kind == kind) {
+            match Arc::make_mut(&mut self.lines)
+                .back_mut()
+                .filter(|last| self.is_line_open && last.kind == kind)
+            {
                 Some(last) => Arc::make_mut(last).text += text,
                 None => self.push(kind, text.to_owned()),
             }

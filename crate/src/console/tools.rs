@@ -38,11 +38,19 @@ impl Shell<'_> {
 
     /// Notes what the console lets pass, but what would fail in a real terminal.
     fn note_repairs(&mut self, call: &Call<'_>, kind: ToolKind, arguments: &Arguments) {
-        if arguments.flags().any(|(_, flag, value)| flag.ends_with("json-file") && value.is_some_and(is_inline_json)) {
+        if arguments
+            .flags()
+            .any(|(_, flag, value)| flag.ends_with("json-file") && value.is_some_and(is_inline_json))
+        {
             self.line_outcome().add_repair(Repair::InlineJson);
         }
 
-        let mut texts = call.args.iter().map(String::as_str).chain(call.input).chain(call.container);
+        let mut texts = call
+            .args
+            .iter()
+            .map(String::as_str)
+            .chain(call.input)
+            .chain(call.container);
         match texts.find_map(|text| self.console.variables.unexpanded_in(text)) {
             Some((_, Unset::OutsideContainer)) => self.line_outcome().add_repair(Repair::VariableOutsideContainer),
             Some(_) => self.line_outcome().add_repair(Repair::UnsetVariable),
@@ -88,16 +96,27 @@ impl Shell<'_> {
     }
 
     pub fn record(&mut self, kind: ConsoleEventKind) {
-        self.console.history.record(self.cluster.elapsed(), self.terminal, kind);
+        self.console
+            .history
+            .record(self.cluster.elapsed(), self.terminal, kind);
     }
 
     /// The limit on partitions also holds for `kafka-topics`.
     fn check_tool_limits(&self, kind: ToolKind, arguments: &Arguments) -> Check {
-        let assigned =
-            arguments.abbreviated("replica-assignment", 4).map(|assignment| assignment.split(',').count() as i64);
-        let wanted = assigned.max(arguments.abbreviated("partitions", 1).and_then(|count| count.parse().ok()));
+        let assigned = arguments
+            .abbreviated("replica-assignment", 4)
+            .map(|assignment| assignment.split(',').count() as i64);
+        let wanted = assigned.max(
+            arguments
+                .abbreviated("partitions", 1)
+                .and_then(|count| count.parse().ok()),
+        );
         let (ToolKind::Topics, Some(wanted)) = (kind, wanted) else { return Ok(()) };
-        let existing = arguments.value("topic").and_then(|topic| self.cluster.partition_count(topic)).unwrap_or(0);
-        self.cluster.check_more_partitions(wanted.saturating_sub(existing.into()).max(0))
+        let existing = arguments
+            .value("topic")
+            .and_then(|topic| self.cluster.partition_count(topic))
+            .unwrap_or(0);
+        self.cluster
+            .check_more_partitions(wanted.saturating_sub(existing.into()).max(0))
     }
 }

@@ -41,7 +41,11 @@ impl Variables {
             "HOSTNAME" => Some("localhost"),
             _ => None,
         };
-        self.values.get(name).map(|value| &**value).or(predefined).map(str::to_owned)
+        self.values
+            .get(name)
+            .map(|value| &**value)
+            .or(predefined)
+            .map(str::to_owned)
     }
 
     pub fn set(&mut self, name: &str, value: &str) -> Check {

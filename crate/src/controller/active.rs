@@ -134,7 +134,10 @@ impl Controller {
         if let Some(committed) = &self.committed {
             self.image = committed.clone();
         }
-        std::mem::take(&mut self.waiting).into_iter().map(|waiting| waiting.answer).collect()
+        std::mem::take(&mut self.waiting)
+            .into_iter()
+            .map(|waiting| waiting.answer)
+            .collect()
     }
 
     /// Replays newly committed records.
@@ -160,7 +163,9 @@ impl Controller {
 
     /// Removes and returns the responses whose records are committed at `high_watermark`.
     pub fn answers_up_to(&mut self, high_watermark: i64) -> Vec<Answer> {
-        let due = self.waiting.partition_point(|waiting| waiting.end_offset <= high_watermark);
+        let due = self
+            .waiting
+            .partition_point(|waiting| waiting.end_offset <= high_watermark);
         self.waiting.drain(..due).map(|waiting| waiting.answer).collect()
     }
 
@@ -180,7 +185,8 @@ impl Controller {
         self.append(disk, quorum, records, at.now.wall_ms)?;
         let answer = Answer { token, frame, cause: at.event };
         // Even a response without records waits, because it may reflect uncommitted state.
-        self.waiting.push_back(PendingResponse { end_offset: quorum.end_offset(), answer });
+        self.waiting
+            .push_back(PendingResponse { end_offset: quorum.end_offset(), answer });
         quorum.request_flush(disk, out)
     }
 

@@ -26,7 +26,14 @@ impl ConfigControl<'_> {
     ) -> (Vec<AlterConfigsResourceResponse>, Vec<MetadataRecord>) {
         let resources = request.resources.iter().map(|resource| {
             let of = Resource { kind: resource.resource_type, name: &resource.resource_name };
-            (of, resource.configs.iter().map(|change| self.new_value(of, change)).collect())
+            (
+                of,
+                resource
+                    .configs
+                    .iter()
+                    .map(|change| self.new_value(of, change))
+                    .collect(),
+            )
         });
         self.apply(resources, request.validate_only)
     }
@@ -35,10 +42,17 @@ impl ConfigControl<'_> {
     pub fn replace(&self, request: &AlterConfigsRequest) -> (Vec<AlterConfigsResourceResponse>, Vec<MetadataRecord>) {
         let resources = request.resources.iter().map(|resource| {
             let of = Resource { kind: resource.resource_type, name: &resource.resource_name };
-            let mut changes: Changes =
-                resource.configs.iter().map(|config| (config.name.clone(), config.value.clone())).collect();
+            let mut changes: Changes = resource
+                .configs
+                .iter()
+                .map(|config| (config.name.clone(), config.value.clone()))
+                .collect();
             let is_named = |name: &&String| resource.configs.iter().any(|config| config.name == **name);
-            let others = self.current(of).into_iter().flat_map(BTreeMap::keys).filter(|name| !is_named(name));
+            let others = self
+                .current(of)
+                .into_iter()
+                .flat_map(BTreeMap::keys)
+                .filter(|name| !is_named(name));
             changes.extend(others.map(|name| (name.clone(), None)));
             (of, Ok(changes))
         });
@@ -96,11 +110,17 @@ impl ConfigControl<'_> {
             BROKER_RESOURCE => Some(BROKER_KEYS),
             _ => None,
         };
-        let Some(key) = table.and_then(|table| table.find(&name)).filter(|key| key.kind == Type::List) else {
+        let Some(key) = table
+            .and_then(|table| table.find(&name))
+            .filter(|key| key.kind == Type::List)
+        else {
             let text = format!("Can't {operation} to key {name} because its type is not LIST.");
             return Err((ErrorCode::INVALID_CONFIG, Some(text)));
         };
-        let current = self.current(resource).and_then(|configs| configs.get(&name)).map(String::as_str);
+        let current = self
+            .current(resource)
+            .and_then(|configs| configs.get(&name))
+            .map(String::as_str);
         let current = current.or(key.default).unwrap_or_default();
         Ok((name, Some(changed_list(current, given, change.config_operation))))
     }

@@ -23,11 +23,12 @@ impl ReplicationControl<'_> {
         }
         let topics = request.topics.iter().map(|topic| {
             let altered = topic.partitions.iter().map(|data| {
-                self.alter(request.broker_id, topic.topic_id, data, records).unwrap_or_else(|error| AlteredPartition {
-                    partition_index: data.partition_index,
-                    error_code: error.0,
-                    ..Default::default()
-                })
+                self.alter(request.broker_id, topic.topic_id, data, records)
+                    .unwrap_or_else(|error| AlteredPartition {
+                        partition_index: data.partition_index,
+                        error_code: error.0,
+                        ..Default::default()
+                    })
             });
             AlteredTopic { topic_id: topic.topic_id, partitions: altered.collect(), ..Default::default() }
         });
@@ -43,11 +44,18 @@ impl ReplicationControl<'_> {
     ) -> Result<AlteredPartition, ErrorCode> {
         let topic: &TopicImage = self.image.topic_by_id(topic_id).ok_or(ErrorCode::UNKNOWN_TOPIC_ID)?;
         let partition_id = data.partition_index;
-        let partition = topic.partitions.get(&partition_id).ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?;
+        let partition = topic
+            .partitions
+            .get(&partition_id)
+            .ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?;
         // Version 2 has no broker epochs.
         let unchecked = |id: &i32| BrokerState { broker_id: *id, ..Default::default() };
-        let members: Vec<BrokerState> =
-            data.new_isr_with_epochs.iter().cloned().chain(data.new_isr.iter().map(unchecked)).collect();
+        let members: Vec<BrokerState> = data
+            .new_isr_with_epochs
+            .iter()
+            .cloned()
+            .chain(data.new_isr.iter().map(unchecked))
+            .collect();
         self.check(broker_id, partition, data, &members)?;
         let change = PartitionChange {
             target_isr: members.iter().map(|member| member.broker_id).collect(),
@@ -113,7 +121,11 @@ impl ReplicationControl<'_> {
         let checks_broker_epoch = self.config.rules.holds(Rule::FencingByBrokerEpoch);
         // A broker that has restarted since its fetch may have lost the fetched records (KIP-903).
         let is_eligible = |member: &BrokerState| {
-            let broker = self.image.brokers.get(&member.broker_id).filter(|broker| broker.is_active());
+            let broker = self
+                .image
+                .brokers
+                .get(&member.broker_id)
+                .filter(|broker| broker.is_active());
             broker
                 .is_some_and(|broker| !checks_broker_epoch || [-1, broker.broker_epoch].contains(&member.broker_epoch))
         };

@@ -51,13 +51,18 @@ impl BrokerSessions {
     /// Starts a full session for every unfenced broker, because a newly active controller has seen no heartbeats.
     /// `local_broker` is the broker of a sole voter: it stopped together with the controller and gets no session.
     pub fn activate(&mut self, image: &MetadataImage, now: Instant, local_broker: Option<i32>) {
-        let unfenced = image.brokers.values().filter(|broker| !broker.fenced && Some(broker.broker_id) != local_broker);
+        let unfenced = image
+            .brokers
+            .values()
+            .filter(|broker| !broker.fenced && Some(broker.broker_id) != local_broker);
         self.contacts = unfenced.map(|broker| (broker.life(), now)).collect();
         self.heartbeats.clear();
     }
 
     fn has_valid_session(&self, session: BrokerSession, now: Instant) -> bool {
-        self.contacts.get(&session).is_some_and(|contact| now <= *contact + self.timeout)
+        self.contacts
+            .get(&session)
+            .is_some_and(|contact| now <= *contact + self.timeout)
     }
 
     pub(super) fn last_contact(&self, session: BrokerSession) -> Option<Instant> {
@@ -66,7 +71,10 @@ impl BrokerSessions {
 
     /// The sessions that have timed out.
     pub fn expired(&self, now: Instant) -> impl Iterator<Item = BrokerSession> {
-        self.contacts.keys().copied().filter(move |session| !self.has_valid_session(*session, now))
+        self.contacts
+            .keys()
+            .copied()
+            .filter(move |session| !self.has_valid_session(*session, now))
     }
 
     pub fn record_heartbeat(&mut self, session: BrokerSession, now: Instant) {
@@ -87,7 +95,10 @@ impl BrokerSessions {
         let unfenced = image.brokers.values().filter(|broker| !broker.fenced);
         let heartbeats = unfenced.map(|broker| self.heartbeat(broker.broker_id));
         let active = heartbeats.filter(|heartbeat| heartbeat.shutdown_offset.is_none());
-        active.map(|heartbeat| heartbeat.metadata_offset).min().unwrap_or(i64::MAX)
+        active
+            .map(|heartbeat| heartbeat.metadata_offset)
+            .min()
+            .unwrap_or(i64::MAX)
     }
 }
 
@@ -149,7 +160,12 @@ impl ReplicationControl<'_> {
     ) -> BrokerHeartbeatResponse {
         let session = (request.broker_id, request.broker_epoch);
         sessions.record_heartbeat(session, context.now);
-        let Some(broker) = self.image.brokers.get(&request.broker_id).filter(|broker| broker.life() == session) else {
+        let Some(broker) = self
+            .image
+            .brokers
+            .get(&request.broker_id)
+            .filter(|broker| broker.life() == session)
+        else {
             return BrokerHeartbeatResponse { error_code: ErrorCode::STALE_BROKER_EPOCH.0, ..Default::default() };
         };
         let is_caught_up = request.current_metadata_offset >= broker.registered_at;
@@ -175,9 +191,13 @@ impl ReplicationControl<'_> {
             shutdown_offset = None;
         }
         // Kafka resets the offset on every registration change, until the next heartbeat.
-        let changed = records.iter().any(|record| matches!(record, MetadataRecord::BrokerRegistrationChange(_)));
+        let changed = records
+            .iter()
+            .any(|record| matches!(record, MetadataRecord::BrokerRegistrationChange(_)));
         let metadata_offset = if changed { -1 } else { request.current_metadata_offset };
-        sessions.heartbeats.insert(broker.broker_id, Heartbeat { metadata_offset, shutdown_offset });
+        sessions
+            .heartbeats
+            .insert(broker.broker_id, Heartbeat { metadata_offset, shutdown_offset });
         BrokerHeartbeatResponse {
             is_caught_up,
             is_fenced,
@@ -217,7 +237,12 @@ impl ReplicationControl<'_> {
         records: &mut Vec<MetadataRecord>,
     ) {
         sessions.contacts.remove(&session);
-        if let Some(broker) = self.image.brokers.get(&session.0).filter(|broker| broker.life() == session) {
+        if let Some(broker) = self
+            .image
+            .brokers
+            .get(&session.0)
+            .filter(|broker| broker.life() == session)
+        {
             sessions.heartbeats.remove(&broker.broker_id);
             self.fence(broker, records);
         }
@@ -237,12 +262,17 @@ fn check_registration(request: &BrokerRegistrationRequest, image: &MetadataImage
     }
     let log_dirs: BTreeSet<Uuid> = request.log_dirs.iter().copied().collect();
     let belongs_to_other_broker = |log_dir: &Uuid| {
-        let mut others = image.brokers.values().filter(|broker| broker.broker_id != request.broker_id);
+        let mut others = image
+            .brokers
+            .values()
+            .filter(|broker| broker.broker_id != request.broker_id);
         others.any(|broker| broker.log_dirs.contains(log_dir))
     };
     if log_dirs.is_empty()
         || log_dirs.len() < request.log_dirs.len()
-        || log_dirs.iter().any(|log_dir| directory::is_reserved(*log_dir) || belongs_to_other_broker(log_dir))
+        || log_dirs
+            .iter()
+            .any(|log_dir| directory::is_reserved(*log_dir) || belongs_to_other_broker(log_dir))
     {
         return Err(ErrorCode::INVALID_REGISTRATION);
     }

@@ -119,7 +119,10 @@ impl ConfigControl<'_> {
                 Err((ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, Some(text)))
             }
             BROKER_RESOURCE if !resource.name.is_empty() => {
-                let known = resource.name.parse().is_ok_and(|id: i32| self.image.brokers.contains_key(&id));
+                let known = resource
+                    .name
+                    .parse()
+                    .is_ok_and(|id: i32| self.image.brokers.contains_key(&id));
                 let text = || Some(format!("No broker with id {} found.", resource.name));
                 if known { Ok(()) } else { Err((ErrorCode::BROKER_ID_NOT_REGISTERED, text())) }
             }

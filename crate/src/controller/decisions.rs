@@ -25,18 +25,27 @@ fn recorded() -> Vec<Value> {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/controller/decisions.jsonl.gz");
     let compressed = std::fs::read(path).expect("a fixture");
     let mut text = String::new();
-    flate2::read::GzDecoder::new(compressed.as_slice()).read_to_string(&mut text).expect("packed text");
-    text.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect()
+    flate2::read::GzDecoder::new(compressed.as_slice())
+        .read_to_string(&mut text)
+        .expect("packed text");
+    text.lines()
+        .map(|line| serde_json::from_str(line).expect("JSON"))
+        .collect()
 }
 
 fn hex(value: &Value) -> Vec<u8> {
     let text = value.as_str().expect("hex");
-    (0..text.len()).step_by(2).map(|at| u8::from_str_radix(&text[at..at + 2], 16).expect("hex")).collect()
+    (0..text.len())
+        .step_by(2)
+        .map(|at| u8::from_str_radix(&text[at..at + 2], 16).expect("hex"))
+        .collect()
 }
 
 fn records(line: &Value) -> Vec<MetadataRecord> {
     let records = line["records"].as_array().expect("records").iter();
-    records.map(|record| MetadataRecord::decode(&hex(record).into()).expect("a record")).collect()
+    records
+        .map(|record| MetadataRecord::decode(&hex(record).into()).expect("a record"))
+        .collect()
 }
 
 /// A controller with empty metadata and the recorded cluster's defaults.
@@ -77,7 +86,10 @@ fn sorted(value: Value) -> Value {
         Value::Object(mut fields) => {
             // Other recordings cover the configs of a created topic.
             fields.remove("configs");
-            fields.into_iter().map(|(name, value)| (name, sorted(value))).collect()
+            fields
+                .into_iter()
+                .map(|(name, value)| (name, sorted(value)))
+                .collect()
         }
         other => other,
     }
@@ -107,7 +119,11 @@ fn replace(bytes: &Bytes, from: Uuid, to: Uuid) -> Bytes {
 
 /// Checks that the placer produces Kafka's assignment from Kafka's random numbers.
 fn check_placement(image: &MetadataImage, line: &Value, theirs: &[MetadataRecord]) {
-    let draws = line["draws"].as_array().expect("draws").iter().map(|draw| draw.as_u64().expect("a number"));
+    let draws = line["draws"]
+        .as_array()
+        .expect("draws")
+        .iter()
+        .map(|draw| draw.as_u64().expect("a number"));
     let mut draws = draws.chain(std::iter::repeat(0));
     let mut draw = |_| draws.next().unwrap_or_default();
     let mut placer = ReplicaPlacer::new(usable_brokers(image), &mut draw);
@@ -130,7 +146,9 @@ fn decide(
     let version = ApiKey(key).api().expect("known").last_version;
     let request = request_frame(key, version, &hex(&line["request"]));
     let mut ours = Vec::new();
-    let mut answer = controller.decide(&request, Now { mono: now, wall_ms: 0 }, &mut ours).expect("an answer");
+    let mut answer = controller
+        .decide(&request, Now { mono: now, wall_ms: 0 }, &mut ours)
+        .expect("an answer");
     if let (Some(our_id), Some(their_id)) = (created_topic(&ours), created_topic(theirs)) {
         answer = replace(&answer, our_id, their_id);
         for record in &mut ours {
@@ -212,7 +230,11 @@ fn responses_and_records_match_kafkas_controller() {
                 if answer.ours != answer.theirs {
                     differs("answer", &answer.ours.to_string(), &answer.theirs.to_string());
                 }
-                answers.extend(codes(&answer.theirs).into_iter().map(|code| (line["key"].to_string(), code)));
+                answers.extend(
+                    codes(&answer.theirs)
+                        .into_iter()
+                        .map(|code| (line["key"].to_string(), code)),
+                );
                 ours
             }
         };

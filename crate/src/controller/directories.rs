@@ -62,7 +62,10 @@ impl ReplicationControl<'_> {
         index: i32,
     ) -> Result<Option<MetadataRecord>, ErrorCode> {
         let topic = self.image.topic_by_id(topic_id).ok_or(ErrorCode::UNKNOWN_TOPIC_ID)?;
-        let partition = topic.partitions.get(&index).ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?;
+        let partition = topic
+            .partitions
+            .get(&index)
+            .ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?;
         if !partition.replicas.contains(&broker.broker_id) {
             return Err(ErrorCode::NOT_LEADER_OR_FOLLOWER);
         }
@@ -82,12 +85,16 @@ impl ReplicationControl<'_> {
         request: &BrokerHeartbeatRequest,
         records: &mut Vec<MetadataRecord>,
     ) {
-        let (lost, left): (Vec<Uuid>, Vec<Uuid>) =
-            broker.log_dirs.iter().partition(|log_dir| request.offline_log_dirs.contains(log_dir));
+        let (lost, left): (Vec<Uuid>, Vec<Uuid>) = broker
+            .log_dirs
+            .iter()
+            .partition(|log_dir| request.offline_log_dirs.contains(log_dir));
         if !lost.is_empty() {
             let event = BrokerEvent::Leaving(broker.broker_id);
             let is_in_offline_dir = |_: Uuid, _: i32, partition: &PartitionRegistration| {
-                partition.directory(broker.broker_id).is_some_and(|log_dir| lost.contains(&log_dir))
+                partition
+                    .directory(broker.broker_id)
+                    .is_some_and(|log_dir| lost.contains(&log_dir))
             };
             self.update_partitions(event, &is_in_offline_dir, records);
             records.push(BrokerRegistrationChangeRecord { log_dirs: left, ..registration_change(broker) }.into());

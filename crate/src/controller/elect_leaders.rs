@@ -41,7 +41,9 @@ impl ReplicationControl<'_> {
         };
         match &body.topic_partitions {
             Some(topics) => {
-                topics.iter().for_each(|topic| elect(&topic.topic, &mut topic.partitions.iter().copied(), false));
+                topics
+                    .iter()
+                    .for_each(|topic| elect(&topic.topic, &mut topic.partitions.iter().copied(), false));
             }
             None => {
                 self.image
@@ -54,7 +56,10 @@ impl ReplicationControl<'_> {
 
     fn elect_leader(&self, topic: &str, partition_id: i32, election: Election) -> Result<MetadataRecord, ApiError> {
         let unknown = |text: String| refused(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, text);
-        let image = self.image.topic(topic).ok_or_else(|| unknown(format!("No such topic as {topic}")))?;
+        let image = self
+            .image
+            .topic(topic)
+            .ok_or_else(|| unknown(format!("No such topic as {topic}")))?;
         let partition = image.partitions.get(&partition_id);
         let partition = partition.ok_or_else(|| unknown(format!("No such partition as {topic}-{partition_id}")))?;
         let in_place = match election {
@@ -80,20 +85,24 @@ impl ReplicationControl<'_> {
 
 fn unknown_type_response(body: &ElectLeadersRequest, election_type: i8) -> ElectLeadersResponse {
     let text = format!("Unknown election type {election_type}");
-    let topics = body.topic_partitions.iter().flatten().map(|topic| ReplicaElectionResult {
-        topic: topic.topic.clone(),
-        partition_result: topic
-            .partitions
-            .iter()
-            .map(|partition_id| PartitionResult {
-                partition_id: *partition_id,
-                error_code: ErrorCode::INVALID_REQUEST.0,
-                error_message: Some(text.clone()),
-                ..Default::default()
-            })
-            .collect(),
-        ..Default::default()
-    });
+    let topics = body
+        .topic_partitions
+        .iter()
+        .flatten()
+        .map(|topic| ReplicaElectionResult {
+            topic: topic.topic.clone(),
+            partition_result: topic
+                .partitions
+                .iter()
+                .map(|partition_id| PartitionResult {
+                    partition_id: *partition_id,
+                    error_code: ErrorCode::INVALID_REQUEST.0,
+                    error_message: Some(text.clone()),
+                    ..Default::default()
+                })
+                .collect(),
+            ..Default::default()
+        });
     ElectLeadersResponse {
         error_code: ErrorCode::INVALID_REQUEST.0,
         replica_election_results: topics.collect(),

@@ -99,7 +99,13 @@ impl PartitionChange<'_> {
         if self.target_isr.len() >= self.min_isr {
             return Vec::new();
         }
-        let mut candidates: Vec<i32> = self.partition.elr.iter().chain(&self.partition.isr).copied().collect();
+        let mut candidates: Vec<i32> = self
+            .partition
+            .elr
+            .iter()
+            .chain(&self.partition.isr)
+            .copied()
+            .collect();
         let lost_data = |replica: i32| self.broker_event == Some(BrokerEvent::UncleanShutdown(replica));
         candidates.retain(|replica| !self.target_isr.contains(replica) && !lost_data(*replica));
         candidates.shared_sort();
@@ -135,7 +141,9 @@ impl PartitionChange<'_> {
         let replicas = &self.assignment.replicas;
         let preferred = replicas.first().filter(|_| self.election == Election::Preferred);
         let candidates = preferred.into_iter().chain([&self.partition.leader]).chain(replicas);
-        let mut candidates = candidates.copied().filter(|replica| is_eligible(*replica) || !self.only_in_sync);
+        let mut candidates = candidates
+            .copied()
+            .filter(|replica| is_eligible(*replica) || !self.only_in_sync);
         if let Some(leader) = candidates.find(|replica| self.may_lead(*replica)) {
             return Elected { leader, unclean: !is_eligible(leader) };
         }
@@ -147,7 +155,10 @@ impl PartitionChange<'_> {
         {
             return Elected { leader, unclean: true };
         }
-        let unclean_candidates = replicas.iter().copied().filter(|_| self.election == Election::Unclean);
+        let unclean_candidates = replicas
+            .iter()
+            .copied()
+            .filter(|_| self.election == Election::Unclean);
         match unclean_candidates.into_iter().find(|replica| self.may_lead(*replica)) {
             Some(leader) => Elected { leader, unclean: true },
             None => Elected { leader: NO_LEADER, unclean: false },
@@ -162,7 +173,9 @@ impl PartitionChange<'_> {
         };
         // The last known leader may no longer be in the assignment, and then has no directory.
         let has_disk = |broker: &BrokerRegistration| {
-            self.partition.directory(broker_id).is_some_and(|directory| broker.has_online_dir(directory))
+            self.partition
+                .directory(broker_id)
+                .is_some_and(|directory| broker.has_online_dir(directory))
         };
         is_active && self.image.brokers.get(&broker_id).is_some_and(has_disk)
     }
@@ -185,7 +198,9 @@ impl PartitionChange<'_> {
         let Reassignment { replicas, adding, removing } = std::mem::take(&mut self.assignment);
         let directory = |replica: &i32| match self.directory {
             Some((broker_id, directory)) if broker_id == *replica => directory,
-            _ => partition.directory(*replica).unwrap_or_else(|| self.image.default_directory(*replica)),
+            _ => partition
+                .directory(*replica)
+                .unwrap_or_else(|| self.image.default_directory(*replica)),
         };
         record.directories = changed(replicas.iter().map(directory).collect(), &partition.directories);
         record.replicas = changed(replicas, &partition.replicas);

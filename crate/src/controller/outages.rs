@@ -98,11 +98,18 @@ impl Cluster {
                 assert_eq!(response.topics[0].partitions[0].error_code, 0);
             }
             ("prefer", _) => {
-                records
-                    .extend(control.elect(topic, 0, self.partition(), Election::Preferred).map(MetadataRecord::from));
+                records.extend(
+                    control
+                        .elect(topic, 0, self.partition(), Election::Preferred)
+                        .map(MetadataRecord::from),
+                );
             }
             ("force", _) => {
-                records.extend(control.elect(topic, 0, self.partition(), Election::Unclean).map(MetadataRecord::from));
+                records.extend(
+                    control
+                        .elect(topic, 0, self.partition(), Election::Unclean)
+                        .map(MetadataRecord::from),
+                );
             }
             (other, _) => panic!("{other}"),
         }
@@ -117,13 +124,19 @@ impl Cluster {
         let list = |ids: &[i32]| ids.iter().map(i32::to_string).collect::<Vec<_>>().join(",");
         let (isr, elr, last_known) = (list(&partition.isr), list(&partition.elr), list(&partition.last_known_elr));
         let words = ["Leader:", &leader, "Isr:", &isr, "Elr:", &elr, "LastKnownElr:", &last_known];
-        words.into_iter().filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ")
+        words
+            .into_iter()
+            .filter(|word| !word.is_empty())
+            .collect::<Vec<_>>()
+            .join(" ")
     }
 }
 
 /// The AlterPartition request of a leader that has this view of the partition.
 fn alter_isr_request(partition: &PartitionRegistration, isr: &[i32]) -> AlterPartitionRequest {
-    let members = isr.iter().map(|id| BrokerState { broker_id: *id, ..Default::default() });
+    let members = isr
+        .iter()
+        .map(|id| BrokerState { broker_id: *id, ..Default::default() });
     let data = AlterPartitionData {
         leader_epoch: partition.leader_epoch,
         partition_epoch: partition.partition_epoch,
@@ -135,7 +148,11 @@ fn alter_isr_request(partition: &PartitionRegistration, isr: &[i32]) -> AlterPar
 }
 
 fn numbers(list: &Value) -> Vec<i32> {
-    list.as_array().expect("a list").iter().map(|id| id.as_i64().expect("a number") as i32).collect()
+    list.as_array()
+        .expect("a list")
+        .iter()
+        .map(|id| id.as_i64().expect("a number") as i32)
+        .collect()
 }
 
 /// A step's PartitionChange record as Kafka's dump prints it, without the topic and partition ids.
@@ -210,7 +227,10 @@ fn stale_partition_epoch_is_rejected_unless_rule_is_off() {
         let before = cluster.partition().clone();
         cluster.step("fence 3");
         let control = ReplicationControl { image: &cluster.image, config: &cluster.config };
-        control.alter_partition(&alter_isr_request(&before, &[1, 2]), &mut Vec::new()).topics[0].partitions[0]
+        control
+            .alter_partition(&alter_isr_request(&before, &[1, 2]), &mut Vec::new())
+            .topics[0]
+            .partitions[0]
             .error_code
     };
     assert_eq!(answer(Rules::default()), ErrorCode::INVALID_UPDATE_VERSION.0);

@@ -47,7 +47,10 @@ impl PeriodicTasks {
             (Task::ElectUnclean, Duration::from_ms(number(broker_key!("unclean.leader.election.interval.ms" as i64)))),
         ];
         let on = tasks.into_iter().filter(|(_, period)| *period > Duration::ZERO);
-        PeriodicTasks(on.map(|(task, period)| ScheduledTask { task, period, next: now + period }).collect())
+        PeriodicTasks(
+            on.map(|(task, period)| ScheduledTask { task, period, next: now + period })
+                .collect(),
+        )
     }
 
     pub fn next_timeout(&self, sessions: &BrokerSessions) -> Option<Instant> {
@@ -71,7 +74,9 @@ impl PeriodicTasks {
             }
             Task::FenceStaleBroker => {
                 let expired = sessions.expired(now).next();
-                expired.inspect(|session| control.end_session(*session, sessions, records)).is_some()
+                expired
+                    .inspect(|session| control.end_session(*session, sessions, records))
+                    .is_some()
             }
             Task::ElectPreferred => control.balance_leaders(records),
             Task::ElectUnclean => control.elect_unclean_leaders(records),

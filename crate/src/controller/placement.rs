@@ -139,7 +139,8 @@ impl ReplicaPlacer {
     }
 
     fn rack(&mut self, turn: usize) -> Option<&mut Rack> {
-        self.racks.get_mut(*self.rack_order.get(turn % self.rack_order.len())?)
+        self.racks
+            .get_mut(*self.rack_order.get(turn % self.rack_order.len())?)
     }
 
     fn next_replicas(&mut self, factor: usize) -> Vec<i32> {
@@ -202,7 +203,9 @@ mod tests {
     fn more_replicas_than_brokers_fails_with_kafkas_message() {
         let mut rng = Rng::new(1);
         let mut draw = |bound| rng.below(bound);
-        let error = ReplicaPlacer::new(brokers(1), &mut draw).place(5, &mut draw).expect_err("one broker");
+        let error = ReplicaPlacer::new(brokers(1), &mut draw)
+            .place(5, &mut draw)
+            .expect_err("one broker");
         assert_eq!(
             error,
             "The target replication factor of 5 cannot be reached because only 1 broker(s) are registered or some \

@@ -67,7 +67,10 @@ impl Reassignment {
 }
 
 pub(super) fn without(list: &[i32], those: &[i32]) -> Vec<i32> {
-    list.iter().copied().filter(|replica| !those.contains(replica)).collect()
+    list.iter()
+        .copied()
+        .filter(|replica| !those.contains(replica))
+        .collect()
 }
 
 pub(super) fn contains_all(list: &[i32], those: &[i32]) -> bool {

@@ -55,7 +55,10 @@ impl ReplicationControl<'_> {
         may_change_factor: bool,
     ) -> Result<Option<MetadataRecord>, ApiError> {
         let unknown = |text: String| refused(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, text);
-        let image = self.image.topic(topic).ok_or_else(|| unknown(format!("Unable to find a topic named {topic}.")))?;
+        let image = self
+            .image
+            .topic(topic)
+            .ok_or_else(|| unknown(format!("Unable to find a topic named {topic}.")))?;
         let index = requested.partition_index;
         let partition = image.partitions.get(&index);
         let partition = partition.ok_or_else(|| unknown(format!("Unable to find partition {topic}:{index}.")))?;
@@ -63,7 +66,10 @@ impl ReplicationControl<'_> {
             None => self.cancelled(image, index, partition)?,
             Some(target) => {
                 check_manual_replicas(self.image, target, None).map_err(|(error, text)| refused(error, text))?;
-                let factor = partition.replicas.len().saturating_sub(partition.removing_replicas.len());
+                let factor = partition
+                    .replicas
+                    .len()
+                    .saturating_sub(partition.removing_replicas.len());
                 if !may_change_factor && factor != target.len() {
                     let text = format!("The replication factor is changed from {factor} to {}", target.len());
                     return Err(refused(ErrorCode::INVALID_REPLICATION_FACTOR, text));
@@ -118,13 +124,15 @@ pub fn list_partition_reassignments(
 ) -> ListPartitionReassignmentsResponse {
     let moving = |topic: &TopicImage, index: i32| {
         let partition = topic.partitions.get(&index)?;
-        Reassignment::of(partition).is_in_progress().then(|| OngoingPartitionReassignment {
-            partition_index: index,
-            replicas: partition.replicas.clone(),
-            adding_replicas: partition.adding_replicas.clone(),
-            removing_replicas: partition.removing_replicas.clone(),
-            ..Default::default()
-        })
+        Reassignment::of(partition)
+            .is_in_progress()
+            .then(|| OngoingPartitionReassignment {
+                partition_index: index,
+                replicas: partition.replicas.clone(),
+                adding_replicas: partition.adding_replicas.clone(),
+                removing_replicas: partition.removing_replicas.clone(),
+                ..Default::default()
+            })
     };
     let of = |topic: &TopicImage, indexes: &mut dyn Iterator<Item = i32>| OngoingTopicReassignment {
         name: topic.name.clone(),
@@ -132,10 +140,17 @@ pub fn list_partition_reassignments(
         ..Default::default()
     };
     let mut topics: Vec<OngoingTopicReassignment> = match &body.topics {
-        None => image.topics_by_name().map(|topic| of(topic, &mut topic.partitions.keys().copied())).collect(),
+        None => image
+            .topics_by_name()
+            .map(|topic| of(topic, &mut topic.partitions.keys().copied()))
+            .collect(),
         Some(requested) => {
-            let known = requested.iter().filter_map(|requested| Some((image.topic(&requested.name)?, requested)));
-            known.map(|(topic, requested)| of(topic, &mut requested.partition_indexes.iter().copied())).collect()
+            let known = requested
+                .iter()
+                .filter_map(|requested| Some((image.topic(&requested.name)?, requested)));
+            known
+                .map(|(topic, requested)| of(topic, &mut requested.partition_indexes.iter().copied()))
+                .collect()
         }
     };
     topics.retain(|topic| !topic.partitions.is_empty());

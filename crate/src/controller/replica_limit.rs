@@ -24,7 +24,9 @@ impl ReplicaLimit {
     pub fn add(&mut self, assignments: &[Vec<i32>]) -> Result<(), Refusal> {
         let mut changed = BTreeMap::new();
         for broker in assignments.iter().flatten() {
-            *changed.entry(*broker).or_insert_with(|| self.counts.get(broker).copied().unwrap_or(0)) += 1;
+            *changed
+                .entry(*broker)
+                .or_insert_with(|| self.counts.get(broker).copied().unwrap_or(0)) += 1;
         }
         if let Some((broker, count)) = changed.iter().find(|(_, count)| **count > self.limit) {
             let text = format!(

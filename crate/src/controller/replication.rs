@@ -37,9 +37,15 @@ impl<'a> ReplicationControl<'a> {
     pub fn leader_rules(&self, topic: &TopicImage) -> LeaderRules {
         let configs = self.image.topic_configs(&topic.name, self.config);
 
-        let replicas = topic.partitions.values().next().map_or(0, |partition| partition.replicas.len());
+        let replicas = topic
+            .partitions
+            .values()
+            .next()
+            .map_or(0, |partition| partition.replicas.len());
         LeaderRules {
-            min_isr: usize::try_from(configs.min_insync_replicas()).unwrap_or(1).min(replicas),
+            min_isr: usize::try_from(configs.min_insync_replicas())
+                .unwrap_or(1)
+                .min(replicas),
             unclean: configs.get(topic_key!("unclean.leader.election.enable" as bool)),
         }
     }
@@ -138,7 +144,12 @@ impl<'a> ReplicationControl<'a> {
     }
 
     pub fn has_leaderships(&self, broker_id: i32) -> bool {
-        let leads = |topic: &TopicImage| topic.partitions.values().any(|partition| partition.leader == broker_id);
+        let leads = |topic: &TopicImage| {
+            topic
+                .partitions
+                .values()
+                .any(|partition| partition.leader == broker_id)
+        };
         self.image.topics.values().any(|topic| leads(topic))
     }
 
@@ -176,7 +187,10 @@ impl<'a> ReplicationControl<'a> {
                     return true;
                 }
                 if election == Election::Preferred || self.leader_rules(topic).unclean {
-                    records.extend(self.elect(topic, *partition_id, partition, election).map(MetadataRecord::from));
+                    records.extend(
+                        self.elect(topic, *partition_id, partition, election)
+                            .map(MetadataRecord::from),
+                    );
                 }
             }
         }

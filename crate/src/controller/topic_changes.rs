@@ -59,9 +59,18 @@ impl TopicControl<'_> {
                 ..Default::default()
             });
         };
-        let names = request.topic_names.iter().map(|name| (Some(name.as_str()), Uuid::ZERO));
-        let requested: Vec<(Option<&str>, Uuid)> =
-            names.chain(request.topics.iter().map(|topic| (topic.name.as_deref(), topic.topic_id))).collect();
+        let names = request
+            .topic_names
+            .iter()
+            .map(|name| (Some(name.as_str()), Uuid::ZERO));
+        let requested: Vec<(Option<&str>, Uuid)> = names
+            .chain(
+                request
+                    .topics
+                    .iter()
+                    .map(|topic| (topic.name.as_deref(), topic.topic_id)),
+            )
+            .collect();
         let invalid = ErrorCode::INVALID_REQUEST;
         if !self.config.get(broker_key!("delete.topic.enable" as bool)) {
             for (name, id) in requested {
@@ -82,14 +91,25 @@ impl TopicControl<'_> {
                 _ => {}
             }
         }
-        let names = Occurrences::of(requested.iter().filter(|(_, id)| id.is_zero()).filter_map(|(name, _)| *name));
-        let ids =
-            Occurrences::of(requested.iter().filter(|(name, id)| name.is_none() && !id.is_zero()).map(|(_, id)| *id));
+        let names = Occurrences::of(
+            requested
+                .iter()
+                .filter(|(_, id)| id.is_zero())
+                .filter_map(|(name, _)| *name),
+        );
+        let ids = Occurrences::of(
+            requested
+                .iter()
+                .filter(|(name, id)| name.is_none() && !id.is_zero())
+                .map(|(_, id)| *id),
+        );
         names
             .duplicates
             .iter()
             .for_each(|name| respond(Some(name), Uuid::ZERO, invalid, Some("Duplicate topic name.")));
-        ids.duplicates.iter().for_each(|id| respond(None, *id, invalid, Some("Duplicate topic id.")));
+        ids.duplicates
+            .iter()
+            .for_each(|id| respond(None, *id, invalid, Some("Duplicate topic id.")));
         let mut to_delete: BTreeMap<Uuid, &str> = BTreeMap::new();
         for id in &ids.unique {
             match self.image.topic_by_id(*id) {
@@ -138,7 +158,11 @@ impl TopicControl<'_> {
         for name in &given.duplicates {
             results.push(result(name, ErrorCode::INVALID_REQUEST, Some("Duplicate topic name.".to_string())));
         }
-        for topic in request.topics.iter().filter(|topic| given.unique.contains(topic.name.as_str())) {
+        for topic in request
+            .topics
+            .iter()
+            .filter(|topic| given.unique.contains(topic.name.as_str()))
+        {
             results.push(match self.add_partitions(topic, records.len(), &mut limit) {
                 Ok(more) => {
                     records.extend(more);
@@ -164,7 +188,11 @@ impl TopicControl<'_> {
             return Err((ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, None));
         };
         let (topic_id, existing) = (topic.id, topic.partitions.len() as i32);
-        let factor = topic.partitions.values().next().map_or(1, |partition| partition.replicas.len());
+        let factor = topic
+            .partitions
+            .values()
+            .next()
+            .map_or(1, |partition| partition.replicas.len());
         if requested.count == existing {
             return refuse(ErrorCode::INVALID_PARTITIONS, format!("Topic already has {existing} partition(s)."));
         }
@@ -204,7 +232,10 @@ impl TopicControl<'_> {
                 .place(additional, i16::try_from(factor).unwrap_or(i16::MAX))
                 .map_err(|text| (ErrorCode::INVALID_REPLICATION_FACTOR, Some(text)))?,
         };
-        if assignments.iter().any(|replicas| !replicas.iter().any(|replica| self.image.is_active(*replica))) {
+        if assignments
+            .iter()
+            .any(|replicas| !replicas.iter().any(|replica| self.image.is_active(*replica)))
+        {
             return refuse(
                 ErrorCode::INVALID_REPLICATION_FACTOR,
                 format!("Unable to replicate the partition {factor} time(s): {ALL_FENCED}"),

@@ -126,7 +126,9 @@ impl TopicControl<'_> {
         let replication_factor = assignments.first().map_or(-1, |replicas| replicas.len() as i16);
         let described = match configs.is_empty() {
             _ if version < FIRST_VERSION_WITH_CONFIGS => Vec::new(),
-            true => default_configs.get_or_insert_with(|| self.described_configs(&configs)).clone(),
+            true => default_configs
+                .get_or_insert_with(|| self.described_configs(&configs))
+                .clone(),
             false => self.described_configs(&configs),
         };
         let result = CreatableTopicResult {
@@ -186,7 +188,10 @@ impl TopicControl<'_> {
             )
         };
         let assignments = self.place(partitions, factor).map_err(unable)?;
-        if assignments.iter().any(|replicas| !replicas.iter().any(|replica| self.image.is_active(*replica))) {
+        if assignments
+            .iter()
+            .any(|replicas| !replicas.iter().any(|replica| self.image.is_active(*replica)))
+        {
             return Err(unable(ALL_FENCED.to_string()));
         }
         Ok(assignments)
@@ -219,7 +224,10 @@ impl TopicControl<'_> {
             factor = Some(given.broker_ids.len());
             partitions.insert(index, given.broker_ids.clone());
         }
-        if !(0..).zip(partitions.keys()).all(|(expected, index)| expected == *index) {
+        if !(0..)
+            .zip(partitions.keys())
+            .all(|(expected, index)| expected == *index)
+        {
             return assignment("partitions should be a consecutive 0-based integer sequence".to_string());
         }
         Ok(partitions.into_values().collect())
@@ -244,11 +252,18 @@ impl TopicControl<'_> {
     }
 
     pub(super) fn partition_record(&self, topic_id: Uuid, partition_id: i32, replicas: Vec<i32>) -> PartitionRecord {
-        let isr: Vec<i32> = replicas.iter().copied().filter(|replica| self.image.is_active(*replica)).collect();
+        let isr: Vec<i32> = replicas
+            .iter()
+            .copied()
+            .filter(|replica| self.image.is_active(*replica))
+            .collect();
         PartitionRecord {
             partition_id,
             topic_id,
-            directories: replicas.iter().map(|replica| self.image.default_directory(*replica)).collect(),
+            directories: replicas
+                .iter()
+                .map(|replica| self.image.default_directory(*replica))
+                .collect(),
             leader: isr.first().copied().unwrap_or(NO_LEADER),
             isr,
             replicas,
@@ -283,7 +298,10 @@ impl TopicControl<'_> {
             let text = format!("Null value not supported for topic configs: {}", nulls.join(","));
             return Err((ErrorCode::INVALID_CONFIG, text));
         }
-        let own = topic.configs.iter().filter_map(|config| Some((config.name.clone(), config.value.clone()?)));
+        let own = topic
+            .configs
+            .iter()
+            .filter_map(|config| Some((config.name.clone(), config.value.clone()?)));
         let own: BTreeMap<String, String> = own.collect();
         let control = ConfigControl { image: self.image, server: self.config };
         let resource = Resource { kind: TOPIC_RESOURCE, name: &topic.name };
@@ -339,7 +357,12 @@ pub(super) fn check_manual_replicas(
 
 fn duplicate_names(request: &CreateTopicsRequest) -> BTreeSet<&str> {
     let mut seen = BTreeSet::new();
-    request.topics.iter().map(|topic| topic.name.as_str()).filter(|name| !seen.insert(*name)).collect()
+    request
+        .topics
+        .iter()
+        .map(|topic| topic.name.as_str())
+        .filter(|name| !seen.insert(*name))
+        .collect()
 }
 
 fn refused(name: &str, error: ErrorCode, message: String) -> CreatableTopicResult {

@@ -89,7 +89,9 @@ impl<S: Shard> Context<'_, S> {
             (identity.producer_id, identity.producer_epoch) = (producer.id, producer.epoch);
         }
         let batch = builder.build(identity);
-        self.queues.outputs.push_back((self.cause, Output::Append { partition: self.partition, base_offset, batch }));
+        self.queues
+            .outputs
+            .push_back((self.cause, Output::Append { partition: self.partition, base_offset, batch }));
         Ok(())
     }
 
@@ -103,7 +105,8 @@ impl<S: Shard> Context<'_, S> {
         if self.progress.is_committed() {
             self.queues.complete(self.partition, token, self.cause, result);
         } else {
-            self.queues.hold(self.partition, self.progress.written, self.now.mono, self.event, token, result);
+            self.queues
+                .hold(self.partition, self.progress.written, self.now.mono, self.event, token, result);
         }
     }
 
@@ -119,7 +122,9 @@ impl<S: Shard> Context<'_, S> {
 
     /// Runs the task after `delay`, replacing the timer of an equal task.
     pub fn schedule(&mut self, task: S::Task, delay: Duration) {
-        self.queues.timers.set((self.partition, task), self.now.mono + delay, self.event);
+        self.queues
+            .timers
+            .set((self.partition, task), self.now.mono + delay, self.event);
     }
 
     /// Stops the task's timer, if it has one.
@@ -135,7 +140,9 @@ impl<S: Shard> Context<'_, S> {
 
     /// Deletes committed records that a load no longer needs.
     pub fn delete_records_before(&mut self, before_offset: i64) {
-        self.queues.outputs.push_back((self.cause, Output::DeleteRecords { partition: self.partition, before_offset }));
+        self.queues
+            .outputs
+            .push_back((self.cause, Output::DeleteRecords { partition: self.partition, before_offset }));
     }
 
     pub fn note(&mut self, note: Note) {

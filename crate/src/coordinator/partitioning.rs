@@ -2,8 +2,12 @@
 
 /// Kafka's `Utils.abs(key.hashCode()) % partitions`, where the absolute value of `i32::MIN` is 0.
 pub(crate) fn partition_for(key: &str, partitions: i32) -> i32 {
-    let hash = key.encode_utf16().fold(0, |hash: i32, unit| hash.wrapping_mul(31).wrapping_add(i32::from(unit)));
-    hash.checked_abs().and_then(|hash| hash.checked_rem(partitions)).unwrap_or(0)
+    let hash = key
+        .encode_utf16()
+        .fold(0, |hash: i32, unit| hash.wrapping_mul(31).wrapping_add(i32::from(unit)));
+    hash.checked_abs()
+        .and_then(|hash| hash.checked_rem(partitions))
+        .unwrap_or(0)
 }
 
 #[cfg(test)]

@@ -119,7 +119,9 @@ impl<S: Shard> Queues<S> {
     }
 
     fn open_requests_of(&self, partition: i32) -> impl Iterator<Item = RequestToken> {
-        let open = self.open_requests.range((partition, RequestToken(0))..=(partition, RequestToken(u64::MAX)));
+        let open = self
+            .open_requests
+            .range((partition, RequestToken(0))..=(partition, RequestToken(u64::MAX)));
         open.map(|(_, token)| *token)
     }
 
@@ -134,7 +136,8 @@ impl<S: Shard> Queues<S> {
         self.timers.retain(|(owner, _)| *owner != partition);
         self.after_commit.remove(&partition);
         self.held.remove(&partition);
-        self.outputs.retain(|(_, output)| !matches!(output, Output::Append { partition: to, .. } if *to == partition));
+        self.outputs
+            .retain(|(_, output)| !matches!(output, Output::Append { partition: to, .. } if *to == partition));
         for token in self.open_requests_of(partition).collect::<Vec<_>>() {
             self.complete(partition, token, cause, Err(error));
         }
@@ -174,7 +177,8 @@ impl<S: Shard> Runtime<S> {
             }
             _ => {
                 self.unload(event, partition);
-                self.shards.insert(partition, (S::default(), Progress { leader_epoch, written: 0, high_watermark }));
+                self.shards
+                    .insert(partition, (S::default(), Progress { leader_epoch, written: 0, high_watermark }));
                 self.loading.insert(partition);
             }
         }
@@ -204,7 +208,10 @@ impl<S: Shard> Runtime<S> {
     /// Applies batches to a loading shard, and returns the offset after them. The last batch may be incomplete. The
     /// error says which batch cannot be read.
     pub fn replay(&mut self, partition: i32, batches: Bytes) -> Result<i64, String> {
-        let (shard, progress) = self.shards.get_mut(&partition).ok_or("the partition is not loading")?;
+        let (shard, progress) = self
+            .shards
+            .get_mut(&partition)
+            .ok_or("the partition is not loading")?;
         debug_assert!(self.loading.contains(&partition), "a loaded shard has applied its records already");
         let start = progress.written;
         for batch in Batches::new(batches).map_while(Result::ok) {
@@ -228,7 +235,10 @@ impl<S: Shard> Runtime<S> {
 
     /// Applies a transaction marker that the broker has appended. A loading shard finds it in the log instead.
     pub fn on_marker(&mut self, partition: i32, producer_id: i64, committed: bool, end_offset: i64) {
-        if let Some((shard, progress)) = self.shards.get_mut(&partition).filter(|_| !self.loading.contains(&partition))
+        if let Some((shard, progress)) = self
+            .shards
+            .get_mut(&partition)
+            .filter(|_| !self.loading.contains(&partition))
         {
             shard.replay_marker(producer_id, committed);
             progress.written = end_offset;
@@ -266,7 +276,11 @@ impl<S: Shard> Runtime<S> {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        let held = self.queues.held.values().filter_map(|queue| Some(queue.front()?.deadline));
+        let held = self
+            .queues
+            .held
+            .values()
+            .filter_map(|queue| Some(queue.front()?.deadline));
         held.chain(self.queues.timers.next_deadline()).min()
     }
 
@@ -306,7 +320,10 @@ impl<S: Shard> Runtime<S> {
         if self.loading.contains(&partition) {
             return Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS);
         }
-        self.shards.get(&partition).map(|(shard, _)| shard).ok_or(ErrorCode::NOT_COORDINATOR)
+        self.shards
+            .get(&partition)
+            .map(|(shard, _)| shard)
+            .ok_or(ErrorCode::NOT_COORDINATOR)
     }
 
     /// Runs an operation on a loaded shard, then the tasks whose records are committed.
@@ -317,7 +334,10 @@ impl<S: Shard> Runtime<S> {
         cause: EventId,
         operation: impl FnOnce(&mut S, &mut Context<'_, S>),
     ) {
-        let loaded = self.shards.get_mut(&partition).filter(|_| !self.loading.contains(&partition));
+        let loaded = self
+            .shards
+            .get_mut(&partition)
+            .filter(|_| !self.loading.contains(&partition));
         let Some((shard, progress)) = loaded else { return };
         let committed = progress.high_watermark;
         let mut cx = Context {
@@ -351,7 +371,9 @@ fn replay_batch<S: Shard>(shard: &mut S, batch: &Batch<Bytes>) -> Result<(), Str
         return Ok(());
     }
     let transaction = batch.is_transactional().then(|| batch.producer_id());
-    let records = batch.decompressed_records(DECOMPRESSED_BYTES_MAX).map_err(|error| error.to_string())?;
+    let records = batch
+        .decompressed_records(DECOMPRESSED_BYTES_MAX)
+        .map_err(|error| error.to_string())?;
     for record in batch.records_in(&records) {
         let record = record.map_err(|error| error.to_string())?;
         // Copied, so that the shard's state does not keep a whole read buffer alive.

@@ -118,7 +118,8 @@ impl MemoryDisk {
 
     /// Simulates a power cut: loses unflushed data, and files whose directory entries were not flushed.
     pub fn power_cut(&mut self) {
-        self.names.retain(|_, inode| self.inodes.get(inode).is_some_and(|inode| inode.is_name_flushed));
+        self.names
+            .retain(|_, inode| self.inodes.get(inode).is_some_and(|inode| inode.is_name_flushed));
         for inode in self.inodes.values_mut() {
             inode.written = inode.flushed.clone();
         }
@@ -147,7 +148,11 @@ impl MemoryDisk {
     /// All files with their contents, for state hashes and inspection.
     pub fn files(&self) -> impl Iterator<Item = (&str, Bytes)> {
         self.names.iter().map(|(path, inode)| {
-            let content = self.inodes.get(inode).map(|inode| inode.written.clone()).unwrap_or_default();
+            let content = self
+                .inodes
+                .get(inode)
+                .map(|inode| inode.written.clone())
+                .unwrap_or_default();
             (path.as_str(), content.read(0, content.len))
         })
     }
@@ -156,15 +161,22 @@ impl MemoryDisk {
     /// here, and in [`MemoryDisk::peek`].
     pub(crate) fn lengths_in(&self, directory: &str, suffix: &str) -> Vec<(&str, u64)> {
         let prefix = format!("{directory}/");
-        let below = self.names.range(prefix.clone()..).take_while(|(path, _)| path.starts_with(&prefix));
+        let below = self
+            .names
+            .range(prefix.clone()..)
+            .take_while(|(path, _)| path.starts_with(&prefix));
         let files = below.filter(|(path, _)| path.ends_with(suffix));
-        files.filter_map(|(path, inode)| Some((path.as_str(), self.inodes.get(inode)?.written.len))).collect()
+        files
+            .filter_map(|(path, inode)| Some((path.as_str(), self.inodes.get(inode)?.written.len)))
+            .collect()
     }
 
     /// Part of a file, without opening it. Empty if there is no such file.
     pub(crate) fn peek(&self, path: &str, position: u64, len: u64) -> Bytes {
         let inode = self.names.get(path).and_then(|inode| self.inodes.get(inode));
-        inode.map(|inode| inode.written.read(position, len)).unwrap_or_default()
+        inode
+            .map(|inode| inode.written.read(position, len))
+            .unwrap_or_default()
     }
 
     /// The number of files and the bytes that they occupy.
@@ -184,7 +196,10 @@ impl MemoryDisk {
     }
 
     fn handle(&self, file: FileId) -> Result<&OpenFile, DiskError> {
-        let handle = self.open.get(&file).ok_or_else(|| DiskError::NotFound { path: format!("file {}", file.0) })?;
+        let handle = self
+            .open
+            .get(&file)
+            .ok_or_else(|| DiskError::NotFound { path: format!("file {}", file.0) })?;
         self.check(&handle.path)?;
         Ok(handle)
     }
@@ -192,12 +207,17 @@ impl MemoryDisk {
     fn content(&self, file: FileId) -> Result<&Arc<Content>, DiskError> {
         let handle = self.handle(file)?;
         let inode = self.inodes.get(&handle.inode);
-        inode.map(|inode| &inode.written).ok_or_else(|| DiskError::NotFound { path: handle.path.to_string() })
+        inode
+            .map(|inode| &inode.written)
+            .ok_or_else(|| DiskError::NotFound { path: handle.path.to_string() })
     }
 
     fn edit(&mut self, file: FileId, edit: impl FnOnce(&mut Content)) -> Result<(), DiskError> {
         let OpenFile { inode, path } = self.handle(file)?.clone();
-        let inode = self.inodes.get_mut(&inode).ok_or_else(|| DiskError::NotFound { path: path.to_string() })?;
+        let inode = self
+            .inodes
+            .get_mut(&inode)
+            .ok_or_else(|| DiskError::NotFound { path: path.to_string() })?;
         let content = Arc::make_mut(&mut inode.written);
         self.used -= content.data_len;
         edit(content);
@@ -231,7 +251,9 @@ impl MemoryDisk {
         let from_path = self.names.range::<str, _>((Bound::Included(path), Bound::Unbounded));
         let next_bytes = from_path.map_while(move |(name, _)| Some((name, name.strip_prefix(path)?.bytes().next())));
         let candidates = next_bytes.take_while(|(_, next)| *next <= Some(b'/'));
-        candidates.filter(|(_, next)| matches!(next, None | Some(b'/'))).map(|(name, _)| name)
+        candidates
+            .filter(|(_, next)| matches!(next, None | Some(b'/')))
+            .map(|(name, _)| name)
     }
 
     /// Gives the path a new inode. Open handles keep the one that it had.
@@ -328,7 +350,10 @@ impl Disk for MemoryDisk {
     fn list(&self, directory: &str) -> Result<Vec<String>, DiskError> {
         self.check(directory)?;
         let prefix = if directory.is_empty() { String::new() } else { format!("{directory}/") };
-        let below = self.names.range(prefix.clone()..).map_while(|(name, _)| name.strip_prefix(&prefix));
+        let below = self
+            .names
+            .range(prefix.clone()..)
+            .map_while(|(name, _)| name.strip_prefix(&prefix));
         let children = below.filter_map(|rest| rest.split('/').next());
         // A path that starts with `/` belongs to another root directory.
         let children: BTreeSet<&str> = children.filter(|name| !name.is_empty()).collect();
@@ -370,7 +395,10 @@ impl Disk for MemoryDisk {
     fn replace(&mut self, path: &str, bytes: &[u8]) -> Result<(), DiskError> {
         self.check(path)?;
         let more = bytes.len() as u64;
-        if self.capacity.is_some_and(|capacity| self.used.saturating_add(more) > capacity) {
+        if self
+            .capacity
+            .is_some_and(|capacity| self.used.saturating_add(more) > capacity)
+        {
             return Err(DiskError::Full { path: path.to_owned() });
         }
         let mut content = Content::default();
@@ -396,7 +424,11 @@ impl Chunk {
 }
 
 fn data_len(chunks: &BTreeMap<u64, Chunk>) -> u64 {
-    chunks.values().filter(|chunk| matches!(chunk, Chunk::Data(_))).map(Chunk::len).sum()
+    chunks
+        .values()
+        .filter(|chunk| matches!(chunk, Chunk::Data(_)))
+        .map(Chunk::len)
+        .sum()
 }
 
 impl Content {

@@ -23,7 +23,9 @@ pub(super) struct Limits {
 impl Socket {
     /// The size of the partly received request, if it needs a reservation.
     pub(super) fn large_request(&self) -> Option<usize> {
-        self.frames.announced_size().filter(|size| *size > ORDINARY_BYTES_MAX as usize)
+        self.frames
+            .announced_size()
+            .filter(|size| *size > ORDINARY_BYTES_MAX as usize)
     }
 
     pub(super) fn awaits_reservation(&self) -> bool {
@@ -62,10 +64,17 @@ impl Cluster {
 
     /// Lets the hosts read the large requests that fit. One always does.
     pub(super) fn reserve_requests(&mut self) {
-        let limit = self.server(CONTROLLER).and_then(|server| server.config().queued_request_bytes_max());
+        let limit = self
+            .server(CONTROLLER)
+            .and_then(|server| server.config().queued_request_bytes_max());
         let holders = self.sockets.values().filter(|socket| socket.has_reservation);
-        let (mut reserved, now) =
-            (holders.filter_map(Socket::large_request).map(|size| size as u64).sum::<u64>(), self.now());
+        let (mut reserved, now) = (
+            holders
+                .filter_map(Socket::large_request)
+                .map(|size| size as u64)
+                .sum::<u64>(),
+            self.now(),
+        );
         for (id, socket) in self.sockets.iter_mut().filter(|(_, socket)| !socket.has_reservation) {
             if let Some(size) = socket.large_request().map(|size| size as u64)
                 && (reserved == 0 || limit.is_none_or(|limit| reserved + size <= limit))
@@ -114,14 +123,23 @@ impl Cluster {
     /// Above the limit: a socket that has stopped reading, or else the one with the newest request. One always fits.
     fn excess_reader(&self) -> Option<(sim::ProcessId, SocketId)> {
         let unread = self.sockets.iter().filter_map(|(id, socket)| {
-            Some((*id, socket, self.lab.unread_bytes(socket.gateway?, *id).filter(|bytes| *bytes > UNREAD_BYTES_MAX)?))
+            Some((
+                *id,
+                socket,
+                self.lab
+                    .unread_bytes(socket.gateway?, *id)
+                    .filter(|bytes| *bytes > UNREAD_BYTES_MAX)?,
+            ))
         });
         let limit = self.server(CONTROLLER)?.config().unread_response_bytes_max();
         if unread.clone().map(|(.., bytes)| bytes).sum::<u64>() <= limit || unread.clone().count() == 1 {
             return None;
         }
-        let is_stalled =
-            |socket: &Socket| socket.full_since.is_some_and(|at| self.now().since(at) >= RESPONSE_STALLED_AFTER);
+        let is_stalled = |socket: &Socket| {
+            socket
+                .full_since
+                .is_some_and(|at| self.now().since(at) >= RESPONSE_STALLED_AFTER)
+        };
         let (id, socket, _) = unread.max_by_key(|(_, socket, _)| (is_stalled(socket), socket.active_at))?;
         Some((socket.gateway?, id))
     }

@@ -225,25 +225,40 @@ impl Cluster {
         self.close_silent_sockets();
         self.update_recording();
         let mut events = std::mem::take(&mut self.events);
-        let reasons =
-            appends.rejected_by.iter().filter_map(|broker| self.server(*broker)?.disk().reason_to_reject_records());
+        let reasons = appends
+            .rejected_by
+            .iter()
+            .filter_map(|broker| self.server(*broker)?.disk().reason_to_reject_records());
         events.extend(reasons.map(Event::MemoryFull));
-        events
-            .extend(appends.accepted.into_iter().filter_map(|(broker, partition)| self.old_records(broker, partition)));
+        events.extend(
+            appends
+                .accepted
+                .into_iter()
+                .filter_map(|(broker, partition)| self.old_records(broker, partition)),
+        );
         events
     }
 
     fn old_records(&self, broker: ProcessId, TopicPartition { topic, partition }: TopicPartition) -> Option<Event> {
         let log = &self.server(broker)?.led_partition(&topic, partition)?.log;
-        let retention_ms = log.cleanup_config().retention_ms.filter(|_| log.cleanup_config().delete)?;
-        let age_ms = self.lab.world().clock(broker).wall_ms.saturating_sub(log.newest_timestamp()?);
+        let retention_ms = log
+            .cleanup_config()
+            .retention_ms
+            .filter(|_| log.cleanup_config().delete)?;
+        let age_ms = self
+            .lab
+            .world()
+            .clock(broker)
+            .wall_ms
+            .saturating_sub(log.newest_timestamp()?);
         (age_ms > retention_ms / 2).then_some(Event::OldRecords { topic, age_ms, retention_ms })
     }
 
     fn follow(&mut self, Stepped { replies, change, .. }: Stepped) {
         match change {
             Some(Change::Woke(token)) => {
-                self.events.extend(self.lab.woken_call(token).map(|call| Event::Reply(call, Reply::Done)));
+                self.events
+                    .extend(self.lab.woken_call(token).map(|call| Event::Reply(call, Reply::Done)));
             }
             Some(Change::Fault(Fault::Kill(process))) if self.lab.host_client(process).is_some() => {
                 self.spare_clients.push(process);
@@ -303,7 +318,12 @@ impl Cluster {
     }
 
     fn state(&self, broker: ProcessId) -> BrokerState {
-        let has_served = self.lab.world().runs(broker).last().is_some_and(|life| life.serving_at.is_some());
+        let has_served = self
+            .lab
+            .world()
+            .runs(broker)
+            .last()
+            .is_some_and(|life| life.serving_at.is_some());
         match self.lab.world().state(broker) {
             ProcessState::Down if self.powered_off.contains(&broker) => BrokerState::PoweredOff,
             ProcessState::Down => BrokerState::Down,
@@ -332,7 +352,8 @@ impl Cluster {
         if is_isolated && matches!(command, NodeCommand::Start | NodeCommand::ShutDown) {
             return Err(format!("broker {broker} is isolated, and needs the controller to start or shut down"));
         }
-        self.control(&Control::Node { node: broker, command }).map_err(|error| error.to_string())
+        self.control(&Control::Node { node: broker, command })
+            .map_err(|error| error.to_string())
     }
 
     // --- metadata ---
@@ -368,7 +389,8 @@ impl Cluster {
 
     /// `broker.session.timeout.ms`
     pub fn session_timeout(&self) -> Duration {
-        self.server(CONTROLLER).map_or(Duration::ZERO, |server| server.config().millis("broker.session.timeout.ms"))
+        self.server(CONTROLLER)
+            .map_or(Duration::ZERO, |server| server.config().millis("broker.session.timeout.ms"))
     }
 
     /// Sets the address that real clients are given for each broker, by its id. No broker restarts.

@@ -97,7 +97,9 @@ impl Recorder {
             (self.journal.len() > JOURNAL_BYTES_MAX, RecordingLimit::Journal),
             (disk_bytes > DISK_BYTES_MAX, RecordingLimit::Disks),
         ];
-        limits.into_iter().find_map(|(is_exceeded, limit)| is_exceeded.then_some(limit))
+        limits
+            .into_iter()
+            .find_map(|(is_exceeded, limit)| is_exceeded.then_some(limit))
     }
 }
 
@@ -142,7 +144,9 @@ impl Cluster {
 
     pub(super) fn record(&mut self, at: Instant, kind: impl FnOnce() -> EntryKind) {
         if let Some(recorder) = self.recorder.as_mut().filter(|recorder| recorder.is_active()) {
-            recorder.journal.append(&encode(&Entry { executed: self.lab.world().executed(), at, kind: kind() }));
+            recorder
+                .journal
+                .append(&encode(&Entry { executed: self.lab.world().executed(), at, kind: kind() }));
         }
     }
 
@@ -152,7 +156,8 @@ impl Cluster {
         let stopped = recorder.exceeded_limit(self.lab.disk_usage().1);
         if stopped.is_some() || self.lab.world().now() >= recorder.reported_at + STATUS_INTERVAL {
             if let Some(limit) = stopped {
-                self.events.push(Event::RecordingStopped(limit.to_message().to_string()));
+                self.events
+                    .push(Event::RecordingStopped(limit.to_message().to_string()));
                 self.mark_findings_incomplete(FindingCause::RecordingStopped);
             }
             self.record_status(stopped);
@@ -161,7 +166,9 @@ impl Cluster {
 
     pub(super) fn record_status(&mut self, stopped: Option<RecordingLimit>) -> Option<()> {
         let (world, faults, is_last) = (self.lab.world(), self.faults(), stopped.is_some());
-        let before_next = world.next_at().map_or(self.clock, |next| Instant(next.0.saturating_sub(1)));
+        let before_next = world
+            .next_at()
+            .map_or(self.clock, |next| Instant(next.0.saturating_sub(1)));
         let at = self.clock.min(before_next).max(world.now());
         let end_us = at.since(self.lab.begun()?).0 as i64;
         let recorder = self.recorder.as_mut().filter(|recorder| recorder.is_active())?;

@@ -63,7 +63,11 @@ impl Setup {
 
     /// An experiment with only the nodes. The controller is a node of its own, so that any set of brokers can fail.
     pub(crate) fn experiment(&self) -> Result<Experiment, InvalidConfig> {
-        if let Some(key) = FIXED_NODE_KEYS.iter().chain(&LISTENER_KEYS).find(|key| self.config.contains_key(**key)) {
+        if let Some(key) = FIXED_NODE_KEYS
+            .iter()
+            .chain(&LISTENER_KEYS)
+            .find(|key| self.config.contains_key(**key))
+        {
             return Err(InvalidConfig::new("config", message!("embedded-fixed-key", key)));
         }
         let mut config = self.defaults();
@@ -72,7 +76,8 @@ impl Setup {
         let brokers = (1..=self.brokers).map(|id| {
             let mut node = ServerNode { id: id.into(), roles: vec![Role::Broker], config: config.clone() };
             let (internal, external) = (simulated_address(&node, Role::Broker), gateway_address(node.id));
-            node.config.insert("listeners".to_owned(), format!("PLAINTEXT://{internal},EXTERNAL://{external}"));
+            node.config
+                .insert("listeners".to_owned(), format!("PLAINTEXT://{internal},EXTERNAL://{external}"));
             node
         });
         let nodes = std::iter::once(controller).chain(brokers).collect();
@@ -117,6 +122,8 @@ impl Setup {
             .into_iter()
             .chain(LIVE_RETENTION.into_iter().filter(|_| self.live))
             .map(|(key, number)| (key.to_owned(), number.to_string()));
-        numbers.chain([(protocols.0.to_owned(), protocols.1.to_owned())]).collect()
+        numbers
+            .chain([(protocols.0.to_owned(), protocols.1.to_owned())])
+            .collect()
     }
 }

@@ -61,7 +61,9 @@ fn topic_name(lab: &Lab, id: Uuid) -> Option<String> {
 impl Cluster {
     /// Adds a fault for the requests from the host's sockets, and returns its id.
     pub(crate) fn inject_request_fault(&mut self, fault: RequestFault) -> Result<u32, Message> {
-        let id = self.interceptor.inject(fault, &self.broker_processes().map(|(id, _)| id).collect::<Vec<_>>())?;
+        let id = self
+            .interceptor
+            .inject(fault, &self.broker_processes().map(|(id, _)| id).collect::<Vec<_>>())?;
         self.record_status(None);
         Ok(id)
     }
@@ -111,7 +113,9 @@ impl Cluster {
             return self.reject(id, CloseReason::Finished);
         }
         let active_at = self.now();
-        let max = self.server(CONTROLLER).map_or(FRAME_BYTES_MAX, |server| server.config().socket_request_max_bytes);
+        let max = self
+            .server(CONTROLLER)
+            .map_or(FRAME_BYTES_MAX, |server| server.config().socket_request_max_bytes);
         self.sockets.entry(id).or_insert(Socket {
             broker,
             frames: FrameSplitter::new(max),
@@ -160,7 +164,8 @@ impl Cluster {
                 Err(_) => self.reject(id, CloseReason::Finished),
             }
         };
-        self.events.extend((socket.frames.buffered() > 0).then(|| Event::Socket(id, socket.forwarded())));
+        self.events
+            .extend((socket.frames.buffered() > 0).then(|| Event::Socket(id, socket.forwarded())));
         if socket.awaits_reservation() || had_reservation != socket.has_reservation {
             self.reserve_requests();
         }
@@ -174,8 +179,13 @@ impl Cluster {
             self.forward(id, GatewayInput::Open { broker });
         }
         let world = self.lab.world();
-        let time_ms = world.clock(CONTROLLER).wall_ms.saturating_add_unsigned(self.now().since(world.now()).as_ms());
-        let action = self.interceptor.on_request(id, broker, time_ms, &request, &|id| topic_name(&self.lab, id));
+        let time_ms = world
+            .clock(CONTROLLER)
+            .wall_ms
+            .saturating_add_unsigned(self.now().since(world.now()).as_ms());
+        let action = self
+            .interceptor
+            .on_request(id, broker, time_ms, &request, &|id| topic_name(&self.lab, id));
         self.forward(id, GatewayInput::Request(frame, action));
         Some(())
     }
@@ -183,8 +193,9 @@ impl Cluster {
     /// Without a recording, all clients share one gateway, which does not decode their frames.
     fn gateway_for(&mut self, request: &Bytes) -> ProcessId {
         let request = RequestFrame::new(request.clone());
-        let mut client_id =
-            self.is_recording().then(|| shown_client_id(request.as_ref().map_or("", RequestFrame::client_id)));
+        let mut client_id = self
+            .is_recording()
+            .then(|| shown_client_id(request.as_ref().map_or("", RequestFrame::client_id)));
         if self.gateways.len() >= CLIENT_IDS_MAX && !self.gateways.iter().any(|(known, _)| *known == client_id) {
             client_id = client_id.map(|_| "(other clients)".to_owned());
             self.mark_findings_incomplete(FindingCause::TooManyClients);
@@ -217,13 +228,23 @@ impl Cluster {
 
     /// Closes the sockets to brokers that are down, if they have sent no request and so have no simulated connection.
     pub(super) fn close_unused_sockets(&mut self, why: CloseReason) {
-        for broker in self.brokers().iter().filter(|broker| broker.state == BrokerState::Down) {
+        for broker in self
+            .brokers()
+            .iter()
+            .filter(|broker| broker.state == BrokerState::Down)
+        {
             self.reject_all(why, &|socket| socket.broker == broker.id && socket.gateway.is_none());
         }
     }
 
     pub(super) fn reject_all(&mut self, why: CloseReason, matches: &dyn Fn(&Socket) -> bool) {
-        for id in self.sockets.iter().filter(|(_, socket)| matches(socket)).map(|(id, _)| *id).collect::<Vec<_>>() {
+        for id in self
+            .sockets
+            .iter()
+            .filter(|(_, socket)| matches(socket))
+            .map(|(id, _)| *id)
+            .collect::<Vec<_>>()
+        {
             self.reject(id, why);
         }
     }
@@ -237,7 +258,8 @@ impl Cluster {
                 SocketEvent::Data(frame) => {
                     self.interceptor.on_response(id, &without_prefix(frame));
                     socket.unread_bytes += frame.len() as u64;
-                    self.resumable.extend((socket.unread_bytes > UNREAD_BYTES_MAX).then_some(id));
+                    self.resumable
+                        .extend((socket.unread_bytes > UNREAD_BYTES_MAX).then_some(id));
                 }
                 SocketEvent::Forwarded(written) => {
                     socket.written = *written;

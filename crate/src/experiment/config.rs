@@ -129,8 +129,14 @@ impl ServerNode {
             Role::Controller => ("controller", format!("CONTROLLER://{}", at(self, Role::Controller))),
         });
         let (roles, listeners): (Vec<&str>, Vec<String>) = roles.unzip();
-        let voters = experiment.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Controller));
-        let voters: Vec<String> = voters.map(|node| format!("{}@{}", node.id, at(node, Role::Controller))).collect();
+        let voters = experiment
+            .cluster
+            .nodes
+            .iter()
+            .filter(|node| node.roles.contains(&Role::Controller));
+        let voters: Vec<String> = voters
+            .map(|node| format!("{}@{}", node.id, at(node, Role::Controller)))
+            .collect();
         for (key, value) in [
             ("process.roles", roles.join(",")),
             ("listeners", listeners.join(",")),
@@ -156,24 +162,36 @@ pub(crate) fn simulated_address(node: &ServerNode, role: Role) -> Address {
 impl Experiment {
     /// The nodes that have the broker role.
     pub(crate) fn brokers(&self) -> impl Iterator<Item = &ServerNode> {
-        self.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Broker))
+        self.cluster
+            .nodes
+            .iter()
+            .filter(|node| node.roles.contains(&Role::Broker))
     }
 
     /// `bootstrap.servers` in the simulated network.
     pub(crate) fn simulated_bootstrap(&self) -> String {
-        let brokers: Vec<String> = self.brokers().map(|node| format!("{}:{BROKER_PORT}", node.host())).collect();
+        let brokers: Vec<String> = self
+            .brokers()
+            .map(|node| format!("{}:{BROKER_PORT}", node.host()))
+            .collect();
         brokers.join(",")
     }
 
     /// The clients as their processes are before the run.
     pub(crate) fn initial_clients(&self) -> impl Iterator<Item = super::Client> {
-        self.clients.iter().map(|client| client.before_run(self.is_created_by_program(&client.name)))
+        self.clients
+            .iter()
+            .map(|client| client.before_run(self.is_created_by_program(&client.name)))
     }
 
     /// Validates the configuration of every node and client.
     pub(crate) fn validate_configs(&self) -> Result<(), InvalidConfig> {
-        self.cluster.nodes.iter().try_for_each(|node| self.simulated_server(node).map(drop))?;
-        self.initial_clients().try_for_each(|client| self.simulated_client_config(&client).map(drop))
+        self.cluster
+            .nodes
+            .iter()
+            .try_for_each(|node| self.simulated_server(node).map(drop))?;
+        self.initial_clients()
+            .try_for_each(|client| self.simulated_client_config(&client).map(drop))
     }
 
     pub(super) fn simulated_server_config(
@@ -182,13 +200,19 @@ impl Experiment {
     ) -> Result<ServerConfig, Localized<config::ConfigError>> {
         let mut config = ServerConfig::parse(&node.properties(self, simulated_address))?;
         config.features = self.cluster.features.clone();
-        config.rules = self.cluster.rules_off.iter().fold(config.rules, |rules, rule| rules.without(*rule));
+        config.rules = self
+            .cluster
+            .rules_off
+            .iter()
+            .fold(config.rules, |rules, rule| rules.without(*rule));
         Ok(config)
     }
 
     /// The node with an empty disk.
     pub(crate) fn simulated_server(&self, node: &ServerNode) -> Result<Server<MemoryDisk>, InvalidConfig> {
-        let config = self.simulated_server_config(node).map_err(|error| InvalidConfig::of_node(node, error.message))?;
+        let config = self
+            .simulated_server_config(node)
+            .map_err(|error| InvalidConfig::of_node(node, error.message))?;
         Ok(Server::new(config, MemoryDisk::new(), 0))
     }
 
@@ -230,9 +254,14 @@ impl super::Client {
 
 /// A key of a share consumer that is a setting of its group, and a message that says where to set it.
 pub(super) fn misplaced_group_key(client: &super::Client) -> Option<(&str, Message)> {
-    let mut given = client.config.iter().filter(|_| client.kind == ClientKind::ShareConsumer);
+    let mut given = client
+        .config
+        .iter()
+        .filter(|_| client.kind == ClientKind::ShareConsumer);
     given.find_map(|(key, value)| {
-        let of_group = GROUP_KEYS.find(&format!("share.{}", key.trim_start_matches("share.")))?.name;
+        let of_group = GROUP_KEYS
+            .find(&format!("share.{}", key.trim_start_matches("share.")))?
+            .name;
         let group = client.config.get("group.id").map_or("GROUP", String::as_str);
         let statement = format!("alter_config(group {group}, {of_group}={value})");
         Some((key.as_str(), message!("file-group-key-on-share-consumer", key, statement)))
@@ -262,7 +291,9 @@ impl ClientConfig {
             ClientKind::ShareConsumer => ClientConfig::ShareConsumer(ShareConsumerSettings::parse(&given)?),
             ClientKind::Admin => {
                 // With Kafka's default of 30 s, a request to a paused node would stall the program that long.
-                given.entry("request.timeout.ms".to_string()).or_insert_with(|| "2000".to_string());
+                given
+                    .entry("request.timeout.ms".to_string())
+                    .or_insert_with(|| "2000".to_string());
                 ClientConfig::Admin(AdminConfig::parse(&given)?)
             }
             ClientKind::Raw => ClientConfig::Raw(AdminConfig::parse(&given)?),

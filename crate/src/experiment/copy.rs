@@ -11,7 +11,9 @@ const OMITTED: [(&str, &str); 3] = [("[lesson]", "full_size"), ("[[fact]]", "sou
 
 /// The file of `name`, followed by each of its twins as `[twin.NAME]`. `language` is for the comments that it adds.
 pub(crate) fn standalone_copy(name: &str, catalog: Catalog<'_>, language: Language) -> Result<String, Message> {
-    let text = catalog.text_of(name).map_err(|error| error.with_detail(&message!("new-see-list")))?;
+    let text = catalog
+        .text_of(name)
+        .map_err(|error| error.with_detail(&message!("new-see-list")))?;
     let lesson = read_lesson(name, &Catalog::file_of(name), text, Some(catalog)).map_err(|error| error.to_message())?;
     let mut copy = format!("# {}\n{}", message!("new-copy-comment", name).text(language), copy_lines(text, ""));
     for (twin, text) in catalog.experiments {

@@ -60,7 +60,10 @@ impl Lesson {
 
 impl Variant {
     pub(crate) fn selects_data_set(&self, knob: &str) -> bool {
-        self.presentation.exercise.as_ref().is_some_and(|exercise| exercise.data_sets.as_deref() == Some(knob))
+        self.presentation
+            .exercise
+            .as_ref()
+            .is_some_and(|exercise| exercise.data_sets.as_deref() == Some(knob))
     }
 }
 

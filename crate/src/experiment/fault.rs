@@ -201,7 +201,12 @@ impl FaultKind {
         Some(match self {
             FaultKind::Down { node: selector, how, restart } => {
                 let process = node(selector)?;
-                (how.fault(process), restart.as_ref().map(|restart| sim::Fault::Start { process, boot: restart.boot }))
+                (
+                    how.fault(process),
+                    restart
+                        .as_ref()
+                        .map(|restart| sim::Fault::Start { process, boot: restart.boot }),
+                )
             }
             FaultKind::Pause { node: selector, .. } => {
                 let process = node(selector)?;

@@ -333,7 +333,9 @@ impl Lesson {
         }
         let is_chosen = |variant: &&Variant| {
             let chosen = |knob: &Knob| choices.get(&knob.name).unwrap_or(&knob.default).clone();
-            self.knobs.iter().all(|knob| variant.choices.get(&knob.name) == Some(&chosen(knob)))
+            self.knobs
+                .iter()
+                .all(|knob| variant.choices.get(&knob.name) == Some(&chosen(knob)))
         };
         self.variants.iter().find(is_chosen).ok_or(UnknownChoice::Combination)
     }
@@ -344,7 +346,9 @@ impl Lesson {
     }
 
     pub(crate) fn is_narrated(&self) -> bool {
-        self.variants.iter().any(|variant| !variant.presentation.steps.is_empty())
+        self.variants
+            .iter()
+            .any(|variant| !variant.presentation.steps.is_empty())
     }
 
     pub(crate) fn translated_warnings(&self) -> Vec<ReadError> {
@@ -412,7 +416,11 @@ impl From<Experiment> for Lesson {
 impl Variant {
     /// The report of a run of this variant, without the verdicts on facts that do not apply to it.
     pub fn report(&self, mut report: Report, measures: &Measures) -> Report {
-        for fact in report.facts.iter_mut().filter(|fact| self.unjudged.contains(&fact.name)) {
+        for fact in report
+            .facts
+            .iter_mut()
+            .filter(|fact| self.unjudged.contains(&fact.name))
+        {
             fact.holds = None;
         }
         report.ok = measures.failures.is_empty() && report.facts.iter().all(|fact| fact.holds != Some(false));
@@ -423,7 +431,10 @@ impl Variant {
 impl Presentation {
     /// The presentation of a file that has no `[lesson]` section, counters, bars or steps.
     pub fn default_for(experiment: &Experiment) -> Presentation {
-        let drawn = experiment.clients.iter().filter(|client| !only_measures(experiment, client));
+        let drawn = experiment
+            .clients
+            .iter()
+            .filter(|client| !only_measures(experiment, client));
         Presentation {
             clients: drawn.map(|client| client.name.clone()).collect(),
             topics: experiment.focus.topics.clone(),
@@ -436,14 +447,21 @@ impl Presentation {
     }
 
     pub(crate) fn label(&self, client: &str) -> Option<&Text> {
-        self.labels.iter().find(|(name, _)| name == client).map(|(_, label)| label)
+        self.labels
+            .iter()
+            .find(|(name, _)| name == client)
+            .map(|(_, label)| label)
     }
 }
 
 /// Whether this is an admin client, or a consumer that reads only with `drain`.
 fn only_measures(experiment: &Experiment, client: &Client) -> bool {
-    let steps = experiment.program_of(&client.name).map_or(&[][..], |program| &program.steps);
-    let drains = steps.iter().any(|step| matches!(step.what, StatementKind::Drain { .. }));
+    let steps = experiment
+        .program_of(&client.name)
+        .map_or(&[][..], |program| &program.steps);
+    let drains = steps
+        .iter()
+        .any(|step| matches!(step.what, StatementKind::Drain { .. }));
     let polls = steps
         .iter()
         .any(|step| matches!(step.what, StatementKind::Poll(_) | StatementKind::Consumer(ConsumerCall::PollUntil(_))));

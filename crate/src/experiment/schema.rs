@@ -62,8 +62,14 @@ impl Experiment {
         let clients = self.clients.iter().map(|client| &client.config);
         let values = nodes.chain(topics).chain(clients).flat_map(BTreeMap::values);
         let lines = self.programs.iter().flat_map(|program| &program.lines);
-        let mut files = self.programs.iter().filter_map(|program| program.source().java()).flat_map(|java| &java.files);
-        values.chain(lines).any(|text| Codec::ALL.iter().any(|codec| text.contains(codec.name())))
+        let mut files = self
+            .programs
+            .iter()
+            .filter_map(|program| program.source().java())
+            .flat_map(|java| &java.files);
+        values
+            .chain(lines)
+            .any(|text| Codec::ALL.iter().any(|codec| text.contains(codec.name())))
             || files.any(|file| file.texts().any(|text| may_name_codec(text)))
     }
 }
@@ -271,7 +277,12 @@ impl Experiment {
             StatementKind::Restart { config, .. } => config.get(key)?.as_ref(),
             _ => None,
         });
-        self.clients.iter().filter_map(|client| client.config.get(key)).chain(overrides).map(String::as_str).collect()
+        self.clients
+            .iter()
+            .filter_map(|client| client.config.get(key))
+            .chain(overrides)
+            .map(String::as_str)
+            .collect()
     }
 
     pub fn fact(&self, name: &str) -> Option<&Fact> {

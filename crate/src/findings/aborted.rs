@@ -24,7 +24,13 @@ impl Aborted {
             Note::Appended { partition, base_offset, last_offset, .. } => {
                 cx.led_by(cx.process, partition)?;
                 let producer_id = writes.transaction_at(partition, *base_offset)?;
-                let open = self.0.entry(partition.clone()).or_default().open.entry(producer_id).or_default();
+                let open = self
+                    .0
+                    .entry(partition.clone())
+                    .or_default()
+                    .open
+                    .entry(producer_id)
+                    .or_default();
                 open.insert(*base_offset..last_offset + 1);
             }
             Note::Observed(Observation::Fetched {
@@ -57,7 +63,10 @@ impl Aborted {
             Note::BecameLeader { partition, .. } => {
                 let Offsets { open, aborted, fetched } = self.0.get_mut(partition)?;
                 let log_end = cx.led_by(cx.process, partition)?.log.log_end_offset();
-                let all = open.values_mut().chain([aborted]).chain(fetched.values_mut().map(|(_, ranges)| ranges));
+                let all = open
+                    .values_mut()
+                    .chain([aborted])
+                    .chain(fetched.values_mut().map(|(_, ranges)| ranges));
                 all.for_each(|ranges| ranges.remove(log_end..i64::MAX));
             }
             _ => {}
@@ -69,14 +78,18 @@ impl Aborted {
     pub fn remove_unreadable(&self, partition: &TopicPartition, offsets: &mut Ranges) {
         let Some(Offsets { open, aborted, .. }) = self.0.get(partition) else { return };
         offsets.subtract(aborted);
-        open.values().filter_map(Ranges::first).for_each(|first| offsets.remove(first..i64::MAX));
+        open.values()
+            .filter_map(Ranges::first)
+            .for_each(|first| offsets.remove(first..i64::MAX));
     }
 
     /// Whether the offset is in an aborted or an open transaction.
     #[cfg(target_arch = "wasm32")]
     pub fn is_uncommitted(&self, partition: &TopicPartition, offset: i64) -> bool {
         let Some(Offsets { open, aborted, .. }) = self.0.get(partition) else { return false };
-        open.values().chain([aborted]).any(|ranges| ranges.count_in(offset..offset + 1) > 0)
+        open.values()
+            .chain([aborted])
+            .any(|ranges| ranges.count_in(offset..offset + 1) > 0)
     }
 
     pub fn forget(&mut self, topic: &str) {

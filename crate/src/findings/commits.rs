@@ -34,7 +34,8 @@ impl Commits {
                 let (reader, due) = ((cx.process, *client), Some(cx.event.at + FIRST_COMMIT_WITHIN));
                 let finding =
                     Finding { group: Some(group.clone()), ..cx.finding(FindingKind::NeverCommits, Some(reader), 1) };
-                self.uncommitted.insert(group.clone(), Uncommitted { finding, reader, due });
+                self.uncommitted
+                    .insert(group.clone(), Uncommitted { finding, reader, due });
             }
             Note::OffsetCommitted { group, .. } | Note::Observed(Observation::CommitSent { group, .. })
                 if !self.committing.contains(group) =>

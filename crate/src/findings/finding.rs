@@ -142,7 +142,9 @@ impl Finding {
     /// Undoes [`Finding::merge_into`], because a later event has disproved it.
     pub(super) fn withdraw_from(&self, list: &mut Vec<Finding>) {
         list.retain_mut(|known| {
-            known.count = known.count.saturating_sub(if known.has_subject_of(self) { self.count } else { 0 });
+            known.count = known
+                .count
+                .saturating_sub(if known.has_subject_of(self) { self.count } else { 0 });
             known.count > 0
         });
     }

@@ -54,10 +54,18 @@ impl Groups {
     pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Option<()> {
         match note {
             Note::MemberJoined { group, member_id, client_id } => {
-                self.0.entry(group.clone()).or_default().join(cx, member_id, client_id);
+                self.0
+                    .entry(group.clone())
+                    .or_default()
+                    .join(cx, member_id, client_id);
             }
             Note::MemberAssigned { group, member_id, partitions, .. } => {
-                self.0.get_mut(group)?.members.get_mut(member_id)?.partitions.clone_from(partitions);
+                self.0
+                    .get_mut(group)?
+                    .members
+                    .get_mut(member_id)?
+                    .partitions
+                    .clone_from(partitions);
             }
             Note::MemberRemoved { group: id, member_id, reason } => {
                 let group = self.0.get_mut(id)?;
@@ -103,7 +111,8 @@ impl Group {
         self.vacancies = self.vacancies.saturating_sub(1);
         self.rebalances_with_same_members = 0;
         if cx.lab.has_real_client(client_id) {
-            self.members.insert(member_id.into(), Member { client_id: client_id.into(), partitions: Vec::new() });
+            self.members
+                .insert(member_id.into(), Member { client_id: client_id.into(), partitions: Vec::new() });
         } else {
             self.has_had_simulated_member = true;
         }

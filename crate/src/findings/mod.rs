@@ -91,7 +91,8 @@ impl Findings {
             self.aborted.observe(cx, note, &self.writes);
             self.commits.observe(cx, note);
             for commit in self.moved_back.observe(cx, note) {
-                self.moved_back.check(cx, commit, &self.reads, &self.aborted, &self.groups);
+                self.moved_back
+                    .check(cx, commit, &self.reads, &self.aborted, &self.groups);
             }
             self.republished.observe(cx, note, &self.writes, &self.reads);
             #[cfg(target_arch = "wasm32")]
@@ -164,8 +165,14 @@ impl<'a> Context<'a> {
 
     /// Clears the deadline and returns true once it has come, or the client has exited before it.
     fn take_if_due(&self, deadline: &mut Option<Instant>, (process, client): ClientKey) -> bool {
-        let has_exited = || self.lab.real_client(process, client).is_some_and(|client| client.has_exited);
-        deadline.take_if(|deadline| *deadline <= self.event.at || has_exited()).is_some()
+        let has_exited = || {
+            self.lab
+                .real_client(process, client)
+                .is_some_and(|client| client.has_exited)
+        };
+        deadline
+            .take_if(|deadline| *deadline <= self.event.at || has_exited())
+            .is_some()
     }
 
     fn report(&mut self, finding: Finding) {
@@ -184,6 +191,10 @@ impl<'a> Context<'a> {
 
     /// `None` unless this process is a broker that leads the partition.
     fn led_by(&self, process: ProcessId, partition: &TopicPartition) -> Option<&'a Partition> {
-        self.lab.world().machine(process)?.as_server()?.led_partition(&partition.topic, partition.partition)
+        self.lab
+            .world()
+            .machine(process)?
+            .as_server()?
+            .led_partition(&partition.topic, partition.partition)
     }
 }

@@ -110,7 +110,8 @@ impl MovedBack {
             previous_offset: Some(reached),
             ..cx.finding(FindingKind::CommitMovedBack, None, repeated.count())
         };
-        self.suspects.push(Suspect { finding, reader, due: Some(cx.event.at + CORRECTION_WITHIN) });
+        self.suspects
+            .push(Suspect { finding, reader, due: Some(cx.event.at + CORRECTION_WITHIN) });
     }
 
     pub fn report_due(&mut self, cx: &mut Context<'_>) {
@@ -123,11 +124,21 @@ impl MovedBack {
 
     pub fn forget(&mut self, topic: &str) {
         self.offsets.retain(|partition, _| partition.topic != topic);
-        self.suspects.retain(|suspect| suspect.finding.partition.as_ref().is_none_or(|known| known.topic != topic));
+        self.suspects.retain(|suspect| {
+            suspect
+                .finding
+                .partition
+                .as_ref()
+                .is_none_or(|known| known.topic != topic)
+        });
     }
 
     fn offset(&mut self, group: &str, partition: &TopicPartition) -> &mut GroupOffset {
-        self.offsets.entry(partition.clone()).or_default().entry(group.to_owned()).or_default()
+        self.offsets
+            .entry(partition.clone())
+            .or_default()
+            .entry(group.to_owned())
+            .or_default()
     }
 
     /// A group that fetches below the offset that it had reached may commit a lower one. A fetch whose group is unknown

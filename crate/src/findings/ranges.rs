@@ -45,7 +45,9 @@ impl Ranges {
     /// The parts that are in `range`.
     pub fn within(&self, Range { start, end }: Range<i64>) -> impl Iterator<Item = Range<i64>> {
         let rest = &self.0[self.0.partition_point(|known| known.end <= start)..];
-        rest.iter().map(move |known| known.start.max(start)..known.end.min(end)).take_while(|part| !part.is_empty())
+        rest.iter()
+            .map(move |known| known.start.max(start)..known.end.min(end))
+            .take_while(|part| !part.is_empty())
     }
 
     pub fn overlaps(&self, other: &Ranges) -> bool {
@@ -76,9 +78,13 @@ mod tests {
     #[test]
     fn insertion_joins_ranges_and_removal_splits_them() {
         let mut ranges = Ranges::of(10..20);
-        [0..2, 20..22, 5..5, 30..40, 21..31].into_iter().for_each(|range| ranges.insert(range));
+        [0..2, 20..22, 5..5, 30..40, 21..31]
+            .into_iter()
+            .for_each(|range| ranges.insert(range));
         assert_eq!(ranges.0, [0..2, 10..40]);
-        [1..12, 20..25, 30..30, 38..i64::MAX].into_iter().for_each(|range| ranges.remove(range));
+        [1..12, 20..25, 30..30, 38..i64::MAX]
+            .into_iter()
+            .for_each(|range| ranges.remove(range));
         assert_eq!(ranges.0, [0..1, 12..20, 25..38]);
         assert_eq!((ranges.count(), ranges.count_in(19..27)), (22, 3));
         assert!(!ranges.overlaps(&Ranges::of(20..25)));

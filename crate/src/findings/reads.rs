@@ -88,7 +88,11 @@ impl Reads {
             Note::MemberRemoved { group, member_id, reason } => {
                 let cause = timeout_of(cx, member_id, *reason)?;
                 for partition in groups.partitions_of(group, member_id)? {
-                    self.partition(partition).groups.entry(group.clone()).or_default().interrupt(cause);
+                    self.partition(partition)
+                        .groups
+                        .entry(group.clone())
+                        .or_default()
+                        .interrupt(cause);
                 }
             }
             Note::OffsetCommitted { group, partition, offset: offset @ 0.., producer_id } => {
@@ -111,7 +115,9 @@ impl Reads {
                 reads.markers.insert(*base_offset..base_offset + 1);
             }
             Note::BecameLeader { partition, .. } => {
-                self.0.get_mut(partition)?.truncate(cx.led_by(cx.process, partition)?.log.log_end_offset());
+                self.0
+                    .get_mut(partition)?
+                    .truncate(cx.led_by(cx.process, partition)?.log.log_end_offset());
             }
             _ => {}
         }
@@ -203,7 +209,9 @@ impl Progress {
         }
         if let Some((_, repeated)) = self.handover.as_mut().filter(|_| self.interruption.is_none()) {
             let uncommitted = offsets.start.max(self.committed.unwrap_or(0))..offsets.end;
-            self.fetched.within(uncommitted).for_each(|range| repeated.insert(range));
+            self.fetched
+                .within(uncommitted)
+                .for_each(|range| repeated.insert(range));
         }
         self.position = self.position.max(offsets.end);
         self.fetched.insert(offsets);

@@ -53,7 +53,8 @@ pub(crate) struct RecordEvents {
 
 impl RecordEvents {
     pub(super) fn observe(&mut self, cx: &Context<'_>, writes: &Writes) {
-        self.all.extend(cx.event.notes().filter_map(|note| RecordEvent::of(cx, note, writes)));
+        self.all
+            .extend(cx.event.notes().filter_map(|note| RecordEvent::of(cx, note, writes)));
         self.deliveries += u32::from(cx.event.notes().any(|note| {
             matches!(note, Note::Observed(Observation::Fetched { records: 1.., .. } | Observation::Acquired { .. }))
         }));
@@ -66,8 +67,11 @@ impl RecordEvent {
         let (mut value, mut error) = (None, None);
         let (kind, group, partition, offset, count) = match note {
             Note::Observed(Observation::Batch { partition, records, .. }) => {
-                value =
-                    records.first()?.value.as_deref().map(|bytes| Payload::new(bytes, VALUE_BYTES_MAX).into_label());
+                value = records
+                    .first()?
+                    .value
+                    .as_deref()
+                    .map(|bytes| Payload::new(bytes, VALUE_BYTES_MAX).into_label());
                 let kind = if records.iter().all(|record| record.is_retry) { Kind::Resent } else { Kind::Sent };
                 (kind, None, Some(partition), 0, records.len() as i64)
             }

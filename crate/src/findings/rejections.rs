@@ -45,16 +45,21 @@ impl Rejections {
                     cx.report_incomplete();
                     return None;
                 }
-                let rejected = self.0.entry((client, partition.clone(), error.0)).or_insert_with(|| Rejected {
-                    finding: Finding {
-                        partition: Some(partition.clone()),
-                        error: Some(error.name().to_owned()),
-                        ..cx.finding(FindingKind::Rejected, Some(client), 0)
-                    },
-                    payloads: BTreeMap::new(),
-                    due: None,
-                });
-                payloads.iter().for_each(|payload| *rejected.payloads.entry(*payload).or_default() += 1);
+                let rejected = self
+                    .0
+                    .entry((client, partition.clone(), error.0))
+                    .or_insert_with(|| Rejected {
+                        finding: Finding {
+                            partition: Some(partition.clone()),
+                            error: Some(error.name().to_owned()),
+                            ..cx.finding(FindingKind::Rejected, Some(client), 0)
+                        },
+                        payloads: BTreeMap::new(),
+                        due: None,
+                    });
+                payloads
+                    .iter()
+                    .for_each(|payload| *rejected.payloads.entry(*payload).or_default() += 1);
                 rejected.due = Some(if *is_retriable { cx.event.at + RETRIES_END_AFTER } else { cx.event.at });
             }
             _ => {}
@@ -75,7 +80,10 @@ impl Rejections {
 impl Rejected {
     /// These records are being sent.
     fn remove(&mut self, cx: &mut Context<'_>, records: &[ObservedRecord]) {
-        let resent: u32 = records.iter().filter_map(|record| self.payloads.remove(&record.payload)).sum();
+        let resent: u32 = records
+            .iter()
+            .filter_map(|record| self.payloads.remove(&record.payload))
+            .sum();
         let count = resent.min(self.finding.count);
         if count > 0 {
             self.finding.count -= count;

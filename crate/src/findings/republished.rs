@@ -54,7 +54,8 @@ impl SentCopy {
     }
 
     fn is_committed_by(self, group: &str, writes: &Writes, reads: &Reads) -> bool {
-        self.locate(writes).is_some_and(|(partition, offset)| reads.committed(group, partition) > Some(offset))
+        self.locate(writes)
+            .is_some_and(|(partition, offset)| reads.committed(group, partition) > Some(offset))
     }
 }
 
@@ -64,7 +65,10 @@ impl Republished {
             Note::Observed(Observation::Batch { client, batch, partition, records, .. }) => {
                 for (index, record) in (0..).zip(records) {
                     let copy = SentCopy { client: (cx.process, *client), batch: *batch, index };
-                    let known = self.recent.remove(&record.payload).or_else(|| self.older.remove(&record.payload));
+                    let known = self
+                        .recent
+                        .remove(&record.payload)
+                        .or_else(|| self.older.remove(&record.payload));
                     let is_new_copy = known.is_some() && !record.is_retry;
                     let mut chain = known.unwrap_or_else(|| Chain::new(copy));
                     if is_new_copy {
@@ -107,7 +111,11 @@ impl Republished {
                 cx.report(finding.clone());
                 self.reported.insert(payload, finding);
             }
-            None => self.reported.remove(&payload).iter().for_each(|finding| cx.withdraw(finding)),
+            None => self
+                .reported
+                .remove(&payload)
+                .iter()
+                .for_each(|finding| cx.withdraw(finding)),
         }
     }
 }
@@ -128,7 +136,10 @@ impl Chain {
         reads: &Reads,
     ) -> Option<Finding> {
         let (previous, rounds) = (self.previous.replace(self.newest), std::mem::take(&mut self.rounds));
-        let fetched = self.newest.locate(writes).filter(|(partition, offset)| reads.is_fetched(partition, *offset));
+        let fetched = self
+            .newest
+            .locate(writes)
+            .filter(|(partition, offset)| reads.is_fetched(partition, *offset));
         if fetched.is_none() || self.source == Source::Once(Some(copy.client.0)) {
             self.source = Source::Repeating;
         }
@@ -139,7 +150,10 @@ impl Chain {
             previous.is_some_and(|(partition, offset)| reads.holders(partition, offset).all(|other| other != *group))
         };
         let is_repeating = self.source == Source::Repeating;
-        let Some(group) = reads.holders(partition, offset).find(|group| !is_repeating || is_in_step(group)) else {
+        let Some(group) = reads
+            .holders(partition, offset)
+            .find(|group| !is_repeating || is_in_step(group))
+        else {
             // A periodic commit can overtake an asynchronous send.
             self.rounds = if is_repeating { 0 } else { rounds };
             return None;

@@ -70,7 +70,9 @@ impl Consumers {
     pub fn observe(&mut self, note: &Note) -> Option<()> {
         match note {
             Note::MemberAssigned { group, partitions, .. } => {
-                partitions.iter().for_each(|partition| _ = self.offsets(group, partition));
+                partitions
+                    .iter()
+                    .for_each(|partition| _ = self.offsets(group, partition));
             }
             Note::Observed(Observation::Fetched { group, partition, fetch_offset, next_offset, records, .. }) => {
                 self.fetched += i64::from(*records);
@@ -93,11 +95,17 @@ impl Consumers {
     }
 
     fn offsets(&mut self, group: &str, partition: &TopicPartition) -> &mut Offsets {
-        self.groups.entry(group.to_owned()).or_default().entry(partition.clone()).or_default()
+        self.groups
+            .entry(group.to_owned())
+            .or_default()
+            .entry(partition.clone())
+            .or_default()
     }
 
     fn is_read_by_group(&self, partition: &TopicPartition) -> bool {
-        self.groups.iter().any(|(group, partitions)| !group.is_empty() && partitions.contains_key(partition))
+        self.groups
+            .iter()
+            .any(|(group, partitions)| !group.is_empty() && partitions.contains_key(partition))
     }
 }
 
@@ -122,12 +130,19 @@ impl Findings {
                 None => delivered.push(payloads),
             }
         }
-        delivered.into_iter().flatten().for_each(|payload| _ = dropped.remove(payload));
+        delivered
+            .into_iter()
+            .flatten()
+            .for_each(|payload| _ = dropped.remove(payload));
         Traffic { written: self.writes.written, uncommitted, dropped: dropped.len(), copies, fetched, consumers }
     }
 
     pub(crate) fn consumer_progress(&self) -> Vec<ConsumerProgress> {
-        self.consumers.groups.iter().filter_map(|(group, partitions)| self.progress(group, partitions)).collect()
+        self.consumers
+            .groups
+            .iter()
+            .filter_map(|(group, partitions)| self.progress(group, partitions))
+            .collect()
     }
 
     pub fn reset_traffic(&mut self) {
@@ -139,14 +154,21 @@ impl Findings {
 
     fn progress(&self, group: &str, partitions: &BTreeMap<TopicPartition, Offsets>) -> Option<ConsumerProgress> {
         let commit = |partition, offsets: &Offsets| offsets.sent_commit.max(self.reads.committed(group, partition));
-        let commits = partitions.iter().any(|(partition, offsets)| commit(partition, offsets).is_some());
+        let commits = partitions
+            .iter()
+            .any(|(partition, offsets)| commit(partition, offsets).is_some());
         let mut progress = None;
         for (partition, own) in partitions {
             // A fetch whose group is unknown may be that of any group with the partition.
             if group.is_empty() && self.consumers.is_read_by_group(partition) {
                 continue;
             }
-            let unknown = self.consumers.groups.get("").and_then(|all| all.get(partition)).unwrap_or(own);
+            let unknown = self
+                .consumers
+                .groups
+                .get("")
+                .and_then(|all| all.get(partition))
+                .unwrap_or(own);
             let position = if commits {
                 commit(partition, own).or(own.first_fetch).or(unknown.first_fetch)
             } else {

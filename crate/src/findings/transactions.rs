@@ -48,7 +48,8 @@ impl Transactions {
                 {
                     let (partition, group, deadline) =
                         (partition.clone(), group.clone(), Some(cx.event.at + BLOCKED_MAX));
-                    self.blocks.push(Block { partition, last_stable_offset, group, deadline });
+                    self.blocks
+                        .push(Block { partition, last_stable_offset, group, deadline });
                 }
             }
             _ => {}
@@ -57,25 +58,30 @@ impl Transactions {
 
     /// Looks at the leader's log, because a fetch session omits a partition whose offsets have not changed.
     pub fn check_blocked_readers(&mut self, cx: &mut Context<'_>, writes: &Writes) {
-        self.blocks.retain_mut(|Block { partition, last_stable_offset, group, deadline }| {
-            if deadline.take_if(|deadline| *deadline <= cx.event.at).is_none() {
-                return true;
-            }
-            let leaders = cx.lab.servers().values().filter_map(|broker| cx.led_by(*broker, partition));
-            let offset = leaders.map(|leader| leader.last_stable_offset()).max();
-            let is_open = offset == Some(*last_stable_offset);
-            if is_open {
-                let producer = writes.writer_at(partition, *last_stable_offset);
-                let (group, partition) = (group.take(), Some(partition.clone()));
-                cx.report(Finding {
-                    group,
-                    partition,
-                    offset,
-                    ..cx.finding(FindingKind::OpenTransaction, producer, 1)
-                });
-            }
-            is_open
-        });
+        self.blocks
+            .retain_mut(|Block { partition, last_stable_offset, group, deadline }| {
+                if deadline.take_if(|deadline| *deadline <= cx.event.at).is_none() {
+                    return true;
+                }
+                let leaders = cx
+                    .lab
+                    .servers()
+                    .values()
+                    .filter_map(|broker| cx.led_by(*broker, partition));
+                let offset = leaders.map(|leader| leader.last_stable_offset()).max();
+                let is_open = offset == Some(*last_stable_offset);
+                if is_open {
+                    let producer = writes.writer_at(partition, *last_stable_offset);
+                    let (group, partition) = (group.take(), Some(partition.clone()));
+                    cx.report(Finding {
+                        group,
+                        partition,
+                        offset,
+                        ..cx.finding(FindingKind::OpenTransaction, producer, 1)
+                    });
+                }
+                is_open
+            });
     }
 
     pub fn forget(&mut self, topic: &str) {

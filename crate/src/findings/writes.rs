@@ -103,7 +103,10 @@ impl Writes {
                 cx.report_incomplete();
             }
             let first = self.batches.partition_point(|batch| batch.sent < cause.event.ordinal);
-            let request = self.batches.range_mut(first..).take_while(|batch| batch.sent == cause.event.ordinal);
+            let request = self
+                .batches
+                .range_mut(first..)
+                .take_while(|batch| batch.sent == cause.event.ordinal);
             for batch in request.filter(|batch| matches!(batch.state, State::Sent | State::Read(_))) {
                 batch.state = State::Read(cx.event.id.ordinal);
             }
@@ -163,13 +166,22 @@ impl Writes {
     }
 
     fn batch_at(&self, partition: &TopicPartition, offset: i64) -> Option<&Batch> {
-        let mut in_log = self.indexes_in(partition).map(|index| &self.batches[index]).filter(|batch| batch.is_in_log());
-        in_log.rfind(|batch| batch.base_offset <= offset).filter(|batch| batch.base_offset == offset)
+        let mut in_log = self
+            .indexes_in(partition)
+            .map(|index| &self.batches[index])
+            .filter(|batch| batch.is_in_log());
+        in_log
+            .rfind(|batch| batch.base_offset <= offset)
+            .filter(|batch| batch.base_offset == offset)
     }
 
     /// Of the partition's batches, oldest first.
     fn indexes_in(&self, partition: &TopicPartition) -> impl DoubleEndedIterator<Item = usize> {
-        self.partitions.get(partition).into_iter().flat_map(|of| &of.all).map(|position| position - self.forgotten)
+        self.partitions
+            .get(partition)
+            .into_iter()
+            .flat_map(|of| &of.all)
+            .map(|position| position - self.forgotten)
     }
 
     pub fn forget(&mut self, topic: &str) {
@@ -200,16 +212,23 @@ impl Writes {
             base_offset: -1,
             leader_epoch: -1,
         };
-        records.iter().for_each(|record| batch.records.insert(record.id as i64..record.id as i64 + 1));
+        records
+            .iter()
+            .for_each(|record| batch.records.insert(record.id as i64..record.id as i64 + 1));
         if batch.is_repeated {
-            self.batches.iter_mut().for_each(|earlier| earlier.is_repeated |= earlier.shares_records_with(&batch));
+            self.batches
+                .iter_mut()
+                .for_each(|earlier| earlier.is_repeated |= earlier.shares_records_with(&batch));
         }
         if self.batches.len() == BATCHES_MAX {
             self.forget_oldest(cx);
         }
         let position = self.forgotten + self.batches.len();
         let PartitionWrites { all, unappended, .. } = self.partitions.entry(partition.clone()).or_default();
-        while unappended.pop_front_if(|position| *position < self.forgotten).is_some() {}
+        while unappended
+            .pop_front_if(|position| *position < self.forgotten)
+            .is_some()
+        {}
         unappended.push_back(position);
         all.push_back(position);
         self.positions.insert((cx.process, batch.id), position);
@@ -244,12 +263,22 @@ impl Writes {
         let partition = self.partitions.get_mut(name)?;
         cx.led_by(cx.process, name)?;
         // The request was read in this event, or in an earlier one if the append had to wait.
-        let reads = || effect.because.earlier.iter().chain([&cx.event.id]).map(|event| State::Read(event.ordinal));
+        let reads = || {
+            effect
+                .because
+                .earlier
+                .iter()
+                .chain([&cx.event.id])
+                .map(|event| State::Read(event.ordinal))
+        };
         let is_appended = |position: &usize| {
             let batch = position.checked_sub(self.forgotten).map(|index| &self.batches[index]);
             batch.is_some_and(|batch| reads().any(|read| read == batch.state))
         };
-        let index = partition.unappended.remove(partition.unappended.iter().position(is_appended)?)? - self.forgotten;
+        let index = partition
+            .unappended
+            .remove(partition.unappended.iter().position(is_appended)?)?
+            - self.forgotten;
         let batch = &mut self.batches[index];
         (batch.base_offset, batch.leader_epoch) = (base_offset, leader_epoch);
         if leader_epoch < partition.leader_epoch {
@@ -259,14 +288,21 @@ impl Writes {
         }
         batch.state = State::Appended;
         (partition.leader, partition.leader_epoch) = (Some(cx.process), leader_epoch);
-        while partition.uncommitted.pop_front_if(|position| *position < self.forgotten).is_some() {}
+        while partition
+            .uncommitted
+            .pop_front_if(|position| *position < self.forgotten)
+            .is_some()
+        {}
         partition.uncommitted.push_back(self.forgotten + index);
         Some(())
     }
 
     /// The index of the next batch that the leader's high watermark has passed.
     fn next_committed(&mut self, broker: ProcessId, name: &TopicPartition, high_watermark: i64) -> Option<usize> {
-        let partition = self.partitions.get_mut(name).filter(|partition| partition.leader == Some(broker))?;
+        let partition = self
+            .partitions
+            .get_mut(name)
+            .filter(|partition| partition.leader == Some(broker))?;
         loop {
             let index = partition.uncommitted.front()?.checked_sub(self.forgotten);
             if let Some(index) = index.filter(|index| self.batches[*index].state == State::Appended) {
@@ -281,7 +317,12 @@ impl Writes {
         self.batches[index].state = State::Committed;
         let batch = &self.batches[index];
         self.written += batch.records.count();
-        let newest = self.partitions.get_mut(&batch.partition)?.newest.entry(batch.client).or_default();
+        let newest = self
+            .partitions
+            .get_mut(&batch.partition)?
+            .newest
+            .entry(batch.client)
+            .or_default();
         let newest = std::mem::replace(newest, batch.records.last()?.max(*newest));
         // An application sends the records of an aborted transaction again on purpose.
         if batch.is_repeated && batch.transaction.is_none() {
@@ -299,8 +340,10 @@ impl Writes {
 
     fn acknowledge(&mut self, cx: &mut Context<'_>, id: u64, base_offset: i64) -> Option<()> {
         cx.lab.real_client(cx.process, 0)?;
-        let Some(attempt) =
-            self.positions.get(&(cx.process, id)).map(|position| &self.batches[position - self.forgotten])
+        let Some(attempt) = self
+            .positions
+            .get(&(cx.process, id))
+            .map(|position| &self.batches[position - self.forgotten])
         else {
             cx.report_incomplete();
             return None;
@@ -330,9 +373,13 @@ impl Writes {
             cx.report_incomplete();
         }
         let was_truncated = |batch: &Batch| batch.is_in_log() && is_truncated((batch.base_offset, batch.leader_epoch));
-        let truncated: Vec<usize> =
-            self.indexes_in(name).filter(|index| was_truncated(&self.batches[*index])).collect();
-        truncated.iter().for_each(|index| self.batches[*index].state = State::Truncated);
+        let truncated: Vec<usize> = self
+            .indexes_in(name)
+            .filter(|index| was_truncated(&self.batches[*index]))
+            .collect();
+        truncated
+            .iter()
+            .for_each(|index| self.batches[*index].state = State::Truncated);
         truncated.into_iter().for_each(|index| self.check_loss(cx, index));
         Some(())
     }
@@ -354,7 +401,10 @@ impl Writes {
     fn records_only_in(&self, batch: &Batch, counts: fn(&Batch) -> bool) -> Ranges {
         let mut records = batch.records.clone();
         if batch.is_repeated {
-            let others = self.batches.iter().filter(|other| other.client.0 == batch.client.0 && other.id != batch.id);
+            let others = self
+                .batches
+                .iter()
+                .filter(|other| other.client.0 == batch.client.0 && other.id != batch.id);
             others
                 .filter(|other| other.is_repeated && counts(other))
                 .for_each(|other| records.subtract(&other.records));

@@ -87,7 +87,10 @@ impl ClientAddresses {
 
     /// The address that clients get for a broker. Broker ids start at 1.
     pub fn advertised(&self, broker: i32, bound: Address) -> Address {
-        let port = (1..).zip(&self.advertised_ports).find(|(id, _)| *id == broker).map(|(_, port)| *port);
+        let port = (1..)
+            .zip(&self.advertised_ports)
+            .find(|(id, _)| *id == broker)
+            .map(|(_, port)| *port);
         Address { host: self.advertised_host.clone().unwrap_or(bound.host), port: port.unwrap_or(bound.port) }
     }
 }
@@ -95,10 +98,13 @@ impl ClientAddresses {
 /// The host, without brackets, and the ports of `HOST[:PORT[,PORT…]]`.
 fn split(text: &str) -> Option<(&str, Vec<&str>)> {
     let (host, rest) = match text.strip_prefix('[') {
-        Some(rest) => rest.split_once(']').filter(|(host, _)| host.parse::<Ipv6Addr>().is_ok())?,
-        None => {
-            text.split_at(text.find(|c: char| !c.is_ascii_alphanumeric() && !"._-".contains(c)).unwrap_or(text.len()))
-        }
+        Some(rest) => rest
+            .split_once(']')
+            .filter(|(host, _)| host.parse::<Ipv6Addr>().is_ok())?,
+        None => text.split_at(
+            text.find(|c: char| !c.is_ascii_alphanumeric() && !"._-".contains(c))
+                .unwrap_or(text.len()),
+        ),
     };
     let ports: Vec<&str> = if rest.is_empty() { Vec::new() } else { rest.strip_prefix(':')?.split(',').collect() };
     let is_number = |port: &&str| !port.is_empty() && port.bytes().all(|byte| byte.is_ascii_digit());
@@ -107,7 +113,9 @@ fn split(text: &str) -> Option<(&str, Vec<&str>)> {
 
 /// A single port is the first of consecutive ones.
 fn port_for_each(given: &[&str], brokers: u16) -> Option<Vec<u16>> {
-    let parsed = given.iter().map(|port| port.parse::<u16>().ok().filter(|port| *port != 0));
+    let parsed = given
+        .iter()
+        .map(|port| port.parse::<u16>().ok().filter(|port| *port != 0));
     let given = parsed.collect::<Option<Vec<u16>>>()?;
     match *given.as_slice() {
         [] => Some(given),
@@ -128,7 +136,9 @@ mod tests {
         let options =
             AddressOptions { port: Some(9092), bind: bind.map(str::to_owned), advertise: advertise.map(str::to_owned) };
         let addresses = options.check(2, ["port", "bind", "advertise"])?;
-        Ok(addresses.advertised(2, Address { host: addresses.bound_host.clone(), port: 9093 }).to_string())
+        Ok(addresses
+            .advertised(2, Address { host: addresses.bound_host.clone(), port: 9093 })
+            .to_string())
     }
 
     #[test]
@@ -142,7 +152,15 @@ mod tests {
 
     #[test]
     fn a_wildcard_is_never_advertised() {
-        assert!(advertised(Some("0.0.0.0"), None).unwrap_err().starts_with("bind 0.0.0.0 needs advertise"));
-        assert!(advertised(None, Some("[::]")).unwrap_err().contains("by which clients reach"));
+        assert!(
+            advertised(Some("0.0.0.0"), None)
+                .unwrap_err()
+                .starts_with("bind 0.0.0.0 needs advertise")
+        );
+        assert!(
+            advertised(None, Some("[::]"))
+                .unwrap_err()
+                .contains("by which clients reach")
+        );
     }
 }

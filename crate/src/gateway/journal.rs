@@ -73,7 +73,10 @@ impl Journal {
 
     /// From a position to the end of its block. Empty at the end of the stream.
     pub fn read(&self, from: usize) -> Bytes {
-        let Some((range, block)) = self.blocks.get(self.blocks.partition_point(|(range, _)| range.end <= from)) else {
+        let Some((range, block)) = self
+            .blocks
+            .get(self.blocks.partition_point(|(range, _)| range.end <= from))
+        else {
             return Bytes::copy_from_slice(self.tail.get(from - self.tail_start()..).unwrap_or_default());
         };
         let bytes = Bytes::from(codecs::decompress(self.codec, block, range.len()).unwrap_or_default());

@@ -131,14 +131,18 @@ impl Gateway {
     }
 
     fn send(&mut self, conn: ConnId, frame: Bytes, action: Option<Action>, out: &mut Outbox<'_>) {
-        let after_send = self.observer.as_mut().and_then(|observer| observer.on_request(conn, &frame, out));
+        let after_send = self
+            .observer
+            .as_mut()
+            .and_then(|observer| observer.on_request(conn, &frame, out));
         let write = WriteId { ordinal: out.at().event.ordinal, effect: out.next_index() };
         out.emit(EffectKind::Send { conn, chunks: vec![Slice::Bytes(frame.clone())] });
         after_send.into_iter().flatten().for_each(|note| out.note(note));
         if let Some(action) = action
             && let Ok(request) = RequestFrame::new(without_prefix(&frame))
         {
-            self.faults.push(FaultedRequest { conn, write, correlation_id: request.correlation_id(), action });
+            self.faults
+                .push(FaultedRequest { conn, write, correlation_id: request.correlation_id(), action });
             out.emit(EffectKind::Reply(CallId::NONE, Reply::Returned));
         }
     }
@@ -167,7 +171,9 @@ impl Gateway {
         if let Some(observer) = &mut self.observer {
             observer.on_close(conn, is_closed_by_client, out);
         }
-        self.socket_of.remove(&conn).inspect(|socket| _ = self.sockets.remove(socket))
+        self.socket_of
+            .remove(&conn)
+            .inspect(|socket| _ = self.sockets.remove(socket))
     }
 }
 
@@ -206,7 +212,10 @@ impl Node for Gateway {
                 let socket = self.remove(conn, false, out);
                 self.report(socket, SocketEvent::Closed(why));
             }
-            Input::Tick => self.observer.iter_mut().for_each(|observer| observer.sends.expire(out)),
+            Input::Tick => self
+                .observer
+                .iter_mut()
+                .for_each(|observer| observer.sends.expire(out)),
             _ => {}
         }
     }

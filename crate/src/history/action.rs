@@ -67,7 +67,9 @@ pub enum FrameFaultKind {
 impl FrameFaultKind {
     pub(crate) fn named(name: &str) -> Option<FrameFaultKind> {
         let verb = Verb::named(name)?;
-        [Self::Hold, Self::CutBefore, Self::CutAfter, Self::SendAgain].into_iter().find(|kind| kind.verb() == verb)
+        [Self::Hold, Self::CutBefore, Self::CutAfter, Self::SendAgain]
+            .into_iter()
+            .find(|kind| kind.verb() == verb)
     }
 
     pub(crate) fn verb(self) -> Verb {

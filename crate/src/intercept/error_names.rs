@@ -28,7 +28,10 @@ pub(super) fn error_code(text: &str) -> Result<i16, Message> {
     let names = || ErrorCode::errors().map(|error| (error.name(), error));
     let classes = ErrorCode::errors().map(|error| (error.exception_class(), error));
     let wanted = normalize(text);
-    let found = names().chain(classes).chain(ALIASES).find(|(name, _)| normalize(name) == wanted);
+    let found = names()
+        .chain(classes)
+        .chain(ALIASES)
+        .find(|(name, _)| normalize(name) == wanted);
     found.map(|(_, error)| error.0).or(text.parse().ok()).ok_or_else(|| {
         let names: Vec<&str> = names().map(|(name, _)| name).collect();
         let problem = pairs::with_hint(message!("intercept-unknown-error", name = excerpt(text)), text, &names);
@@ -41,5 +44,8 @@ fn normalize(name: &str) -> String {
     let unqualified = name.rsplit(['.', ':']).next().unwrap_or(name);
     let letters = unqualified.replace(['_', ' '], "").to_ascii_lowercase();
     let words = letters.trim_start_matches("rdkafkaresp").trim_start_matches("err");
-    words.trim_end_matches("error").trim_end_matches("exception").to_owned()
+    words
+        .trim_end_matches("error")
+        .trim_end_matches("exception")
+        .to_owned()
 }

@@ -109,7 +109,9 @@ impl RequestFault {
         pairs::check_keys(pairs, &[&KEYS[..], &filter::KEYS].concat())?;
         let times = match pairs.get("times") {
             Some(times) if times == UNLIMITED => None,
-            _ => pairs::number(pairs, "times").map_err(|_| invalid_times())?.or(Some(1)),
+            _ => pairs::number(pairs, "times")
+                .map_err(|_| invalid_times())?
+                .or(Some(1)),
         };
         let skip = pairs::number(pairs, "skip")?.unwrap_or(0);
         let fault = Self { action: read_action(pairs)?, filter: RequestFilter::read(pairs)?, skip, times };
@@ -144,7 +146,9 @@ fn invalid_times() -> Message {
 
 fn read_action(pairs: &Pairs) -> Result<FrameAction, Message> {
     let with_kinds = |problem: Message| message!("intercept-with-kinds", problem, kinds = KINDS.join(", "));
-    let kind = pairs.get("kind").ok_or_else(|| with_kinds(message!("intercept-missing-kind")))?;
+    let kind = pairs
+        .get("kind")
+        .ok_or_else(|| with_kinds(message!("intercept-missing-kind")))?;
     let verb = Verb::named(kind).filter(|verb| KINDS.contains(&verb.name()));
     let verb = verb.ok_or_else(|| {
         with_kinds(pairs::with_hint(message!("intercept-unknown-kind", name = excerpt(kind)), kind, &KINDS))
@@ -189,7 +193,11 @@ impl fmt::Display for RequestFault {
             ("clientId", client_id),
             ("broker", broker.map(|broker| broker.to_string())),
             ("skip", unless(0, self.skip.into())),
-            ("times", self.times.map_or(Some(UNLIMITED.to_owned()), |times| unless(1, times.into()))),
+            (
+                "times",
+                self.times
+                    .map_or(Some(UNLIMITED.to_owned()), |times| unless(1, times.into())),
+            ),
         ];
         f.write_str(self.action.name())?;
         for (key, value) in &values {

@@ -49,7 +49,10 @@ impl FetchSessions {
         let mut partitions = self.resume(&(broker, SessionId::Fetch(request.session_id)), request.session_epoch)?;
         for topic in request.topics {
             let key = (topic.topic_id, topic.topic);
-            topic.partitions.iter().for_each(|partition| add(&mut partitions, &key, partition.partition));
+            topic
+                .partitions
+                .iter()
+                .for_each(|partition| add(&mut partitions, &key, partition.partition));
         }
         for topic in request.forgotten_topics_data {
             forget(&mut partitions, &(topic.topic_id, topic.topic), &topic.partitions);
@@ -62,7 +65,10 @@ impl FetchSessions {
         let mut partitions = self.resume(&(broker, id), request.share_session_epoch)?;
         for topic in request.topics {
             let key = (topic.topic_id, String::new());
-            topic.partitions.iter().for_each(|partition| add(&mut partitions, &key, partition.partition_index));
+            topic
+                .partitions
+                .iter()
+                .for_each(|partition| add(&mut partitions, &key, partition.partition_index));
         }
         for topic in request.forgotten_topics_data {
             forget(&mut partitions, &(topic.topic_id, String::new()), &topic.partitions);
@@ -83,7 +89,8 @@ impl FetchSessions {
     pub fn on_response(&mut self, entry: &Entry) {
         let Some(partitions) = entry.session_partitions.clone() else { return };
         let Some(id) = accepted_session(entry) else { return };
-        self.sessions.insert((entry.broker, id), Session { partitions, last_used: entry.ordinal });
+        self.sessions
+            .insert((entry.broker, id), Session { partitions, last_used: entry.ordinal });
         if self.sessions.len() > SESSIONS_MAX
             && let Some((oldest, _)) = self.sessions.iter().min_by_key(|(_, session)| session.last_used)
         {
@@ -109,5 +116,7 @@ fn add(partitions: &mut SessionPartitions, topic: &(Uuid, String), index: i32) {
 }
 
 fn forget(partitions: &mut SessionPartitions, topic: &(Uuid, String), indexes: &[i32]) {
-    indexes.iter().for_each(|index| Arc::make_mut(partitions).remove(topic, *index));
+    indexes
+        .iter()
+        .for_each(|index| Arc::make_mut(partitions).remove(topic, *index));
 }

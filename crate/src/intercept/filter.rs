@@ -81,7 +81,11 @@ impl RequestFilter {
     /// Fails if no valid request can match.
     pub(crate) fn validate(&self) -> Result<(), Message> {
         let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
-        if let Some(topic) = self.topic.as_ref().filter(|topic| topic.is_empty() || !topic.bytes().all(is_legal)) {
+        if let Some(topic) = self
+            .topic
+            .as_ref()
+            .filter(|topic| topic.is_empty() || !topic.bytes().all(is_legal))
+        {
             return Err(message!("intercept-invalid-topic", topic = excerpt(topic)));
         }
         if let Some(partition @ ..0) = self.partition {
@@ -108,7 +112,10 @@ impl RequestFilter {
     pub(super) fn matches_header(&self, entry: &Entry) -> bool {
         self.api.is_none_or(|api| api == entry.request.api_key())
             && self.broker.is_none_or(|broker| broker == entry.broker)
-            && self.client_id.as_ref().is_none_or(|client_id| client_id == entry.request.client_id())
+            && self
+                .client_id
+                .as_ref()
+                .is_none_or(|client_id| client_id == entry.request.client_id())
     }
 
     /// The request's topics and partitions that match. `None` if the request does not match.
@@ -116,7 +123,10 @@ impl RequestFilter {
         let mut selected = Partitions::default();
         for (topic, indexes) in &resources.topics.0 {
             match self.partition {
-                _ if self.topic.as_ref().is_some_and(|name| *name != topic_name(topic, topic_names)) => {}
+                _ if self
+                    .topic
+                    .as_ref()
+                    .is_some_and(|name| *name != topic_name(topic, topic_names)) => {}
                 None => _ = selected.0.insert(topic.clone(), indexes.clone()),
                 // Only the response to Metadata lists the partitions.
                 Some(index) if indexes.contains(&index) || self.api == Some(ApiKey::METADATA) => {
@@ -126,7 +136,12 @@ impl RequestFilter {
             }
         }
         let has_topic = !selected.is_empty() || (self.topic.is_none() && self.partition.is_none());
-        (has_topic && self.group.as_ref().is_none_or(|group| resources.groups.contains(group))).then_some(selected)
+        (has_topic
+            && self
+                .group
+                .as_ref()
+                .is_none_or(|group| resources.groups.contains(group)))
+        .then_some(selected)
     }
 }
 
@@ -134,14 +149,20 @@ impl FromStr for RequestFilter {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        pairs::parse(text).and_then(|pairs| Self::from_pairs(&pairs)).map_err(|error| error.to_string())
+        pairs::parse(text)
+            .and_then(|pairs| Self::from_pairs(&pairs))
+            .map_err(|error| error.to_string())
     }
 }
 
 fn api_named(name: &str) -> Result<ApiKey, Message> {
-    api::all().iter().find(|api| api.name == name).map(|api| api.key).ok_or_else(|| {
-        let names: Vec<&str> = api::all().iter().map(|api| api.name).collect();
-        let problem = pairs::with_hint(message!("intercept-unknown-api", name = excerpt(name)), name, &names);
-        message!("intercept-with-api-examples", problem)
-    })
+    api::all()
+        .iter()
+        .find(|api| api.name == name)
+        .map(|api| api.key)
+        .ok_or_else(|| {
+            let names: Vec<&str> = api::all().iter().map(|api| api.name).collect();
+            let problem = pairs::with_hint(message!("intercept-unknown-api", name = excerpt(name)), name, &names);
+            message!("intercept-with-api-examples", problem)
+        })
 }

@@ -44,7 +44,9 @@ impl Entry {
     }
 
     pub fn read_response<M: Message>(&self) -> Option<M> {
-        decode_response(self.response.as_ref()?, self.request.version()).ok().map(|(_, body)| body)
+        decode_response(self.response.as_ref()?, self.request.version())
+            .ok()
+            .map(|(_, body)| body)
     }
 
     fn size_in_bytes(&self) -> usize {
@@ -54,11 +56,19 @@ impl Entry {
     /// Whether it is a fetch or a heartbeat whose response has no records, assignment or error.
     fn is_idle(&self) -> bool {
         let is_empty = |partition: &PartitionData| {
-            partition.error_code == 0 && partition.records.as_ref().is_none_or(|records| records.size_in_bytes() == 0)
+            partition.error_code == 0
+                && partition
+                    .records
+                    .as_ref()
+                    .is_none_or(|records| records.size_in_bytes() == 0)
         };
         match self.request.api_key() {
             ApiKey::FETCH => self.read_response().is_some_and(|response: FetchResponse| {
-                response.error_code == 0 && response.responses.iter().all(|topic| topic.partitions.iter().all(is_empty))
+                response.error_code == 0
+                    && response
+                        .responses
+                        .iter()
+                        .all(|topic| topic.partitions.iter().all(is_empty))
             }),
             ApiKey::HEARTBEAT => matches!(self.read_response(), Some(HeartbeatResponse { error_code: 0, .. })),
             ApiKey::CONSUMER_GROUP_HEARTBEAT => {
@@ -130,6 +140,8 @@ impl RequestLog {
 
     /// In no particular order.
     pub fn entries(&self) -> impl Iterator<Item = &Entry> {
-        [&self.idle, &self.produce, &self.fetch, &self.other].into_iter().flat_map(|queue| &queue.entries)
+        [&self.idle, &self.produce, &self.fetch, &self.other]
+            .into_iter()
+            .flat_map(|queue| &queue.entries)
     }
 }

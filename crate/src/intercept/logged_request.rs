@@ -67,7 +67,10 @@ impl LoggedRequest {
     pub(super) fn of(entry: &Entry, resources: Resources, topic_names: TopicNames<'_>) -> LoggedRequest {
         let request = &entry.request;
         let (api, version) = (request.api_key(), request.version());
-        let response = entry.response.as_ref().map(|frame| (frame, read_response(frame, api, version)));
+        let response = entry
+            .response
+            .as_ref()
+            .map(|frame| (frame, read_response(frame, api, version)));
         LoggedRequest {
             time_ms: entry.time_ms,
             api,
@@ -78,7 +81,10 @@ impl LoggedRequest {
             topics: resources.topic_names(topic_names).into_iter().collect(),
             group: resources.groups.into_iter().next(),
             outcome: entry.outcome,
-            errors: response.as_ref().map(|(_, reading)| errors(reading)).unwrap_or_default(),
+            errors: response
+                .as_ref()
+                .map(|(_, reading)| errors(reading))
+                .unwrap_or_default(),
             fault: entry.fault.map(Verb::name),
             request: body_to_json(request.bytes(), &tree::request(request.bytes()), Kind::Request(api.0)),
             response: response.map(|(frame, reading)| body_to_json(frame, &reading, Kind::Response(api.0))),

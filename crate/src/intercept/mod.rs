@@ -106,7 +106,10 @@ impl Interceptor {
     /// Does nothing to a fault that is no longer active.
     pub fn cancel(&mut self, id: u32) -> Result<(), Message> {
         let found = self.faults.iter_mut().find(|injected| injected.status.id == id);
-        found.ok_or_else(|| message!("intercept-unknown-fault", id))?.status.active = false;
+        found
+            .ok_or_else(|| message!("intercept-unknown-fault", id))?
+            .status
+            .active = false;
         Ok(())
     }
 
@@ -126,7 +129,11 @@ impl Interceptor {
         let request = RequestFrame::new(unshared(frame)).ok()?;
         let expects_response = request.expects_response();
         self.request_count += 1;
-        match self.counts_by_api.iter_mut().find(|(api, _)| *api == request.api_key()) {
+        match self
+            .counts_by_api
+            .iter_mut()
+            .find(|(api, _)| *api == request.api_key())
+        {
             Some((_, count)) => *count += 1,
             None => self.counts_by_api.push((request.api_key(), 1)),
         }
@@ -162,24 +169,41 @@ impl Interceptor {
     }
 
     pub fn has_pending_request(&self, conn: u64) -> bool {
-        self.connections.get(&conn).is_some_and(|connection| !connection.pending.is_empty())
+        self.connections
+            .get(&conn)
+            .is_some_and(|connection| !connection.pending.is_empty())
     }
 
     pub fn on_close(&mut self, conn: u64) {
-        for entry in self.connections.remove(&conn).unwrap_or_default().pending.into_requests() {
+        for entry in self
+            .connections
+            .remove(&conn)
+            .unwrap_or_default()
+            .pending
+            .into_requests()
+        {
             self.log.push(entry, RequestOutcome::Disconnected);
         }
     }
 
     /// The matching requests, oldest first.
     pub fn requests(&self, filter: &RequestFilter, topic_names: TopicNames<'_>) -> Vec<LoggedRequest> {
-        let pending = self.connections.values().flat_map(|connection| connection.pending.iter());
-        let mut entries: Vec<&Entry> =
-            self.log.entries().chain(pending).filter(|entry| filter.matches_header(entry)).collect();
+        let pending = self
+            .connections
+            .values()
+            .flat_map(|connection| connection.pending.iter());
+        let mut entries: Vec<&Entry> = self
+            .log
+            .entries()
+            .chain(pending)
+            .filter(|entry| filter.matches_header(entry))
+            .collect();
         entries.shared_sort_by_key(|entry| entry.ordinal);
         let decode = |entry| {
             let resources = Resources::of(entry);
-            filter.select(&resources, topic_names).map(|_| LoggedRequest::of(entry, resources, topic_names))
+            filter
+                .select(&resources, topic_names)
+                .map(|_| LoggedRequest::of(entry, resources, topic_names))
         };
         entries.into_iter().filter_map(decode).collect()
     }

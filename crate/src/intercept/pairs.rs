@@ -12,7 +12,9 @@ pub(super) fn parse(text: &str) -> Result<Pairs, Message> {
     let mut rest = text.trim();
     while !rest.is_empty() {
         let word = first_word(rest);
-        let (key, _) = word.split_once('=').ok_or_else(|| message!("intercept-expected-pair", word = excerpt(word)))?;
+        let (key, _) = word
+            .split_once('=')
+            .ok_or_else(|| message!("intercept-expected-pair", word = excerpt(word)))?;
         let (value, after) = split_value(&rest[key.len() + 1..])
             .ok_or_else(|| message!("intercept-invalid-quotes", key = excerpt(key)))?;
         if pairs.insert(key.to_owned(), value).is_some() {
@@ -40,7 +42,13 @@ fn split_value(text: &str) -> Option<(String, &str)> {
         is_end
     })?;
     let (quoted, rest) = text.split_at(length + 2);
-    Some((serde_json::from_str::<serde_json::Value>(quoted).ok()?.as_str()?.to_owned(), rest))
+    Some((
+        serde_json::from_str::<serde_json::Value>(quoted)
+            .ok()?
+            .as_str()?
+            .to_owned(),
+        rest,
+    ))
 }
 
 /// Quotes a value if [`parse`] needs that.

@@ -51,8 +51,13 @@ impl ResourceType {
     fn occurs_in_field(self, parent: &str, field: &str, ty: &Type) -> bool {
         match ty {
             Type::Array(item) => self.occurs_in_field(parent, field, item),
-            Type::Struct(table) => table.fields.iter().any(|child| self.occurs_in_field(field, child.name, &child.ty)),
-            _ => [TOPIC_CONFIG, GROUP_CONFIG].iter().any(|config| Self::of(parent, field, *config) == Some(self)),
+            Type::Struct(table) => table
+                .fields
+                .iter()
+                .any(|child| self.occurs_in_field(field, child.name, &child.ty)),
+            _ => [TOPIC_CONFIG, GROUP_CONFIG]
+                .iter()
+                .any(|config| Self::of(parent, field, *config) == Some(self)),
         }
     }
 }
@@ -107,7 +112,9 @@ impl Resources {
                     partitions = Some(resources.topics.0.entry((id, String::new())).or_default());
                 }
                 (Leaf::Int(index), Some(ResourceType::Partition)) => {
-                    partitions.iter_mut().for_each(|partitions| _ = partitions.insert(index as i32));
+                    partitions
+                        .iter_mut()
+                        .for_each(|partitions| _ = partitions.insert(index as i32));
                 }
                 _ => {}
             }

@@ -43,8 +43,16 @@ pub(super) fn correct(listing: &Listing<'_>, replacement: &str, calls: &[Positio
 
 /// `None` unless the name at the position lacks its import. It adds all that are missing.
 pub(super) fn add_imports(listing: &Listing<'_>, at: Position) -> Option<Correction> {
-    let line = listing.source.text.split('\n').nth(at.line.checked_sub(1)? as usize)?;
-    let name = String::from_iter(line.chars().skip(at.column as usize - 1).take_while(|c| syntax::is_word(*c)));
+    let line = listing
+        .source
+        .text
+        .split('\n')
+        .nth(at.line.checked_sub(1)? as usize)?;
+    let name = String::from_iter(
+        line.chars()
+            .skip(at.column as usize - 1)
+            .take_while(|c| syntax::is_word(*c)),
+    );
     (!listing.outline.lacks_imports() && !listing.imports(vec![&name], &[]).is_empty()).then(|| {
         let mut text = listing.source.text.clone();
         insert_imports(listing, listing.outline.mentioned.clone(), &mut text);

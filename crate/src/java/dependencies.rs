@@ -13,13 +13,18 @@ impl<'a> OtherListings<'a> {
     pub fn new(sources: &'a [Source]) -> OtherListings<'a> {
         OtherListings {
             sources,
-            outlines: sources.iter().map(|other| Outline::of(other).unwrap_or_default()).collect(),
+            outlines: sources
+                .iter()
+                .map(|other| Outline::of(other).unwrap_or_default())
+                .collect(),
         }
     }
 
     /// The source, and those whose classes it needs.
     pub fn with_dependencies(&self, own: &Source) -> Vec<Source> {
-        let needed = needed_sources(own, &self.outlines).into_iter().map(|index| &self.sources[index]);
+        let needed = needed_sources(own, &self.outlines)
+            .into_iter()
+            .map(|index| &self.sources[index]);
         std::iter::once(own).chain(needed).cloned().collect()
     }
 }
@@ -30,8 +35,11 @@ fn needed_sources(first: &Source, others: &[Outline<'_>]) -> Vec<usize> {
     let Ok(first) = Outline::of(first) else { return Vec::new() };
     let (mut needed, mut pending, mut known) = (Vec::new(), vec![&first], Vec::from_iter(first.classes()));
     while let Some(user) = pending.pop() {
-        let mut words: Vec<&str> =
-            user.tokens.iter().filter_map(|token| token.trim_matches('"').rsplit('.').next()).collect();
+        let mut words: Vec<&str> = user
+            .tokens
+            .iter()
+            .filter_map(|token| token.trim_matches('"').rsplit('.').next())
+            .collect();
         words.shared_sort();
         for (index, other) in others.iter().enumerate() {
             for class in other.classes() {
@@ -63,7 +71,9 @@ pub(super) fn keep_classes(outlines: &mut [Outline<'_>], library: &Library) {
         // A text may quote Kafka's `Partitioner`, or have an example class that is called `Producer`.
         let hides = |name: &str, text: &str| {
             earlier.iter().any(|other| other.classes().any(|class| class == name))
-                || library.packages_with(name).any(|package| outline.package.as_deref() == Some(package))
+                || library
+                    .packages_with(name)
+                    .any(|package| outline.package.as_deref() == Some(package))
                 || (first.has(&[name, "<"])
                     && library
                         .packages_with(name)
@@ -91,7 +101,11 @@ pub(super) fn keep_classes(outlines: &mut [Outline<'_>], library: &Library) {
 /// Listings often leave out the package that an import or a string names.
 fn expected_package(user: &Outline<'_>, class: &str) -> Option<String> {
     let imported = user.imports.iter().map(|import| import.path.join("."));
-    let quoted = user.tokens.iter().filter_map(|token| token.strip_prefix('"')?.strip_suffix('"')).map(String::from);
+    let quoted = user
+        .tokens
+        .iter()
+        .filter_map(|token| token.strip_prefix('"')?.strip_suffix('"'))
+        .map(String::from);
     let is_name = |part: &str| part.starts_with(char::is_alphabetic) && part.chars().all(char::is_alphanumeric);
     imported.chain(quoted).find_map(|name| {
         let package = name.strip_suffix(class)?.strip_suffix('.')?;

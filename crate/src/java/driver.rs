@@ -94,14 +94,23 @@ impl LibraryBuilder {
 impl Library {
     /// The package and name of each top-level class that a program can use.
     pub fn public_classes(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.declarations.units().iter().filter(|unit| !unit.package.starts_with(INTERNAL_PACKAGE)).flat_map(|unit| {
-            let public = unit.classes.iter().filter(|class| class.modifiers.access == Access::Public);
-            public.map(|class| (unit.package.as_str(), &*class.name))
-        })
+        self.declarations
+            .units()
+            .iter()
+            .filter(|unit| !unit.package.starts_with(INTERNAL_PACKAGE))
+            .flat_map(|unit| {
+                let public = unit
+                    .classes
+                    .iter()
+                    .filter(|class| class.modifiers.access == Access::Public);
+                public.map(|class| (unit.package.as_str(), &*class.name))
+            })
     }
 
     pub(super) fn packages_with(&self, name: &str) -> impl Iterator<Item = &str> {
-        self.public_classes().filter(move |(_, class)| *class == name).map(|(package, _)| package)
+        self.public_classes()
+            .filter(move |(_, class)| *class == name)
+            .map(|(package, _)| package)
     }
 
     /// Fails with their syntax errors.
@@ -128,7 +137,11 @@ impl Library {
     fn report(&self, mut errors: Vec<Error>, listings: &[Listing<'_>]) -> Vec<CompileError> {
         errors.shared_sort_by_key(|error| (error.unit, error.at));
         errors.dedup_by_key(|error| (error.unit, error.at));
-        let mut reported: Vec<CompileError> = errors.iter().take(ERRORS_MAX).map(|error| self.locate(error)).collect();
+        let mut reported: Vec<CompileError> = errors
+            .iter()
+            .take(ERRORS_MAX)
+            .map(|error| self.locate(error))
+            .collect();
         for (first, error) in errors.iter().enumerate().take(ERRORS_MAX) {
             let is_alike =
                 |index: &usize| (errors[*index].unit, &errors[*index].replacement) == (error.unit, &error.replacement);
@@ -147,7 +160,11 @@ impl Library {
                 }
             }
         }
-        if let Some((listing, error)) = listings.first().zip(reported.first_mut()).filter(|(_, it)| it.source == 0) {
+        if let Some((listing, error)) = listings
+            .first()
+            .zip(reported.first_mut())
+            .filter(|(_, it)| it.source == 0)
+        {
             error.correction = error.correction.take().or_else(|| add_imports(listing, error.at()));
         }
         reported
@@ -179,13 +196,18 @@ impl Listings<'_> {
     pub fn generate(&self, contexts: &[Context]) -> Result<Generation, Vec<CompileError>> {
         while self.library.generate_common() {}
         let common = self.library.common.borrow();
-        Ok(self.translate(contexts, &mut |_, units| Generation::new(Rc::clone(&common), units, self.sources))?.1)
+        Ok(self
+            .translate(contexts, &mut |_, units| Generation::new(Rc::clone(&common), units, self.sources))?
+            .1)
     }
 
     /// Each source as a file that javac accepts, if it compiles.
     pub fn whole_files(&self, contexts: &[Context]) -> Result<Vec<Source>, Vec<CompileError>> {
         let (files, ()) = self.translate(contexts, &mut |_, _| Ok(()))?;
-        Ok(files.into_iter().flat_map(|file| split_public_classes(file.name, &syntax::for_javac(&file.text))).collect())
+        Ok(files
+            .into_iter()
+            .flat_map(|file| split_public_classes(file.name, &syntax::for_javac(&file.text)))
+            .collect())
     }
 
     /// Completes the sources to files, and returns those with what `compile` makes of their trees.
@@ -197,12 +219,19 @@ impl Listings<'_> {
         let Listings { library, sources, outlines } = self;
         let listing = |(source, outline)| Listing { source, outline, outlines, library };
         let listings: Vec<Listing<'_>> = sources.iter().zip(outlines).map(listing).collect();
-        let completed: Vec<Completed> =
-            listings.iter().zip(contexts).map(|(one, context)| one.complete(context)).collect();
-        let compiled =
-            all(library.names.len(), completed.iter().map(|one| syntax::parse(&one.file.text, &one.origins)))
-                .and_then(|units| compile(&library.declarations, units))
-                .map_err(|errors| library.report(errors, &listings))?;
+        let completed: Vec<Completed> = listings
+            .iter()
+            .zip(contexts)
+            .map(|(one, context)| one.complete(context))
+            .collect();
+        let compiled = all(
+            library.names.len(),
+            completed
+                .iter()
+                .map(|one| syntax::parse(&one.file.text, &one.origins)),
+        )
+        .and_then(|units| compile(&library.declarations, units))
+        .map_err(|errors| library.report(errors, &listings))?;
         Ok((completed.into_iter().map(|one| one.file).collect(), compiled))
     }
 }
@@ -210,7 +239,9 @@ impl Listings<'_> {
 /// Replaces the errors of a source that copying has damaged by one, with its repair.
 pub(crate) fn offer_repair(sources: &[Source], mut errors: Vec<CompileError>) -> Vec<CompileError> {
     if let Some(error) = errors.first_mut()
-        && let Some(text) = sources.get(error.source).and_then(|source| syntax::repaired(&source.text))
+        && let Some(text) = sources
+            .get(error.source)
+            .and_then(|source| syntax::repaired(&source.text))
     {
         error.message = message!("fragment-copied", message = error.message);
         (error.correction, error.unresolved) =
@@ -239,7 +270,10 @@ mod tests {
 
     fn library() -> Library {
         let mut builder = LibraryBuilder::default();
-        crate::java_library::files().unwrap().into_iter().for_each(|(name, text)| builder.parse(name, &text).unwrap());
+        crate::java_library::files()
+            .unwrap()
+            .into_iter()
+            .for_each(|(name, text)| builder.parse(name, &text).unwrap());
         builder.build().unwrap()
     }
 
@@ -247,8 +281,10 @@ mod tests {
     fn each_library_class_has_a_file_of_its_name_in_the_directory_of_its_package() {
         let Library { names, declarations, .. } = library();
         assert!(!names.is_empty());
-        for (path, Unit { package, classes, .. }) in
-            names.iter().zip(declarations.units()).filter(|(_, it)| it.absent.is_none())
+        for (path, Unit { package, classes, .. }) in names
+            .iter()
+            .zip(declarations.units())
+            .filter(|(_, it)| it.absent.is_none())
         {
             let [class] = &classes[..] else { panic!("{path} must declare one top-level class") };
             let full = format!("/{}/{}.java", package.replace('.', "/"), class.name);
@@ -276,7 +312,10 @@ mod tests {
     fn compile(library: &Library, statements: &str) -> Bytecode {
         let context = Context { is_fragment: true, ..Context::default() };
         let sources = [Source::new("Main.java".into(), statements, "")];
-        library.finish(library.read(&sources).unwrap().generate(&[context]).unwrap()).unwrap().unwrap()
+        library
+            .finish(library.read(&sources).unwrap().generate(&[context]).unwrap())
+            .unwrap()
+            .unwrap()
     }
 
     #[test]
@@ -291,13 +330,20 @@ mod tests {
     fn every_implementation_of_a_plugin_interface_is_a_listed_plugin() {
         let library = library();
         let code = compile(&library, "new KafkaProducer<String, String>(new Properties());");
-        let listed: Vec<_> =
-            code.classes.iter().filter(|one| one.factory.is_some()).map(|one| &*one.simple_name).collect();
+        let listed: Vec<_> = code
+            .classes
+            .iter()
+            .filter(|one| one.factory.is_some())
+            .map(|one| &*one.simple_name)
+            .collect();
         assert!(listed.contains(&"Serializer"));
         for ClassDeclaration { name, superclass, interfaces, .. } in
             library.declarations.units().iter().flat_map(|unit| &unit.classes)
         {
-            let is_plugin = superclass.iter().chain(interfaces).any(|base| listed.iter().any(|plugin| base.is(plugin)));
+            let is_plugin = superclass
+                .iter()
+                .chain(interfaces)
+                .any(|base| listed.iter().any(|plugin| base.is(plugin)));
             assert!(!is_plugin || listed.contains(&&**name), "add {name} to steplog/Plugins.java");
         }
     }

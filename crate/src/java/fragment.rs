@@ -54,12 +54,19 @@ impl Listing<'_> {
     pub fn complete(&self, context: &Context) -> Completed {
         let (outline, mut file) = (self.outline, Completed::default());
         let length: usize = outline.parts.iter().map(|part| part.text.len()).sum();
-        let lacks_package =
-            outline.package.as_ref().filter(|_| outline.parts.iter().all(|part| part.kind != PartKind::Package));
-        let is_whole = outline.parts.iter().all(|part| !part.is_setup && part.ending.is_empty())
+        let lacks_package = outline
+            .package
+            .as_ref()
+            .filter(|_| outline.parts.iter().all(|part| part.kind != PartKind::Package));
+        let is_whole = outline
+            .parts
+            .iter()
+            .all(|part| !part.is_setup && part.ending.is_empty())
             && length == self.source.text.trim_ascii_end().len();
         let public = outline.parts.iter().find_map(public_class);
-        let class = public.or_else(|| outline.classes().next()).filter(|_| !context.is_fragment);
+        let class = public
+            .or_else(|| outline.classes().next())
+            .filter(|_| !context.is_fragment);
         let class = class.map_or_else(|| self.class_name(), String::from);
         file.file.name = format!("{class}.java");
         let lacks_imports = context.is_fragment || outline.lacks_imports();
@@ -67,7 +74,9 @@ impl Listing<'_> {
             file.file.text.clone_from(&self.source.text);
             return file;
         }
-        lacks_package.iter().for_each(|package| file.add(0, &format!("package {package};")));
+        lacks_package
+            .iter()
+            .for_each(|package| file.add(0, &format!("package {package};")));
         self.copy(&mut file, 0, |part| part.kind == PartKind::Package);
         self.copy(&mut file, 0, |part| part.kind == PartKind::Import);
         if lacks_imports {
@@ -90,7 +99,11 @@ impl Listing<'_> {
         names.shared_sort();
         names.dedup();
         let import = |name: &&str| {
-            let packages: Vec<&str> = match self.outlines.iter().find(|other| other.classes().any(|one| one == *name)) {
+            let packages: Vec<&str> = match self
+                .outlines
+                .iter()
+                .find(|other| other.classes().any(|one| one == *name))
+            {
                 Some(other) => other.package.iter().map(String::as_str).collect(),
                 None => self.library.packages_with(name).collect(),
             };
@@ -100,7 +113,10 @@ impl Listing<'_> {
             });
             let is_near = |package: &&str| *package == "java.lang" || self.outline.package.as_deref() == Some(package);
             let mut classes = packages.iter().map(|package| format!("{package}.{name}"));
-            let class = classes.clone().find(|class| preferred.contains(&class.as_str())).or_else(|| classes.next())?;
+            let class = classes
+                .clone()
+                .find(|class| preferred.contains(&class.as_str()))
+                .or_else(|| classes.next())?;
             (!is_imported && !packages.iter().any(is_near) && !self.outline.declares_class(name))
                 .then(|| format!("import {class};\n"))
         };
@@ -112,8 +128,11 @@ impl Listing<'_> {
     /// After the file, if Java allows that and the name hides no other.
     pub fn class_name(&self) -> String {
         let stem = self.source.name.trim_end_matches(".java");
-        let mut name: String =
-            stem.chars().skip_while(|c| !c.is_alphabetic()).filter(|c| c.is_alphanumeric()).collect();
+        let mut name: String = stem
+            .chars()
+            .skip_while(|c| !c.is_alphabetic())
+            .filter(|c| c.is_alphanumeric())
+            .collect();
         if let Some(first) = name.get_mut(..1) {
             first.make_ascii_uppercase();
         }
@@ -159,7 +178,11 @@ impl Listing<'_> {
     fn add_statements(&self, file: &mut Completed, context: &Context) {
         let (parts, mut depth) = (&self.outline.parts, 2);
         for index in 0..=parts.len() {
-            for (_, inserted) in context.inserted.iter().filter(|(before, _)| parts.len().min(*before) == index) {
+            for (_, inserted) in context
+                .inserted
+                .iter()
+                .filter(|(before, _)| parts.len().min(*before) == index)
+            {
                 match inserted {
                     Inserted::Statements(code) => file.add(depth, code),
                     Inserted::Resource(declaration) => {
@@ -168,7 +191,11 @@ impl Listing<'_> {
                     }
                 }
             }
-            parts.get(index).filter(|part| part.is_statement()).into_iter().for_each(|part| file.copy(depth, part));
+            parts
+                .get(index)
+                .filter(|part| part.is_statement())
+                .into_iter()
+                .for_each(|part| file.copy(depth, part));
         }
         if let Some(class) = self.outline.main_class() {
             file.add(
@@ -180,18 +207,28 @@ impl Listing<'_> {
     }
 
     fn copy(&self, file: &mut Completed, depth: usize, is_wanted: fn(&Part<'_>) -> bool) {
-        self.outline.parts.iter().filter(|part| is_wanted(part)).for_each(|part| file.copy(depth, part));
+        self.outline
+            .parts
+            .iter()
+            .filter(|part| is_wanted(part))
+            .for_each(|part| file.copy(depth, part));
     }
 }
 
 fn public_class<'a>(part: &Part<'a>) -> Option<&'a str> {
-    part.class().filter(|_| matches!(part.kind, PartKind::Class { head, .. } if head.contains("public ")))
+    part.class()
+        .filter(|_| matches!(part.kind, PartKind::Class { head, .. } if head.contains("public ")))
 }
 
 /// javac needs a file for each. The first keeps the other classes.
 pub(super) fn split_public_classes(name: String, text: &str) -> Vec<Source> {
     let (outline, mut files) = (Outline::of_text(text), vec![Source::new(name, text, "")]);
-    for (class, part) in outline.parts.iter().filter_map(|part| Some((public_class(part)?, part))).skip(1) {
+    for (class, part) in outline
+        .parts
+        .iter()
+        .filter_map(|part| Some((public_class(part)?, part)))
+        .skip(1)
+    {
         files[0].text = files[0].text.replacen(part.text, "", 1);
         files.push(Source::new(
             format!("{class}.java"),
@@ -218,16 +255,23 @@ impl Completed {
             }
             // It has been taken out of its class.
             PartKind::Member
-                if text.split('{').next().is_some_and(|head| head.contains(OVERRIDE) && !head.contains('=')) =>
+                if text
+                    .split('{')
+                    .next()
+                    .is_some_and(|head| head.contains(OVERRIDE) && !head.contains('=')) =>
             {
                 text.replacen(OVERRIDE, &" ".repeat(OVERRIDE.len()), 1)
             }
             _ => text.to_string(),
         };
-        for (index, text) in (0..).zip(text.split('\n')).filter(|(index, text)| *index > 0 || !text.trim().is_empty()) {
+        for (index, text) in (0..)
+            .zip(text.split('\n'))
+            .filter(|(index, text)| *index > 0 || !text.trim().is_empty())
+        {
             let indent = INDENT.repeat(if text.is_empty() { 0 } else { depth });
             let shift = if index == 0 { at.column as i32 - 1 } else { 0 } - indent.len() as i32;
-            self.origins.push(LineOrigin { line: at.line + index, shift: Some(shift) });
+            self.origins
+                .push(LineOrigin { line: at.line + index, shift: Some(shift) });
             self.file.text.extend([&indent, text, "\n"]);
         }
         self.add(depth, ending);
@@ -236,8 +280,11 @@ impl Completed {
     /// A supplied line counts as the listing's line before it.
     fn add(&mut self, depth: usize, lines: &str) {
         for text in lines.split_inclusive('\n').map(str::trim_end) {
-            self.origins.push(LineOrigin { line: self.origins.last().map_or(1, |last| last.line), shift: None });
-            self.file.text.extend([&INDENT.repeat(if text.is_empty() { 0 } else { depth }), text, "\n"]);
+            self.origins
+                .push(LineOrigin { line: self.origins.last().map_or(1, |last| last.line), shift: None });
+            self.file
+                .text
+                .extend([&INDENT.repeat(if text.is_empty() { 0 } else { depth }), text, "\n"]);
         }
     }
 

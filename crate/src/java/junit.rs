@@ -11,14 +11,22 @@ pub(crate) fn test_statements(classes: &[DeclaredClass]) -> Option<String> {
     let mut code = String::new();
     for class in classes.iter().filter(|class| !methods(class, "Test").is_empty()) {
         let calls = |on: &str, annotations, is_reversed: bool| {
-            let mut calls = Vec::from_iter(methods(class, annotations).iter().map(|name| format!("{on}.{name}();\n")));
+            let mut calls = Vec::from_iter(
+                methods(class, annotations)
+                    .iter()
+                    .map(|name| format!("{on}.{name}();\n")),
+            );
             if is_reversed {
                 calls.reverse();
             }
             calls.concat()
         };
         let name = &class.name;
-        if class.annotations.iter().any(|annotation| is_one_of(annotation, SKIPPED)) {
+        if class
+            .annotations
+            .iter()
+            .any(|annotation| is_one_of(annotation, SKIPPED))
+        {
             code += &format!("System.out.println(\"{name} skipped\");\n");
             continue;
         }
@@ -75,5 +83,8 @@ fn methods<'a>(class: &'a DeclaredClass, annotations: &str) -> Vec<&'a str> {
 }
 
 fn is_one_of(annotation: &str, names: &str) -> bool {
-    annotation.starts_with("org.junit.") && names.split(' ').any(|name| annotation.rsplit('.').next() == Some(name))
+    annotation.starts_with("org.junit.")
+        && names
+            .split(' ')
+            .any(|name| annotation.rsplit('.').next() == Some(name))
 }

@@ -75,7 +75,10 @@ impl Source {
 
     /// All of its texts but the name.
     pub(crate) fn texts(&self) -> impl Iterator<Item = &String> {
-        [&self.text, &self.setup].into_iter().chain(&self.supplied).chain(&self.arguments)
+        [&self.text, &self.setup]
+            .into_iter()
+            .chain(&self.supplied)
+            .chain(&self.arguments)
     }
 
     /// The last line of `text`.

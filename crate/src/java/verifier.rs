@@ -60,9 +60,13 @@ fn entry<T>(table: &[T], index: u32, defect: Defect) -> Verified<&T> {
 pub(super) fn verify(code: &Bytecode) -> Result<(), Rejection> {
     let mut verifier = Verifier { code, arities: BTreeMap::new() };
     let reject = |name: &str, defect| Rejection { name: name.into(), instruction: None, defect };
-    verifier.check_arity(code.start, 0).map_err(|defect| reject("the start", defect))?;
+    verifier
+        .check_arity(code.start, 0)
+        .map_err(|defect| reject("the start", defect))?;
     for class in &code.classes {
-        verifier.check_class(class).map_err(|defect| reject(&class.name, defect))?;
+        verifier
+            .check_class(class)
+            .map_err(|defect| reject(&class.name, defect))?;
     }
     for (number, function) in code.functions.iter().enumerate() {
         let name = || match (&function.origin, &function.name) {
@@ -70,7 +74,9 @@ pub(super) fn verify(code: &Bytecode) -> Result<(), Rejection> {
             (_, Some((class, method))) => format!("{class}.{method}"),
             _ => format!("function {number}"),
         };
-        verifier.check_header(function).map_err(|defect| reject(&name(), defect))?;
+        verifier
+            .check_header(function)
+            .map_err(|defect| reject(&name(), defect))?;
         verifier.check_code(function).map_err(|(at, defect)| Rejection {
             name: name(),
             instruction: Some(at),
@@ -113,7 +119,11 @@ impl Verifier<'_> {
         for (selector, function) in &class.methods {
             self.check_selector(*selector, self.function(*function)?.parameters)?;
         }
-        class.initializer.into_iter().chain(class.factory).try_for_each(|function| self.check_arity(function, 0))
+        class
+            .initializer
+            .into_iter()
+            .chain(class.factory)
+            .try_for_each(|function| self.check_arity(function, 0))
     }
 
     fn check_header(&self, function: &Function) -> Verified {
@@ -131,13 +141,16 @@ impl Verifier<'_> {
     /// A defect comes with the index of its instruction.
     fn check_code(&mut self, function: &Function) -> Result<(), (usize, Defect)> {
         for (index, op) in function.code.iter().enumerate() {
-            self.check_operand(function, index, *op).map_err(|defect| (index, defect))?;
+            self.check_operand(function, index, *op)
+                .map_err(|defect| (index, defect))?;
         }
         let mut paths = Paths { states: vec![None; function.code.len()], pending: Vec::new() };
         paths.reach(0, State::default()).map_err(|defect| (0, defect))?;
         while let Some((index, state)) = paths.pending.pop() {
             let op = function.code[index];
-            paths.follow(index, state, op, stack_effect(self.code, op)).map_err(|defect| (index, defect))?;
+            paths
+                .follow(index, state, op, stack_effect(self.code, op))
+                .map_err(|defect| (index, defect))?;
         }
         Ok(())
     }
@@ -212,7 +225,12 @@ struct Paths {
 
 impl Paths {
     fn reach(&mut self, index: usize, state: State) -> Verified {
-        let Some(known) = self.states.get_mut(index).ok_or(Defect::FallsOffTheEnd)?.replace(state) else {
+        let Some(known) = self
+            .states
+            .get_mut(index)
+            .ok_or(Defect::FallsOffTheEnd)?
+            .replace(state)
+        else {
             self.pending.push((index, state));
             return Ok(());
         };

@@ -33,7 +33,9 @@ impl Client {
     ) -> (Client, Vec<(String, String)>) {
         let mut client = Client { kind: ClientKind::ShareConsumer, ..Client::group_member(name, group, config) };
         let group_keys = config.keys().filter(|key| GROUP_KEYS.find(key).is_some());
-        let of_group = group_keys.filter_map(|key| Some((key.clone(), client.config.remove(key)?))).collect();
+        let of_group = group_keys
+            .filter_map(|key| Some((key.clone(), client.config.remove(key)?)))
+            .collect();
         let mode = if acknowledgement == Acknowledgement::Implicit { "implicit" } else { "explicit" };
         client.config.insert(ACKNOWLEDGEMENT_MODE.to_owned(), mode.to_owned());
         (client, of_group)
@@ -64,7 +66,9 @@ impl Acknowledgement {
 }
 
 pub(super) fn commits_manually(config: &BTreeMap<String, String>) -> bool {
-    config.get("enable.auto.commit").is_some_and(|value| value.trim().eq_ignore_ascii_case("false"))
+    config
+        .get("enable.auto.commit")
+        .is_some_and(|value| value.trim().eq_ignore_ascii_case("false"))
 }
 
 /// The text of an added consumer's program. It commits after each poll unless the client does that by itself.

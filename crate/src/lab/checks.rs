@@ -73,7 +73,9 @@ fn is_valid_name(name: &str) -> bool {
 
 fn check_entries(config: &BTreeMap<String, String>) -> Check {
     ensure(config.len() <= ENTRIES_MAX, || message!("control-config-limit", max = ENTRIES_MAX))?;
-    config.iter().try_for_each(|(key, value)| check_key_and_value(key, value))
+    config
+        .iter()
+        .try_for_each(|(key, value)| check_key_and_value(key, value))
 }
 
 fn check_processing_time(ms: u32) -> Check {
@@ -146,8 +148,12 @@ impl<'a> Checks<'a> {
             }
             Control::Acknowledge { client, acknowledgement } => {
                 self.scenario.client_named(client)?;
-                let both =
-                    [self.scenario.acknowledgement_of(client).unwrap_or(Acknowledgement::Implicit), *acknowledgement];
+                let both = [
+                    self.scenario
+                        .acknowledgement_of(client)
+                        .unwrap_or(Acknowledgement::Implicit),
+                    *acknowledgement,
+                ];
                 ensure(!both.contains(&Acknowledgement::Implicit), || message!("control-acknowledgement", client))
             }
             Control::Client { name, command } => {
@@ -167,7 +173,11 @@ impl<'a> Checks<'a> {
             }
             Control::Stream { client, topic, per_second, .. } => self.check_stream(client, topic, *per_second),
             Control::ProcessingTime { client, ms } => {
-                let handles = self.scenario.programs.processing_time(self.scenario.client_named(client)?).is_some();
+                let handles = self
+                    .scenario
+                    .programs
+                    .processing_time(self.scenario.client_named(client)?)
+                    .is_some();
                 ensure(handles, || message!("control-no-processing", client))?;
                 check_processing_time(*ms)
             }
@@ -211,7 +221,11 @@ impl<'a> Checks<'a> {
     }
 
     fn check_node(&self, node: &ServerNode) -> Check {
-        self.scenario.experiment().simulated_server(node).map(|_| ()).map_err(|error| error.why)
+        self.scenario
+            .experiment()
+            .simulated_server(node)
+            .map(|_| ())
+            .map_err(|error| error.why)
     }
 
     // --- topics ---
@@ -225,7 +239,12 @@ impl<'a> Checks<'a> {
     }
 
     pub fn check_more_partitions(&self, more: i64) -> Check {
-        let existing: i64 = self.scenario.topics().iter().map(|topic| i64::from(topic.partitions)).sum();
+        let existing: i64 = self
+            .scenario
+            .topics()
+            .iter()
+            .map(|topic| i64::from(topic.partitions))
+            .sum();
         ensure(more == 0 || existing.saturating_add(more) <= PARTITIONS_MAX, || {
             message!("control-partition-limit", max = PARTITIONS_MAX, existing)
         })
@@ -233,10 +252,19 @@ impl<'a> Checks<'a> {
 
     /// A client may name topics that do not exist: a broker creates them, if its settings allow it.
     fn check_used_topics(&self, topics: &[String]) -> Check {
-        topics.iter().try_for_each(|topic| check_topic_name(topic)).map_err(Message::verbatim)?;
-        let new = topics.iter().filter(|topic| self.scenario.partition_count(topic).is_none()).count() as i64;
-        let defaults =
-            self.scenario.experiment().brokers().filter_map(|node| node.config.get("num.partitions")?.parse().ok());
+        topics
+            .iter()
+            .try_for_each(|topic| check_topic_name(topic))
+            .map_err(Message::verbatim)?;
+        let new = topics
+            .iter()
+            .filter(|topic| self.scenario.partition_count(topic).is_none())
+            .count() as i64;
+        let defaults = self
+            .scenario
+            .experiment()
+            .brokers()
+            .filter_map(|node| node.config.get("num.partitions")?.parse().ok());
         self.check_more_partitions(new * defaults.max().unwrap_or(1_i64))
     }
 
@@ -265,7 +293,10 @@ impl<'a> Checks<'a> {
         let all = self.scenario.cluster.clients().len();
         let has_ended =
             |owner: &usize| programs.is_started_by_program(*owner) && programs.lifecycle(*owner).ending.is_some();
-        let ended = (0..all).filter(has_ended).flat_map(|owner| programs.clients_of(owner)).count();
+        let ended = (0..all)
+            .filter(has_ended)
+            .flat_map(|owner| programs.clients_of(owner))
+            .count();
         ensure(all < CLIENTS_MAX + ended, || message!("control-client-limit", max = CLIENTS_MAX))?;
         ensure(all < ALL_CLIENTS_MAX, || message!("control-client-limit", max = ALL_CLIENTS_MAX))
     }
@@ -275,13 +306,19 @@ impl<'a> Checks<'a> {
         ensure(is_valid_name(name), || message!("control-client-name", max = NAME_CHARS_MAX))?;
         self.check_room_for_client()?;
         // Nodes and terminals have these names, as hosts or as lanes.
-        let number = ["broker-", "controller-", "terminal-"].iter().find_map(|prefix| name.strip_prefix(prefix));
+        let number = ["broker-", "controller-", "terminal-"]
+            .iter()
+            .find_map(|prefix| name.strip_prefix(prefix));
         let is_reserved = name == ADMIN || number.unwrap_or(name).parse::<u32>().is_ok();
         ensure(!is_reserved, || message!("control-name-reserved", name))?;
         ensure(self.scenario.cluster.world.find(name).is_none(), || message!("file-duplicate-client", name))?;
         check_entries(&client.config)?;
         client.config.keys().try_for_each(|key| check_client_key(key))?;
-        self.scenario.experiment().simulated_client_config(client).map(|_| ()).map_err(|error| error.why)
+        self.scenario
+            .experiment()
+            .simulated_client_config(client)
+            .map(|_| ())
+            .map_err(|error| error.why)
     }
 
     fn check_java(&self, name: &str, files: &[Source]) -> Check {
@@ -307,8 +344,12 @@ impl<'a> Checks<'a> {
 
     /// The name of a producer that is open.
     fn open_producer(&self, client: usize) -> Check<&str> {
-        let Client { name, kind, .. } =
-            self.scenario.experiment().clients.get(client).ok_or_else(|| message!("control-unknown-client"))?;
+        let Client { name, kind, .. } = self
+            .scenario
+            .experiment()
+            .clients
+            .get(client)
+            .ok_or_else(|| message!("control-unknown-client"))?;
         ensure(*kind == ClientKind::Producer, || message!("control-not-producer", name))?;
         self.scenario.check_not_java(name)?;
         ensure(self.scenario.programs.is_open(client), || message!("control-restart-first", name))?;
@@ -331,8 +372,9 @@ impl<'a> Checks<'a> {
         self.open_producer(client)?;
         self.check_used_topics(std::slice::from_ref(topic))?;
         let others = (0..self.scenario.cluster.clients().len()).filter(|other| *other != client);
-        let others: u64 =
-            others.filter_map(|other| Some(u64::from(self.scenario.programs.stream_of(other)?.0.per_second))).sum();
+        let others: u64 = others
+            .filter_map(|other| Some(u64::from(self.scenario.programs.stream_of(other)?.0.per_second)))
+            .sum();
         ensure(others + u64::from(per_second) <= RECORDS_PER_SECOND_MAX, || {
             message!("control-stream-limit", max = RECORDS_PER_SECOND_MAX)
         })
@@ -359,11 +401,18 @@ impl<'a> Checks<'a> {
             Target::Client { name } => {
                 self.scenario.client_named(name)?;
                 check_client_key(key)?;
-                self.scenario.acknowledgement_of(name).map_or(Ok(()), |_| check_keeps_mode(key))?;
+                self.scenario
+                    .acknowledgement_of(name)
+                    .map_or(Ok(()), |_| check_keeps_mode(key))?;
                 let setting = Setting { client: name.clone(), key: key.to_owned(), value: value.to_owned() };
-                self.scenario.config_with(&setting).map(|_| ()).map_err(|error| error.why)
+                self.scenario
+                    .config_with(&setting)
+                    .map(|_| ())
+                    .map_err(|error| error.why)
             }
-            Target::Topic { name } => self.existing_topic(name).and_then(|_| self.check_topic_config(&change)),
+            Target::Topic { name } => self
+                .existing_topic(name)
+                .and_then(|_| self.check_topic_config(&change)),
             Target::Brokers | Target::Node { .. } => {
                 ensure(!FIXED_NODE_KEYS.contains(&key), || message!("control-fixed-key", key))?;
                 check_partition_count(key, value)?;
@@ -381,8 +430,13 @@ impl<'a> Checks<'a> {
                     let is_per_broker = *target != Target::Brokers;
                     return self.with_broker_configs(|current| check_broker_change(&change, is_per_broker, current));
                 }
-                let mut nodes =
-                    self.scenario.experiment().cluster.nodes.iter().filter(|node| target.includes_node(node.id));
+                let mut nodes = self
+                    .scenario
+                    .experiment()
+                    .cluster
+                    .nodes
+                    .iter()
+                    .filter(|node| target.includes_node(node.id));
                 nodes.try_for_each(|node| {
                     let mut node = node.clone();
                     node.config.extend(change.clone());

@@ -63,7 +63,8 @@ impl Cluster {
         self.has_relays = true;
         for process in self.servers.values() {
             if let Some(Member::Server(server)) = self.world.machine(*process) {
-                self.world.replace_machine(*process, Member::relay(Relay::new((**server).clone())));
+                self.world
+                    .replace_machine(*process, Member::relay(Relay::new((**server).clone())));
             }
         }
     }
@@ -73,14 +74,19 @@ impl Cluster {
     }
 
     pub fn running_relays(&self) -> impl Iterator<Item = &Relay> {
-        let running = self.servers.values().filter(|process| self.world.state(**process) == ProcessState::Running);
+        let running = self
+            .servers
+            .values()
+            .filter(|process| self.world.state(**process) == ProcessState::Running);
         running.filter_map(|process| self.world.machine(*process)?.as_relay())
     }
 
     /// As ListGroups names it. `None` unless the group has members on a native broker.
     pub fn real_group_state(&self, group: &str) -> Option<&str> {
         let mut groups = self.running_relays().flat_map(|relay| &relay.status.active_groups);
-        groups.find(|known| known.group_id == group).map(|known| known.group_state.as_str())
+        groups
+            .find(|known| known.group_id == group)
+            .map(|known| known.group_state.as_str())
     }
 
     pub fn servers(&self) -> &BTreeMap<i32, ProcessId> {
@@ -100,12 +106,17 @@ impl Cluster {
     }
 
     pub fn node_of(&self, process: ProcessId) -> Option<i32> {
-        self.servers.iter().find(|(_, server)| **server == process).map(|(node, _)| *node)
+        self.servers
+            .iter()
+            .find(|(_, server)| **server == process)
+            .map(|(node, _)| *node)
     }
 
     /// Also those that are down.
     pub fn server_machines(&self) -> impl Iterator<Item = &Server<MemoryDisk>> {
-        self.servers.values().filter_map(|process| self.world.machine(*process)?.as_server())
+        self.servers
+            .values()
+            .filter_map(|process| self.world.machine(*process)?.as_server())
     }
 
     /// `None` unless the process stands for the real clients with one `client.id`.
@@ -119,7 +130,9 @@ impl Cluster {
 
     /// The newest metadata that any node has.
     pub fn metadata(&self) -> Option<&MetadataImage> {
-        self.server_machines().filter_map(|server| server.metadata()).max_by_key(|image| image.end_offset)
+        self.server_machines()
+            .filter_map(|server| server.metadata())
+            .max_by_key(|image| image.end_offset)
     }
 
     /// The number of files on all disks, and their bytes.
@@ -169,11 +182,16 @@ impl Cluster {
     }
 
     pub fn is_isolated(&self, node: i32) -> bool {
-        self.servers.get(&node).is_some_and(|process| self.isolated.contains(process))
+        self.servers
+            .get(&node)
+            .is_some_and(|process| self.isolated.contains(process))
     }
 
     pub fn check_node_command(&self, node: i32, command: NodeCommand) -> Check {
-        let process = *self.servers.get(&node).ok_or_else(|| message!("no-such-node", id = node))?;
+        let process = *self
+            .servers
+            .get(&node)
+            .ok_or_else(|| message!("no-such-node", id = node))?;
         let (state, is_shutting_down) = (self.world.state(process), self.world.is_shutting_down(process));
         command
             .obstacle(&message!("file-node", id = node), state, is_shutting_down, self.is_isolated(node))

@@ -76,9 +76,12 @@ impl console::Cluster for Scenario {
                 self.cluster.world.replace_machine(process, member);
                 process
             }
-            None => self.cluster.add_process(ProcessSpec::named(&format!("terminal-{terminal}")), member, Some(event)),
+            None => self
+                .cluster
+                .add_process(ProcessSpec::named(&format!("terminal-{terminal}")), member, Some(event)),
         };
-        self.cluster.inject(Fault::Start { process, boot: Duration::ZERO }, event);
+        self.cluster
+            .inject(Fault::Start { process, boot: Duration::ZERO }, event);
         process
     }
 

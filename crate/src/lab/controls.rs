@@ -112,20 +112,26 @@ impl Execution<'_> {
             Control::Acknowledge { client, acknowledgement } => self.set_acknowledgement(&client, acknowledgement)?,
             Control::Client { name, command } => {
                 let (now, client) = (self.scenario.cluster.world.now(), self.scenario.client_named(&name)?);
-                self.scenario.programs.command_client(now, client, action, command, self.orders);
+                self.scenario
+                    .programs
+                    .command_client(now, client, action, command, self.orders);
             }
             Control::Send { client, topic, key, value, partition } => {
                 self.focus_on(&topic);
                 let (key, value) = (key.map(Bytes::from), value.map(Bytes::from));
                 let record = ProducerRecord { topic, partition, key, value, ..ProducerRecord::default() };
-                self.scenario.programs.enqueue(self.scenario.client_named(&client)?, action, Command::Send(record));
+                self.scenario
+                    .programs
+                    .enqueue(self.scenario.client_named(&client)?, action, Command::Send(record));
             }
             Control::Stream { client, topic, per_second, keys } => {
                 if per_second > 0 {
                     self.focus_on(&topic);
                 }
                 let (now, client) = (self.scenario.cluster.world.now(), self.scenario.client_named(&client)?);
-                self.scenario.programs.set_stream(now, client, action, Stream { topic, per_second, keys });
+                self.scenario
+                    .programs
+                    .set_stream(now, client, action, Stream { topic, per_second, keys });
             }
             Control::ProcessingTime { client, ms } => {
                 self.scenario
@@ -133,14 +139,21 @@ impl Execution<'_> {
                     .set_processing_time(self.scenario.client_named(&client)?, Duration::from_ms(ms.into()));
             }
             Control::Transaction { client, command } => {
-                self.scenario.programs.transact(self.scenario.client_named(&client)?, action, command);
+                self.scenario
+                    .programs
+                    .transact(self.scenario.client_named(&client)?, action, command);
             }
             Control::Node { node, command } => {
-                self.scenario.cluster.command_node(node, command, Duration::ZERO, self.event)
+                self.scenario
+                    .cluster
+                    .command_node(node, command, Duration::ZERO, self.event)
             }
             Control::LoseResponse { node } => {
                 if let Some(&server) = self.scenario.cluster.servers().get(&node) {
-                    self.scenario.cluster.world.lose_next_response(server, ApiKey::PRODUCE.0);
+                    self.scenario
+                        .cluster
+                        .world
+                        .lose_next_response(server, ApiKey::PRODUCE.0);
                 }
             }
             Control::Configure { target, key, value } => self.configure(target, key, value)?,
@@ -166,7 +179,12 @@ impl Execution<'_> {
     fn focus_on(&mut self, topic: &str) {
         let focus = &self.scenario.experiment().focus.topics;
         if !focus.is_empty() && !focus.iter().any(|known| known == topic) {
-            self.scenario.programs.experiment_mut().focus.topics.push(topic.to_owned());
+            self.scenario
+                .programs
+                .experiment_mut()
+                .focus
+                .topics
+                .push(topic.to_owned());
         }
     }
 
@@ -174,7 +192,9 @@ impl Execution<'_> {
 
     fn add_client(&mut self, client: Client, program: Option<Program>) -> Check {
         let initial = client.before_run(program.as_ref().is_some_and(Program::creates_clients));
-        self.scenario.cluster.add_client(self.scenario.programs.experiment(), &initial, self.event)?;
+        self.scenario
+            .cluster
+            .add_client(self.scenario.programs.experiment(), &initial, self.event)?;
         let experiment = self.scenario.programs.experiment_mut();
         experiment.clients.push(client);
         experiment.programs.extend(program);
@@ -193,8 +213,14 @@ impl Execution<'_> {
             return self.add_client(Client::for_java(&name, &files)?, Some(program));
         };
         let experiment = self.scenario.programs.experiment_mut();
-        experiment.programs.iter_mut().filter(|old| old.client == name).for_each(|old| *old = program.clone());
-        self.scenario.programs.start_replacement(index, self.action, self.orders);
+        experiment
+            .programs
+            .iter_mut()
+            .filter(|old| old.client == name)
+            .for_each(|old| *old = program.clone());
+        self.scenario
+            .programs
+            .start_replacement(index, self.action, self.orders);
         Ok(())
     }
 
@@ -213,8 +239,13 @@ impl Execution<'_> {
 
     /// The new program has the same steps, so it continues where the old one was.
     fn set_acknowledgement(&mut self, name: &str, acknowledgement: Acknowledgement) -> Check {
-        for program in
-            self.scenario.programs.experiment_mut().programs.iter_mut().filter(|program| program.client == name)
+        for program in self
+            .scenario
+            .programs
+            .experiment_mut()
+            .programs
+            .iter_mut()
+            .filter(|program| program.client == name)
         {
             let topics = program.topics();
             *program = consumer_program(name, ClientKind::ShareConsumer, &topics, &acknowledgement.source(&topics))?;
@@ -224,13 +255,20 @@ impl Execution<'_> {
 
     /// Makes a request through the admin client of the warm-up, which is added if the experiment has none.
     fn administer(&mut self, command: AdminCommand) -> Check {
-        let known = self.scenario.experiment().clients.iter().position(|client| client.name == ADMIN);
+        let known = self
+            .scenario
+            .experiment()
+            .clients
+            .iter()
+            .position(|client| client.name == ADMIN);
         let admin = known.unwrap_or(self.scenario.cluster.clients().len());
         if known.is_none() {
             let client = Client { name: ADMIN.to_owned(), kind: ClientKind::Admin, config: BTreeMap::new() };
             self.add_client(client, None)?;
         }
-        self.scenario.programs.enqueue(admin, self.action, Command::Admin(command));
+        self.scenario
+            .programs
+            .enqueue(admin, self.action, Command::Admin(command));
         Ok(())
     }
 
@@ -256,9 +294,14 @@ impl Execution<'_> {
         let (index, experiment) = (self.scenario.client_named(&setting.client)?, self.scenario.experiment().clone());
         let Some(client) = experiment.clients.get(index) else { return Ok(()) };
         let before = self.scenario.config_of(client);
-        self.scenario.set(self.scenario.cluster.world.now(), &setting, Some(self.event));
+        self.scenario
+            .set(self.scenario.cluster.world.now(), &setting, Some(self.event));
         // The standard consumer program follows enable.auto.commit.
-        let Some(at) = experiment.programs.iter().position(|program| program.client == client.name) else {
+        let Some(at) = experiment
+            .programs
+            .iter()
+            .position(|program| program.client == client.name)
+        else {
             return Ok(());
         };
         let (program, config) = (&experiment.programs[at], self.scenario.config_of(client));

@@ -164,7 +164,9 @@ impl Driver {
         if let Some(client) = scenario.cluster.client_of(process)
             && let Some(call) = self.restarting.remove(&client)
         {
-            scenario.programs.reply(scenario.cluster.world.now(), client, call, &Reply::Done, orders);
+            scenario
+                .programs
+                .reply(scenario.cluster.world.now(), client, call, &Reply::Done, orders);
         }
         if let Phase::Clients(missing) = self.phase
             && scenario.cluster.clients().contains(&process)
@@ -210,17 +212,24 @@ impl Driver {
     fn on_fault(&mut self, scenario: &mut Scenario, at: Instant, fault: Fault) {
         if let Fault::Start { process, .. } = fault {
             self.reconfigure(scenario, process);
-            scenario.cluster.reload_node_config(scenario.programs.experiment(), process);
+            scenario
+                .cluster
+                .reload_node_config(scenario.programs.experiment(), process);
         }
-        if let Some(node) =
-            fault.process().filter(|_| fault.is_crash()).and_then(|process| scenario.cluster.node_of(process))
+        if let Some(node) = fault
+            .process()
+            .filter(|_| fault.is_crash())
+            .and_then(|process| scenario.cluster.node_of(process))
         {
             scenario.programs.on_node_stopped(at, node);
         }
         let index = match fault {
-            Fault::Frame { write, .. } => {
-                scenario.cluster.world.trap_of(write).and_then(|trap| self.traps.get(trap)).copied()
-            }
+            Fault::Frame { write, .. } => scenario
+                .cluster
+                .world
+                .trap_of(write)
+                .and_then(|trap| self.traps.get(trap))
+                .copied(),
             _ => scenario.programs.pending_fault(fault, scenario.cluster.process_ids()),
         };
         if let Some(index) = index {
@@ -236,7 +245,10 @@ impl Driver {
             match order.line {
                 Some(_) if self.stopped_clients.is_some_and(|count| owner < count) => {}
                 Some(line) => {
-                    scenario.cluster.world.program_line(owner as u32, line, Some(event.into()));
+                    scenario
+                        .cluster
+                        .world
+                        .program_line(owner as u32, line, Some(event.into()));
                     self.awaiting_line.push_back(order);
                 }
                 None => self.deliver(scenario, order, event),
@@ -257,15 +269,24 @@ impl Driver {
             Command::Crash => scenario.cluster.world.fault(now, Fault::Kill(process), because),
             Command::Restart => {
                 self.restarting.insert(order.client, order.call);
-                scenario.cluster.world.fault(now, Fault::Start { process, boot: Duration::ZERO }, because);
+                scenario
+                    .cluster
+                    .world
+                    .fault(now, Fault::Start { process, boot: Duration::ZERO }, because);
             }
-            command => scenario.cluster.world.command(now, process, order.call, command, because),
+            command => scenario
+                .cluster
+                .world
+                .command(now, process, order.call, command, because),
         }
     }
 
     /// Gives a client that is about to boot again its current settings.
     fn reconfigure(&self, scenario: &mut Scenario, process: ProcessId) {
-        let Some(index) = scenario.cluster.client_of(process).filter(|index| self.restarting.contains_key(index))
+        let Some(index) = scenario
+            .cluster
+            .client_of(process)
+            .filter(|index| self.restarting.contains_key(index))
         else {
             return;
         };
@@ -274,7 +295,9 @@ impl Driver {
         let client = Client { config: scenario.config_of(&client), ..client };
         match Member::for_client(scenario.experiment(), &client) {
             Ok(member) => {
-                scenario.programs.set_transactional(index, client.config.contains_key("transactional.id"));
+                scenario
+                    .programs
+                    .set_transactional(index, client.config.contains_key("transactional.id"));
                 scenario.cluster.world.replace_machine(process, member);
             }
             // The reader's settings conflict with those of the `restart` statement.

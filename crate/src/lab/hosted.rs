@@ -84,21 +84,29 @@ impl HostInputs {
                 } else {
                     cluster.world.replace_machine(process, member);
                 }
-                cluster.world.fault(at, Fault::Start { process, boot: Duration::ZERO }, None);
+                cluster
+                    .world
+                    .fault(at, Fault::Start { process, boot: Duration::ZERO }, None);
             }
             HostInput::RemoveClient(process) => cluster.world.fault(at, Fault::Kill(process), None),
             HostInput::Call(process, call, command) => submit_call(cluster, at, process, call, command),
             HostInput::Control(json) => controls.queue(cluster, at, serde_json::from_str(&json).ok()?),
             HostInput::Advertise(addresses) => {
                 self.advertised = addresses;
-                cluster.servers().clone().into_values().for_each(|process| self.advertise_at(cluster, process));
+                cluster
+                    .servers()
+                    .clone()
+                    .into_values()
+                    .for_each(|process| self.advertise_at(cluster, process));
             }
             HostInput::AddGateway(client_id) => {
                 let member = Member::gateway(Gateway::new(client_id, self.cursor.is_none()));
                 let spec =
                     ProcessSpec { name: format!("gateway-{}", next_process.0), ..ProcessSpec::named("127.0.0.1") };
                 let process = cluster.add_process(spec, member, None);
-                cluster.world.fault(at, Fault::Start { process, boot: Duration::ZERO }, None);
+                cluster
+                    .world
+                    .fault(at, Fault::Start { process, boot: Duration::ZERO }, None);
             }
             HostInput::Reset(process, socket) => {
                 let (conn, _) = cluster.gateway_mut(process)?.connection(socket)?;
@@ -124,7 +132,11 @@ impl HostInputs {
             self.advertise_at(cluster, process);
         }
         for (process, ..) in &stepped.replies {
-            for request in cluster.gateway_mut(*process).map(Gateway::take_faults).unwrap_or_default() {
+            for request in cluster
+                .gateway_mut(*process)
+                .map(Gateway::take_faults)
+                .unwrap_or_default()
+            {
                 cluster.inject(Fault::Frame { write: request.write, action: request.action.kind }, stepped.event);
                 if !request.action.failing.is_empty()
                     && let Some((broker, conn)) = cluster.world.peer(request.conn)
@@ -142,7 +154,9 @@ fn submit_call(cluster: &mut Cluster, at: Instant, process: ProcessId, call: Cal
     // The limit is a dynamic setting, and any call may lead to an append.
     cluster.apply_memory_limits();
     // A process that was just added starts first.
-    cluster.world.command(at + Duration::from_us(1), process, call, command, None);
+    cluster
+        .world
+        .command(at + Duration::from_us(1), process, call, command, None);
 }
 
 fn update_topic_names(cluster: &mut Cluster, gateway: ProcessId) -> Option<()> {

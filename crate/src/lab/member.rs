@@ -181,7 +181,9 @@ impl Machine for Member {
             DiskLoss::Everything => *server.disk_mut() = MemoryDisk::new(),
             DiskLoss::Unflushed { batches: None } => server.disk_mut().power_cut(),
             DiskLoss::Unflushed { batches: Some(batches) } => {
-                server.disk_mut().lose_tails(LOG_SUFFIX, |unflushed| without_last_batches(unflushed, batches));
+                server
+                    .disk_mut()
+                    .lose_tails(LOG_SUFFIX, |unflushed| without_last_batches(unflushed, batches));
             }
             DiskLoss::Tail { bytes } => {
                 server
@@ -192,7 +194,9 @@ impl Machine for Member {
                 let config = server.config();
                 let log_dir = config.log_dirs.get(number as usize);
                 // The directory of the metadata log is the root of the disk, whose path is empty.
-                let log_dir = log_dir.filter(|log_dir| **log_dir != config.metadata_log_dir).cloned();
+                let log_dir = log_dir
+                    .filter(|log_dir| **log_dir != config.metadata_log_dir)
+                    .cloned();
                 server.disk_mut().fail(&log_dir.unwrap_or_default());
             }
         }

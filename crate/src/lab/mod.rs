@@ -152,7 +152,12 @@ impl Lab {
             return Ok(false);
         }
         let programs = self.programs();
-        if let Some((failure, what)) = programs.measures().failures.first().zip(programs.failure_messages().first()) {
+        if let Some((failure, what)) = programs
+            .measures()
+            .failures
+            .first()
+            .zip(programs.failure_messages().first())
+        {
             return Err(Message::verbatim(&failure.client).with_detail(what));
         }
         if !self.step_until(Instant::ZERO + WARM_UP_MAX, trace) {
@@ -248,7 +253,9 @@ impl Lab {
 
     /// As [`Lab::step_until`], with the event's results.
     pub(crate) fn next_event(&mut self, limit: Instant, trace: &mut dyn Trace) -> Option<Stepped> {
-        let stepped = self.host.step_world(&mut self.scenario, &mut self.controls, limit, trace)?;
+        let stepped = self
+            .host
+            .step_world(&mut self.scenario, &mut self.controls, limit, trace)?;
         self.scenario.programs.clear_notes();
         if let Some(real) = &mut self.real {
             real.follow(&mut self.scenario, &stepped);
@@ -263,7 +270,8 @@ impl Lab {
         let mut orders = Vec::new();
         self.driver.on_event(&mut self.scenario, &stepped, &mut orders);
         if matches!(stepped.change, Some(Change::Woke(CONTROL_TOKEN))) {
-            self.controls.execute_next(&mut self.scenario, &mut self.console, stepped.event, &mut orders);
+            self.controls
+                .execute_next(&mut self.scenario, &mut self.console, stepped.event, &mut orders);
         }
         self.driver.end_event(&mut self.scenario, &stepped, orders);
         Some(stepped)
@@ -361,7 +369,11 @@ impl Lab {
     }
 
     pub(crate) fn has_members(&self, group: &str) -> bool {
-        let mut groups = self.scenario.cluster.server_machines().flat_map(|server| server.groups());
+        let mut groups = self
+            .scenario
+            .cluster
+            .server_machines()
+            .flat_map(|server| server.groups());
         groups.any(|known| known.group_id == group && !known.members.is_empty())
             || self.scenario.cluster.real_group_state(group).is_some()
     }
@@ -421,7 +433,10 @@ impl Lab {
 
     /// The call of the [`HostInput::Wake`] that has this token. A hosted experiment has no faults, which use the same.
     pub(crate) fn woken_call(&self, token: u64) -> Option<CallId> {
-        token.checked_sub(1).filter(|_| self.is_hosted() && token != CONTROL_TOKEN).map(CallId)
+        token
+            .checked_sub(1)
+            .filter(|_| self.is_hosted() && token != CONTROL_TOKEN)
+            .map(CallId)
     }
 
     pub(crate) fn real_client(&self, process: ProcessId, client: usize) -> Option<&RealClient> {
@@ -429,7 +444,9 @@ impl Lab {
     }
 
     pub(crate) fn frame_observers(&self) -> impl Iterator<Item = &FrameObserver> {
-        self.world().process_ids().filter_map(|process| self.frame_observer(process))
+        self.world()
+            .process_ids()
+            .filter_map(|process| self.frame_observer(process))
     }
 
     pub(crate) fn real_member(&self, member_id: &str) -> Option<&RealClient> {

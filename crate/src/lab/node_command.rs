@@ -62,7 +62,9 @@ impl NodeCommand {
             _ => return Vec::from_iter(verb.on_process(process)),
         };
         // The link to another isolated node is cut already, and stays so.
-        let links = all.filter(|other| *other != process && !isolated.contains(other)).map(|other| (process, other));
+        let links = all
+            .filter(|other| *other != process && !isolated.contains(other))
+            .map(|other| (process, other));
         let fault = |between| match verb {
             Verb::Isolate => Fault::CutLink { between, one_way: false },
             _ => Fault::MendLink { between, one_way: false },

@@ -66,7 +66,9 @@ impl Scenario {
 
     /// Cluster time since t = 0.
     pub fn elapsed(&self) -> Duration {
-        self.programs.begun().map_or(Duration::ZERO, |begun| self.cluster.world.now().since(begun))
+        self.programs
+            .begun()
+            .map_or(Duration::ZERO, |begun| self.cluster.world.now().since(begun))
     }
 
     /// The broker that would be added: it has the settings that all brokers share.
@@ -76,8 +78,14 @@ impl Scenario {
         }
         let experiment = self.experiment();
         let highest = self.cluster.servers().keys().next_back().copied().unwrap_or(0);
-        let id = highest.checked_add(1).ok_or_else(|| message!("control-no-node-id", highest))?;
-        let mut config = experiment.brokers().next().map(|node| node.config.clone()).unwrap_or_default();
+        let id = highest
+            .checked_add(1)
+            .ok_or_else(|| message!("control-no-node-id", highest))?;
+        let mut config = experiment
+            .brokers()
+            .next()
+            .map(|node| node.config.clone())
+            .unwrap_or_default();
         config.retain(|key, value| experiment.brokers().all(|node| node.config.get(key) == Some(&*value)));
         Ok(ServerNode { id, roles: vec![Role::Broker], config })
     }
@@ -88,7 +96,9 @@ impl Scenario {
         let brokers = self.experiment().brokers().count();
         for node in &mut self.programs.experiment_mut().cluster.nodes {
             for (key, most) in INTERNAL_TOPIC_KEYS {
-                node.config.entry(key.to_owned()).or_insert_with(|| brokers.clamp(1, most).to_string());
+                node.config
+                    .entry(key.to_owned())
+                    .or_insert_with(|| brokers.clamp(1, most).to_string());
             }
         }
         let node = self.next_broker()?;
@@ -113,13 +123,25 @@ impl Scenario {
 
     /// The user topics by name, then those that are being created.
     pub fn topics(&self) -> Vec<TopicSummary> {
-        let existing =
-            self.cluster.metadata().into_iter().flat_map(MetadataImage::topics_by_name).map(|topic| TopicSummary {
+        let existing = self
+            .cluster
+            .metadata()
+            .into_iter()
+            .flat_map(MetadataImage::topics_by_name)
+            .map(|topic| TopicSummary {
                 name: topic.name.clone(),
                 partitions: topic.partitions.len() as i32,
-                replication_factor: topic.partitions.values().next().map_or(0, |first| first.replicas.len() as i16),
+                replication_factor: topic
+                    .partitions
+                    .values()
+                    .next()
+                    .map_or(0, |first| first.replicas.len() as i16),
             });
-        let real = self.cluster.running_relays().map(|relay| &relay.status.topics).find(|topics| !topics.is_empty());
+        let real = self
+            .cluster
+            .running_relays()
+            .map(|relay| &relay.status.topics)
+            .find(|topics| !topics.is_empty());
         let existing = existing.chain(real.cloned().unwrap_or_default());
         let mut topics: Vec<TopicSummary> = existing.filter(|topic| !topic.name.starts_with("__")).collect();
         for new in self.programs.pending_topics() {
@@ -132,7 +154,10 @@ impl Scenario {
     }
 
     pub fn partition_count(&self, name: &str) -> Option<i32> {
-        self.topics().iter().find(|topic| topic.name == name).map(|topic| topic.partitions)
+        self.topics()
+            .iter()
+            .find(|topic| topic.name == name)
+            .map(|topic| topic.partitions)
     }
 
     /// The index of one of the reader's or the file's clients.
@@ -144,24 +169,34 @@ impl Scenario {
 
     /// Only its program may call a Java program's client.
     pub fn check_not_java(&self, name: &str) -> Check {
-        let is_java = self.client_named(name).is_ok_and(|client| self.programs.is_started_by_program(client));
+        let is_java = self
+            .client_named(name)
+            .is_ok_and(|client| self.programs.is_started_by_program(client));
         if is_java { Err(message!("control-java-client", name)) } else { Ok(()) }
     }
 
     /// A copy of a Java program's client under another name, and that program.
     pub fn instance_of(&self, of: &str, name: &str) -> Check<(Client, JavaProgram)> {
         let client = &self.experiment().clients[self.client_named(of)?];
-        let program = self.experiment().java_program(of).ok_or_else(|| message!("control-not-java", name = of))?;
+        let program = self
+            .experiment()
+            .java_program(of)
+            .ok_or_else(|| message!("control-not-java", name = of))?;
         let client = Client { name: name.to_owned(), kind: client.kind, config: self.experiment().java_config(of) };
         Ok((client, JavaProgram { producer: None, ..program.clone() }))
     }
 
     /// `None` unless the client runs the program of an added share consumer.
     pub fn acknowledgement_of(&self, name: &str) -> Option<Acknowledgement> {
-        self.experiment().client(name).filter(|client| client.kind == ClientKind::ShareConsumer)?;
+        self.experiment()
+            .client(name)
+            .filter(|client| client.kind == ClientKind::ShareConsumer)?;
         let program = self.experiment().program_of(name)?;
         let topics = program.topics();
-        Acknowledgement::ALL.iter().copied().find(|known| is_unedited(program, &known.source(&topics)))
+        Acknowledgement::ALL
+            .iter()
+            .copied()
+            .find(|known| is_unedited(program, &known.source(&topics)))
     }
 
     /// Where the cluster stores this key. `None` if a node reads it only when it starts.
@@ -192,15 +227,29 @@ impl Scenario {
     /// Checks a setting of a Java program's client, together with those that the program is known to give it.
     pub fn check_java_setting(&self, Setting { client: name, key, value }: &Setting) -> Result<(), InvalidConfig> {
         // Only the program can load a plugin.
-        let names_class = |key: &str| ["serializer", ".class", ".classes"].iter().any(|suffix| key.ends_with(suffix));
-        let index = self.client_named(name).ok().filter(|index| self.programs.is_started_by_program(*index));
-        let client = index.filter(|_| !names_class(key)).and_then(|index| self.programs.client_to_start(index));
+        let names_class = |key: &str| {
+            ["serializer", ".class", ".classes"]
+                .iter()
+                .any(|suffix| key.ends_with(suffix))
+        };
+        let index = self
+            .client_named(name)
+            .ok()
+            .filter(|index| self.programs.is_started_by_program(*index));
+        let client = index
+            .filter(|_| !names_class(key))
+            .and_then(|index| self.programs.client_to_start(index));
         let Some(mut client) = client else { return Ok(()) };
         // A declared `config` may be for several clients, and may leave the group to the code.
         let known = client.kind.known_keys();
-        client.config.retain(|key, _| !names_class(key) && known.iter().any(|known| known.name == key));
+        client
+            .config
+            .retain(|key, _| !names_class(key) && known.iter().any(|known| known.name == key));
         if client.kind.is_consumer() {
-            client.config.entry("group.id".to_owned()).or_insert_with(|| name.clone());
+            client
+                .config
+                .entry("group.id".to_owned())
+                .or_insert_with(|| name.clone());
         }
         client.config.insert(key.clone(), value.clone());
         self.experiment().simulated_client_config(&client).map(drop)
@@ -210,7 +259,10 @@ impl Scenario {
     pub fn config_with(&self, setting: &Setting) -> Result<(ProcessId, BTreeMap<String, String>), InvalidConfig> {
         let bad = |why| InvalidConfig::new(&setting.client, why);
         // Until its program creates it, a client's process is a placeholder that accepts anything.
-        if self.client_named(&setting.client).is_ok_and(|index| !self.programs.has_been_created(index)) {
+        if self
+            .client_named(&setting.client)
+            .is_ok_and(|index| !self.programs.has_been_created(index))
+        {
             self.check_java_setting(setting)?;
         }
         let clients = self.experiment().clients.iter().zip(self.cluster.clients());
@@ -231,7 +283,9 @@ impl Scenario {
     pub fn set(&mut self, at: Instant, setting: &Setting, because: Option<EventId>) {
         let Ok((process, keys)) = self.config_with(setting) else { return };
         let command = Command::Configure { set: format!("{}={}", setting.key, setting.value), keys };
-        self.cluster.world.command(at, process, CallId::NONE, command, because.map(Causes::from));
+        self.cluster
+            .world
+            .command(at, process, CallId::NONE, command, because.map(Causes::from));
         let is_deferred = START_KEYS.contains(&setting.key.as_str());
         let settings = if is_deferred { &mut self.deferred } else { Arc::make_mut(&mut self.settings) };
         settings.retain(|old| old.client != setting.client || old.key != setting.key);

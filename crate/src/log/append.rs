@@ -344,7 +344,9 @@ impl Log {
                 max: self.config.segment_bytes,
             });
         }
-        let rolled = self.maybe_roll(disk, first_offset, summary, now_ms)?.then_some(first_offset);
+        let rolled = self
+            .maybe_roll(disk, first_offset, summary, now_ms)?
+            .then_some(first_offset);
         if batch.has_producer_id() && origin == Origin::Client {
             if let Some(original) = self.producers.find_duplicate(batch) {
                 return Ok(Appended {
@@ -395,8 +397,11 @@ impl Log {
             return Err(AppendError::BaseOffset { topic_partition: self.name().to_owned(), base_offset: first_offset });
         }
         let summary = BatchSummary::of(batch);
-        self.leader_epochs.assign(disk, batch.partition_leader_epoch(), first_offset)?;
-        let rolled = self.maybe_roll(disk, first_offset, summary, now_ms)?.then_some(first_offset);
+        self.leader_epochs
+            .assign(disk, batch.partition_leader_epoch(), first_offset)?;
+        let rolled = self
+            .maybe_roll(disk, first_offset, summary, now_ms)?
+            .then_some(first_offset);
         self.append_bytes(disk, AppendedBytes::Parts(&[batch.bytes()]), &[summary])?;
         let aborted = self.producers.replay(batch);
         self.index_abort(disk, aborted)?;

@@ -28,7 +28,9 @@ impl Log {
         let start = self.offset_metadata(disk, offset)?;
         let Some(segment) = self.segments.get(&start.segment_base_offset) else { return Ok(None) };
         let mut scan = segment.scan(start.position);
-        let first = scan.next_whole(disk)?.filter(|first| first.header().last_offset() < upper_bound);
+        let first = scan
+            .next_whole(disk)?
+            .filter(|first| first.header().last_offset() < upper_bound);
         Ok(first.map(|first| BatchReader {
             log: self,
             disk,
@@ -48,7 +50,9 @@ impl BatchReader<'_> {
 
     /// Whether the first batch alone exceeds the size limit.
     pub fn is_oversized(&self) -> bool {
-        self.batches.first().is_some_and(|first| first.position + first.size > self.end_position)
+        self.batches
+            .first()
+            .is_some_and(|first| first.position + first.size > self.end_position)
     }
 
     fn last_offset(&self) -> i64 {
@@ -70,35 +74,55 @@ impl BatchReader<'_> {
             };
             self.batches.push(next);
         }
-        self.overlapping(offset, offset).first().map_or(offset, |batch| batch.header().last_offset())
+        self.overlapping(offset, offset)
+            .first()
+            .map_or(offset, |batch| batch.header().last_offset())
     }
 
     /// Of the batches read so far, those with offsets in `first..=last`.
     fn overlapping(&self, first: i64, last: i64) -> &[Found] {
-        let from = self.batches.partition_point(|batch| batch.header().last_offset() < first);
-        let to = self.batches.partition_point(|batch| batch.header().base_offset() <= last);
+        let from = self
+            .batches
+            .partition_point(|batch| batch.header().last_offset() < first);
+        let to = self
+            .batches
+            .partition_point(|batch| batch.header().base_offset() <= last);
         self.batches.get(from..to).unwrap_or_default()
     }
 
     pub fn base_offsets(&self, first: i64, last: i64) -> impl Iterator<Item = i64> {
-        self.overlapping(first, last).iter().map(|batch| batch.header().base_offset())
+        self.overlapping(first, last)
+            .iter()
+            .map(|batch| batch.header().base_offset())
     }
 
     /// The first and last offset of each aborted batch that was read. Markers are not among them.
     pub fn aborted(&self) -> Result<Vec<(i64, i64)>, LogError> {
-        let transactions = self.log.aborted_transactions(self.disk, self.base_offset(), self.last_offset() + 1)?;
-        let headers = self.batches.iter().map(Found::header).filter(|header| header.is_transactional_data());
+        let transactions = self
+            .log
+            .aborted_transactions(self.disk, self.base_offset(), self.last_offset() + 1)?;
+        let headers = self
+            .batches
+            .iter()
+            .map(Found::header)
+            .filter(|header| header.is_transactional_data());
         let aborted = headers.filter(|header| {
-            let mut own = transactions.iter().filter(|txn| txn.producer_id == header.producer_id());
+            let mut own = transactions
+                .iter()
+                .filter(|txn| txn.producer_id == header.producer_id());
             own.any(|txn| (txn.first_offset..txn.last_offset).contains(&header.base_offset()))
         });
-        Ok(aborted.map(|header| (header.base_offset(), header.last_offset())).collect())
+        Ok(aborted
+            .map(|header| (header.base_offset(), header.last_offset()))
+            .collect())
     }
 
     /// The batches with offsets in `first..=last`, as a range of their file.
     pub fn slice(&self, first: i64, last: i64) -> Result<Slice, LogError> {
         let batches = self.overlapping(first, last);
         let Some((from, to)) = batches.first().zip(batches.last()) else { return Ok(Slice::default()) };
-        Ok(self.disk.slice(self.file, from.position, to.position + to.size - from.position)?)
+        Ok(self
+            .disk
+            .slice(self.file, from.position, to.position + to.size - from.position)?)
     }
 }

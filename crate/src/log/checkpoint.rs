@@ -45,7 +45,10 @@ pub fn read_offset_checkpoint(
 ) -> Result<BTreeMap<(String, i32), i64>, CheckpointError> {
     let entries = read_entries(disk, path, "topic partition offset", |words| match words {
         [topic, partition, offset] => {
-            let offset = offset.parse().ok().filter(|offset| (-1..=super::file_names::OFFSET_MAX).contains(offset))?;
+            let offset = offset
+                .parse()
+                .ok()
+                .filter(|offset| (-1..=super::file_names::OFFSET_MAX).contains(offset))?;
             Some(((topic.to_string(), partition.parse().ok()?), offset))
         }
         _ => None,
@@ -63,7 +66,11 @@ pub fn write_offset_checkpoint(
 }
 
 pub(crate) fn encode_offset_checkpoint(offsets: &BTreeMap<(String, i32), i64>) -> Vec<u8> {
-    encode_entries(offsets.iter().map(|((topic, partition), offset)| format!("{topic} {partition} {offset}")))
+    encode_entries(
+        offsets
+            .iter()
+            .map(|((topic, partition), offset)| format!("{topic} {partition} {offset}")),
+    )
 }
 
 /// Reads all entries, passing each line's fields to `parse`. Empty if the file does not exist.
@@ -87,7 +94,10 @@ pub(super) fn read_entries<T>(
     if lines.next() != Some("0") {
         return Err(malformed(0, "version 0"));
     }
-    let count: usize = lines.next().and_then(|line| line.parse().ok()).ok_or(malformed(1, "the number of entries"))?;
+    let count: usize = lines
+        .next()
+        .and_then(|line| line.parse().ok())
+        .ok_or(malformed(1, "the number of entries"))?;
     let mut entries = Vec::new();
     for (i, line) in lines.enumerate() {
         let words: Vec<&str> = line.split_whitespace().collect();

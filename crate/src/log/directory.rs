@@ -54,7 +54,10 @@ fn read_optional(disk: &mut dyn Disk, path: &str) -> Result<Option<String>, Dire
 /// The value of `key` in lines `key<separator>value`; comments start with `#`.
 fn value_of<'a>(text: &'a str, separator: char, key: &str) -> Option<&'a str> {
     let lines = text.lines().filter(|line| !line.starts_with('#'));
-    lines.filter_map(|line| line.split_once(separator)).find(|(k, _)| k.trim() == key).map(|(_, v)| v.trim())
+    lines
+        .filter_map(|line| line.split_once(separator))
+        .find(|(k, _)| k.trim() == key)
+        .map(|(_, v)| v.trim())
 }
 
 /// `meta.properties`, version 1 (MetaProperties). Ids are Kafka's 22-character text of a UUID.
@@ -162,7 +165,10 @@ impl PathContents {
             return PathContents::File;
         }
         let is_ours = |name: &String| {
-            is_log_file(name) || [PARTITION_METADATA, LEADER_EPOCH_CHECKPOINT].iter().any(|file| name.starts_with(file))
+            is_log_file(name)
+                || [PARTITION_METADATA, LEADER_EPOCH_CHECKPOINT]
+                    .iter()
+                    .any(|file| name.starts_with(file))
         };
         match disk.list(path) {
             Ok(names) if names.is_empty() => PathContents::Empty,
@@ -251,7 +257,8 @@ mod tests {
     #[test]
     fn malformed_meta_properties_report_the_expected_value() {
         let mut disk = MemoryDisk::new();
-        disk.replace("meta.properties", b"version=1\ncluster.id=x\nnode.id=one\ndirectory.id=y\n").unwrap();
+        disk.replace("meta.properties", b"version=1\ncluster.id=x\nnode.id=one\ndirectory.id=y\n")
+            .unwrap();
         let error = MetaProperties::read(&mut disk, "").unwrap_err();
         assert_eq!(error.to_string(), "meta.properties: expected node.id=<a number>");
     }
@@ -273,7 +280,8 @@ mod tests {
         assert_eq!(PartitionMetadata::read(&mut disk, "t-0"), Ok(Some(metadata)));
         assert_eq!(PartitionMetadata::read(&mut disk, "t-1"), Ok(None));
         // A truncated id must be an error. Read as another topic's id, it would make the directory a stray.
-        disk.replace("t-0/partition.metadata", b"version: 0\ntopic_id: J8aAPcfL").unwrap();
+        disk.replace("t-0/partition.metadata", b"version: 0\ntopic_id: J8aAPcfL")
+            .unwrap();
         assert!(matches!(PartitionMetadata::read(&mut disk, "t-0"), Err(DirectoryError::Malformed { .. })));
     }
 }

@@ -46,11 +46,16 @@ impl LeaderEpochs {
     /// Records that `epoch` starts at `start_offset`, unless it is already the latest epoch and starts no later.
     /// Removes conflicting entries.
     pub(super) fn assign(&mut self, disk: &mut dyn Disk, epoch: i32, start_offset: i64) -> Result<(), DiskError> {
-        let known = self.latest().is_some_and(|last| last.epoch == epoch && last.start_offset <= start_offset);
+        let known = self
+            .latest()
+            .is_some_and(|last| last.epoch == epoch && last.start_offset <= start_offset);
         if known || epoch < 0 || start_offset < 0 {
             return Ok(());
         }
-        while self.latest().is_some_and(|last| last.epoch >= epoch || last.start_offset >= start_offset) {
+        while self
+            .latest()
+            .is_some_and(|last| last.epoch >= epoch || last.start_offset >= start_offset)
+        {
             self.entries.pop();
         }
         self.entries.push(EpochEntry { epoch, start_offset });
@@ -78,7 +83,9 @@ impl LeaderEpochs {
 
     /// Removes the epochs that end before the new log start offset, and moves the first remaining epoch's start to it.
     pub(super) fn truncate_from_start(&mut self, disk: &mut dyn Disk, start_offset: i64) -> Result<(), DiskError> {
-        let before = self.entries.partition_point(|entry| entry.start_offset <= start_offset);
+        let before = self
+            .entries
+            .partition_point(|entry| entry.start_offset <= start_offset);
         let unchanged = before == 0 || (before == 1 && self.entries[0].start_offset == start_offset);
         if unchanged {
             return Ok(());
@@ -125,7 +132,11 @@ impl LeaderEpochs {
     }
 
     fn encode(&self) -> Vec<u8> {
-        encode_entries(self.entries.iter().map(|entry| format!("{} {}", entry.epoch, entry.start_offset)))
+        encode_entries(
+            self.entries
+                .iter()
+                .map(|entry| format!("{} {}", entry.epoch, entry.start_offset)),
+        )
     }
 }
 
@@ -150,14 +161,22 @@ mod tests {
     }
 
     fn pairs(epochs: &LeaderEpochs) -> Vec<(i32, i64)> {
-        epochs.entries().iter().map(|entry| (entry.epoch, entry.start_offset)).collect()
+        epochs
+            .entries()
+            .iter()
+            .map(|entry| (entry.epoch, entry.start_offset))
+            .collect()
     }
 
     #[test]
     fn an_epoch_ends_where_the_next_known_one_begins() {
         let mut disk = MemoryDisk::new();
         let epochs = epochs(&mut disk, &[(2, 6), (3, 10), (5, 20)]);
-        let end = |epoch| epochs.end_offset_for(epoch, 35).map(|end| (end.epoch, end.end_offset));
+        let end = |epoch| {
+            epochs
+                .end_offset_for(epoch, 35)
+                .map(|end| (end.epoch, end.end_offset))
+        };
         assert_eq!(end(5), Some((5, 35)));
         assert_eq!(end(6), None);
         assert_eq!(end(1), Some((1, 6)));

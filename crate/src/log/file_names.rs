@@ -53,7 +53,9 @@ pub fn log_name(directory: &str) -> &str {
 pub fn log_directory_put_aside(topic: &str, partition: i32, id: [u8; 16], suffix: &str) -> String {
     let id: String = id.iter().map(|byte| format!("{byte:02x}")).collect();
     let rest = format!("-{partition}.{id}{suffix}");
-    let topic = topic.get(..topic.len().min(NAME_BYTES_MAX - rest.len().min(NAME_BYTES_MAX))).unwrap_or(topic);
+    let topic = topic
+        .get(..topic.len().min(NAME_BYTES_MAX - rest.len().min(NAME_BYTES_MAX)))
+        .unwrap_or(topic);
     format!("{topic}{rest}")
 }
 
@@ -66,20 +68,26 @@ pub fn parse_log_directory_name(name: &str) -> Option<(&str, i32)> {
 
 /// Whether [`log_directory_put_aside`] can give this name with this suffix.
 pub(crate) fn has_unique_suffix(name: &str, suffix: &str) -> bool {
-    name.strip_suffix(suffix).and_then(|name| name.rsplit_once('.')).is_some_and(|(log, id)| {
-        let is_id = id.len() == 32 && id.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
-        is_id && parse_log_directory_name(log).is_some()
-    })
+    name.strip_suffix(suffix)
+        .and_then(|name| name.rsplit_once('.'))
+        .is_some_and(|(log, id)| {
+            let is_id = id.len() == 32 && id.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
+            is_id && parse_log_directory_name(log).is_some()
+        })
 }
 
 /// Whether this is the name of a segment's file or a producer snapshot, at any stage of compaction or deletion.
 pub(super) fn is_log_file(mut name: &str) -> bool {
-    while let Some(rest) =
-        [CLEANED_SUFFIX, SWAP_SUFFIX, DELETED_SUFFIX].iter().find_map(|stage| name.strip_suffix(stage))
+    while let Some(rest) = [CLEANED_SUFFIX, SWAP_SUFFIX, DELETED_SUFFIX]
+        .iter()
+        .find_map(|stage| name.strip_suffix(stage))
     {
         name = rest;
     }
-    SEGMENT_SUFFIXES.iter().chain(&[SNAPSHOT_SUFFIX]).any(|suffix| offset_of(name, suffix).is_some())
+    SEGMENT_SUFFIXES
+        .iter()
+        .chain(&[SNAPSHOT_SUFFIX])
+        .any(|suffix| offset_of(name, suffix).is_some())
 }
 
 #[cfg(test)]

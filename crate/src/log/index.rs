@@ -54,7 +54,9 @@ impl<E: Entry<BYTES>, const BYTES: usize> Index<E, BYTES> {
 
     /// Drops entries at or after `offset`.
     pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64) -> Result<(), DiskError> {
-        let kept = self.file.partition_point(disk, |entry| self.decode(entry).offset() < offset)?;
+        let kept = self
+            .file
+            .partition_point(disk, |entry| self.decode(entry).offset() < offset)?;
         self.file.truncate(disk, kept)?;
         self.last = self.entry_before(disk, kept)?;
         self.preallocate(disk)
@@ -153,7 +155,11 @@ impl OffsetIndex {
         if self.file.entries() == 0 || offset >= self.last.offset {
             return Ok(self.last);
         }
-        self.entry_before(disk, self.file.partition_point(disk, |entry| self.decode(entry).offset <= offset)?)
+        self.entry_before(
+            disk,
+            self.file
+                .partition_point(disk, |entry| self.decode(entry).offset <= offset)?,
+        )
     }
 
     /// The offset of the first entry at or after a file position.
@@ -161,12 +167,17 @@ impl OffsetIndex {
         if self.file.entries() == 0 || position > self.last.position {
             return Ok(None);
         }
-        let slot = match self.file.partition_point(disk, |entry| self.decode(entry).position < position)? {
+        let slot = match self
+            .file
+            .partition_point(disk, |entry| self.decode(entry).position < position)?
+        {
             // Kafka's binary search skips an exact match in the first entry, which shows in Fetch responses.
             0 => u64::from(self.decode(self.file.entry(disk, 0)?).position == position),
             slot => slot,
         };
-        (slot < self.file.entries()).then(|| Ok(self.decode(self.file.entry(disk, slot)?).offset)).transpose()
+        (slot < self.file.entries())
+            .then(|| Ok(self.decode(self.file.entry(disk, slot)?).offset))
+            .transpose()
     }
 }
 
@@ -222,10 +233,17 @@ impl TimeIndex {
 
     /// The last entry whose timestamp is at most `timestamp`, or (−1, base offset).
     pub fn lookup(&self, disk: &dyn Disk, timestamp: i64) -> Result<TimestampOffset, DiskError> {
-        self.entry_before(disk, self.file.partition_point(disk, |entry| self.decode(entry).timestamp <= timestamp)?)
+        self.entry_before(
+            disk,
+            self.file
+                .partition_point(disk, |entry| self.decode(entry).timestamp <= timestamp)?,
+        )
     }
 }
 
 fn relative(base_offset: i64, offset: i64) -> Option<i32> {
-    offset.checked_sub(base_offset).and_then(|delta| i32::try_from(delta).ok()).filter(|delta| *delta >= 0)
+    offset
+        .checked_sub(base_offset)
+        .and_then(|delta| i32::try_from(delta).ok())
+        .filter(|delta| *delta >= 0)
 }

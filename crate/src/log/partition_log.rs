@@ -119,7 +119,9 @@ impl Log {
     pub fn create(disk: &mut dyn Disk, directory: &str, config: LogConfig, now_ms: i64) -> Result<Log, LogError> {
         if !disk.list(directory)?.is_empty() {
             let options = OpenOptions { clean_shutdown: true, recovery_point: 0, log_start_offset: 0, now_ms };
-            return Log::open(disk, directory, config, options)?.run(disk).map(|(log, _)| log);
+            return Log::open(disk, directory, config, options)?
+                .run(disk)
+                .map(|(log, _)| log);
         }
         let mut segment = Segment::create_new(disk, directory, 0, &config, now_ms)?;
         segment.become_active(disk)?;
@@ -196,7 +198,9 @@ impl Log {
     /// Bytes of the active segment after its last whole batch. The next append replaces them.
     #[cfg(not(target_arch = "wasm32"))]
     pub(crate) fn torn_bytes(&self) -> u64 {
-        self.segments.last_key_value().map_or(0, |(_, segment)| segment.torn_bytes)
+        self.segments
+            .last_key_value()
+            .map_or(0, |(_, segment)| segment.torn_bytes)
     }
 
     /// All offsets below the recovery point are flushed.
@@ -238,7 +242,11 @@ impl Log {
     /// The segment and file position of an offset between the log start offset and the log end offset, inclusive.
     pub fn offset_metadata(&self, disk: &dyn Disk, offset: i64) -> Result<OffsetMetadata, LogError> {
         if offset < self.log_end_offset {
-            let from = self.segments.range(..=offset).next_back().map_or(offset, |(base, _)| *base);
+            let from = self
+                .segments
+                .range(..=offset)
+                .next_back()
+                .map_or(offset, |(base, _)| *base);
             for (base, segment) in self.segments.range(from..) {
                 if let Some(found) = segment.find(disk, offset)? {
                     return Ok(OffsetMetadata { offset, segment_base_offset: *base, position: found.position });
@@ -281,7 +289,9 @@ impl Log {
         let (segment_ms, cleanup) = (self.config.segment_ms, &self.cleanup);
         let jitter_ms = match u64::try_from(cleanup.segment_jitter_ms.min(segment_ms)) {
             Ok(0) | Err(_) => 0,
-            Ok(bound) => Rng::new((segment.created_ms ^ segment.base_offset) as u64).fork(self.name()).below(bound),
+            Ok(bound) => Rng::new((segment.created_ms ^ segment.base_offset) as u64)
+                .fork(self.name())
+                .below(bound),
         };
         let limit_ms = if cleanup.compact { segment_ms.min(cleanup.max_compaction_lag_ms) } else { segment_ms };
         limit_ms - jitter_ms as i64
@@ -301,11 +311,18 @@ impl Log {
     /// The files that must reach stable storage before the recovery point may be `up_to`; then call
     /// [`Log::mark_flushed`]. After a roll Kafka flushes up to the new segment's base.
     pub fn files_to_flush(&self, up_to: i64) -> Vec<FileId> {
-        let from = self.segments.range(..=self.recovery_point).next_back().map_or(0, |(base, _)| *base);
+        let from = self
+            .segments
+            .range(..=self.recovery_point)
+            .next_back()
+            .map_or(0, |(base, _)| *base);
         if from >= up_to {
             return Vec::new();
         }
-        self.segments.range(from..up_to).flat_map(|(_, segment)| segment.files()).collect()
+        self.segments
+            .range(from..up_to)
+            .flat_map(|(_, segment)| segment.files())
+            .collect()
     }
 
     /// [`Log::files_to_flush`] for the whole log. Always includes the active segment's file.
@@ -362,7 +379,9 @@ impl Log {
     }
 
     pub(super) fn remove_segment(&mut self, disk: &mut dyn Disk, base_offset: i64) -> Result<(), DiskError> {
-        self.segments.remove(&base_offset).map_or(Ok(()), |segment| segment.discard(disk, &self.directory))
+        self.segments
+            .remove(&base_offset)
+            .map_or(Ok(()), |segment| segment.discard(disk, &self.directory))
     }
 
     /// Removes all batches whose last offset is at or above `offset`. Returns false if there are none.
@@ -441,8 +460,13 @@ impl Log {
     fn rebuild_producers(&mut self, disk: &mut dyn Disk, now_ms: i64) -> Result<(), LogError> {
         let (start, end) = (self.log_start_offset, self.log_end_offset);
         let expiration_ms = self.config.producer_id_expiration_ms;
-        self.producers.truncate_and_reload(disk, &self.directory, start, end, now_ms, expiration_ms)?;
-        let from = self.segments.range(..=self.producers.end_offset).next_back().map_or(0, |(base, _)| *base);
+        self.producers
+            .truncate_and_reload(disk, &self.directory, start, end, now_ms, expiration_ms)?;
+        let from = self
+            .segments
+            .range(..=self.producers.end_offset)
+            .next_back()
+            .map_or(0, |(base, _)| *base);
         for (_, segment) in self.segments.range(from..) {
             let indexed = segment.offset_index.lookup(disk, self.producers.end_offset)?;
             let mut scan = segment.scan_all(indexed.position);
@@ -485,7 +509,11 @@ impl Log {
     pub(crate) fn close_deferred(mut self, disk: &mut dyn Disk) -> Result<i64, DiskError> {
         self.cancel_cleaning(disk)?;
         self.producers.take_snapshot(disk, &self.directory, true)?;
-        let unflushed = self.segments.range(..=self.recovery_point).next_back().map_or(0, |(base, _)| *base);
+        let unflushed = self
+            .segments
+            .range(..=self.recovery_point)
+            .next_back()
+            .map_or(0, |(base, _)| *base);
         for (base, segment) in &mut self.segments {
             segment.become_inactive(disk)?;
             if *base >= unflushed {

@@ -116,7 +116,8 @@ impl ProducerStates {
     }
 
     pub(crate) fn on_high_watermark(&mut self, high_watermark: i64) {
-        self.unreplicated.retain(|_, marker_offset| *marker_offset >= high_watermark);
+        self.unreplicated
+            .retain(|_, marker_offset| *marker_offset >= high_watermark);
     }
 
     /// Forgets the producers that have no open transaction and have been idle for `expiration_ms`.
@@ -135,7 +136,9 @@ impl ProducerStates {
 
     /// The retained batch with the same producer epoch and sequence range, if any.
     pub(crate) fn find_duplicate<T: AsRef<[u8]>>(&self, batch: &Batch<T>) -> Option<BatchMetadata> {
-        let state = self.get(batch.producer_id()).filter(|state| state.producer_epoch == batch.producer_epoch())?;
+        let state = self
+            .get(batch.producer_id())
+            .filter(|state| state.producer_epoch == batch.producer_epoch())?;
         let (first, last) = (batch.base_sequence(), batch.last_sequence());
         state
             .batches
@@ -181,7 +184,9 @@ impl ProducerStates {
         let producer_id = batch.producer_id();
         // Compaction can leave a control batch without its record.
         let marker = if batch.is_control_batch() { Some(EndTransactionMarker::of(batch)?) } else { None };
-        let state = Arc::make_mut(&mut self.producers).entry(producer_id).or_insert_with(ProducerState::empty);
+        let state = Arc::make_mut(&mut self.producers)
+            .entry(producer_id)
+            .or_insert_with(ProducerState::empty);
         state.set_epoch(batch.producer_epoch());
         state.last_timestamp = timestamp;
         if let Some(marker) = marker {

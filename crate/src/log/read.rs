@@ -92,7 +92,11 @@ impl Log {
         }
         // Most reads are bounded by the log end offset, whose position needs no index lookup.
         let bound = if upper_bound >= end.offset { end } else { self.offset_metadata(disk, upper_bound)? };
-        let from = self.segments.range(..=offset).next_back().map_or(offset, |(base, _)| *base);
+        let from = self
+            .segments
+            .range(..=offset)
+            .next_back()
+            .map_or(offset, |(base, _)| *base);
         for (base, segment) in self.segments.range(from..) {
             let Some(found) = segment.find(disk, offset)? else { continue };
             let fetch_offset = OffsetMetadata { offset, segment_base_offset: *base, position: found.position };
@@ -116,9 +120,15 @@ impl Log {
     ) -> Result<Option<TimestampAndOffset>, ReadError> {
         // A segment's largest timestamp may belong to a deleted record or an empty batch, so later segments are
         // searched too.
-        for segment in self.segments.values().filter(|segment| segment.max_timestamp_so_far.timestamp >= timestamp) {
+        for segment in self
+            .segments
+            .values()
+            .filter(|segment| segment.max_timestamp_so_far.timestamp >= timestamp)
+        {
             let indexed = segment.time_index.lookup(disk, timestamp)?;
-            let start = segment.offset_index.lookup(disk, indexed.offset.max(self.log_start_offset))?;
+            let start = segment
+                .offset_index
+                .lookup(disk, indexed.offset.max(self.log_start_offset))?;
             let at_least = |found: i64, offset: i64| found >= timestamp && offset >= self.log_start_offset;
             if let Some(found) = first_record(disk, segment, start.position, timestamp, at_least)? {
                 return Ok(Some(found));
@@ -133,8 +143,9 @@ impl Log {
         for segment in self.segments.values().rev() {
             let to_match = largest.map_or(0, |record| record.timestamp);
             if segment.max_timestamp_so_far.timestamp >= to_match {
-                largest =
-                    max_timestamp_record(disk, segment)?.filter(|record| record.timestamp >= to_match).or(largest);
+                largest = max_timestamp_record(disk, segment)?
+                    .filter(|record| record.timestamp >= to_match)
+                    .or(largest);
             }
         }
         Ok(largest)

@@ -156,9 +156,14 @@ impl Recovery {
             None
         } else {
             let containing = segments.range(..=point).next_back();
-            containing.or_else(|| segments.first_key_value()).map(|(base, _)| *base)
+            containing
+                .or_else(|| segments.first_key_value())
+                .map(|(base, _)| *base)
         };
-        for segment in segments.range(..crashed.unwrap_or(i64::MAX)).map(|(_, segment)| segment) {
+        for segment in segments
+            .range(..crashed.unwrap_or(i64::MAX))
+            .map(|(_, segment)| segment)
+        {
             if !segment.has_sane_indexes(disk)? {
                 return Ok(Some(segment.base_offset));
             }
@@ -170,7 +175,8 @@ impl Recovery {
         let (log, options) = (&mut self.log, &self.options);
         let start = log.log_start_offset;
         let expiration_ms = log.config.producer_id_expiration_ms;
-        log.producers.truncate_and_reload(disk, &log.directory, start, until, options.now_ms, expiration_ms)?;
+        log.producers
+            .truncate_and_reload(disk, &log.directory, start, until, options.now_ms, expiration_ms)?;
         self.phase = Phase::Producers { until, scan: None, then };
         Ok(())
     }
@@ -227,7 +233,12 @@ impl Recovery {
     fn step_segment(&mut self, disk: &mut dyn Disk, left: &mut u32) -> Result<(), LogError> {
         let Phase::Segment { base_offset, scan, next_offset } = &mut self.phase else { return Ok(()) };
         let base_offset = *base_offset;
-        let next_segment = self.log.segments.range(base_offset + 1..).next().map_or(i64::MAX, |(base, _)| *base);
+        let next_segment = self
+            .log
+            .segments
+            .range(base_offset + 1..)
+            .next()
+            .map_or(i64::MAX, |(base, _)| *base);
         while *left > 0 {
             let position = scan.position();
             let found = match scan.next(disk)? {
@@ -256,7 +267,9 @@ impl Recovery {
             *next_offset = batch.next_offset();
             let Some(segment) = self.log.segments.get_mut(&base_offset) else { break };
             segment.index(&self.log.config, position, BatchSummary::of(&batch));
-            self.log.leader_epochs.recover(disk, batch.partition_leader_epoch(), batch.base_offset())?;
+            self.log
+                .leader_epochs
+                .recover(disk, batch.partition_leader_epoch(), batch.base_offset())?;
             if let Some(aborted) = self.log.producers.replay(&batch) {
                 segment.txn_index.append(disk, aborted)?;
             }
@@ -284,7 +297,10 @@ impl Recovery {
             }
             _ => i64::MAX,
         };
-        let next = later.first().copied().filter(|next| !is_torn && *next <= contiguous_until);
+        let next = later
+            .first()
+            .copied()
+            .filter(|next| !is_torn && *next <= contiguous_until);
         // Later segments go first: after a second crash, only the torn tail would show that they must.
         for base in later.into_iter().rev().filter(|_| next.is_none()) {
             self.loaded.truncated_bytes += log.segments.get(&base).map_or(0, |segment| segment.size);
@@ -333,7 +349,8 @@ impl Recovery {
         log.recovery_point = if options.clean_shutdown { end } else { options.recovery_point.min(end) };
         // The epoch checkpoint may have been flushed while the batches of its last epochs were lost.
         log.leader_epochs.truncate_from_end(disk, end)?;
-        log.leader_epochs.truncate_from_start(disk, options.log_start_offset)?;
+        log.leader_epochs
+            .truncate_from_start(disk, options.log_start_offset)?;
         let bases: Vec<i64> = log.segments.keys().copied().collect();
         debug_assert!(log.log_start_offset <= end && log.recovery_point <= end);
         snapshot::remove_stray(disk, &log.directory, &bases)?;
@@ -344,7 +361,11 @@ impl Recovery {
 impl Log {
     /// A scan from the index entry for `offset`, or from the first segment if `offset` is below it.
     fn scan_from(&self, disk: &dyn Disk, offset: i64) -> Result<Option<(i64, Scan)>, LogError> {
-        let containing = self.segments.range(..=offset).next_back().or_else(|| self.segments.first_key_value());
+        let containing = self
+            .segments
+            .range(..=offset)
+            .next_back()
+            .or_else(|| self.segments.first_key_value());
         let Some((base, segment)) = containing else { return Ok(None) };
         let indexed = segment.offset_index.lookup(disk, offset)?;
         Ok(Some((*base, segment.scan_all(indexed.position))))
@@ -375,8 +396,9 @@ fn load_segments(
         }
     }
     for name in &names {
-        let base =
-            [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX].iter().find_map(|suffix| offset_of(name, suffix));
+        let base = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX]
+            .iter()
+            .find_map(|suffix| offset_of(name, suffix));
         if base.is_some_and(|base| !segments.contains_key(&base)) {
             disk.remove(&format!("{directory}/{name}"))?;
         }

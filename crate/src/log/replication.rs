@@ -70,20 +70,29 @@ impl Log {
             self.truncate_fully_and_start_at(disk, first_offset, now_ms)?;
         }
         for batch in &batches {
-            self.leader_epochs.assign(disk, batch.partition_leader_epoch(), batch.base_offset())?;
+            self.leader_epochs
+                .assign(disk, batch.partition_leader_epoch(), batch.base_offset())?;
         }
         let summaries: Vec<BatchSummary> = batches.iter().map(BatchSummary::of).collect();
         // As in Kafka, rolling is decided once for all batches, so segment boundaries can differ from the leader's.
         let combined = BatchSummary {
             last_offset,
-            max_timestamp: summaries.iter().map(|batch| batch.max_timestamp).max().unwrap_or(NO_TIMESTAMP),
+            max_timestamp: summaries
+                .iter()
+                .map(|batch| batch.max_timestamp)
+                .max()
+                .unwrap_or(NO_TIMESTAMP),
             size: summaries.iter().map(|batch| batch.size).sum(),
         };
         // The leader may have gaps from an earlier `cleanup.policy`. Between segments, recovery would take one for damage.
         let hides_gap = !self.config.compact && last_offset - self.log_end_offset <= i32::MAX.into();
         let base_offset = if hides_gap { self.log_end_offset } else { first_offset };
-        let rolled = self.maybe_roll(disk, base_offset, combined, now_ms)?.then_some(base_offset);
-        let bytes = records.get(..usize::try_from(combined.size).unwrap_or(usize::MAX)).unwrap_or(records);
+        let rolled = self
+            .maybe_roll(disk, base_offset, combined, now_ms)?
+            .then_some(base_offset);
+        let bytes = records
+            .get(..usize::try_from(combined.size).unwrap_or(usize::MAX))
+            .unwrap_or(records);
         self.append_bytes(disk, AppendedBytes::Parts(&[bytes]), &summaries)?;
         for batch in &batches {
             let aborted = self.producers.replay(batch);
@@ -140,13 +149,15 @@ mod tests {
     fn a_follower_keeps_its_leaders_offsets_and_epochs() {
         let mut disk = MemoryDisk::new();
         let mut log = log(&mut disk);
-        let replicated =
-            log.append_as_follower(&mut disk, &batches(&[(0, 0), (2, 0), (4, 3)]), 3, 0).expect("appended");
+        let replicated = log
+            .append_as_follower(&mut disk, &batches(&[(0, 0), (2, 0), (4, 3)]), 3, 0)
+            .expect("appended");
         assert_eq!((replicated.batches.len(), log.log_end_offset()), (3, 6));
         let epochs = [EpochEntry { epoch: 0, start_offset: 0 }, EpochEntry { epoch: 3, start_offset: 4 }];
         assert_eq!(log.leader_epochs().entries(), epochs);
         // Compaction leaves gaps between offsets.
-        log.append_as_follower(&mut disk, &batches(&[(9, 3)]), 3, 0).expect("appended");
+        log.append_as_follower(&mut disk, &batches(&[(9, 3)]), 3, 0)
+            .expect("appended");
         assert_eq!(log.log_end_offset(), 11);
     }
 
@@ -155,11 +166,13 @@ mod tests {
         let mut disk = MemoryDisk::new();
         let mut log = log(&mut disk);
         let records = batches(&[(0, 1), (2, 1)]);
-        let replicated =
-            log.append_as_follower(&mut disk, &records.slice(..records.len() - 1), 1, 0).expect("appended");
+        let replicated = log
+            .append_as_follower(&mut disk, &records.slice(..records.len() - 1), 1, 0)
+            .expect("appended");
         assert_eq!((replicated.batches.len(), log.log_end_offset()), (1, 2));
-        let replicated =
-            log.append_as_follower(&mut disk, &batches(&[(2, 1), (4, 2), (6, 1)]), 1, 0).expect("appended");
+        let replicated = log
+            .append_as_follower(&mut disk, &batches(&[(2, 1), (4, 2), (6, 1)]), 1, 0)
+            .expect("appended");
         assert_eq!((replicated.batches.len(), log.log_end_offset()), (1, 4));
     }
 
@@ -167,11 +180,15 @@ mod tests {
     fn only_an_empty_log_accepts_a_batch_that_starts_below_its_end_offset() {
         let mut disk = MemoryDisk::new();
         let mut log = log(&mut disk);
-        log.append_as_follower(&mut disk, &batches(&[(0, 0)]), 0, 0).expect("appended");
-        let error = log.append_as_follower(&mut disk, &batches(&[(1, 0)]), 0, 0).expect_err("out of order");
+        log.append_as_follower(&mut disk, &batches(&[(0, 0)]), 0, 0)
+            .expect("appended");
+        let error = log
+            .append_as_follower(&mut disk, &batches(&[(1, 0)]), 0, 0)
+            .expect_err("out of order");
         assert_eq!(error, ReplicationError::OutOfOrder { first_offset: 1, log_end_offset: 2 });
         log.truncate_fully_and_start_at(&mut disk, 11, 0).expect("truncated");
-        log.append_as_follower(&mut disk, &batches(&[(10, 0)]), 0, 0).expect("appended");
+        log.append_as_follower(&mut disk, &batches(&[(10, 0)]), 0, 0)
+            .expect("appended");
         assert_eq!((log.log_start_offset(), log.log_end_offset()), (10, 12));
     }
 
@@ -183,7 +200,9 @@ mod tests {
         if let Some(last) = records.last_mut() {
             *last ^= 1;
         }
-        let error = log.append_as_follower(&mut disk, &records.into(), 0, 0).expect_err("corrupt");
+        let error = log
+            .append_as_follower(&mut disk, &records.into(), 0, 0)
+            .expect_err("corrupt");
         assert_eq!((error, log.log_end_offset()), (ReplicationError::Corrupt, 0));
     }
 }

@@ -89,7 +89,10 @@ impl Log {
 
     /// This applies under every `cleanup.policy`. It finds the segment that was active when the log start offset passed it.
     fn is_before_start(&self, segment: &Segment) -> bool {
-        self.segments.range(segment.base_offset + 1..).next().is_some_and(|(next, _)| *next <= self.log_start_offset)
+        self.segments
+            .range(segment.base_offset + 1..)
+            .next()
+            .is_some_and(|(next, _)| *next <= self.log_start_offset)
     }
 
     /// The oldest segments, as far as they end at or below the high watermark. An empty active segment is not among them.
@@ -118,12 +121,15 @@ impl Log {
         if let Some(mut segment) = self.segments.remove(&base_offset) {
             segment.close(disk);
         }
-        SEGMENT_SUFFIXES.into_iter().try_for_each(|suffix| self.retire_file(disk, base_offset, suffix))
+        SEGMENT_SUFFIXES
+            .into_iter()
+            .try_for_each(|suffix| self.retire_file(disk, base_offset, suffix))
     }
 
     pub(super) fn retire_file(&mut self, disk: &mut dyn Disk, base_offset: i64, suffix: &str) -> Result<(), DiskError> {
         // If a power cut brings back the other files without the log, the next start removes them.
-        self.deleted_files.extend(mark_deleted(disk, &segment_file(&self.directory, base_offset, suffix))?);
+        self.deleted_files
+            .extend(mark_deleted(disk, &segment_file(&self.directory, base_offset, suffix))?);
         Ok(())
     }
 }

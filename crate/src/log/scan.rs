@@ -122,7 +122,9 @@ impl Scan {
     }
 
     fn bytes(&mut self, disk: &dyn Disk, position: u64, len: u64) -> Result<Bytes, LogError> {
-        let in_window = position.checked_sub(self.window_start).filter(|from| from + len <= self.window.len() as u64);
+        let in_window = position
+            .checked_sub(self.window_start)
+            .filter(|from| from + len <= self.window.len() as u64);
         if let Some(from) = in_window {
             return Ok(self.window.slice(from as usize..(from + len) as usize));
         }

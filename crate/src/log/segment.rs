@@ -157,7 +157,10 @@ impl Segment {
 
     /// Reads the first and the largest timestamp from the file. Appends keep them up to date afterwards.
     pub fn load_timestamps(&mut self, disk: &dyn Disk) -> Result<(), LogError> {
-        self.first_batch_timestamp = self.scan(0).next_whole(disk)?.map(|found| found.header().max_timestamp());
+        self.first_batch_timestamp = self
+            .scan(0)
+            .next_whole(disk)?
+            .map(|found| found.header().max_timestamp());
         self.max_timestamp_so_far = self.time_index.last();
         let indexed = self.offset_index.lookup(disk, self.max_timestamp_so_far.offset)?;
         let mut scan = self.scan(indexed.position);
@@ -205,7 +208,9 @@ impl Segment {
 
     /// The time from which retention and `min.compaction.lag.ms` count.
     pub fn largest_timestamp(&self) -> i64 {
-        Some(self.max_timestamp_so_far.timestamp).filter(|timestamp| *timestamp >= 0).unwrap_or(self.modified_ms)
+        Some(self.max_timestamp_so_far.timestamp)
+            .filter(|timestamp| *timestamp >= 0)
+            .unwrap_or(self.modified_ms)
     }
 
     /// Whether a new segment must be rolled before `batch` is appended.
@@ -240,7 +245,8 @@ impl Segment {
         for batch in batches {
             let position = self.size;
             self.size += batch.size;
-            self.recent.push(batch.last_offset, BatchLocation { position, size: batch.size });
+            self.recent
+                .push(batch.last_offset, BatchLocation { position, size: batch.size });
             self.index(config, position, *batch);
         }
         self.write_indexes(disk)
@@ -324,7 +330,10 @@ impl Segment {
                 scan.next_whole(disk)?
             }
         };
-        while next.as_ref().is_some_and(|found| found.header().last_offset() < offset) {
+        while next
+            .as_ref()
+            .is_some_and(|found| found.header().last_offset() < offset)
+        {
             next = scan.next_whole(disk)?;
         }
         Ok(next.map(|Found { position, size, .. }| BatchLocation { position, size }))

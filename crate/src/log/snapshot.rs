@@ -16,7 +16,11 @@ const ENTRY_BYTES: usize = 46;
 
 /// The offsets of the snapshots in a directory, ascending.
 pub(super) fn list(disk: &dyn Disk, directory: &str) -> Result<Vec<i64>, DiskError> {
-    Ok(disk.list(directory)?.iter().filter_map(|name| offset_of(name, SNAPSHOT_SUFFIX)).collect())
+    Ok(disk
+        .list(directory)?
+        .iter()
+        .filter_map(|name| offset_of(name, SNAPSHOT_SUFFIX))
+        .collect())
 }
 
 /// A snapshot that a power cut brings back is beyond the recovery point or before the log, so the next start removes it again.
@@ -28,7 +32,10 @@ pub(super) fn remove(disk: &mut dyn Disk, directory: &str, offset: i64) -> Resul
 /// segment's base offset (`removeStraySnapshots`).
 pub(super) fn remove_stray(disk: &mut dyn Disk, directory: &str, segment_bases: &[i64]) -> Result<(), DiskError> {
     let strays = list(disk, directory)?;
-    let strays: Vec<i64> = strays.into_iter().filter(|offset| !segment_bases.contains(offset)).collect();
+    let strays: Vec<i64> = strays
+        .into_iter()
+        .filter(|offset| !segment_bases.contains(offset))
+        .collect();
     for (i, &offset) in strays.iter().enumerate() {
         let newest = i + 1 == strays.len();
         if !newest || segment_bases.last().is_some_and(|last| offset < *last) {
@@ -54,7 +61,9 @@ impl ProducerStates {
         let bytes = encode(self);
         let file = disk.open(&path, true)?;
         // ext4 writes a file out when it is closed after a truncation, even if it was empty.
-        let emptied = disk.len(file).and_then(|len| if len > 0 { disk.set_len(file, 0) } else { Ok(()) });
+        let emptied = disk
+            .len(file)
+            .and_then(|len| if len > 0 { disk.set_len(file, 0) } else { Ok(()) });
         let written = emptied.and_then(|()| disk.append(file, &[&bytes]));
         let written = written.and_then(|()| if durable { disk.flush_deferred(file) } else { Ok(()) });
         disk.close(file);

@@ -87,11 +87,17 @@ impl TxnIndex {
         if self.last_offset.is_none_or(|last| last < offset) {
             return Ok(self.file.entries());
         }
-        self.file.partition_point(disk, |entry| AbortedTxn::decode(entry).last_offset < offset)
+        self.file
+            .partition_point(disk, |entry| AbortedTxn::decode(entry).last_offset < offset)
     }
 
     fn reload_last_offset(&mut self, disk: &dyn Disk) -> Result<(), DiskError> {
-        let last = self.file.entries().checked_sub(1).map(|slot| self.file.entry(disk, slot)).transpose()?;
+        let last = self
+            .file
+            .entries()
+            .checked_sub(1)
+            .map(|slot| self.file.entry(disk, slot))
+            .transpose()?;
         self.last_offset = last.map(|entry| AbortedTxn::decode(entry).last_offset);
         Ok(())
     }
@@ -100,9 +106,17 @@ impl TxnIndex {
 impl Log {
     /// The aborted transactions that overlap the offsets `from..to`, in marker order.
     pub fn aborted_transactions(&self, disk: &dyn Disk, from: i64, to: i64) -> Result<Vec<AbortedTxn>, DiskError> {
-        let first_segment = self.segments.range(..=from).next_back().map_or(from, |(base, _)| *base);
+        let first_segment = self
+            .segments
+            .range(..=from)
+            .next_back()
+            .map_or(from, |(base, _)| *base);
         let mut aborted = Vec::new();
-        for index in self.segments.range(first_segment..).map(|(_, segment)| &segment.txn_index) {
+        for index in self
+            .segments
+            .range(first_segment..)
+            .map(|(_, segment)| &segment.txn_index)
+        {
             for slot in index.entries_before(disk, from)?..index.file.entries() {
                 let txn = AbortedTxn::decode(index.file.entry(disk, slot)?);
                 if txn.first_offset < to {

@@ -27,10 +27,15 @@ impl Log {
             CompressionType::Packed(codec) => Some(codec),
             CompressionType::None | CompressionType::Unknown(_) => None,
         };
-        let target = self.config.compression.unwrap_or(source.map_or(Compression::NONE, Compression::of));
+        let target = self
+            .config
+            .compression
+            .unwrap_or(source.map_or(Compression::NONE, Compression::of));
         let in_place = source == target.codec || batch.is_control_batch();
         let limit = decompressed_bytes_max(self.config.max_message_bytes);
-        let decompressed = batch.decompressed_records(limit).map_err(|error| self.malformed(error))?;
+        let decompressed = batch
+            .decompressed_records(limit)
+            .map_err(|error| self.malformed(error))?;
         let mut builder = (!in_place).then(|| BatchBuilder::new().compressed(target, CompressionRatio::ONE));
         let mut max_timestamp = NO_TIMESTAMP;
         let mut offsets_are_wrong = false;
@@ -60,7 +65,9 @@ impl Log {
         if in_place && source.is_some() && offsets_are_wrong {
             return Err(AppendError::InnerOffsets { topic_partition: self.name().to_owned() });
         }
-        let rebuilt = builder.map(|builder| self.build_recompressed(batch, builder)).transpose()?;
+        let rebuilt = builder
+            .map(|builder| self.build_recompressed(batch, builder))
+            .transpose()?;
         Ok(Validated { max_timestamp, rebuilt })
     }
 
@@ -103,7 +110,8 @@ impl Log {
             let text = "Compacted topic cannot accept message without key in topic partition";
             return Some((format!("{text} {}", self.name()), false));
         }
-        self.check_timestamp(batch, record, now_ms).map(|message| (message, true))
+        self.check_timestamp(batch, record, now_ms)
+            .map(|message| (message, true))
     }
 
     /// As observed with Kafka, a CreateTime topic accepts a batch marked LogAppendTime if its records have timestamps.

@@ -93,7 +93,9 @@ impl MetadataImage {
     }
 
     pub fn topics_by_name(&self) -> impl Iterator<Item = &TopicImage> {
-        self.topic_ids.values().filter_map(|id| self.topics.get(id).map(Arc::as_ref))
+        self.topic_ids
+            .values()
+            .filter_map(|id| self.topics.get(id).map(Arc::as_ref))
     }
 
     pub fn topic_by_id(&self, id: Uuid) -> Option<&TopicImage> {
@@ -107,18 +109,26 @@ impl MetadataImage {
 
     /// The topics that were created at this offset or later.
     pub(crate) fn topics_since(&self, offset: i64) -> impl Iterator<Item = &TopicImage> {
-        let newest_first = self.creations.iter().rev().take_while(move |(created_at, _)| *created_at >= offset);
+        let newest_first = self
+            .creations
+            .iter()
+            .rev()
+            .take_while(move |(created_at, _)| *created_at >= offset);
         newest_first.filter_map(|(_, id)| self.topic_by_id(*id))
     }
 
     /// The directory to record for a new replica on this broker.
     pub fn default_directory(&self, broker_id: i32) -> Uuid {
-        self.brokers.get(&broker_id).map_or(directory::UNASSIGNED, BrokerRegistration::default_directory)
+        self.brokers
+            .get(&broker_id)
+            .map_or(directory::UNASSIGNED, BrokerRegistration::default_directory)
     }
 
     /// Whether a broker may lead partitions.
     pub fn is_active(&self, broker_id: i32) -> bool {
-        self.brokers.get(&broker_id).is_some_and(BrokerRegistration::is_active)
+        self.brokers
+            .get(&broker_id)
+            .is_some_and(BrokerRegistration::is_active)
     }
 
     pub fn partition(&self, id: Uuid, partition: i32) -> Option<&PartitionRegistration> {
@@ -184,7 +194,10 @@ impl MetadataImage {
                 let topic = TopicImage { name: record.name.clone(), id: record.topic_id, partitions: BTreeMap::new() };
                 self.topic_ids.insert(record.name.clone(), record.topic_id);
                 if let Some(unified) = unified_name(&record.name) {
-                    self.collidable.entry(unified).or_default().insert(record.name.clone());
+                    self.collidable
+                        .entry(unified)
+                        .or_default()
+                        .insert(record.name.clone());
                 }
                 self.topics.insert(record.topic_id, Arc::new(topic));
                 Change::TopicCreated(record.topic_id)
@@ -193,7 +206,10 @@ impl MetadataImage {
                 if let Some(topic) = self.topics.get_mut(&record.topic_id) {
                     let registration = PartitionRegistration::of(record);
                     count_replicas(&mut self.replica_counts, &registration, 1);
-                    if let Some(old) = Arc::make_mut(topic).partitions.insert(record.partition_id, registration) {
+                    if let Some(old) = Arc::make_mut(topic)
+                        .partitions
+                        .insert(record.partition_id, registration)
+                    {
                         count_replicas(&mut self.replica_counts, &old, -1);
                     }
                 }
@@ -226,7 +242,8 @@ impl MetadataImage {
             }
             MetadataRecord::ClientQuota(record) => self.set_quota(record),
             MetadataRecord::UserScramCredential(record) => {
-                self.scram.insert((record.name.clone(), record.mechanism), record.iterations);
+                self.scram
+                    .insert((record.name.clone(), record.mechanism), record.iterations);
                 Change::Nothing
             }
             MetadataRecord::RemoveUserScramCredential(record) => {
@@ -306,7 +323,10 @@ impl MetadataImage {
         let resource = (record.resource_type, record.resource_name.clone());
         match &record.value {
             Some(value) => {
-                self.configs.entry(resource.clone()).or_default().insert(record.name.clone(), value.clone());
+                self.configs
+                    .entry(resource.clone())
+                    .or_default()
+                    .insert(record.name.clone(), value.clone());
             }
             None => {
                 if let Some(configs) = self.configs.get_mut(&resource) {
@@ -321,7 +341,10 @@ impl MetadataImage {
     }
 
     fn set_quota(&mut self, record: &ClientQuotaRecord) -> Change {
-        let parts = record.entity.iter().map(|part| (part.entity_type.clone(), part.entity_name.clone()));
+        let parts = record
+            .entity
+            .iter()
+            .map(|part| (part.entity_type.clone(), part.entity_name.clone()));
         let entity: QuotaEntityKey = parts.collect();
         let quotas = self.client_quotas.entry(entity.clone()).or_default();
         if record.remove {
@@ -339,7 +362,8 @@ impl MetadataImage {
         let topic = self.topics.remove(&topic_id);
         if self.creations.len() > 2 * self.topics.len() {
             let newest = self.creations.last().map(|(_, id)| *id);
-            self.creations.retain(|(_, id)| Some(*id) == newest || self.topics.contains_key(id));
+            self.creations
+                .retain(|(_, id)| Some(*id) == newest || self.topics.contains_key(id));
         }
         for partition in topic.iter().flat_map(|topic| topic.partitions.values()) {
             count_replicas(&mut self.replica_counts, partition, -1);
@@ -363,7 +387,11 @@ impl MetadataImage {
     /// Clears the ELR of one topic, or of all topics if the name is empty.
     fn clear_elr(&mut self, topic_name: &str) -> Change {
         let mut cleared = Vec::new();
-        for topic in self.topics.values_mut().filter(|topic| topic_name.is_empty() || topic.name == topic_name) {
+        for topic in self
+            .topics
+            .values_mut()
+            .filter(|topic| topic_name.is_empty() || topic.name == topic_name)
+        {
             let id = topic.id;
             for (index, partition) in &mut Arc::make_mut(topic).partitions {
                 if !partition.elr.is_empty() || !partition.last_known_elr.is_empty() {

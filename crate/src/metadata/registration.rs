@@ -49,7 +49,12 @@ impl BrokerRegistration {
 
     /// Whether all its directories are cordoned.
     pub fn is_cordoned(&self) -> bool {
-        let is_cordoned = |log_dir: &Uuid| self.cordoned_log_dirs.iter().flatten().any(|cordoned| cordoned == log_dir);
+        let is_cordoned = |log_dir: &Uuid| {
+            self.cordoned_log_dirs
+                .iter()
+                .flatten()
+                .any(|cordoned| cordoned == log_dir)
+        };
         !self.log_dirs.is_empty() && self.log_dirs.iter().all(is_cordoned)
     }
 
@@ -132,7 +137,9 @@ impl PartitionRegistration {
 
     /// The directory of a replica; `None` if the broker is not a replica.
     pub fn directory(&self, replica: i32) -> Option<Uuid> {
-        self.directories.get(self.replicas.iter().position(|other| *other == replica)?).copied()
+        self.directories
+            .get(self.replicas.iter().position(|other| *other == replica)?)
+            .copied()
     }
 
     pub fn has_preferred_leader(&self) -> bool {

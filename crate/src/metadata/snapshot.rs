@@ -46,19 +46,23 @@ impl SnapshotBuilder {
             MetadataRecord::UnfenceBroker(record) => self.set_fenced(record.id, false),
             MetadataRecord::BrokerRegistrationChange(record) => self.change_broker(record),
             MetadataRecord::UserScramCredential(record) => {
-                self.credentials.insert((record.mechanism, record.name.clone()), record.clone());
+                self.credentials
+                    .insert((record.mechanism, record.name.clone()), record.clone());
             }
             MetadataRecord::RemoveUserScramCredential(record) => {
                 self.credentials.remove(&(record.mechanism, record.name.clone()));
             }
             MetadataRecord::DelegationToken(token) => {
-                self.unused.insert((UnusedKind::DelegationToken, token.token_id.clone()), record.clone());
+                self.unused
+                    .insert((UnusedKind::DelegationToken, token.token_id.clone()), record.clone());
             }
             MetadataRecord::RemoveDelegationToken(token) => {
-                self.unused.remove(&(UnusedKind::DelegationToken, token.token_id.clone()));
+                self.unused
+                    .remove(&(UnusedKind::DelegationToken, token.token_id.clone()));
             }
             MetadataRecord::AccessControlEntry(acl) => {
-                self.unused.insert((UnusedKind::Acl, acl.id.to_string()), record.clone());
+                self.unused
+                    .insert((UnusedKind::Acl, acl.id.to_string()), record.clone());
             }
             MetadataRecord::RemoveAccessControlEntry(acl) => {
                 self.unused.remove(&(UnusedKind::Acl, acl.id.to_string()));
@@ -180,10 +184,16 @@ mod tests {
 
     /// The metadata records of a recorded file, with their offsets.
     fn recorded(name: &str) -> Vec<(i64, MetadataRecord)> {
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/quorum").join(name);
+        let path = Path::new(env!("CARGO_MANIFEST_DIR"))
+            .join("tests/fixtures/quorum")
+            .join(name);
         let mut bytes = Vec::new();
-        flate2::read::GzDecoder::new(std::fs::File::open(path).unwrap()).read_to_end(&mut bytes).unwrap();
-        let batches = Batches::new(bytes.into()).map(Result::unwrap).filter(|batch| !batch.is_control_batch());
+        flate2::read::GzDecoder::new(std::fs::File::open(path).unwrap())
+            .read_to_end(&mut bytes)
+            .unwrap();
+        let batches = Batches::new(bytes.into())
+            .map(Result::unwrap)
+            .filter(|batch| !batch.is_control_batch());
         let mut records = Vec::new();
         for batch in batches {
             for record in batch.records().unwrap().map(Result::unwrap) {
@@ -201,8 +211,10 @@ mod tests {
             compaction.add(*offset, record);
         }
         let ours = compaction.into_records();
-        let kafkas: Vec<MetadataRecord> =
-            recorded("00000000000000000208-0000000004.checkpoint.gz").into_iter().map(|(_, record)| record).collect();
+        let kafkas: Vec<MetadataRecord> = recorded("00000000000000000208-0000000004.checkpoint.gz")
+            .into_iter()
+            .map(|(_, record)| record)
+            .collect();
         assert_eq!(ours.first(), kafkas.first(), "metadata.version");
         // Kafka's order of features is that of a hash map.
         let sorted = |mut records: Vec<MetadataRecord>| {

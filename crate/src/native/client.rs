@@ -89,5 +89,7 @@ pub(super) async fn with_admin<T: Send + 'static>(
     calls: impl FnOnce(NativeClient) -> Result<T, String> + Send + 'static,
 ) -> Result<T, String> {
     let run = move || NativeClient::admin(bootstrap, routes).and_then(calls);
-    tokio::task::spawn_blocking(run).await.map_err(|error| error.to_string())?
+    tokio::task::spawn_blocking(run)
+        .await
+        .map_err(|error| error.to_string())?
 }

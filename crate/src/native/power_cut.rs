@@ -35,8 +35,12 @@ impl FlushLog {
             read => read?,
         };
         let number = |bytes: &[u8]| bytes.first_chunk().map_or(0, |bytes| u64::from_le_bytes(*bytes));
-        let entries = bytes.chunks_exact(ENTRY_BYTES).map(|entry| entry.split_at(ENTRY_BYTES / 2));
-        Ok(entries.map(|(inode, flushed)| (number(inode), number(flushed))).collect())
+        let entries = bytes
+            .chunks_exact(ENTRY_BYTES)
+            .map(|entry| entry.split_at(ENTRY_BYTES / 2));
+        Ok(entries
+            .map(|(inode, flushed)| (number(inode), number(flushed)))
+            .collect())
     }
 }
 

@@ -36,25 +36,36 @@ pub const INTERVAL: std::time::Duration = std::time::Duration::from_millis(50);
 pub async fn brokers(bootstrap: &str) -> io::Result<BTreeMap<i32, Address>> {
     let brokers = metadata(bootstrap, Some(Vec::new())).await?.brokers.into_iter();
     let address = |host: String, port: i32| Address { host, port: u16::try_from(port).unwrap_or(0) };
-    Ok(brokers.map(|broker| (broker.node_id, address(broker.host, broker.port))).collect())
+    Ok(brokers
+        .map(|broker| (broker.node_id, address(broker.host, broker.port)))
+        .collect())
 }
 
 pub async fn topics(bootstrap: &str) -> io::Result<Vec<String>> {
-    Ok(metadata(bootstrap, None).await?.topics.into_iter().filter_map(|topic| topic.name).collect())
+    Ok(metadata(bootstrap, None)
+        .await?
+        .topics
+        .into_iter()
+        .filter_map(|topic| topic.name)
+        .collect())
 }
 
 /// What one broker knows about a partition.
 pub async fn partition(broker: &str, partition: &TopicPartition) -> io::Result<Option<MetadataResponsePartition>> {
     let topic = MetadataRequestTopic { name: Some(partition.topic.clone()), ..Default::default() };
     let topics = metadata(broker, Some(vec![topic])).await?.topics.into_iter();
-    Ok(topics.flat_map(|topic| topic.partitions).find(|found| found.partition_index == partition.partition))
+    Ok(topics
+        .flat_map(|topic| topic.partitions)
+        .find(|found| found.partition_index == partition.partition))
 }
 
 /// Whether the topics' leaders accept requests for their partitions. Kafka lists the leader of a new partition before
 /// that broker has created the log.
 pub async fn leaders_serve(bootstrap: &str, topics: &[String]) -> io::Result<bool> {
     let is_pending = |error_code| ErrorCode(error_code).is_retriable();
-    let wanted = topics.iter().map(|name| MetadataRequestTopic { name: Some(name.clone()), ..Default::default() });
+    let wanted = topics
+        .iter()
+        .map(|name| MetadataRequestTopic { name: Some(name.clone()), ..Default::default() });
     let MetadataResponse { brokers, topics, .. } = metadata(bootstrap, Some(wanted.collect())).await?;
     if topics.iter().any(|topic| is_pending(topic.error_code)) {
         return Ok(false);
@@ -63,7 +74,10 @@ pub async fn leaders_serve(bootstrap: &str, topics: &[String]) -> io::Result<boo
         let mut partitions = Vec::new();
         for topic in &topics {
             let name = topic.name.clone().unwrap_or_default();
-            let led = topic.partitions.iter().filter(|partition| partition.leader_id == broker.node_id);
+            let led = topic
+                .partitions
+                .iter()
+                .filter(|partition| partition.leader_id == broker.node_id);
             partitions.extend(led.map(|it| TopicPartition { topic: name.clone(), partition: it.partition_index }));
         }
         if partitions.is_empty() {
@@ -72,7 +86,12 @@ pub async fn leaders_serve(bootstrap: &str, topics: &[String]) -> io::Result<boo
         let request = requests::list_offsets(&partitions, requests::EARLIEST, 0);
         let address = format!("{}:{}", broker.host, broker.port);
         let response: ListOffsetsResponse = send_request(&address, LIST_OFFSETS_VERSION, &request).await?;
-        if response.topics.iter().flat_map(|topic| &topic.partitions).any(|found| is_pending(found.error_code)) {
+        if response
+            .topics
+            .iter()
+            .flat_map(|topic| &topic.partitions)
+            .any(|found| is_pending(found.error_code))
+        {
             return Ok(false);
         }
     }
@@ -92,7 +111,11 @@ pub async fn features(bootstrap: &str) -> io::Result<BTreeMap<String, i16>> {
         ..Default::default()
     };
     let response: ApiVersionsResponse = send_request(bootstrap, API_VERSIONS_VERSION, &request).await?;
-    Ok(response.finalized_features.into_iter().map(|feature| (feature.name, feature.max_version_level)).collect())
+    Ok(response
+        .finalized_features
+        .into_iter()
+        .map(|feature| (feature.name, feature.max_version_level))
+        .collect())
 }
 
 pub async fn send_request<Q: Message, R: Message>(bootstrap: &str, version: i16, request: &Q) -> io::Result<R> {
@@ -106,7 +129,9 @@ pub async fn send_request<Q: Message, R: Message>(bootstrap: &str, version: i16,
         let mut frame = vec![0; size as usize];
         stream.read_exact(&mut frame).await?;
         let decoded = decode_response(&Bytes::from(frame), version);
-        decoded.map(|(_, response)| response).map_err(|error| not_kafka(format!("{error:?}")))
+        decoded
+            .map(|(_, response)| response)
+            .map_err(|error| not_kafka(format!("{error:?}")))
     };
     let result = tokio::time::timeout(REQUEST_TIMEOUT, exchange).await;
     result.map_err(|_| {

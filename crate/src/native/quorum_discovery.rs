@@ -90,10 +90,15 @@ async fn describe_quorum(server: &str) -> io::Result<Quorum> {
     let request = DescribeClusterRequest { endpoint_type: CONTROLLERS, ..Default::default() };
     let cluster: DescribeClusterResponse = probe::send_request(server, DESCRIBE_CLUSTER_VERSION, &request).await?;
     if cluster.error_code != ErrorCode::NONE.0 {
-        let message = cluster.error_message.unwrap_or_else(|| ErrorCode(cluster.error_code).name().to_owned());
+        let message = cluster
+            .error_message
+            .unwrap_or_else(|| ErrorCode(cluster.error_code).name().to_owned());
         return Err(io::Error::other(message));
     }
-    let active = cluster.brokers.into_iter().find(|controller| controller.broker_id == cluster.controller_id);
+    let active = cluster
+        .brokers
+        .into_iter()
+        .find(|controller| controller.broker_id == cluster.controller_id);
     let active = active.and_then(|active| Some(Address { host: active.host, port: active.port.try_into().ok()? }));
     let active = active.ok_or_else(|| io::Error::other("there is no active controller"))?;
 

@@ -11,7 +11,11 @@ use crate::disk::{DiskError, FileId};
 /// Only the metadata log's directory is required. The node takes any other failed directory offline by itself.
 pub fn open_disk(config: &ServerConfig) -> Result<FileDisk, DiskError> {
     let mut disk = FileDisk::open(Path::new(&config.metadata_log_dir))?;
-    for path in config.log_dirs.iter().filter(|path| **path != config.metadata_log_dir) {
+    for path in config
+        .log_dirs
+        .iter()
+        .filter(|path| **path != config.metadata_log_dir)
+    {
         if let Err(error @ DiskError::Locked { .. }) = disk.hold(Path::new(path)) {
             return Err(error);
         }

@@ -58,7 +58,9 @@ fn advice(error: &ConfigError) -> Option<String> {
     if is_small_segment(key, value) {
         return Some(format!(". For smaller segments, set the topic configuration internal.segment.bytes={value}."));
     }
-    value.contains(" #").then(|| ". A comment must be on a line of its own.".to_owned())
+    value
+        .contains(" #")
+        .then(|| ". A comment must be on a line of its own.".to_owned())
 }
 
 /// Where a key was set.
@@ -183,7 +185,10 @@ impl Sources<'_> {
         let mut given = all.clone();
         let unknown = remove_unknown(&mut given)?;
         let mut config = validate(&given).map_err(|error| {
-            let (origin, source) = match key_of(&error).and_then(|key| given.remove(key)).map(|(_, source)| source) {
+            let (origin, source) = match key_of(&error)
+                .and_then(|key| given.remove(key))
+                .map(|(_, source)| source)
+            {
                 Some(Source::Origin(origin)) => (Some(origin), None),
                 source => (None, source),
             };
@@ -191,7 +196,9 @@ impl Sources<'_> {
             SourceError { source, error: Box::new(SettingsError::Refused { origin, error }), note }
         })?;
         let is_formatted = Path::new(&config.metadata_log_dir).join("meta.properties").exists();
-        config.cluster_id = Environment(self.environment).cluster_id(is_formatted).map(str::to_owned);
+        config.cluster_id = Environment(self.environment)
+            .cluster_id(is_formatted)
+            .map(str::to_owned);
         Ok((config, unknown))
     }
 
@@ -274,7 +281,10 @@ fn validate(given: &Given) -> Result<ServerConfig, ConfigError> {
 /// Adds defaults, on loopback, for the keys that Kafka requires of a single node.
 fn with_defaults(given: &Given) -> BTreeMap<String, String> {
     let value = |key: &str| given.get(key).map(|(value, _)| value.trim());
-    let node_id = value("node.id").or(value("broker.id")).and_then(|id| id.parse().ok()).unwrap_or(1);
+    let node_id = value("node.id")
+        .or(value("broker.id"))
+        .and_then(|id| id.parse().ok())
+        .unwrap_or(1);
     let default_listener = Address { host: "127.0.0.1".to_owned(), port: 9092 };
     let mut keys = ServerConfig::standalone_properties(node_id, &default_listener);
     let is_controller = value("process.roles").is_none_or(|roles| roles.contains("controller"));
@@ -312,7 +322,13 @@ mod tests {
     use super::*;
 
     fn arguments(arguments: &[&str]) -> Result<ServerConfig, SettingsError> {
-        load(None, &arguments.iter().map(|argument| (*argument).to_owned()).collect::<Vec<_>>())
+        load(
+            None,
+            &arguments
+                .iter()
+                .map(|argument| (*argument).to_owned())
+                .collect::<Vec<_>>(),
+        )
     }
 
     #[test]
@@ -347,13 +363,21 @@ mod tests {
         );
         assert_eq!(error, expected);
         std::fs::write(&file, "num.partitions=3\n").unwrap();
-        assert_eq!(load(Some(&file), &["num.partitions=5".to_owned()]).unwrap().num_partitions, 5);
+        assert_eq!(
+            load(Some(&file), &["num.partitions=5".to_owned()])
+                .unwrap()
+                .num_partitions,
+            5
+        );
     }
 
     #[test]
     fn an_error_names_an_override_as_its_source() {
         let overrides = ["num.io.threads=0".to_owned()];
-        let error = Sources { overrides: &overrides, ..Sources::default() }.load().unwrap_err().to_string();
+        let error = Sources { overrides: &overrides, ..Sources::default() }
+            .load()
+            .unwrap_err()
+            .to_string();
         assert!(error.starts_with("--override: Invalid value 0"), "{error}");
     }
 

@@ -66,9 +66,18 @@ impl Connection {
 
     /// The request to handle in place of one that was received.
     fn apply_injected_error(&mut self, request: RequestFrame) -> Option<RequestFrame> {
-        let error = self.injected_errors.pop_front_if(|(id, _)| *id == request.correlation_id()).map(|(id, error)| {
-            (error, self.failing_partitions.pop_front_if(|(of, _)| *of == id).unwrap_or_default().1)
-        });
+        let error = self
+            .injected_errors
+            .pop_front_if(|(id, _)| *id == request.correlation_id())
+            .map(|(id, error)| {
+                (
+                    error,
+                    self.failing_partitions
+                        .pop_front_if(|(of, _)| *of == id)
+                        .unwrap_or_default()
+                        .1,
+                )
+            });
         self.injector.on_request(request, error)
     }
 }
@@ -203,12 +212,18 @@ impl Connections {
         }
         let idle_max = self.idle_max;
         let is_idle = |connection: &Connection| !connection.in_flight && now.since(connection.last_active) >= idle_max;
-        let idle = self.open.iter().filter(|(_, connection)| is_idle(connection)).map(|(conn, _)| *conn).collect();
+        let idle = self
+            .open
+            .iter()
+            .filter(|(_, connection)| is_idle(connection))
+            .map(|(conn, _)| *conn)
+            .collect();
         let busy = self.open.values().filter(|connection| !is_idle(connection));
         // A connection with a request in flight can be past its idle deadline. Wait at least a second, so that the
         // timer does not spin.
-        self.idle_check =
-            busy.map(|connection| (connection.last_active + idle_max).max(now + Duration::from_ms(1000))).min();
+        self.idle_check = busy
+            .map(|connection| (connection.last_active + idle_max).max(now + Duration::from_ms(1000)))
+            .min();
         idle
     }
 }
@@ -264,7 +279,8 @@ impl Connections {
             return None;
         };
         let (api_key, api_version, correlation_id) = (request.api_key().0, request.version(), request.correlation_id());
-        cx.out.note(Note::RequestReceived { conn, api_key, api_version, correlation_id });
+        cx.out
+            .note(Note::RequestReceived { conn, api_key, api_version, correlation_id });
         let Some(request) = connection.apply_injected_error(request) else {
             self.refuse(&mut cx, conn);
             return None;
@@ -299,14 +315,18 @@ impl Connections {
     fn send(&mut self, cx: &mut Context<'_>, request: RequestId, mut chunks: Vec<Slice>) {
         if let Some(connection) = self.open.get_mut(&request.conn) {
             if request.correlation_id == SUBSTITUTE_CORRELATION_ID {
-                match without_size(chunks).and_then(|frame| connection.injector.on_response(frame)).and_then(with_size)
+                match without_size(chunks)
+                    .and_then(|frame| connection.injector.on_response(frame))
+                    .and_then(with_size)
                 {
                     Some(response) => chunks = response,
                     None => return self.refuse(cx, request.conn),
                 }
             }
             connection.sent += Slice::total_size(&chunks);
-            cx.because([request.cause]).out.emit(EffectKind::Send { conn: request.conn, chunks });
+            cx.because([request.cause])
+                .out
+                .emit(EffectKind::Send { conn: request.conn, chunks });
         }
         self.finish_request(request.conn, cx.now());
     }

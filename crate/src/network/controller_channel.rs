@@ -84,7 +84,8 @@ impl ControllerChannel {
     pub fn send(&mut self, frame: Bytes, forwarded_at: Option<Instant>, cause: EventId) -> u64 {
         let number = self.next_number;
         self.next_number += 1;
-        self.waiting.push_back(ControllerRequest { number, frame, forwarded_at, cause });
+        self.waiting
+            .push_back(ControllerRequest { number, frame, forwarded_at, cause });
         number
     }
 
@@ -137,7 +138,10 @@ impl ControllerChannel {
     /// Completes or retries a request that was sent to another node.
     pub fn handle_peer_response(&mut self, completed: PeerResponse, now: Instant, cause: EventId) {
         let Some(request) = self.in_flight.remove(&completed.number) else { return };
-        match completed.response.map(|frame| unwrap_response(&request, frame, completed.version)) {
+        match completed
+            .response
+            .map(|frame| unwrap_response(&request, frame, completed.version))
+        {
             Some(Unwrapped::Response(frame)) => {
                 self.complete(ControllerResponse { number: request.number, frame, cause })
             }
@@ -155,7 +159,11 @@ impl ControllerChannel {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        self.waiting.iter().filter_map(ControllerRequest::expiry).chain(self.retry_at).min()
+        self.waiting
+            .iter()
+            .filter_map(ControllerRequest::expiry)
+            .chain(self.retry_at)
+            .min()
     }
 }
 

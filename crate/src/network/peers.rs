@@ -80,7 +80,12 @@ struct Peer {
 
 impl Peer {
     fn deadline(&self) -> Option<Instant> {
-        self.unsent.iter().map(|(request, _)| request).chain(&self.in_flight).map(|request| request.deadline).min()
+        self.unsent
+            .iter()
+            .map(|(request, _)| request)
+            .chain(&self.in_flight)
+            .map(|request| request.deadline)
+            .min()
     }
 
     /// Like Kafka, a connection sends nothing else until the ApiVersions response has arrived.
@@ -276,7 +281,10 @@ impl Peers {
                 Ok(None) => break true,
                 Ok(Some(frame)) => {
                     let correlation_id = frame.first_chunk().map(|id| i32::from_be_bytes(*id));
-                    match peer.in_flight.pop_front_if(|request| Some(request.correlation_id) == correlation_id) {
+                    match peer
+                        .in_flight
+                        .pop_front_if(|request| Some(request.correlation_id) == correlation_id)
+                    {
                         Some(request) => completed.push((request, frame)),
                         // The response is unsolicited or has the wrong correlation id. The oldest request stays in
                         // flight, so that it fails with the others when the connection is closed.
@@ -322,7 +330,11 @@ impl Peers {
                 self.by_conn.remove(&conn);
             }
         }
-        for request in peer.in_flight.into_iter().chain(peer.unsent.into_iter().map(|(request, _)| request)) {
+        for request in peer
+            .in_flight
+            .into_iter()
+            .chain(peer.unsent.into_iter().map(|(request, _)| request))
+        {
             self.finish(channel, request, None);
         }
     }
@@ -330,7 +342,8 @@ impl Peers {
     fn finish(&mut self, channel: Channel, request: Request, response: Option<Bytes>) {
         if let Some(number) = request.number {
             let Request { version, cause, .. } = request;
-            self.responses.push_back(PeerResponse { channel, number, version, response, cause });
+            self.responses
+                .push_back(PeerResponse { channel, number, version, response, cause });
         }
     }
 
@@ -342,7 +355,10 @@ impl Peers {
     /// Closes the connections on which a request has timed out, as NetworkClient does.
     pub fn tick(&mut self, out: &mut Outbox<'_>) {
         let now = out.at().now.mono;
-        let timed_out = self.peers.iter().filter(|(_, peer)| peer.deadline().is_some_and(|deadline| deadline <= now));
+        let timed_out = self
+            .peers
+            .iter()
+            .filter(|(_, peer)| peer.deadline().is_some_and(|deadline| deadline <= now));
         let timed_out: Vec<Channel> = timed_out.map(|(channel, _)| *channel).collect();
         for channel in timed_out {
             self.disconnect(out, channel);
@@ -391,7 +407,9 @@ mod tests {
         peers.handle(out, &Input::Bytes { conn, bytes });
 
         let results = std::iter::from_fn(|| peers.next_response());
-        let results: Vec<_> = results.map(|result| (result.number, result.response.is_some())).collect();
+        let results: Vec<_> = results
+            .map(|result| (result.number, result.response.is_some()))
+            .collect();
         assert_eq!(results, [(first, true), (second, false), (third, false)]);
         assert_eq!(effects.last().map(|effect| &effect.kind), Some(&EffectKind::Close(conn)));
     }

@@ -77,10 +77,15 @@ impl GroupDescription {
     ) -> Result<Vec<(TopicPartition, i64, Option<i64>)>, E> {
         if self.protocol == "share" {
             let offsets = self.share_offsets.iter();
-            return Ok(offsets.map(|(partition, offset, lag)| (partition.clone(), *offset, Some(*lag))).collect());
+            return Ok(offsets
+                .map(|(partition, offset, lag)| (partition.clone(), *offset, Some(*lag)))
+                .collect());
         }
         let committed = call(AdminCommand::ListGroupOffsets { group: group.to_owned(), require_stable: false })?;
-        Ok(committed.into_iter().map(|(partition, offset)| (partition, offset, None)).collect())
+        Ok(committed
+            .into_iter()
+            .map(|(partition, offset)| (partition, offset, None))
+            .collect())
     }
 }
 

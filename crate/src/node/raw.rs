@@ -15,7 +15,11 @@ pub struct RawProduce {
 impl RawProduce {
     /// The value given for a field. If it is listed more than once, the last value is used.
     pub fn get(&self, field: RawField) -> Option<i64> {
-        self.fields.iter().rev().find(|(given, _)| *given == field).map(|(_, value)| *value)
+        self.fields
+            .iter()
+            .rev()
+            .find(|(given, _)| *given == field)
+            .map(|(_, value)| *value)
     }
 }
 

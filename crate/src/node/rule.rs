@@ -130,7 +130,11 @@ mod tests {
     fn disabling_a_rule_leaves_the_others_enabled() {
         for RuleText { rule, .. } in Rule::ALL {
             let rules = Rules::default().without(*rule);
-            let off: Vec<Rule> = Rule::ALL.iter().map(|text| text.rule).filter(|rule| !rules.holds(*rule)).collect();
+            let off: Vec<Rule> = Rule::ALL
+                .iter()
+                .map(|text| text.rule)
+                .filter(|rule| !rules.holds(*rule))
+                .collect();
             assert_eq!(off, [*rule]);
         }
         assert!(Rule::ALL.len() <= 32, "one bit each");

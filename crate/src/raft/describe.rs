@@ -85,7 +85,11 @@ fn error_response(body: &DescribeQuorumRequest, error: ErrorCode, text: &str) ->
     };
     let topics = body.topics.iter().map(|topic| TopicData {
         topic_name: topic.topic_name.clone(),
-        partitions: topic.partitions.iter().map(|requested| partition(requested.partition_index)).collect(),
+        partitions: topic
+            .partitions
+            .iter()
+            .map(|requested| partition(requested.partition_index))
+            .collect(),
         ..Default::default()
     });
     DescribeQuorumResponse { topics: topics.collect(), ..Default::default() }

@@ -42,11 +42,15 @@ impl Metadata {
         if let Some(snapshot) = names.iter().rev().find_map(|name| Snapshot::from_file_name(name)) {
             from = snapshot.end_offset;
             let file = read_file(disk, &snapshot.path())?;
-            decode_snapshot(file.clone(), from)?.iter().for_each(|record| metadata.acls.replay(record));
+            decode_snapshot(file.clone(), from)?
+                .iter()
+                .for_each(|record| metadata.acls.replay(record));
             metadata.voters.replay_snapshot(file);
         }
         let base_offsets: Vec<i64> = names.iter().filter_map(|name| offset_of(name, LOG_SUFFIX)).collect();
-        let first = base_offsets.partition_point(|base_offset| *base_offset <= from).saturating_sub(1);
+        let first = base_offsets
+            .partition_point(|base_offset| *base_offset <= from)
+            .saturating_sub(1);
         for base_offset in base_offsets.into_iter().skip(first) {
             let file = disk.open(&segment_file(DIRECTORY, base_offset, LOG_SUFFIX), false)?;
             let replayed = metadata.replay_segment(disk, file, from);

@@ -52,7 +52,11 @@ impl ElectionState {
 
     /// Writes version 0 of the file, which static quorums use.
     pub fn write(&self, disk: &mut dyn Disk, config: &QuorumConfig) -> Result<(), DiskError> {
-        let voters: Vec<String> = config.voters.keys().map(|id| format!("{{\"voterId\":{id}}}")).collect();
+        let voters: Vec<String> = config
+            .voters
+            .keys()
+            .map(|id| format!("{{\"voterId\":{id}}}"))
+            .collect();
         let text = format!(
             "{{\"clusterId\":\"\",\"leaderId\":{},\"leaderEpoch\":{},\"votedId\":{},\"appliedOffset\":0,\
              \"currentVoters\":[{}],\"data_version\":0}}",
@@ -76,7 +80,10 @@ pub(super) struct Election {
 impl Election {
     /// Starts with this node's vote for itself.
     pub fn new(config: &QuorumConfig, due: Instant) -> Election {
-        let votes = config.voters.keys().map(|id| (*id, (*id == config.node_id).then_some(true)));
+        let votes = config
+            .voters
+            .keys()
+            .map(|id| (*id, (*id == config.node_id).then_some(true)));
         Election { due, votes: votes.collect() }
     }
 
@@ -88,7 +95,10 @@ impl Election {
 
     /// The voters that granted (`Some(true)`), rejected (`Some(false)`) or have not responded (`None`).
     pub fn voters(&self, answer: Option<bool>) -> impl Iterator<Item = i32> + '_ {
-        self.votes.iter().filter(move |(_, vote)| *vote == answer).map(|(id, _)| *id)
+        self.votes
+            .iter()
+            .filter(move |(_, vote)| *vote == answer)
+            .map(|(id, _)| *id)
     }
 
     fn majority(&self) -> usize {

@@ -96,7 +96,9 @@ impl Quorum {
         bytes_max: i32,
     ) -> Result<Result<Chunk, ErrorCode>, QuorumError> {
         let at = u64::try_from(position).unwrap_or(u64::MAX);
-        let found = self.log.read_snapshot_chunk(disk, snapshot, at, u64::try_from(bytes_max).unwrap_or_default())?;
+        let found = self
+            .log
+            .read_snapshot_chunk(disk, snapshot, at, u64::try_from(bytes_max).unwrap_or_default())?;
         Ok(match found {
             None => Err(ErrorCode::SNAPSHOT_NOT_FOUND),
             Some(chunk) if !(0..chunk.size).contains(&position) => Err(ErrorCode::POSITION_OUT_OF_RANGE),
@@ -167,7 +169,10 @@ impl Quorum {
             return Ok(true);
         }
         let SnapshotDownload { snapshot, bytes } = download;
-        let Some(records) = self.log.restart_at_snapshot(disk, snapshot, bytes.into(), now.wall_ms)? else {
+        let Some(records) = self
+            .log
+            .restart_at_snapshot(disk, snapshot, bytes.into(), now.wall_ms)?
+        else {
             return Ok(false);
         };
         self.load_snapshot(snapshot.end_offset, records);

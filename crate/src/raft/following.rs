@@ -68,16 +68,25 @@ impl Quorum {
                 }
                 leadership.begin_epoch_due = now + begin_epoch_interval(&self.config);
                 let non_fetching = ready(&mut leadership.non_fetching_voters(&self.config, now).into_iter());
-                non_fetching.into_iter().map(|voter| (voter, self.begin_epoch_request(voter))).collect()
+                non_fetching
+                    .into_iter()
+                    .map(|voter| (voter, self.begin_epoch_request(voter)))
+                    .collect()
             }
             Role::Prospective(election) | Role::Candidate(election) => {
                 let pending = ready(&mut election.voters(None));
                 let pre_vote = matches!(self.role, Role::Prospective(_));
-                pending.into_iter().map(|voter| (voter, self.vote_request(voter, pre_vote))).collect()
+                pending
+                    .into_iter()
+                    .map(|voter| (voter, self.vote_request(voter, pre_vote)))
+                    .collect()
             }
             Role::Resigned { unacknowledged, successors, .. } => {
                 let (recipients, successors) = (ready(&mut unacknowledged.iter().copied()), successors.clone());
-                recipients.into_iter().map(|voter| (voter, self.end_epoch_request(&successors))).collect()
+                recipients
+                    .into_iter()
+                    .map(|voter| (voter, self.end_epoch_request(&successors)))
+                    .collect()
             }
             Role::Follower(_) | Role::Unattached { .. } => self.next_fetch(now).into_iter().collect(),
         };
@@ -102,8 +111,11 @@ impl Quorum {
             return None;
         }
         let Some(leader) = leader.filter(|leader| self.requests.is_ready(*leader, now)) else {
-            let others: Vec<i32> =
-                self.config.other_voters().filter(|voter| self.requests.is_ready(*voter, now)).collect();
+            let others: Vec<i32> = self
+                .config
+                .other_voters()
+                .filter(|voter| self.requests.is_ready(*voter, now))
+                .collect();
             let any = self.rng.below(others.len() as u64) as usize;
             return others.get(any).map(|voter| (*voter, self.fetch_request()));
         };
@@ -185,7 +197,11 @@ impl Quorum {
         if let Some(skip_backoff) = self.handle_common_response(now.mono, status) {
             return Ok(skip_backoff);
         }
-        let partition = body.responses.into_iter().next().and_then(|topic| topic.partitions.into_iter().next());
+        let partition = body
+            .responses
+            .into_iter()
+            .next()
+            .and_then(|topic| topic.partitions.into_iter().next());
         let (Some(partition), Role::Follower(following)) = (partition, &mut self.role) else { return Ok(false) };
         following.record_successful_fetch(&self.config, now.mono);
         let diverging = partition.diverging_epoch;
@@ -203,7 +219,8 @@ impl Quorum {
             return Ok(self.start_snapshot_download(&partition.snapshot_id));
         }
         let records = partition.records.unwrap_or_default().to_bytes()?;
-        self.log.append_fetched(disk, records, self.election.epoch, now.wall_ms)?;
+        self.log
+            .append_fetched(disk, records, self.election.epoch, now.wall_ms)?;
         if partition.high_watermark >= 0 {
             self.high_watermark = self.high_watermark.max(Some(partition.high_watermark));
             // The leader's high watermark can be beyond the end of the local log.

@@ -95,7 +95,8 @@ impl LeaderState {
         let is_known = |replica: &Replica| replica.key == key || (replica.is_voter && replica.key.id == key.id);
         let known = self.replicas.iter().position(is_known);
         let at = known.unwrap_or_else(|| {
-            self.replicas.retain(|replica| replica.is_voter || replica.is_live(now.wall_ms));
+            self.replicas
+                .retain(|replica| replica.is_voter || replica.is_live(now.wall_ms));
             self.replicas.push(Replica::new(key, false));
             self.replicas.len() - 1
         });
@@ -131,8 +132,13 @@ impl LeaderState {
 
     /// The highest offset that a majority of the voters has reached; −1 if there is none.
     pub fn reached_by_majority(&self) -> i64 {
-        let ends: BTreeSet<(i64, i32)> = self.voters().map(|replica| (replica.end_offset, replica.key.id)).collect();
-        ends.iter().nth((ends.len().max(1) - 1) / 2).map_or(-1, |(end, _)| *end)
+        let ends: BTreeSet<(i64, i32)> = self
+            .voters()
+            .map(|replica| (replica.end_offset, replica.key.id))
+            .collect();
+        ends.iter()
+            .nth((ends.len().max(1) - 1) / 2)
+            .map_or(-1, |(end, _)| *end)
     }
 
     pub fn voters(&self) -> impl Iterator<Item = &Replica> {
@@ -141,21 +147,33 @@ impl LeaderState {
 
     /// The other voters that have not fetched for half the fetch timeout.
     pub fn non_fetching_voters(&self, config: &QuorumConfig, now: Instant) -> Vec<i32> {
-        let is_silent =
-            |replica: &&Replica| replica.last_fetch.is_none_or(|last| now.since(last) >= begin_epoch_interval(config));
-        self.voters().skip(1).filter(is_silent).map(|replica| replica.key.id).collect()
+        let is_silent = |replica: &&Replica| {
+            replica
+                .last_fetch
+                .is_none_or(|last| now.since(last) >= begin_epoch_interval(config))
+        };
+        self.voters()
+            .skip(1)
+            .filter(is_silent)
+            .map(|replica| replica.key.id)
+            .collect()
     }
 
     /// The other voters, by descending log end offset.
     pub fn successors(&self) -> Vec<i32> {
-        let voters: BTreeSet<(i64, i32)> =
-            self.voters().skip(1).map(|replica| (-replica.end_offset, replica.key.id)).collect();
+        let voters: BTreeSet<(i64, i32)> = self
+            .voters()
+            .skip(1)
+            .map(|replica| (-replica.end_offset, replica.key.id))
+            .collect();
         voters.into_iter().map(|(_, id)| id).collect()
     }
 
     /// The observers whose sessions have not expired.
     pub fn observers(&self, now_ms: i64) -> impl Iterator<Item = &Replica> {
-        self.replicas.iter().filter(move |replica| !replica.is_voter && replica.is_live(now_ms))
+        self.replicas
+            .iter()
+            .filter(move |replica| !replica.is_voter && replica.is_live(now_ms))
     }
 }
 

@@ -55,7 +55,9 @@ impl RequestManager {
 
     /// Whether any request is in flight.
     pub fn is_waiting(&self) -> bool {
-        self.requests.iter().any(|state| matches!(state, RequestState::Waiting { .. }))
+        self.requests
+            .iter()
+            .any(|state| matches!(state, RequestState::Waiting { .. }))
     }
 
     /// When the earliest backoff ends.
@@ -68,14 +70,16 @@ impl RequestManager {
     }
 
     pub fn expire_backoffs(&mut self, now: Instant) {
-        self.requests.retain(|state| !matches!(state, RequestState::BackingOff { until, .. } if *until <= now));
+        self.requests
+            .retain(|state| !matches!(state, RequestState::BackingOff { until, .. } if *until <= now));
     }
 
     pub fn send(&mut self, to: i32, request: QuorumRequest) {
         let number = self.next_number;
         self.next_number += 1;
         self.remove(to);
-        self.requests.push(RequestState::Waiting { to, number, api_key: request.api_key() });
+        self.requests
+            .push(RequestState::Waiting { to, number, api_key: request.api_key() });
         self.sends.push_back(QuorumSend { number, to, request });
     }
 
@@ -96,8 +100,11 @@ impl RequestManager {
 
     /// Backs off after a connection failure or timeout. The backoff doubles with each consecutive failure.
     pub fn unreachable(&mut self, voter: i32, now: Instant) {
-        let before =
-            self.unreachable.iter().find(|(id, _)| *id == voter).map_or(Duration::ZERO, |(_, backoff)| *backoff);
+        let before = self
+            .unreachable
+            .iter()
+            .find(|(id, _)| *id == voter)
+            .map_or(Duration::ZERO, |(_, backoff)| *backoff);
         let backoff = Duration((before.0 * 2).clamp(RECONNECT_BACKOFF.0, RECONNECT_BACKOFF_MAX.0));
         self.reached(voter);
         self.unreachable.push((voter, backoff));

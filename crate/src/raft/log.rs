@@ -98,7 +98,10 @@ impl MetadataLog {
     /// The epoch of the last batch, or of the snapshot that the log begins with; 0 without either.
     pub fn last_epoch(&self) -> i32 {
         let of_snapshot = self.latest_snapshot().map_or(0, |latest| latest.epoch);
-        self.log.leader_epochs().latest().map_or(of_snapshot, |latest| latest.epoch)
+        self.log
+            .leader_epochs()
+            .latest()
+            .map_or(of_snapshot, |latest| latest.epoch)
     }
 
     /// Everything before it is on stable storage.
@@ -304,7 +307,11 @@ impl OpenedLog {
         let (mut offset, end) = (log.log_start_offset(), log.log_end_offset());
         while offset < end {
             let before = offset;
-            let bytes = log.read(disk, offset, READ_BYTES, end, true)?.records.unwrap_or_default().to_bytes()?;
+            let bytes = log
+                .read(disk, offset, READ_BYTES, end, true)?
+                .records
+                .unwrap_or_default()
+                .to_bytes()?;
             for batch in Batches::new(bytes) {
                 let batch = batch.map_err(|error| corrupt(offset, error))?;
                 let (epoch, start_offset) = (batch.partition_leader_epoch(), batch.base_offset());
@@ -328,7 +335,9 @@ impl OpenedLog {
     fn has_consistent_epochs(&self) -> bool {
         let known = self.log.leader_epochs().entries();
         let Some(first) = known.first() else { return self.epochs.is_empty() };
-        let since = self.epochs.partition_point(|entry| entry.start_offset <= first.start_offset);
+        let since = self
+            .epochs
+            .partition_point(|entry| entry.start_offset <= first.start_offset);
         let (before, after) = self.epochs.split_at(since);
         before.last().is_some_and(|entry| entry.epoch == first.epoch) && known.get(1..) == Some(after)
     }
@@ -341,7 +350,9 @@ pub(super) fn decode_batch(batch: &Batch<Bytes>, into: &mut OffsetRecords) -> Re
     }
     for record in batch.records().map_err(|error| corrupt(offset, error))? {
         let record = record.map_err(|error| corrupt(offset, error))?;
-        let value = record.value.ok_or_else(|| corrupt(record.offset, "a record without value"))?;
+        let value = record
+            .value
+            .ok_or_else(|| corrupt(record.offset, "a record without value"))?;
         let value = batch.bytes().slice_ref(value);
         let decoded = MetadataRecord::decode(&value).map_err(|error| corrupt(record.offset, error))?;
         into.push((record.offset, Arc::new(decoded)));

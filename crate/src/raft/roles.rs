@@ -121,7 +121,8 @@ impl Quorum {
             matches!(&self.role, Role::Prospective(election) | Role::Candidate(election) if election.is_won());
         if leader != self.notified_leader && !is_transient {
             self.notified_leader = leader;
-            self.events.push_back(QuorumEvent::Leader { leader: leader.0, epoch: leader.1 });
+            self.events
+                .push_back(QuorumEvent::Leader { leader: leader.0, epoch: leader.1 });
         }
     }
 
@@ -198,7 +199,8 @@ impl Quorum {
         };
         let value = encode(&message, 0).map_err(|error| corrupt(epoch_start_offset, error))?;
         // This record of the new epoch lets the high watermark advance without a write from the controller.
-        self.log.append_control(disk, self.election.epoch, ControlRecordType::LeaderChange, &value, now.wall_ms)?;
+        self.log
+            .append_control(disk, self.election.epoch, ControlRecordType::LeaderChange, &value, now.wall_ms)?;
         self.change_role(Role::Leader(LeaderState::new(&self.config, epoch_start_offset, now.mono)));
         Ok(())
     }
@@ -214,7 +216,8 @@ impl Quorum {
     /// Emits [`QuorumEvent::Active`], once per epoch.
     pub(super) fn activate(&mut self) {
         if !std::mem::replace(&mut self.is_active, true) {
-            self.events.push_back(QuorumEvent::Active { epoch: self.election.epoch });
+            self.events
+                .push_back(QuorumEvent::Active { epoch: self.election.epoch });
         }
     }
 }

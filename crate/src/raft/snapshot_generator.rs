@@ -107,7 +107,12 @@ impl Quorum {
                 metadata.add(next_offset - 1, &record);
             }
         }
-        let epoch = self.log.log.leader_epochs().epoch_for_offset(self.committed - 1).unwrap_or_default();
+        let epoch = self
+            .log
+            .log
+            .leader_epochs()
+            .epoch_for_offset(self.committed - 1)
+            .unwrap_or_default();
         let snapshot = Snapshot { end_offset: self.committed, epoch };
         Ok(PendingSnapshot { snapshot, metadata, voters, next_offset, timestamp: 0 })
     }
@@ -133,7 +138,12 @@ impl Quorum {
 impl MetadataLog {
     /// Whole batches from `offset` on, and nothing at or after `end`.
     fn read_between(&self, disk: &dyn Disk, offset: i64, end: i64) -> Result<Bytes, QuorumError> {
-        Ok(self.log.read(disk, offset, READ_BYTES, end, true)?.records.unwrap_or_default().to_bytes()?)
+        Ok(self
+            .log
+            .read(disk, offset, READ_BYTES, end, true)?
+            .records
+            .unwrap_or_default()
+            .to_bytes()?)
     }
 
     fn size_with_snapshots(&self, disk: &mut dyn Disk) -> Result<u64, QuorumError> {
@@ -153,7 +163,10 @@ impl MetadataLog {
         disk.close(file);
         let first = Batches::new(begin?).next().and_then(Result::ok);
         let record = first.as_ref().and_then(|batch| batch.records().ok()?.next()?.ok());
-        let value = record.and_then(|record| record.value).map(Bytes::copy_from_slice).unwrap_or_default();
+        let value = record
+            .and_then(|record| record.value)
+            .map(Bytes::copy_from_slice)
+            .unwrap_or_default();
         let header: SnapshotHeaderRecord = decode(&value, 0, 0).map_err(|error| corrupt(snapshot.end_offset, error))?;
         Ok(header.last_contained_log_timestamp)
     }
@@ -186,11 +199,21 @@ fn encode_snapshot(pending: PendingSnapshot, now_ms: i64) -> Result<Vec<u8>, Quo
     };
     let header = SnapshotHeaderRecord { last_contained_log_timestamp: timestamp, ..Default::default() };
     let header = [(ControlRecordType::SnapshotHeader, encode(&header, 0).map_err(failed)?)];
-    let first_batch = header.into_iter().chain(voters.into_records()).map(|(kind, value)| (Some(kind.key()), value));
+    let first_batch = header
+        .into_iter()
+        .chain(voters.into_records())
+        .map(|(kind, value)| (Some(kind.key()), value));
     add(true, &first_batch.collect::<Vec<_>>());
     for records in metadata.into_records().chunks(RECORDS_PER_BATCH) {
         let value = |record: &MetadataRecord| Ok((None, record.encode()?));
-        add(false, &records.iter().map(value).collect::<Result<Vec<_>, _>>().map_err(failed)?);
+        add(
+            false,
+            &records
+                .iter()
+                .map(value)
+                .collect::<Result<Vec<_>, _>>()
+                .map_err(failed)?,
+        );
     }
     let footer = encode(&SnapshotFooterRecord::default(), 0).map_err(failed)?;
     add(true, &[(Some(ControlRecordType::SnapshotFooter.key()), footer)]);

@@ -44,9 +44,14 @@ pub(super) fn find_snapshots(disk: &mut dyn Disk) -> Result<Vec<Snapshot>, DiskE
     let mut snapshots = Vec::new();
     for name in disk.list(DIRECTORY)? {
         // Kafka appends random digits to the epoch of a partial snapshot.
-        let id = name.strip_suffix(".checkpoint.part").or(name.strip_suffix(".checkpoint.deleted"));
+        let id = name
+            .strip_suffix(".checkpoint.part")
+            .or(name.strip_suffix(".checkpoint.deleted"));
         let is_number = |text: &str, digits| text.len() >= digits && text.bytes().all(|byte| byte.is_ascii_digit());
-        if id.and_then(|id| id.split_once('-')).is_some_and(|(end, epoch)| is_number(end, 20) && is_number(epoch, 10)) {
+        if id
+            .and_then(|id| id.split_once('-'))
+            .is_some_and(|(end, epoch)| is_number(end, 20) && is_number(epoch, 10))
+        {
             disk.remove(&format!("{DIRECTORY}/{name}"))?;
         }
         snapshots.extend(Snapshot::from_file_name(&name));
@@ -87,8 +92,14 @@ pub(crate) fn read_bootstrap_records(disk: &mut dyn Disk) -> Result<Option<Vec<M
 }
 
 fn is_footer(batch: &Batch<Bytes>) -> bool {
-    let first = batch.records().ok().filter(|_| batch.is_control_batch()).and_then(|mut records| records.next());
-    let kind = first.and_then(Result::ok).and_then(|record| ControlRecordType::of(&record));
+    let first = batch
+        .records()
+        .ok()
+        .filter(|_| batch.is_control_batch())
+        .and_then(|mut records| records.next());
+    let kind = first
+        .and_then(Result::ok)
+        .and_then(|record| ControlRecordType::of(&record));
     kind == Some(ControlRecordType::SnapshotFooter)
 }
 

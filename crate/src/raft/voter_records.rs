@@ -32,7 +32,9 @@ impl VoterRecords {
     }
 
     pub fn replay_snapshot(&mut self, file: Bytes) {
-        Batches::new(file).map_while(Result::ok).for_each(|batch| self.replay(&batch));
+        Batches::new(file)
+            .map_while(Result::ok)
+            .for_each(|batch| self.replay(&batch));
     }
 
     pub fn replay(&mut self, batch: &Batch<Bytes>) {

@@ -31,7 +31,10 @@ impl Quorum {
 
     /// The leader's endpoint, if the leader is known.
     pub(super) fn leader_nodes(&self) -> Vec<LeaderNode> {
-        let leader = self.election.leader.and_then(|id| Some((id, self.config.voters.get(&id)?)));
+        let leader = self
+            .election
+            .leader
+            .and_then(|id| Some((id, self.config.voters.get(&id)?)));
         let node = |(node_id, address): (i32, &crate::node::Address)| LeaderNode {
             node_id,
             host: address.host.clone(),
@@ -173,7 +176,10 @@ impl Quorum {
                     [] => ended.preferred_successors.clone(),
                     candidates => candidates.iter().map(|candidate| candidate.candidate_id).collect(),
                 };
-                let ours = preferred.iter().position(|id| *id == self.config.node_id).unwrap_or(preferred.len());
+                let ours = preferred
+                    .iter()
+                    .position(|id| *id == self.config.node_id)
+                    .unwrap_or(preferred.len());
                 // Stagger the elections, most up-to-date successor first, to avoid a split vote.
                 following.fetch_due = now + self.config.election_backoff(ours, preferred.len());
             }

@@ -247,7 +247,9 @@ impl<T: AsRef<[u8]>> Batch<T> {
             _ => Compression::NONE,
         };
         let timestamps = records.iter().map(|record| record.timestamp);
-        let base_timestamp = delete_horizon_ms.or(timestamps.clone().next()).unwrap_or(super::NO_TIMESTAMP);
+        let base_timestamp = delete_horizon_ms
+            .or(timestamps.clone().next())
+            .unwrap_or(super::NO_TIMESTAMP);
         let mut body = Vec::with_capacity(self.compressed_records().len());
         for record in records {
             let offset_delta = record.offset.wrapping_sub(self.base_offset()) as i32;

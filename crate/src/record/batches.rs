@@ -77,7 +77,10 @@ impl Batches {
 
 /// The size of `bytes` without the last `n` complete batches and any partial batch after them.
 pub fn without_last_batches(bytes: Bytes, n: u32) -> u64 {
-    let sizes: Vec<u64> = Batches::new(bytes).map_while(Result::ok).map(|batch| batch.size_in_bytes()).collect();
+    let sizes: Vec<u64> = Batches::new(bytes)
+        .map_while(Result::ok)
+        .map(|batch| batch.size_in_bytes())
+        .collect();
     sizes.iter().rev().skip(n as usize).sum()
 }
 

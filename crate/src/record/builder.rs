@@ -184,8 +184,9 @@ impl BatchBuilder {
     /// Finishes the batch by writing its header and CRC. The records are copied only if they are compressed.
     pub fn build(mut self, producer: ProducerIdentity) -> Bytes {
         if self.compression.codec.is_some() {
-            let compressed_records =
-                self.compression.compress(self.bytes.get(RECORD_BATCH_OVERHEAD..).unwrap_or_default());
+            let compressed_records = self
+                .compression
+                .compress(self.bytes.get(RECORD_BATCH_OVERHEAD..).unwrap_or_default());
             let mut bytes = Vec::with_capacity(RECORD_BATCH_OVERHEAD + compressed_records.len());
             bytes.resize(RECORD_BATCH_OVERHEAD, 0);
             bytes.extend_from_slice(&compressed_records);

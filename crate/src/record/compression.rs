@@ -87,7 +87,13 @@ pub fn decompressed_bytes_max(batch_bytes_max: u64) -> usize {
     const RATIO_MAX: u64 = 64;
     /// Keeps small limits such as `max.message.bytes=2000` from rejecting highly compressible records.
     const BATCH_BYTES_MIN: u64 = 2 << 20;
-    usize::try_from(batch_bytes_max.max(BATCH_BYTES_MIN).saturating_mul(RATIO_MAX).min(i32::MAX as u64)).unwrap_or(0)
+    usize::try_from(
+        batch_bytes_max
+            .max(BATCH_BYTES_MIN)
+            .saturating_mul(RATIO_MAX)
+            .min(i32::MAX as u64),
+    )
+    .unwrap_or(0)
 }
 
 /// Compressed size divided by uncompressed size. Kafka's `float`, stored as its bits so that the state has no floats.

@@ -32,7 +32,9 @@ impl ControlRecordType {
     /// The type of a control record; `None` for unknown types, which readers skip.
     pub fn of(record: &Record<'_>) -> Option<ControlRecordType> {
         match *record.key? {
-            [_, _, high, low, ..] => ControlRecordType::ALL.get(usize::from(u16::from_be_bytes([high, low]))).copied(),
+            [_, _, high, low, ..] => ControlRecordType::ALL
+                .get(usize::from(u16::from_be_bytes([high, low])))
+                .copied(),
             _ => None,
         }
     }
@@ -79,7 +81,9 @@ pub fn end_transaction_marker_batch(
     let kind = if marker.committed { ControlRecordType::Commit } else { ControlRecordType::Abort };
     let mut value = [0; 6];
     value[2..].copy_from_slice(&marker.coordinator_epoch.to_be_bytes());
-    let mut builder = BatchBuilder::at(base_offset, partition_leader_epoch).transactional(true).control(true);
+    let mut builder = BatchBuilder::at(base_offset, partition_leader_epoch)
+        .transactional(true)
+        .control(true);
     builder.append(timestamp, Some(&kind.key()), Some(&value), std::iter::empty());
     builder.build(ProducerIdentity { producer_id, producer_epoch, base_sequence: NO_SEQUENCE })
 }

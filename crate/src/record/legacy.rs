@@ -8,6 +8,8 @@ const MAGIC_OFFSET: usize = 16;
 pub(crate) fn is_legacy_message(bytes: &[u8]) -> bool {
     let Some((header, body @ [0 | 1, ..])) = bytes.split_at_checked(MAGIC_OFFSET) else { return false };
     let step = |crc: u32, _| (crc >> 1) ^ if crc & 1 == 1 { 0xedb8_8320 } else { 0 };
-    let crc = !body.iter().fold(u32::MAX, |crc, byte| (0..8).fold(crc ^ u32::from(*byte), step));
+    let crc = !body
+        .iter()
+        .fold(u32::MAX, |crc, byte| (0..8).fold(crc ^ u32::from(*byte), step));
     header.ends_with(&crc.to_be_bytes())
 }

@@ -57,7 +57,9 @@ pub(crate) fn as_text(bytes: &[u8], bytes_max: usize) -> Option<&str> {
         }
         Err(_) => return None,
     };
-    text.bytes().all(|byte| !byte.is_ascii_control() || b"\t\n\r\x1b".contains(&byte)).then_some(text)
+    text.bytes()
+        .all(|byte| !byte.is_ascii_control() || b"\t\n\r\x1b".contains(&byte))
+        .then_some(text)
 }
 
 fn as_number(bytes: &[u8]) -> Option<(PayloadFormat, String)> {
@@ -69,7 +71,9 @@ fn as_number(bytes: &[u8]) -> Option<(PayloadFormat, String)> {
     if integer.unsigned_abs() < INTEGER_MAX {
         return Some((PayloadFormat::Int64, integer.to_string()));
     }
-    DOUBLE_MAGNITUDES.contains(&double.abs()).then(|| (PayloadFormat::Double, double.to_string()))
+    DOUBLE_MAGNITUDES
+        .contains(&double.abs())
+        .then(|| (PayloadFormat::Double, double.to_string()))
 }
 
 fn schema_id(bytes: &[u8]) -> Option<u32> {
@@ -89,7 +93,9 @@ impl Payload {
             Some(text) => (PayloadFormat::Text, text.to_owned()),
             None => {
                 let mut hex = String::from("0x");
-                body.iter().take(bytes_max).for_each(|byte| _ = write!(hex, "{byte:02x}"));
+                body.iter()
+                    .take(bytes_max)
+                    .for_each(|byte| _ = write!(hex, "{byte:02x}"));
                 (PayloadFormat::Hex, hex)
             }
         };

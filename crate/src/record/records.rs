@@ -128,7 +128,10 @@ impl<'a> Records<'a> {
         }
         let headers = body;
         for _ in 0..header_count {
-            take_nullable(&mut body).ok().flatten().ok_or(truncated("header key"))?;
+            take_nullable(&mut body)
+                .ok()
+                .flatten()
+                .ok_or(truncated("header key"))?;
             take_nullable(&mut body).map_err(|()| truncated("header value"))?;
         }
         if !body.is_empty() {
@@ -137,7 +140,9 @@ impl<'a> Records<'a> {
         Ok(Record {
             attributes,
             offset: self.base_offset.wrapping_add(i64::from(offset_delta)),
-            timestamp: self.log_append_time.unwrap_or_else(|| self.base_timestamp.wrapping_add(timestamp_delta)),
+            timestamp: self
+                .log_append_time
+                .unwrap_or_else(|| self.base_timestamp.wrapping_add(timestamp_delta)),
             key,
             value,
             headers,

@@ -20,23 +20,29 @@ pub(super) struct ClientFaults(Vec<(usize, Phase)>);
 impl ClientFaults {
     pub fn new(experiment: &Experiment, begun: Instant) -> ClientFaults {
         let phases =
-            experiment.faults.iter().enumerate().filter_map(|(index, fault)| match (&fault.what, &fault.begins) {
-                (FaultKind::KillClient { delay, .. }, When::At(at)) => {
-                    Some((index, Phase::KillsAt(begun + *at + *delay)))
-                }
-                (FaultKind::KillClient { .. }, When::Once(_)) => Some((index, Phase::Waiting)),
-                _ => None,
-            });
+            experiment
+                .faults
+                .iter()
+                .enumerate()
+                .filter_map(|(index, fault)| match (&fault.what, &fault.begins) {
+                    (FaultKind::KillClient { delay, .. }, When::At(at)) => {
+                        Some((index, Phase::KillsAt(begun + *at + *delay)))
+                    }
+                    (FaultKind::KillClient { .. }, When::Once(_)) => Some((index, Phase::Waiting)),
+                    _ => None,
+                });
         ClientFaults(phases.collect())
     }
 
     pub fn next_timeout(&self, experiment: &Experiment) -> Option<Instant> {
         let timeouts =
-            self.0.iter().filter_map(|&(index, phase)| match (phase, experiment.faults[index].what.ends()) {
-                (Phase::KillsAt(at), _) => Some(at),
-                (Phase::DownSince(at), Some(Until::After(after))) => Some(at + *after),
-                _ => None,
-            });
+            self.0
+                .iter()
+                .filter_map(|&(index, phase)| match (phase, experiment.faults[index].what.ends()) {
+                    (Phase::KillsAt(at), _) => Some(at),
+                    (Phase::DownSince(at), Some(Until::After(after))) => Some(at + *after),
+                    _ => None,
+                });
         timeouts.min()
     }
 

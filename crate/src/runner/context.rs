@@ -60,7 +60,8 @@ impl<'a> Context<'a> {
 
     /// A further command of the current statement, which does not count as a new line.
     pub fn follow_up(&mut self, command: Command) -> CallId {
-        self.processes.order_without_line(self.client_for(&command), command, self.out)
+        self.processes
+            .order_without_line(self.client_for(&command), command, self.out)
     }
 
     /// `None` unless the program has a producer beside its own client.
@@ -78,9 +79,13 @@ impl<'a> Context<'a> {
     pub fn create_client(&mut self, kind: ClientKind, config: BTreeMap<String, String>) -> Result<usize, Message> {
         let own = format!("{}/{}", self.client().name, kind.name());
         let is_free = |name: &String| self.experiment.client(name).is_none() && !self.processes.will_declare(name);
-        let name = std::iter::once(own.clone()).chain((2..).map(|number| format!("{own}-{number}"))).find(is_free);
+        let name = std::iter::once(own.clone())
+            .chain((2..).map(|number| format!("{own}-{number}")))
+            .find(is_free);
         let declaration = Client { name: name.unwrap_or_default(), kind, config: config.clone() };
-        self.experiment.simulated_client_config(&declaration).map_err(|error| error.why)?;
+        self.experiment
+            .simulated_client_config(&declaration)
+            .map_err(|error| error.why)?;
         let client = self.processes.create(self.client, declaration, self.out);
         self.note(ProgramNote::Created { client, config });
         Ok(client)
@@ -121,7 +126,9 @@ impl<'a> Context<'a> {
     /// The result in which a Java program's `handle` counts during this run.
     pub fn handled_list(&self) -> &'a str {
         let results = self.experiment.results_of(&self.client().name);
-        let own = results.get(self.processes[self.client].restarts() as usize).or(results.last());
+        let own = results
+            .get(self.processes[self.client].restarts() as usize)
+            .or(results.last());
         own.map_or(HANDLED, |(name, _)| name)
     }
 
@@ -138,14 +145,16 @@ impl<'a> Context<'a> {
     /// Ends the program normally.
     pub fn exit(&mut self) {
         self.processes[self.client].end();
-        self.recorder.program_ended(self.now, client_name(self.experiment, self.client));
+        self.recorder
+            .program_ended(self.now, client_name(self.experiment, self.client));
     }
 
     /// Ends the program at its current line, and fails the run.
     pub fn fail(&mut self, what: Message) {
         let process = &mut self.processes[self.client];
         process.abort();
-        self.recorder.fail(client_name(self.experiment, self.client), process.line(), what);
+        self.recorder
+            .fail(client_name(self.experiment, self.client), process.line(), what);
     }
 
     // --- effects ---
@@ -164,8 +173,14 @@ impl<'a> Context<'a> {
 
     /// Whether the open transaction of another process has written the row.
     pub fn is_row_locked(&self, table: &str, key: &str) -> bool {
-        let others = self.processes.iter().enumerate().filter(|(client, _)| *client != self.client);
-        others.flat_map(|(_, other)| other.database.uncommitted_writes()).any(|it| it.table == table && it.key == key)
+        let others = self
+            .processes
+            .iter()
+            .enumerate()
+            .filter(|(client, _)| *client != self.client);
+        others
+            .flat_map(|(_, other)| other.database.uncommitted_writes())
+            .any(|it| it.table == table && it.key == key)
     }
 
     pub fn workers(&mut self) -> &mut WorkerPool {

@@ -58,23 +58,34 @@ impl Programs {
 
     /// The reader's stream, or the program's, and the time between its records.
     pub(crate) fn stream_of(&self, client: usize) -> Option<(Stream, Duration)> {
-        let direct = self.direct(client)?.stream().map(|stream| (stream.clone(), stream.interval()));
+        let direct = self
+            .direct(client)?
+            .stream()
+            .map(|stream| (stream.clone(), stream.interval()));
         direct.or_else(|| self.outline(client).stream)
     }
 
     /// The reader's, or else the program's. `None` if the client's program handles no records.
     pub(crate) fn processing_time(&self, client: usize) -> Option<Duration> {
-        let own = self.handles_records(client).then(|| self.outline(client).processing_time)?;
+        let own = self
+            .handles_records(client)
+            .then(|| self.outline(client).processing_time)?;
         Some(self.direct(client)?.processing_time().unwrap_or(own))
     }
 
     /// The topics that the reader has asked for and the cluster has not created yet.
     pub(crate) fn pending_topics(&self) -> Vec<&NewTopic> {
-        self.processes.iter().flat_map(|process| process.direct.pending_topics()).collect()
+        self.processes
+            .iter()
+            .flat_map(|process| process.direct.pending_topics())
+            .collect()
     }
 
     pub(crate) fn pending_admin_action(&self) -> Option<usize> {
-        self.processes.iter().filter_map(|process| process.direct.pending_admin_action()).max()
+        self.processes
+            .iter()
+            .filter_map(|process| process.direct.pending_admin_action())
+            .max()
     }
 
     /// Why the n-th control failed after it was accepted.
@@ -126,7 +137,8 @@ impl Programs {
     pub(crate) fn set_stream(&mut self, now: Instant, client: usize, action: usize, stream: Stream) {
         if self.outline(client).stream.is_some() {
             self.stop_program(client);
-            self.recorder.program_ended(now, client_name(&self.experiment, client));
+            self.recorder
+                .program_ended(now, client_name(&self.experiment, client));
         }
         let streaming = (stream.per_second > 0).then(|| self.actions.start_stream(now, stream));
         self.processes[client].direct.set_stream(action, streaming);
@@ -158,7 +170,10 @@ impl Programs {
         let owner = self.owner_of(client);
         match command {
             ClientCommand::Close => {
-                if !self.enter(now, owner, out).is_some_and(|(program, mut cx)| program.interrupt(&mut cx)) {
+                if !self
+                    .enter(now, owner, out)
+                    .is_some_and(|(program, mut cx)| program.interrupt(&mut cx))
+                {
                     self.processes[owner].direct.request_close(action);
                 }
             }
@@ -266,7 +281,12 @@ impl Programs {
                 }
             }
             AdminCommand::CreatePartitions { topic, total } => {
-                if let Some(topic) = self.experiment_mut().topics.iter_mut().find(|known| known.name == topic) {
+                if let Some(topic) = self
+                    .experiment_mut()
+                    .topics
+                    .iter_mut()
+                    .find(|known| known.name == topic)
+                {
                     topic.partitions = total;
                 }
             }

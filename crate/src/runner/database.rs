@@ -66,7 +66,11 @@ impl<'a> Database<'a> {
     /// As [`Database::rows`], with the writes of the open transaction.
     pub fn visible_rows(&self, table: &str) -> Vec<(String, String)> {
         let mut rows = self.rows(table).to_vec();
-        let writes = self.connection.uncommitted_writes().iter().filter(|write| write.table == table);
+        let writes = self
+            .connection
+            .uncommitted_writes()
+            .iter()
+            .filter(|write| write.table == table);
         writes.for_each(|write| write.clone().apply_to(&mut rows));
         rows
     }
@@ -78,7 +82,8 @@ impl<'a> Database<'a> {
 
     /// Without a value, it deletes the key.
     pub fn write(&mut self, table: &str, key: String, value: Option<String>, on_conflict: Insert) {
-        self.recorder.add_bytes(ITEM_BYTES + key.len() + value.as_ref().map_or(0, String::len));
+        self.recorder
+            .add_bytes(ITEM_BYTES + key.len() + value.as_ref().map_or(0, String::len));
         let write = DatabaseWrite { table: table.to_string(), key, value, on_conflict };
         match &mut self.connection.transaction {
             Some(writes) => writes.push(write),

@@ -117,7 +117,9 @@ impl DirectControl {
 
     /// The status once the queued calls have been made.
     fn intended(&self) -> ProcessStatus {
-        self.queue.iter().fold(self.process, |status, (_, command)| status.after(command))
+        self.queue
+            .iter()
+            .fold(self.process, |status, (_, command)| status.after(command))
     }
 
     // --- starting and closing ---
@@ -210,7 +212,8 @@ impl DirectControl {
         streaming.start_interval(now);
         let is_free = self.queue.is_empty();
         if is_free {
-            self.queue.push_back((*action, Command::Send(streaming.next_record())));
+            self.queue
+                .push_back((*action, Command::Send(streaming.next_record())));
         }
         is_free
     }
@@ -230,7 +233,10 @@ impl DirectControl {
 
     /// The last control whose admin request has no answer yet.
     pub fn pending_admin_action(&self) -> Option<usize> {
-        self.queue.iter().rfind(|(_, command)| matches!(command, Command::Admin(_))).map(|(action, _)| *action)
+        self.queue
+            .iter()
+            .rfind(|(_, command)| matches!(command, Command::Admin(_)))
+            .map(|(action, _)| *action)
     }
 
     /// `None` while the client boots or is in a call.

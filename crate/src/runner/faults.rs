@@ -19,9 +19,10 @@ impl ProcessIds<'_> {
     pub(super) fn of(self, party: &Party, experiment: &Experiment) -> Option<ProcessId> {
         match party {
             Party::Node(node) => self.servers.get(node).copied(),
-            Party::Client(name) => {
-                self.clients.get(experiment.clients.iter().position(|client| client.name == *name)?).copied()
-            }
+            Party::Client(name) => self
+                .clients
+                .get(experiment.clients.iter().position(|client| client.name == *name)?)
+                .copied(),
         }
     }
 }
@@ -41,7 +42,11 @@ impl RunState<'_> {
             NodeSelector::Node(node) => self.ids.servers.get(node).copied(),
             NodeSelector::Told(_) => self.ids.servers.get(&target?).copied(),
         };
-        self.experiment.faults.get(index)?.what.start_and_end(node, |party| self.ids.of(party, self.experiment))
+        self.experiment
+            .faults
+            .get(index)?
+            .what
+            .start_and_end(node, |party| self.ids.of(party, self.experiment))
     }
 }
 
@@ -97,7 +102,10 @@ impl FaultSchedule {
             return Vec::new();
         }
         let due = self.waiting.extract_if(.., |(index, transition)| {
-            let condition = experiment.faults.get(*index).and_then(|fault| fault.condition(*transition));
+            let condition = experiment
+                .faults
+                .get(*index)
+                .and_then(|fault| fault.condition(*transition));
             condition.is_some_and(|condition| recorder.holds(condition, None))
         });
         due.collect()
@@ -148,7 +156,9 @@ impl FaultSchedule {
     pub fn pending(&self, fault: sim::Fault, run: RunState<'_>) -> Option<usize> {
         (0..run.experiment.faults.len()).find(|index| {
             !run.recorder.measures().fault_at.contains_key(index)
-                && run.resolve(*index, self.target(*index)).is_some_and(|(start, _)| start == fault)
+                && run
+                    .resolve(*index, self.target(*index))
+                    .is_some_and(|(start, _)| start == fault)
         })
     }
 

@@ -116,7 +116,9 @@ impl Programs {
         };
         experiment.clients.iter().for_each(|client| programs.load(client));
         for owner in 0..experiment.clients.len() {
-            if let Some(producer) = programs.declared_producer(owner).filter(|_| programs.is_started_by_program(owner))
+            if let Some(producer) = programs
+                .declared_producer(owner)
+                .filter(|_| programs.is_started_by_program(owner))
             {
                 programs.processes.reserve(producer, owner, ClientKind::Producer);
             }
@@ -127,7 +129,8 @@ impl Programs {
     /// Adds the process and the program of the experiment's next client.
     fn load(&mut self, client: &Client) {
         let (index, is_created) = (self.programs.len(), self.experiment.is_created_by_program(&client.name));
-        self.processes.add(client, self.declared_producer(index).filter(|_| !is_created));
+        self.processes
+            .add(client, self.declared_producer(index).filter(|_| !is_created));
         if is_created {
             self.processes.reserve(index, index, client.kind);
         }
@@ -136,7 +139,11 @@ impl Programs {
 
     /// A client's program before its start. Only this function of the runner depends on the language.
     fn instantiate(&self, client: &str) -> Option<Box<dyn Program>> {
-        let index = self.experiment.programs.iter().position(|program| program.client == client)?;
+        let index = self
+            .experiment
+            .programs
+            .iter()
+            .position(|program| program.client == client)?;
         Some(match self.experiment.programs[index].source() {
             ProgramSource::Script(_) => Box::new(script::Script::new(index)),
             ProgramSource::Java(source) => {
@@ -148,7 +155,10 @@ impl Programs {
 
     /// The other declared client that receives the sends of a client's program.
     fn declared_producer(&self, client: usize) -> Option<usize> {
-        let name = self.experiment.program_of(client_name(&self.experiment, client))?.producer()?;
+        let name = self
+            .experiment
+            .program_of(client_name(&self.experiment, client))?
+            .producer()?;
         self.experiment.clients.iter().position(|other| other.name == name)
     }
 
@@ -168,7 +178,11 @@ impl Programs {
     pub fn warm_up(&mut self, out: &mut Vec<Order>) {
         let mut metadata = Vec::new();
         for client in 0..self.programs.len() {
-            let topics = self.outline(client).topics.into_iter().map(|topic| self.suffix.topic(topic));
+            let topics = self
+                .outline(client)
+                .topics
+                .into_iter()
+                .map(|topic| self.suffix.topic(topic));
             for topic in topics.collect::<BTreeSet<String>>() {
                 metadata.push((self.processes.producer_of(client), topic));
             }
@@ -195,7 +209,9 @@ impl Programs {
     /// Handles a client's reply.
     pub fn reply(&mut self, now: Instant, client: usize, call: CallId, reply: &Reply, out: &mut Vec<Order>) {
         if let Reply::Printed(line) = reply {
-            return self.recorder.print(now, without_suffix(line, &self.suffix, &self.experiment));
+            return self
+                .recorder
+                .print(now, without_suffix(line, &self.suffix, &self.experiment));
         }
         if self.begun().is_none() {
             if let Err(exception) = self.warm_up.reply(client, call, reply, &mut self.processes, out) {
@@ -255,7 +271,9 @@ impl Programs {
         {
             program.on_timeout(&mut cx);
         }
-        while self.enter(now, client, out).is_some_and(|(program, cx)| cx.is_running() && program.is_ready(&cx))
+        while self
+            .enter(now, client, out)
+            .is_some_and(|(program, cx)| cx.is_running() && program.is_ready(&cx))
             && !self.close_if_due(client)
             && let Some((program, mut cx)) = self.enter(now, client, out)
         {
@@ -270,7 +288,11 @@ impl Programs {
 
     /// Appends them to the experiment, where the run mode finds them when it gets their first order.
     fn declare_created_clients(&mut self) {
-        while let Some(client) = self.processes.get_mut(self.programs.len()).and_then(Process::take_declaration) {
+        while let Some(client) = self
+            .processes
+            .get_mut(self.programs.len())
+            .and_then(Process::take_declaration)
+        {
             self.experiment_mut().clients.push(client);
             self.programs.push(None);
         }
@@ -297,7 +319,9 @@ impl Programs {
     }
 
     fn timeout_of(&self, client: usize) -> Option<Instant> {
-        self.program(client).filter(|_| self.processes[client].is_running())?.next_timeout()
+        self.program(client)
+            .filter(|_| self.processes[client].is_running())?
+            .next_timeout()
     }
 
     // --- the state of each program ---
@@ -307,11 +331,13 @@ impl Programs {
     }
 
     fn position(&self, client: usize) -> Position {
-        self.program(client).map_or_else(Position::default, |program| program.position())
+        self.program(client)
+            .map_or_else(Position::default, |program| program.position())
     }
 
     fn outline(&self, client: usize) -> Outline<'_> {
-        self.program(client).map_or_else(Outline::default, |program| program.outline(&self.experiment))
+        self.program(client)
+            .map_or_else(Outline::default, |program| program.outline(&self.experiment))
     }
 
     /// The line that a client's program is at, from 0; `None` before its first and after its last.
@@ -340,7 +366,10 @@ impl Programs {
     }
 
     pub(crate) fn has_endless_loop(&self) -> bool {
-        self.programs.iter().flatten().any(|program| program.position().is_endless)
+        self.programs
+            .iter()
+            .flatten()
+            .any(|program| program.position().is_endless)
     }
 
     pub(crate) fn unfinished(&self) -> Vec<Unfinished> {
@@ -348,7 +377,12 @@ impl Programs {
             let line = self.line_of(index).filter(|_| !self.is_done(index))?;
             Some(Unfinished { client: client.name.clone(), line })
         };
-        self.experiment.clients.iter().enumerate().filter_map(unfinished).collect()
+        self.experiment
+            .clients
+            .iter()
+            .enumerate()
+            .filter_map(unfinished)
+            .collect()
     }
 
     /// The client whose program drives `client`. It differs for a producer named by `use`, and for a client that a
@@ -372,7 +406,8 @@ impl Programs {
     }
 
     pub(crate) fn lifecycle(&self, client: usize) -> Lifecycle<'_> {
-        self.program(client).map_or_else(Lifecycle::default, Program::lifecycle)
+        self.program(client)
+            .map_or_else(Lifecycle::default, Program::lifecycle)
     }
 
     pub(crate) fn failure(&self, client: usize) -> Option<Message> {
@@ -420,7 +455,10 @@ impl Programs {
 
     /// A client as it must be started now: with the overrides of its last `restart`, and the run's suffix on its ids.
     pub fn client_to_start(&self, index: usize) -> Option<Client> {
-        let mut client = self.processes.get(index)?.configure(self.experiment.clients.get(index)?);
+        let mut client = self
+            .processes
+            .get(index)?
+            .configure(self.experiment.clients.get(index)?);
         for key in ID_KEYS {
             if let Some(id) = client.config.get_mut(key) {
                 *id = self.suffix.id(id);
@@ -431,23 +469,31 @@ impl Programs {
 
     /// The writes of a program's open database transaction.
     pub fn uncommitted_writes(&self, client: usize) -> &[DatabaseWrite] {
-        self.processes.get(client).map_or(&[], |process| process.database.uncommitted_writes())
+        self.processes
+            .get(client)
+            .map_or(&[], |process| process.database.uncommitted_writes())
     }
 
     /// The records that a client's program has processed, in order, across restarts. After a `repeat forever` or a
     /// reader's control, only the newest, which include all those of the last event.
     pub fn processed(&self, client: usize) -> &[ProcessedRecord] {
-        self.processes.get(client).map_or(&[], |process| process.processed.recent())
+        self.processes
+            .get(client)
+            .map_or(&[], |process| process.processed.recent())
     }
 
     /// How many records a client's program has processed, including those that [`Programs::processed`] has dropped.
     pub fn processed_count(&self, client: usize) -> usize {
-        self.processes.get(client).map_or(0, |process| process.processed.count())
+        self.processes
+            .get(client)
+            .map_or(0, |process| process.processed.count())
     }
 
     /// For each worker thread of a client, the record that it is processing, and then those in its own queue.
     pub(crate) fn worker_threads(&self, client: usize, now: Instant) -> Vec<Thread<'_>> {
-        self.processes.get(client).map_or_else(Vec::new, |process| process.workers.threads(now))
+        self.processes
+            .get(client)
+            .map_or_else(Vec::new, |process| process.workers.threads(now))
     }
 
     // --- measures ---
@@ -493,7 +539,9 @@ impl Programs {
 
     /// Keeps the lists of a run without an end short, because every keyframe copies them. Counts stay exact.
     pub(crate) fn forget_old_records(&mut self) {
-        self.processes.iter_mut().for_each(|process| process.processed.forget_old());
+        self.processes
+            .iter_mut()
+            .for_each(|process| process.processed.forget_old());
         self.recorder.forget_old(&self.experiment);
     }
 
@@ -506,22 +554,26 @@ impl Programs {
 
     /// The steps of all faults that start at a fixed time. `now` is t = 0.
     pub(crate) fn timed_fault_steps(&mut self, now: Instant, ids: ProcessIds<'_>) -> Vec<FaultStep> {
-        self.faults.timed_steps(now, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
+        self.faults
+            .timed_steps(now, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
     }
 
     /// The steps of the faults whose start or end condition has become true since the last call.
     pub(crate) fn due_fault_steps(&mut self, now: Instant, ids: ProcessIds<'_>) -> Vec<FaultStep> {
-        self.faults.due_steps(now, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
+        self.faults
+            .due_steps(now, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
     }
 
     /// The step that starts a fault at `at`, and the one that ends it if it has a fixed duration.
     pub(crate) fn start_fault(&mut self, index: usize, at: Instant, ids: ProcessIds<'_>) -> Vec<FaultStep> {
-        self.faults.start(index, at, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
+        self.faults
+            .start(index, at, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
     }
 
     /// The index of the first fault that has not started and that starts with `fault`.
     pub(crate) fn pending_fault(&self, fault: sim::Fault, ids: ProcessIds<'_>) -> Option<usize> {
-        self.faults.pending(fault, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
+        self.faults
+            .pending(fault, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
     }
 
     pub(crate) fn process_of(&self, party: &Party, ids: ProcessIds<'_>) -> Option<ProcessId> {
@@ -574,8 +626,17 @@ impl Programs {
 
     /// An estimate of what a clone allocates.
     pub(crate) fn clone_bytes(&self) -> usize {
-        let programs: usize = self.programs.iter().flatten().map(|program| program.clone_bytes()).sum();
-        let processed: usize = self.processes.iter().map(|process| process.processed.recent().len()).sum();
+        let programs: usize = self
+            .programs
+            .iter()
+            .flatten()
+            .map(|program| program.clone_bytes())
+            .sum();
+        let processed: usize = self
+            .processes
+            .iter()
+            .map(|process| process.processed.recent().len())
+            .sum();
         programs + ITEM_BYTES * processed + self.recorder.clone_bytes()
     }
 }

@@ -168,7 +168,8 @@ impl Process {
         recorder.add_processed(list, &record, delivery_count);
         let ConsumerRecord { partition, offset, key, value, .. } = record;
         let (at, run) = (recorder.since_begin(now), self.restarts);
-        self.processed.push(ProcessedRecord { list: list.into(), partition, offset, key, value, at, run });
+        self.processed
+            .push(ProcessedRecord { list: list.into(), partition, offset, key, value, at, run });
     }
 }
 
@@ -193,7 +194,9 @@ impl DerefMut for Processes {
 impl Processes {
     pub fn add(&mut self, client: &Client, producer: Option<usize>) {
         let mut process = Process { producer, ..Process::default() };
-        process.direct.set_transactional(client.config.contains_key("transactional.id"));
+        process
+            .direct
+            .set_transactional(client.config.contains_key("transactional.id"));
         self.0.push(process);
     }
 
@@ -207,8 +210,10 @@ impl Processes {
     pub fn create(&mut self, owner: usize, declaration: Client, out: &mut Vec<Order>) -> usize {
         let (kind, config) = (declaration.kind, declaration.config.clone());
         let is_free = |of: &Created| (of.owner, of.kind, of.is_taken) == (owner, kind, false);
-        let client =
-            self.iter().position(|process| process.created.as_ref().is_some_and(is_free)).unwrap_or(self.len());
+        let client = self
+            .iter()
+            .position(|process| process.created.as_ref().is_some_and(is_free))
+            .unwrap_or(self.len());
         if client == self.len() {
             self.add(&declaration, None);
             self[client].begin(false);
@@ -225,12 +230,16 @@ impl Processes {
 
     /// Whether a client of this name is about to be added to the experiment.
     pub fn will_declare(&self, name: &str) -> bool {
-        self.iter().filter_map(|process| process.created.as_ref()?.declaration.as_ref()).any(|new| new.name == name)
+        self.iter()
+            .filter_map(|process| process.created.as_ref()?.declaration.as_ref())
+            .any(|new| new.name == name)
     }
 
     /// How many clients the running programs have created.
     pub fn created_count(&self) -> usize {
-        self.iter().filter(|process| process.created.as_ref().is_some_and(|created| created.is_taken)).count()
+        self.iter()
+            .filter(|process| process.created.as_ref().is_some_and(|created| created.is_taken))
+            .count()
     }
 
     /// If `call` has started a created client, gives it the orders that have waited, and returns true.
@@ -243,7 +252,10 @@ impl Processes {
     pub fn owner_of(&self, client: usize) -> usize {
         match self.get(client).and_then(|process| process.created.as_ref()) {
             Some(created) => created.owner,
-            None => self.iter().position(|process| process.producer == Some(client)).unwrap_or(client),
+            None => self
+                .iter()
+                .position(|process| process.producer == Some(client))
+                .unwrap_or(client),
         }
     }
 
@@ -253,7 +265,9 @@ impl Processes {
 
     /// The client that receives a program's sends.
     pub fn producer_of(&self, client: usize) -> usize {
-        self.get(client).and_then(|process| process.producer).unwrap_or(client)
+        self.get(client)
+            .and_then(|process| process.producer)
+            .unwrap_or(client)
     }
 
     pub fn is_down(&self, client: usize) -> bool {
@@ -264,7 +278,9 @@ impl Processes {
     /// Whether the client is running, and is not closed or about to be.
     pub fn is_open(&self, client: usize) -> bool {
         !self.is_down(client)
-            && self.owner(client).is_some_and(|owner| !owner.direct.is_close_requested())
+            && self
+                .owner(client)
+                .is_some_and(|owner| !owner.direct.is_close_requested())
             && !self[client].direct.will_be_closed()
     }
 
@@ -282,8 +298,13 @@ impl Processes {
         self[owner].calls += 1;
         let call = CallId(self[owner].calls);
         self[client].direct.observe(call, &command);
-        let booting = self[client].created.as_mut().and_then(|created| created.booting.as_mut());
-        booting.map_or(out, |(_, waiting)| waiting).push(Order { client, call, command, line });
+        let booting = self[client]
+            .created
+            .as_mut()
+            .and_then(|created| created.booting.as_mut());
+        booting
+            .map_or(out, |(_, waiting)| waiting)
+            .push(Order { client, call, command, line });
         call
     }
 
@@ -356,7 +377,9 @@ impl Processes {
     /// When the next record of a stream is due, or a worker finishes a task.
     pub fn next_timeout(&self) -> Option<Instant> {
         let streams = (0..self.len()).filter_map(|client| self.stream_timeout(client));
-        streams.chain(self.iter().filter_map(|process| process.workers.next_finish())).min()
+        streams
+            .chain(self.iter().filter_map(|process| process.workers.next_finish()))
+            .min()
     }
 
     fn stream_timeout(&self, client: usize) -> Option<Instant> {

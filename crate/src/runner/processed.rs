@@ -64,7 +64,11 @@ pub(super) fn no_records(experiment: &Experiment) -> QueryResult {
         (Field::Partitions, Value::List(Vec::new())),
         (Field::Values, Value::Texts(Vec::new())),
     ];
-    if experiment.clients.iter().any(|client| client.kind == ClientKind::ShareConsumer) {
+    if experiment
+        .clients
+        .iter()
+        .any(|client| client.kind == ClientKind::ShareConsumer)
+    {
         result.push((Field::DeliveryCounts, Value::List(Vec::new())));
     }
     result

@@ -59,9 +59,15 @@ impl Recorder {
         record_lists(experiment).for_each(|list| recorder.declare_list(list, experiment));
         let measures = recorder.edit();
         for program in &experiment.programs {
-            measures.counters.extend(program.counters.iter().map(|counter| (counter.clone(), 0)));
-            measures.answers.extend(program.answers.iter().map(|answer| (answer.clone(), Vec::new())));
-            measures.tables.extend(program.tables.iter().map(|table| (table.clone(), Vec::new())));
+            measures
+                .counters
+                .extend(program.counters.iter().map(|counter| (counter.clone(), 0)));
+            measures
+                .answers
+                .extend(program.answers.iter().map(|answer| (answer.clone(), Vec::new())));
+            measures
+                .tables
+                .extend(program.tables.iter().map(|table| (table.clone(), Vec::new())));
         }
         recorder
     }
@@ -138,7 +144,10 @@ impl Recorder {
     }
 
     pub fn output(&self) -> impl ExactSizeIterator<Item = (Duration, &str)> {
-        self.printed_at.iter().zip(&self.measures.printed).map(|(at, text)| (*at, &**text))
+        self.printed_at
+            .iter()
+            .zip(&self.measures.printed)
+            .map(|(at, text)| (*at, &**text))
     }
 
     pub fn write(&mut self, stream: Stream, text: &str) {
@@ -153,7 +162,9 @@ impl Recorder {
     }
 
     pub fn fail(&mut self, client: &str, line: Option<u32>, what: Message) {
-        self.edit().failures.push(Failure { client: client.to_string(), line, what: what.to_string() });
+        self.edit()
+            .failures
+            .push(Failure { client: client.to_string(), line, what: what.to_string() });
         self.failure_messages.push(what);
     }
 
@@ -172,7 +183,9 @@ impl Recorder {
         sent_to.entry(value.clone()).or_insert(id);
         self.tally.sent(client, id);
         let client = client.into();
-        self.edit().sends.push(Sent { client, topic, value, sent_at, returned_at: None, threw: false, outcome: None });
+        self.edit()
+            .sends
+            .push(Sent { client, topic, value, sent_at, returned_at: None, threw: false, outcome: None });
         id
     }
 
@@ -191,11 +204,20 @@ impl Recorder {
     /// The id of the first send with this record's topic and value.
     pub fn id_of(&self, record: &ConsumerRecord, suffix: &Suffix) -> Option<i64> {
         let value = identifying_value("", record.key.as_deref(), record.value.as_deref());
-        i64::try_from(*self.send_ids.get(suffix.strip(&record.partition.topic))?.get(value.as_str())?).ok()
+        i64::try_from(
+            *self
+                .send_ids
+                .get(suffix.strip(&record.partition.topic))?
+                .get(value.as_str())?,
+        )
+        .ok()
     }
 
     pub fn add_polled(&mut self, records: &[ConsumerRecord], suffix: &Suffix) {
-        let ids: Vec<i64> = records.iter().filter_map(|record| self.id_of(record, suffix)).collect();
+        let ids: Vec<i64> = records
+            .iter()
+            .filter_map(|record| self.id_of(record, suffix))
+            .collect();
         self.add_bytes(size_of_val(&ids[..]));
         if !ids.is_empty() {
             self.edit().polled.extend(ids);
@@ -244,7 +266,11 @@ impl Recorder {
     }
 
     pub fn add_raw_response(&mut self, name: &str, response: RawResponse) {
-        self.edit().answers.entry(name.to_string()).or_default().push(response);
+        self.edit()
+            .answers
+            .entry(name.to_string())
+            .or_default()
+            .push(response);
     }
 
     pub fn table_mut(&mut self, table: String) -> &mut Vec<(String, String)> {
@@ -262,7 +288,15 @@ impl Recorder {
     }
 
     pub fn add_bytes_of(&mut self, record: &ConsumerRecord) {
-        self.add_bytes(ITEM_BYTES + record.key.iter().chain(&record.value).map(|bytes| bytes.len()).sum::<usize>());
+        self.add_bytes(
+            ITEM_BYTES
+                + record
+                    .key
+                    .iter()
+                    .chain(&record.value)
+                    .map(|bytes| bytes.len())
+                    .sum::<usize>(),
+        );
     }
 
     pub fn clone_bytes(&self) -> usize {
@@ -308,5 +342,7 @@ impl Recorder {
 /// The names of the results that count processed records.
 fn record_lists(experiment: &Experiment) -> impl Iterator<Item = &String> {
     let results = experiment.programs.iter().flat_map(|program| &program.kept);
-    results.filter(|(_, kind)| *kind == QueryKind::Records).map(|(name, _)| name)
+    results
+        .filter(|(_, kind)| *kind == QueryKind::Records)
+        .map(|(name, _)| name)
 }

@@ -48,7 +48,10 @@ impl Streaming {
     }
 
     pub fn next_record(&mut self) -> ProducerRecord {
-        let key = self.sent.checked_rem(self.stream.keys.into()).map(|key| Bytes::from(format!("k{key}")));
+        let key = self
+            .sent
+            .checked_rem(self.stream.keys.into())
+            .map(|key| Bytes::from(format!("k{key}")));
         let value = Some(Bytes::from(format!("{}{}", self.prefix, self.sent)));
         self.sent += 1;
         ProducerRecord { topic: self.stream.topic.clone(), key, value, ..ProducerRecord::default() }

@@ -27,7 +27,11 @@ impl ClientTally {
     fn count(&self, ids: Ids) -> Option<usize> {
         match ids {
             Ids::Sent => Some(self.sends.len()),
-            _ => OUTCOMES.iter().zip(self.outcomes).find(|(list, _)| **list == ids).map(|(_, count)| count),
+            _ => OUTCOMES
+                .iter()
+                .zip(self.outcomes)
+                .find(|(list, _)| **list == ids)
+                .map(|(_, count)| count),
         }
     }
 }
@@ -64,9 +68,12 @@ impl Context for Tallied<'_> {
     fn known_length(&self, list: &Expr) -> Option<usize> {
         match list {
             Expr::Ids(ids) if OUTCOMES.contains(ids) => self.tally.by_client.values().map(|one| one.count(*ids)).sum(),
-            Expr::By(inner, client) if let Expr::Ids(ids) = **inner => {
-                self.tally.by_client.get(client.as_str()).unwrap_or(&ClientTally::default()).count(ids)
-            }
+            Expr::By(inner, client) if let Expr::Ids(ids) = **inner => self
+                .tally
+                .by_client
+                .get(client.as_str())
+                .unwrap_or(&ClientTally::default())
+                .count(ids),
             _ => self.measures.known_length(list),
         }
     }
@@ -80,6 +87,8 @@ impl Context for Tallied<'_> {
     }
 
     fn nth_send(&self, client: &str, n: usize) -> Option<&Sent> {
-        self.measures.sends.get(*self.tally.by_client.get(client)?.sends.get(n)?)
+        self.measures
+            .sends
+            .get(*self.tally.by_client.get(client)?.sends.get(n)?)
     }
 }

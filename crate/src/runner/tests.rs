@@ -96,7 +96,17 @@ fn an_awaited_send_waits_for_its_callback_and_a_waiting_program_for_the_end_of_t
     programs.reply(Instant(3), 0, close.call, &Reply::Done, &mut out);
     assert!(matches!(&out[..], [Order { client: 1, command: Command::Assign { .. }, .. }]), "{out:?}");
     assert_eq!(programs.measures().ended["P"], Duration(3));
-    assert_eq!(programs.measures().sends[0].outcome.as_ref().unwrap().result.as_ref().unwrap().offset, 7);
+    assert_eq!(
+        programs.measures().sends[0]
+            .outcome
+            .as_ref()
+            .unwrap()
+            .result
+            .as_ref()
+            .unwrap()
+            .offset,
+        7
+    );
     assert!(!programs.ended());
 }
 
@@ -209,7 +219,10 @@ fn failed(class: &'static str) -> Reply {
 /// Gives `Returned` for every send that was ordered, then its callback.
 fn answer(programs: &mut Programs, orders: Vec<Order>, callback: &Reply) -> Vec<Order> {
     let mut out = Vec::new();
-    for order in orders.iter().filter(|order| matches!(order.command, Command::Send(_))) {
+    for order in orders
+        .iter()
+        .filter(|order| matches!(order.command, Command::Send(_)))
+    {
         programs.reply(Instant(1), order.client, order.call, &Reply::Returned, &mut out);
         programs.reply(Instant(2), order.client, order.call, callback, &mut out);
     }
@@ -254,7 +267,11 @@ fn a_failed_awaited_send_ends_a_program_without_on_error() {
         assert_eq!(next.iter().filter(|order| order.client == 0).count(), usize::from(continues));
         let failures = &programs.measures().failures;
         assert_eq!(failures.is_empty(), continues, "{failures:?}");
-        assert!(failures.iter().all(|failure| failure.what == "ExecutionException: TimeoutException: no"));
+        assert!(
+            failures
+                .iter()
+                .all(|failure| failure.what == "ExecutionException: TimeoutException: no")
+        );
     }
 }
 
@@ -316,7 +333,9 @@ fn take_admin_call(out: &mut Vec<Order>) -> (CallId, AdminCommand) {
 fn admin_program(program: &str) -> Programs {
     let mut experiment = Arc::unwrap_or_clone(experiment("reach alone"));
     let names = Names { asks: true, ..parse_names() };
-    experiment.clients.push(Client { name: "A".to_string(), kind: ClientKind::Admin, config: BTreeMap::new() });
+    experiment
+        .clients
+        .push(Client { name: "A".to_string(), kind: ClientKind::Admin, config: BTreeMap::new() });
     experiment.programs = vec![parse("A", ClientKind::Admin, program, &names).unwrap()];
     Programs::new(Arc::new(experiment))
 }

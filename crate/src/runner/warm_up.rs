@@ -61,7 +61,8 @@ impl WarmUp {
     }
 
     fn order(&mut self, client: usize, command: Command, processes: &mut Processes, out: &mut Vec<Order>) {
-        self.pending.insert((client, processes.order_without_line(client, command, out)));
+        self.pending
+            .insert((client, processes.order_without_line(client, command, out)));
     }
 }
 
@@ -71,7 +72,11 @@ fn create_topics(experiment: &Experiment, suffix: &Suffix) -> Command {
         partitions: topic.partitions,
         replication_factor: topic.replication_factor,
         assignment: topic.assignment.clone(),
-        configs: topic.config.iter().map(|(key, value)| (key.clone(), value.clone())).collect(),
+        configs: topic
+            .config
+            .iter()
+            .map(|(key, value)| (key.clone(), value.clone()))
+            .collect(),
     });
     Command::Admin(AdminCommand::CreateTopics { topics: topics.collect() })
 }

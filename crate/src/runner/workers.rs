@@ -69,14 +69,17 @@ impl WorkerPool {
         let thread = if self.by_key {
             partition_for_key(task.record.key.as_deref().unwrap_or_default(), self.idle_at.len() as i32) as usize
         } else {
-            (0..self.idle_at.len()).min_by_key(|thread| self.idle_at[*thread]).unwrap_or(0)
+            (0..self.idle_at.len())
+                .min_by_key(|thread| self.idle_at[*thread])
+                .unwrap_or(0)
         };
         let Some(idle_at) = self.idle_at.get_mut(thread) else { return };
         let starts_at = now.max(*idle_at);
         let finishes_at = starts_at + duration;
         *idle_at = finishes_at;
         let index = self.tasks.partition_point(|task| task.finishes_at <= finishes_at);
-        self.tasks.insert(index, Scheduled { task, thread, starts_at, finishes_at });
+        self.tasks
+            .insert(index, Scheduled { task, thread, starts_at, finishes_at });
     }
 
     /// For a Java program, which has its own threads: the task starts at once, and the pool grows as needed.

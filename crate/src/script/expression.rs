@@ -257,7 +257,11 @@ pub(crate) trait Context {
 
     /// A client's own n-th send.
     fn nth_send(&self, client: &str, n: usize) -> Option<&Sent> {
-        self.measures().sends.iter().filter(|sent| *sent.client == *client).nth(n)
+        self.measures()
+            .sends
+            .iter()
+            .filter(|sent| *sent.client == *client)
+            .nth(n)
     }
 }
 
@@ -300,9 +304,14 @@ impl Expr {
             Expr::Codecs(topic) => codecs(context.batches()?, topic.as_deref()).map(Value::Texts),
             Expr::Answers(name, field) => measures.answers(name, *field).map(Value::List),
             Expr::Rows(table) => Some(Value::Int(i64::try_from(measures.tables.get(table)?.len()).ok()?)),
-            Expr::Keys(table) => {
-                Some(Value::Texts(measures.tables.get(table)?.iter().map(|(key, _)| key.clone()).collect()))
-            }
+            Expr::Keys(table) => Some(Value::Texts(
+                measures
+                    .tables
+                    .get(table)?
+                    .iter()
+                    .map(|(key, _)| key.clone())
+                    .collect(),
+            )),
             Expr::Counter(name) => measures.counters.get(name).map(|n| Value::Int(*n)),
             Expr::Kept(name, field) => field_of(measures.kept.get(name)?, *field),
             Expr::Asked(question, field) => field_of(measures.asked.get(question)?, *field),
@@ -317,7 +326,11 @@ impl Expr {
             Expr::FaultAt(fault) => measures.fault_at.get(fault).map(|at| ms(*at)),
             Expr::Ended(client) => measures.ended.get(client).map(|at| ms(*at)),
             Expr::Said(ids, text) => {
-                let said = |id: &i64| measures.exception_of(*id).is_some_and(|error| matches_pattern(&error, text));
+                let said = |id: &i64| {
+                    measures
+                        .exception_of(*id)
+                        .is_some_and(|error| matches_pattern(&error, text))
+                };
                 Some(Value::List(list(ids.evaluate(context)?)?.into_iter().filter(said).collect()))
             }
             Expr::By(ids, client) => {
@@ -328,9 +341,12 @@ impl Expr {
             Expr::Observed(observation, arguments) => context.observe(*observation, arguments),
             Expr::Record(field) => field.of(context.record()?, context.delivery_count()),
             Expr::Null => None,
-            Expr::Joined(parts) => {
-                Some(Value::Text(parts.iter().filter_map(|part| Some(part.evaluate(context)?.to_string())).collect()))
-            }
+            Expr::Joined(parts) => Some(Value::Text(
+                parts
+                    .iter()
+                    .filter_map(|part| Some(part.evaluate(context)?.to_string()))
+                    .collect(),
+            )),
             Expr::Binary(operator @ (Operator::Equal | Operator::NotEqual), a, b)
                 if a.is_nullable() || b.is_nullable() =>
             {
@@ -410,7 +426,10 @@ impl Expr {
 }
 
 fn field_of(answer: &[(Field, Value)], wanted: Field) -> Option<Value> {
-    answer.iter().find(|(field, _)| *field == wanted).map(|(_, value)| value.clone())
+    answer
+        .iter()
+        .find(|(field, _)| *field == wanted)
+        .map(|(_, value)| value.clone())
 }
 
 fn whole_ms(span: crate::node::Duration) -> i64 {
@@ -530,7 +549,10 @@ mod tests {
         let acked = |partition| Ok(Acked { partition, offset: 9, timestamp: 7 });
         let thrown = Thrown { class: "TimeoutException".to_string(), message: "after 5 ms".to_string() };
         let measures = Measures {
-            sends: [acked(2), acked(2), acked(0), Err(thrown)].into_iter().map(sent).collect(),
+            sends: [acked(2), acked(2), acked(0), Err(thrown)]
+                .into_iter()
+                .map(sent)
+                .collect(),
             printed: vec!["sent 0".into(), "ok".into(), "sent 1".into()],
             ..Measures::default()
         };

@@ -83,14 +83,19 @@ pub(super) fn drained(sends: &[Sent], drained: &Drained) -> Result<DrainedIds, A
     }
     let mut indexes: BTreeMap<Content<'_>, Vec<usize>> = BTreeMap::new();
     for (index, id) in drained.ids.iter().enumerate() {
-        if let Some(content) = send(sends, *id).map(content).filter(|content| groups.contains_key(content)) {
+        if let Some(content) = send(sends, *id)
+            .map(content)
+            .filter(|content| groups.contains_key(content))
+        {
             indexes.entry(content).or_default().push(index);
         }
     }
     let mut copies = copies(drained, &groups);
     for (content, group) in &groups {
         let (Some(indexes), Some(&first_send)) = (indexes.get(content), group.first()) else { continue };
-        let copies = copies.remove(&first_send).filter(|copies| copies.len() == indexes.len());
+        let copies = copies
+            .remove(&first_send)
+            .filter(|copies| copies.len() == indexes.len());
         let copies = copies.ok_or(Ambiguous { first_send })?;
         let writers = writers(sends, group, &copies).ok_or(Ambiguous { first_send })?;
         let mut originals = BTreeMap::new();
@@ -112,7 +117,11 @@ fn copies(drained: &Drained, groups: &BTreeMap<Content<'_>, Vec<usize>>) -> BTre
     for fetched in &drained.batches {
         let Ok(batch) = Batch::new(&fetched.bytes) else { continue };
         let Ok(bytes) = batch.decompressed_records(i32::MAX as usize) else { continue };
-        for record in batch.records_in(&bytes).flatten().filter(|_| !batch.is_control_batch()) {
+        for record in batch
+            .records_in(&bytes)
+            .flatten()
+            .filter(|_| !batch.is_control_batch())
+        {
             let value = identifying_value("", record.key, record.value);
             let group = groups.get(&(fetched.partition.topic.as_str(), value.as_str()));
             let Some(first_send) = group.and_then(|group| group.first()) else { continue };
@@ -139,7 +148,10 @@ fn writers(sends: &[Sent], group: &[usize], copies: &[Found]) -> Option<Vec<usiz
             Some(acked) => {
                 // After a truncation, a later record can have the same offset, but not the same timestamp.
                 at_offset.insert((acked.partition, acked.offset, acked.timestamp), id);
-                at_time.entry((acked.partition, acked.timestamp)).or_default().push(id);
+                at_time
+                    .entry((acked.partition, acked.timestamp))
+                    .or_default()
+                    .push(id);
             }
             None if sent.threw => {}
             None => unacknowledged.push(id),
@@ -151,7 +163,10 @@ fn writers(sends: &[Sent], group: &[usize], copies: &[Found]) -> Option<Vec<usiz
     for (index, copy) in copies.iter().enumerate() {
         match at_offset.get(&(copy.partition, copy.offset, copy.timestamp)) {
             Some(id) => writers[index] = *id,
-            None => others.entry((copy.partition, copy.timestamp)).or_default().push(index),
+            None => others
+                .entry((copy.partition, copy.timestamp))
+                .or_default()
+                .push(index),
         }
     }
     for (time, indexes) in others {

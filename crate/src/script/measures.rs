@@ -152,19 +152,33 @@ impl Measures {
             Ids::Log => self.drained_ids()?.sends,
             Ids::Landed => {
                 let mut seen = BTreeSet::new();
-                self.drained_ids()?.sends.into_iter().filter(|id| seen.insert(*id)).collect()
+                self.drained_ids()?
+                    .sends
+                    .into_iter()
+                    .filter(|id| seen.insert(*id))
+                    .collect()
             }
             Ids::LandedTwice => {
                 let mut seen = BTreeSet::new();
-                self.drained_ids()?.originals.into_iter().filter(|id| !seen.insert(*id)).collect()
+                self.drained_ids()?
+                    .originals
+                    .into_iter()
+                    .filter(|id| !seen.insert(*id))
+                    .collect()
             }
             Ids::Lost => {
                 let landed = self.landed_set()?;
-                self.ids(Ids::Ok)?.into_iter().filter(|id| !landed.contains(id)).collect()
+                self.ids(Ids::Ok)?
+                    .into_iter()
+                    .filter(|id| !landed.contains(id))
+                    .collect()
             }
             Ids::FailedButLanded => {
                 let landed = self.landed_set()?;
-                self.ids(Ids::Failed)?.into_iter().filter(|id| landed.contains(id)).collect()
+                self.ids(Ids::Failed)?
+                    .into_iter()
+                    .filter(|id| landed.contains(id))
+                    .collect()
             }
         })
     }
@@ -202,7 +216,11 @@ impl Measures {
     }
 
     fn sends_where(&self, fits: impl Fn(&Sent) -> bool) -> Vec<i64> {
-        (0_i64..).zip(&self.sends).filter(|(_, sent)| fits(sent)).map(|(id, _)| id).collect()
+        (0_i64..)
+            .zip(&self.sends)
+            .filter(|(_, sent)| fits(sent))
+            .map(|(id, _)| id)
+            .collect()
     }
 
     pub(crate) fn texts(&self, texts: Texts) -> Option<Vec<String>> {
@@ -239,7 +257,10 @@ impl Measures {
     }
 
     pub(crate) fn is_by(&self, id: i64, client: &str) -> bool {
-        usize::try_from(id).ok().and_then(|id| self.sends.get(id)).is_some_and(|sent| sent.client.as_ref() == client)
+        usize::try_from(id)
+            .ok()
+            .and_then(|id| self.sends.get(id))
+            .is_some_and(|sent| sent.client.as_ref() == client)
     }
 
     /// One field of each response that is stored under this name.
@@ -257,7 +278,9 @@ impl Measures {
 
 /// One field of every batch, or of those of one topic.
 pub(crate) fn batch_fields(batches: &[FetchedBatch], field: BatchField, topic: Option<&str>) -> Option<Vec<i64>> {
-    of_topic(batches, topic).map(|batch| batch_field(batch, field)).collect()
+    of_topic(batches, topic)
+        .map(|batch| batch_field(batch, field))
+        .collect()
 }
 
 /// The name of each batch's compression codec.
@@ -267,7 +290,9 @@ pub(crate) fn codecs(batches: &[FetchedBatch], topic: Option<&str>) -> Option<Ve
 }
 
 fn of_topic<'a>(batches: &'a [FetchedBatch], topic: Option<&str>) -> impl Iterator<Item = &'a FetchedBatch> {
-    batches.iter().filter(move |batch| topic.is_none_or(|topic| batch.partition.topic == topic))
+    batches
+        .iter()
+        .filter(move |batch| topic.is_none_or(|topic| batch.partition.topic == topic))
 }
 
 /// The header bytes that differ between runs for the same records: CRC, both timestamps, producer id.

@@ -49,7 +49,10 @@ impl<'a> Names<'a> {
         let name = &cursor.string_or_run(is_bare)?;
         let found = name.rsplit_once('-').and_then(|(topic, partition)| {
             let partition: i32 = partition.parse().ok()?;
-            let known = self.topics.iter().any(|(name, n)| *name == topic && (0..*n).contains(&partition));
+            let known = self
+                .topics
+                .iter()
+                .any(|(name, n)| *name == topic && (0..*n).contains(&partition));
             known.then(|| TopicPartition { topic: topic.to_string(), partition })
         });
         found.ok_or_else(|| {

@@ -50,7 +50,8 @@ impl QueryKind {
     /// The name, identifier and type of each field of this result.
     pub fn fields(self) -> impl Iterator<Item = (&'static str, Field, Type)> {
         let all = Field::ALL.iter().chain(STORED_FIELDS);
-        all.filter(move |(_, _, asks, _)| *asks == self).map(|(name, field, _, kind)| (*name, *field, *kind))
+        all.filter(move |(_, _, asks, _)| *asks == self)
+            .map(|(name, field, _, kind)| (*name, *field, *kind))
     }
 }
 
@@ -107,7 +108,11 @@ pub enum Field {
 
 impl Field {
     pub(crate) fn name(self) -> &'static str {
-        Field::ALL.iter().chain(STORED_FIELDS).find(|(_, field, ..)| *field == self).map_or("", |(name, ..)| name)
+        Field::ALL
+            .iter()
+            .chain(STORED_FIELDS)
+            .find(|(_, field, ..)| *field == self)
+            .map_or("", |(name, ..)| name)
     }
 
     /// Each field's name, identifier, query and type.

@@ -49,9 +49,15 @@ impl Suffix {
 
     /// `orders-0` for each partition, without the suffix, sorted.
     pub fn labels(&self, partitions: &[TopicPartition]) -> Vec<String> {
-        let mut sorted: Vec<_> = partitions.iter().map(|one| (self.strip(&one.topic), one.partition)).collect();
+        let mut sorted: Vec<_> = partitions
+            .iter()
+            .map(|one| (self.strip(&one.topic), one.partition))
+            .collect();
         sorted.shared_sort();
-        sorted.iter().map(|(topic, partition)| format!("{topic}-{partition}")).collect()
+        sorted
+            .iter()
+            .map(|(topic, partition)| format!("{topic}-{partition}"))
+            .collect()
     }
 }
 

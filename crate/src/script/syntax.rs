@@ -91,7 +91,9 @@ pub(crate) fn split_string(text: &str) -> Option<(Quoted<'_>, &str)> {
     let is_readable = |after: &str| {
         after.len() == literal.1.len() || (!after.starts_with(is_identifier) && closes_its_strings(after))
     };
-    split_at_closing_quote(text, true).filter(|(_, after)| is_readable(after)).or(Some(literal))
+    split_at_closing_quote(text, true)
+        .filter(|(_, after)| is_readable(after))
+        .or(Some(literal))
 }
 
 /// Whether every string before a comment has a closing quote.
@@ -169,7 +171,9 @@ impl<'a> Cursor<'a> {
     pub fn take(&mut self, token: &str) -> bool {
         self.skip_spaces();
         let mut rest = self.rest().chars();
-        let found = token.chars().all(|wanted| rest.next().is_some_and(|c| c == wanted || half_width(c) == wanted));
+        let found = token
+            .chars()
+            .all(|wanted| rest.next().is_some_and(|c| c == wanted || half_width(c) == wanted));
         if found {
             self.at = self.text.len() - rest.as_str().len();
         }
@@ -250,8 +254,14 @@ impl<'a> Cursor<'a> {
         let (_, unit) = UNITS.iter().find(|(name, _)| *name == unit)?;
         let (whole, fraction) = number.split_once('.').unwrap_or((number, "0"));
         let scale = 10_u128.checked_pow(u32::try_from(fraction.len()).ok()?)?;
-        let scaled = whole.parse::<u128>().ok()?.checked_mul(scale)?.checked_add(fraction.parse().ok()?)?;
-        let scaled = scaled.checked_mul(*unit).filter(|scaled| scaled.is_multiple_of(scale))?;
+        let scaled = whole
+            .parse::<u128>()
+            .ok()?
+            .checked_mul(scale)?
+            .checked_add(fraction.parse().ok()?)?;
+        let scaled = scaled
+            .checked_mul(*unit)
+            .filter(|scaled| scaled.is_multiple_of(scale))?;
         let duration = Duration(u64::try_from(scaled / scale).ok()?);
         *self = ahead;
         Some(duration)
@@ -272,7 +282,12 @@ impl<'a> Cursor<'a> {
     /// An error at the next token. It names punctuation that looks like ASCII but is not.
     pub(crate) fn parse_error(&mut self, mut message: Message) -> ParseError {
         self.skip_spaces();
-        if let Some(c) = self.rest().chars().next().filter(|c| !c.is_ascii() && !is_identifier(*c)) {
+        if let Some(c) = self
+            .rest()
+            .chars()
+            .next()
+            .filter(|c| !c.is_ascii() && !is_identifier(*c))
+        {
             let code = format!("U+{:04X}", c as u32);
             message = message!("syntax-found-character", message, found = c, code);
         }

@@ -50,7 +50,10 @@ impl ControllerListener {
     /// The next request for the controller or the quorum. A forwarded request is unwrapped from its Envelope.
     pub fn next_request(&mut self, cx: &mut Context<'_>) -> Option<(u64, RequestFrame, EventId)> {
         while let Some((id, request)) = self.connections.next_request(cx) {
-            let versions = request.api_key().api().and_then(|api| api.served(ListenerKind::Controller));
+            let versions = request
+                .api_key()
+                .api()
+                .and_then(|api| api.served(ListenerKind::Controller));
             let known = versions.is_some_and(|versions| versions.contains(&request.version()));
             if !known && request.api_key() != ApiKey::API_VERSIONS {
                 self.connections.refuse(cx, id.conn);
@@ -58,7 +61,9 @@ impl ControllerListener {
                 let token = self.token(Requester::Peer(id, request.clone()));
                 return Some((token, request, id.cause));
             } else {
-                let inner = request.read::<EnvelopeRequest>().map(|envelope| envelope.request_data);
+                let inner = request
+                    .read::<EnvelopeRequest>()
+                    .map(|envelope| envelope.request_data);
                 match inner.and_then(|inner| RequestFrame::new(inner).ok()) {
                     Some(inner) if !inner.api_key().is_forwardable() => {
                         self.refuse_envelope(cx, id, ErrorCode::INVALID_REQUEST)
@@ -128,6 +133,7 @@ impl ControllerListener {
     }
 
     fn refuse_envelope(&mut self, cx: &mut Context<'_>, id: RequestId, error: ErrorCode) {
-        self.connections.respond(cx, id, &EnvelopeResponse { error_code: error.0, ..Default::default() });
+        self.connections
+            .respond(cx, id, &EnvelopeResponse { error_code: error.0, ..Default::default() });
     }
 }

@@ -96,8 +96,14 @@ impl<D: Disk> Server<D> {
     pub(crate) fn metadata(&self) -> Option<&MetadataImage> {
         let Stage::Running(router) = &self.stage else { return None };
         let of_broker = router.broker.as_ref().map(|broker| &broker.metadata.image);
-        let of_controller = router.controller.as_ref().map(|controller| controller.committed_image());
-        of_broker.into_iter().chain(of_controller).max_by_key(|image| image.end_offset)
+        let of_controller = router
+            .controller
+            .as_ref()
+            .map(|controller| controller.committed_image());
+        of_broker
+            .into_iter()
+            .chain(of_controller)
+            .max_by_key(|image| image.end_offset)
     }
 
     /// `None` if it is not running.
@@ -114,7 +120,9 @@ impl<D: Disk> Server<D> {
 
     pub(crate) fn cleanup_wait(&self, topic: &str, partition: i32, now: Now) -> Option<CleanupWait> {
         let broker = self.broker()?;
-        broker.replicas.cleanup_wait(broker.metadata.partition_key(topic, partition).ok()?, now)
+        broker
+            .replicas
+            .cleanup_wait(broker.metadata.partition_key(topic, partition).ok()?, now)
     }
 
     #[cfg(not(target_arch = "wasm32"))]
@@ -125,7 +133,8 @@ impl<D: Disk> Server<D> {
     /// The configuration with its dynamic changes.
     pub(crate) fn configs(&self) -> crate::config::BrokerConfigs<'_> {
         let fixed = crate::config::BrokerConfigs { node: None, cluster: None, server: self.config() };
-        self.metadata().map_or(fixed, |image| image.broker_configs(self.config()))
+        self.metadata()
+            .map_or(fixed, |image| image.broker_configs(self.config()))
     }
 
     #[cfg(not(target_arch = "wasm32"))]
@@ -142,8 +151,10 @@ impl<D: Disk> Server<D> {
         if let Stage::Running(router) = &mut self.stage
             && let Some(broker) = &mut router.broker
         {
-            broker.metadata.forwarded =
-                addresses.iter().map(|(id, address)| ((listener, *id), address.clone())).collect();
+            broker.metadata.forwarded = addresses
+                .iter()
+                .map(|(id, address)| ((listener, *id), address.clone()))
+                .collect();
         }
     }
 
@@ -156,20 +167,31 @@ impl<D: Disk> Server<D> {
     /// `None` unless this node runs and leads the partition.
     pub(crate) fn led_partition(&self, topic: &str, partition: i32) -> Option<&crate::broker::replica::Partition> {
         let broker = self.broker()?;
-        broker.replicas.led_partition((broker.metadata.image.topic(topic)?.id, partition)).ok()
+        broker
+            .replicas
+            .led_partition((broker.metadata.image.topic(topic)?.id, partition))
+            .ok()
     }
 
     /// The groups that this node coordinates.
     pub fn groups(&self) -> Vec<GroupSnapshot> {
         let Some(broker) = self.broker() else { return Vec::new() };
         let shards = broker.coordinators.groups.runtime.loaded_shards();
-        shards.flat_map(|shard| shard.snapshots(&broker.metadata.image)).collect()
+        shards
+            .flat_map(|shard| shard.snapshots(&broker.metadata.image))
+            .collect()
     }
 
     /// The transactional ids that this node coordinates.
     pub fn transactions(&self) -> Vec<TransactionSnapshot> {
         let Some(broker) = self.broker() else { return Vec::new() };
-        broker.coordinators.transactions.runtime.loaded_shards().flat_map(|shard| shard.snapshots()).collect()
+        broker
+            .coordinators
+            .transactions
+            .runtime
+            .loaded_shards()
+            .flat_map(|shard| shard.snapshots())
+            .collect()
     }
 
     /// `None` unless the server runs and has the broker role.
@@ -188,7 +210,9 @@ impl Server<crate::disk::MemoryDisk> {
         if self.memory_limit_offset.replace(offset) == Some(offset) {
             return;
         }
-        let limit = self.configs().get(crate::config::broker_key!("steplog.memory.max.bytes" as i64));
+        let limit = self
+            .configs()
+            .get(crate::config::broker_key!("steplog.memory.max.bytes" as i64));
         self.disk.set_record_limit(limit.try_into().unwrap_or(u64::MAX));
     }
 }

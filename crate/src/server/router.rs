@@ -73,7 +73,9 @@ impl Router {
         let mut router = Router {
             quorum,
             peers: Peers::new(config.node_id),
-            registration: controller.is_some().then(|| ControllerRegistration::new(seed.fork("registration"))),
+            registration: controller
+                .is_some()
+                .then(|| ControllerRegistration::new(seed.fork("registration"))),
             controller,
             controller_listener: ControllerListener::new(connections.clone()),
             broker: broker.then(|| Broker::new(config.clone(), rng, identity, log_dirs, connections, now)),
@@ -93,7 +95,9 @@ impl Router {
             self.peers.next_timeout(),
             self.controller.as_ref().and_then(Controller::next_timeout),
             self.controller_listener.connections.next_timeout(),
-            self.registration.as_ref().and_then(|registration| registration.channel.next_timeout()),
+            self.registration
+                .as_ref()
+                .and_then(|registration| registration.channel.next_timeout()),
             self.broker.as_ref().and_then(Broker::next_timeout),
         ])
     }
@@ -121,7 +125,10 @@ impl Router {
                     Some(broker) if !is_controller_listener => {
                         broker.connections.open(conn, listener, peer.host, event, now)
                     }
-                    _ => self.controller_listener.connections.open(conn, listener, peer.host, event, now),
+                    _ => self
+                        .controller_listener
+                        .connections
+                        .open(conn, listener, peer.host, event, now),
                 }
             }
             // Each `Connections` ignores the connections that it does not own.
@@ -147,9 +154,13 @@ impl Router {
             Input::Flushed { token, result } => {
                 if token.0 & FLUSH_TOKEN_BIT != 0 {
                     result.map_err(|error| ExitReason::StorageFailed(error.to_string()))?;
-                    self.quorum.flushed(cx.disk, &mut cx.out, token).map_err(storage_failure)?;
+                    self.quorum
+                        .flushed(cx.disk, &mut cx.out, token)
+                        .map_err(storage_failure)?;
                 } else if let Some(broker) = &mut self.broker {
-                    broker.replicas.partition_flushed(cx, &broker.metadata.image, token, result);
+                    broker
+                        .replicas
+                        .partition_flushed(cx, &broker.metadata.image, token, result);
                 }
             }
             Input::Slice(SliceToken::SERVE_REQUESTS) => {
@@ -172,7 +183,9 @@ impl Router {
                         coordinators.continue_loading(cx, &mut host);
                     }
                     // `SliceToken::LOAD_LOGS`, the only other token that a server emits.
-                    _ => broker.continue_loading(cx).map_err(|error| error.exit_reason(&self.config))?,
+                    _ => broker
+                        .continue_loading(cx)
+                        .map_err(|error| error.exit_reason(&self.config))?,
                 }
             }
             Input::Tick => self.tick(cx)?,
@@ -191,7 +204,8 @@ impl Router {
         let first = self.config.listeners.len() as u32;
         for (number, listener) in (first..).zip(&self.config.controller_listeners) {
             if self.controller.is_some() {
-                cx.out.emit(EffectKind::Listen { listener: ListenerId(number), address: listener.address.clone() });
+                cx.out
+                    .emit(EffectKind::Listen { listener: ListenerId(number), address: listener.address.clone() });
             }
         }
         if self.broker.is_none() {
@@ -270,12 +284,16 @@ impl Router {
             }
             QuorumEvent::Active { .. } => {
                 if let Some(controller) = &mut self.controller {
-                    controller.activate(cx.disk, &mut self.quorum, &mut cx.out).map_err(storage_failure)?;
+                    controller
+                        .activate(cx.disk, &mut self.quorum, &mut cx.out)
+                        .map_err(storage_failure)?;
                 }
             }
             QuorumEvent::Resigned => {
                 let waiting = self.controller.as_mut().map(Controller::resign).unwrap_or_default();
-                waiting.into_iter().for_each(|answer| self.reject_not_controller(cx, answer.token));
+                waiting
+                    .into_iter()
+                    .for_each(|answer| self.reject_not_controller(cx, answer.token));
             }
             QuorumEvent::Leader { leader, epoch } => {
                 cx.out.note(Note::QuorumLeader { leader, epoch });
@@ -295,7 +313,9 @@ impl Router {
     fn refuse_acls(&self) -> Result<(), ExitReason> {
         let of_broker = self.broker.as_ref().map(|broker| &broker.metadata.image);
         let image = of_broker.or(self.controller.as_ref().map(Controller::committed_image));
-        let refusal = image.filter(|_| self.quorum.is_caught_up()).and_then(|image| image.acls.refusal());
+        let refusal = image
+            .filter(|_| self.quorum.is_caught_up())
+            .and_then(|image| image.acls.refusal());
         refusal.map_or(Ok(()), |why| Err(ExitReason::BadDirectory(in_metadata_dir(&self.config, &why))))
     }
 
@@ -313,7 +333,9 @@ impl Router {
                     && !broker.metadata.image.features.is_empty()
                     && self.quorum.is_caught_up() =>
             {
-                broker.begin_loading(cx).map_err(|error| error.exit_reason(&self.config))
+                broker
+                    .begin_loading(cx)
+                    .map_err(|error| error.exit_reason(&self.config))
             }
             _ => Ok(()),
         }
@@ -342,7 +364,10 @@ impl Router {
         let channel = Channel::Quorum(to);
         let timeout = self.config.quorum_request_timeout;
         macro_rules! send {
-            ($body:expr) => {{ self.peers.send(&mut cx.out, channel, address, last_version($body), $body, timeout) }};
+            ($body:expr) => {{
+                self.peers
+                    .send(&mut cx.out, channel, address, last_version($body), $body, timeout)
+            }};
         }
         let peer_request_number = match &request {
             QuorumRequest::Vote(body) => send!(body),
@@ -388,12 +413,17 @@ impl Router {
     fn channel(&mut self, role: Role) -> Option<&mut ControllerChannel> {
         match role {
             Role::Broker => self.broker.as_mut().map(Broker::controller_channel),
-            Role::Controller => self.registration.as_mut().map(|registration| &mut registration.channel),
+            Role::Controller => self
+                .registration
+                .as_mut()
+                .map(|registration| &mut registration.channel),
         }
     }
 
     fn next_response(&mut self) -> Option<(Role, ControllerResponse)> {
-        Role::ALL.into_iter().find_map(|role| Some((role, self.channel(role)?.next_response()?)))
+        Role::ALL
+            .into_iter()
+            .find_map(|role| Some((role, self.channel(role)?.next_response()?)))
     }
 
     fn handle_controller_response(&mut self, cx: &mut Context<'_>, role: Role, response: ControllerResponse) {
@@ -410,7 +440,9 @@ impl Router {
         if is_local_leader && !self.controller.as_ref().is_some_and(Controller::is_active) {
             return None;
         }
-        Role::ALL.into_iter().find_map(|role| Some((role, self.channel(role)?.next_request(now)?)))
+        Role::ALL
+            .into_iter()
+            .find_map(|role| Some((role, self.channel(role)?.next_request(now)?)))
     }
 
     fn send_to_controller(
@@ -438,9 +470,11 @@ impl Router {
                 client_host_address: LOOPBACK.into(),
                 ..Default::default()
             };
-            self.peers.send(&mut cx.out, channel, address, last_version(&envelope), &envelope, REQUEST_TIMEOUT)
+            self.peers
+                .send(&mut cx.out, channel, address, last_version(&envelope), &envelope, REQUEST_TIMEOUT)
         } else {
-            self.peers.pass(&mut cx.out, channel, address, &frame, REQUEST_TIMEOUT)
+            self.peers
+                .pass(&mut cx.out, channel, address, &frame, REQUEST_TIMEOUT)
         };
         if let Some(channel) = self.channel(role) {
             channel.sent(number, request);
@@ -457,7 +491,8 @@ impl Router {
     ) -> Result<(), ExitReason> {
         match (request.api_key(), &mut self.controller) {
             (ApiKey::API_VERSIONS, Some(controller)) => {
-                self.controller_listener.api_versions(cx, token, request, controller.image());
+                self.controller_listener
+                    .api_versions(cx, token, request, controller.image());
             }
             (ApiKey::DESCRIBE_CLUSTER, Some(controller)) => {
                 self.controller_listener.describe_cluster(
@@ -480,10 +515,14 @@ impl Router {
                 self.respond(cx, Answer { token, frame, cause: cx.event() });
             }
             (key, _) if Quorum::serves(key) => {
-                self.quorum.request(cx.disk, &mut cx.out, token, request).map_err(storage_failure)?;
+                self.quorum
+                    .request(cx.disk, &mut cx.out, token, request)
+                    .map_err(storage_failure)?;
             }
             (_, Some(controller)) if controller.is_active() => {
-                controller.handle(cx.disk, &mut self.quorum, &mut cx.out, token, request).map_err(storage_failure)?;
+                controller
+                    .handle(cx.disk, &mut self.quorum, &mut cx.out, token, request)
+                    .map_err(storage_failure)?;
                 let answers = controller.answers_up_to(self.quorum.high_watermark());
                 answers.into_iter().for_each(|answer| self.respond(cx, answer));
             }
@@ -496,7 +535,9 @@ impl Router {
         self.peers.tick(&mut cx.out);
         self.quorum.tick(cx.disk, &mut cx.out).map_err(storage_failure)?;
         if let Some(controller) = &mut self.controller {
-            controller.tick(cx.disk, &mut self.quorum, &mut cx.out).map_err(storage_failure)?;
+            controller
+                .tick(cx.disk, &mut self.quorum, &mut cx.out)
+                .map_err(storage_failure)?;
         }
         self.controller_listener.connections.close_idle(cx);
         if let Some(registration) = &mut self.registration {
@@ -510,7 +551,10 @@ impl Router {
 
     pub fn is_stopping(&self) -> bool {
         self.shutdown_requested
-            || self.broker.as_ref().is_some_and(|broker| broker.lifecycle.stage == BrokerState::Stopping)
+            || self
+                .broker
+                .as_ref()
+                .is_some_and(|broker| broker.lifecycle.stage == BrokerState::Stopping)
     }
 
     /// Shuts down gracefully. A quorum leader resigns first, so that the other voters need not wait for a timeout.

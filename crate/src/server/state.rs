@@ -131,7 +131,10 @@ impl ServerState {
             broker_epoch: broker.map_or(-1, |broker| broker.lifecycle.broker_epoch),
             metadata_end_offset: quorum.end_offset(),
             metadata_committed: quorum.high_watermark(),
-            topics: image.topics_by_name().map(|topic| TopicState::of(disk, broker, topic)).collect(),
+            topics: image
+                .topics_by_name()
+                .map(|topic| TopicState::of(disk, broker, topic))
+                .collect(),
         }
     }
 }
@@ -166,7 +169,9 @@ fn segments(disk: &dyn Disk, log: &Log) -> Vec<SegmentState> {
         // A read at a segment that compaction has emptied returns the next segment.
         let read = read.filter(|read| read.fetch_offset.segment_base_offset == base_offset);
         let size = read.as_ref().map_or(0, |read| read.size);
-        let records = read.and_then(|read| read.records?.to_bytes().ok()).unwrap_or_default();
+        let records = read
+            .and_then(|read| read.records?.to_bytes().ok())
+            .unwrap_or_default();
         let mut position = 0;
         let batches = Batches::new(records).map_while(Result::ok).map(|batch| {
             let state = BatchState::of(&batch, position);

@@ -30,7 +30,10 @@ impl<D: Disk> Server<D> {
     /// `None` if the node is down, has no replica of the partition, or cannot read its transaction index.
     pub fn partition_transactions(&self, topic: &str, partition: i32) -> Option<PartitionTransactions> {
         let broker = self.broker()?;
-        let partition = broker.replicas.partition(broker.metadata.partition_key(topic, partition).ok()?).ok()?;
+        let partition = broker
+            .replicas
+            .partition(broker.metadata.partition_key(topic, partition).ok()?)
+            .ok()?;
         let log = &partition.log;
         let open = log.producers().iter().filter_map(|(producer_id, state)| {
             let first_offset = state.current_txn_first_offset?;
@@ -39,7 +42,9 @@ impl<D: Disk> Server<D> {
         Some(PartitionTransactions {
             last_stable_offset: partition.last_stable_offset(),
             open: open.collect(),
-            aborted: log.aborted_transactions(&self.disk, log.log_start_offset(), log.log_end_offset()).ok()?,
+            aborted: log
+                .aborted_transactions(&self.disk, log.log_start_offset(), log.log_end_offset())
+                .ok()?,
         })
     }
 }

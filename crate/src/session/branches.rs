@@ -82,7 +82,10 @@ impl Session {
             self.branches.remove(self.current);
         }
         self.current = 0;
-        let previous = self.previous.take().filter(|id| self.branches.iter().any(|branch| branch.id == *id));
+        let previous = self
+            .previous
+            .take()
+            .filter(|id| self.branches.iter().any(|branch| branch.id == *id));
         self.switch_to(previous.unwrap_or(0))
     }
 
@@ -105,7 +108,9 @@ impl Session {
                 // The replay checks every other target, before it starts.
                 if let (Target::Client { name }, Ok(run)) = (&target, self.run()) {
                     let setting = Setting { client: name.clone(), key: key.clone(), value: value.clone() };
-                    run.frontier().check_java_setting(&setting).map_err(RunError::Config)?;
+                    run.frontier()
+                        .check_java_setting(&setting)
+                        .map_err(RunError::Config)?;
                 }
                 return self.show(self.journal().with_setting(target, key, value));
             }
@@ -130,7 +135,12 @@ impl Session {
         let run = self.run()?;
         let is_live = run.is_live() || matches!(intervention, Intervention::Control(_));
         let (us, is_newest) = (run.at(), is_live && run.ordinal() >= run.story().next_ordinal());
-        let timed: Vec<Placement> = self.replay.act(intervention).into_iter().map(Placement::Named).collect();
+        let timed: Vec<Placement> = self
+            .replay
+            .act(intervention)
+            .into_iter()
+            .map(Placement::Named)
+            .collect();
         if is_newest && timed.len() > self.journal().timed.len() && !self.is_narrated() {
             self.rewrite(timed);
         } else {
@@ -145,7 +155,9 @@ impl Session {
     /// Moves to where a frame is in flight.
     fn seek_frame(&mut self, frame: String) -> Result<WriteId, SessionError> {
         let run = self.run_mut()?;
-        let write = run.frame_named(&frame).filter(|write| run.at_event(write.ordinal) >= 0);
+        let write = run
+            .frame_named(&frame)
+            .filter(|write| run.at_event(write.ordinal) >= 0);
         let (write, ordinal) = (write.ok_or(SessionError::UnknownFrame(frame.clone()))?, run.ordinal());
         if !run.seek_in_flight(write)? {
             run.seek_ordinal(ordinal)?;
@@ -227,13 +239,20 @@ impl Session {
             return;
         }
         if self.branches.len() == BRANCHES_MAX {
-            let scripted =
-                self.branches.iter().rfind(|branch| branch.journal.is_scripted()).map_or(0, |branch| branch.id);
-            let oldest = self.branches.iter().position(|branch| ![0, previous, scripted].contains(&branch.id));
+            let scripted = self
+                .branches
+                .iter()
+                .rfind(|branch| branch.journal.is_scripted())
+                .map_or(0, |branch| branch.id);
+            let oldest = self
+                .branches
+                .iter()
+                .position(|branch| ![0, previous, scripted].contains(&branch.id));
             self.branches.remove(oldest.unwrap_or(1));
         }
         self.current = self.branches.len();
-        self.branches.push(Branch { id: self.next_id, journal, outcome: None });
+        self.branches
+            .push(Branch { id: self.next_id, journal, outcome: None });
         self.next_id += 1;
     }
 
@@ -244,7 +263,12 @@ impl Session {
             current: index == self.current,
             previous: index != self.current && self.previous == Some(branch.id),
             knobs: branch.journal.knobs.clone(),
-            actions: branch.journal.entries().into_iter().map(|entry| entry.action).collect(),
+            actions: branch
+                .journal
+                .entries()
+                .into_iter()
+                .map(|entry| entry.action)
+                .collect(),
             outcome: branch.outcome.clone(),
         };
         self.branches.iter().enumerate().map(info).collect()
@@ -253,7 +277,11 @@ impl Session {
     /// Starts to replay the branch with this id.
     pub fn switch_to(&mut self, id: u32) -> Result<(), SessionError> {
         self.check_not_recorded()?;
-        let index = self.branches.iter().position(|branch| branch.id == id).ok_or(SessionError::UnknownBranch(id))?;
+        let index = self
+            .branches
+            .iter()
+            .position(|branch| branch.id == id)
+            .ok_or(SessionError::UnknownBranch(id))?;
         self.replay = Replay::new(&self.lesson, &self.branches[index].journal, self.seed)?;
         (self.current, self.translation, self.unapplied) = (index, None, Vec::new());
         Ok(())

@@ -63,7 +63,11 @@ impl Session {
         let run = self.run()?;
         let observer = Observer::new(run.snapshot());
         let is_summarized = observer.history.is_summarized;
-        let mut older = observer.history.clients.iter().flat_map(|client| client.records.older.values());
+        let mut older = observer
+            .history
+            .clients
+            .iter()
+            .flat_map(|client| client.records.older.values());
         let lacks_processed = older.any(|older| older.processed > 0);
         let lacks_events = run.oldest_history().events > observer.history.first_event;
         let is_incomplete = |condition: &Expr| {
@@ -78,8 +82,14 @@ impl Session {
             // A function of a whole log has no value once only the log's end is read.
             None => is_summarized && is_reached,
         };
-        let failure = challenge.failures.iter().find(|(when, _)| when.evaluate(&observer) == Some(Value::Bool(true)));
-        let mut conditions = challenge.failed.iter().chain(challenge.failures.iter().map(|(when, _)| when));
+        let failure = challenge
+            .failures
+            .iter()
+            .find(|(when, _)| when.evaluate(&observer) == Some(Value::Bool(true)));
+        let mut conditions = challenge
+            .failed
+            .iter()
+            .chain(challenge.failures.iter().map(|(when, _)| when));
         let state = if conditions.any(may_hold) || is_incomplete(&challenge.goal) {
             ChallengeState::Failed
         } else if is_reached {

@@ -117,13 +117,23 @@ impl Session {
         let is_judged = has_ended && failures.is_empty() && self.journal().is_scripted();
         let report = self.variant().report(lab.report(RunMode::Page, is_judged), measures);
         let facts = lab.experiment().facts.iter().zip(report.facts);
-        let failures = failures.iter().map(|(client, reason)| Message::verbatim(client).with_detail(reason));
+        let failures = failures
+            .iter()
+            .map(|(client, reason)| Message::verbatim(client).with_detail(reason));
         let is_missed = |index: &usize| is_judged && run.is_live() && !measures.fault_at.contains_key(index);
         let missed = (0..lab.experiment().faults.len()).filter(is_missed);
-        let failures = failures.chain(missed.map(|index| message!("run-fault-missed", number = index + 1))).collect();
+        let failures = failures
+            .chain(missed.map(|index| message!("run-fault-missed", number = index + 1)))
+            .collect();
         Ok(Checks {
-            facts: facts.map(|(fact, judged)| fact_view(fact, judged, has_ended)).collect(),
-            violations: run.story().violations().map(|(us, broken)| violation(run, us, broken)).collect(),
+            facts: facts
+                .map(|(fact, judged)| fact_view(fact, judged, has_ended))
+                .collect(),
+            violations: run
+                .story()
+                .violations()
+                .map(|(us, broken)| violation(run, us, broken))
+                .collect(),
             failures,
         })
     }
@@ -169,6 +179,11 @@ fn violation(run: &Run, us: i64, broken: &InvariantViolation) -> Violation {
         us,
         partition: format!("{}-{}", broken.partition.topic, broken.partition.partition),
         what,
-        node: run.frontier().servers().iter().find(|(_, of)| **of == process).map_or(-1, |(id, _)| *id),
+        node: run
+            .frontier()
+            .servers()
+            .iter()
+            .find(|(_, of)| **of == process)
+            .map_or(-1, |(id, _)| *id),
     }
 }

@@ -102,13 +102,23 @@ impl Session {
 
     /// Each action's time, and for a control the number by which the programs know it.
     fn numbered_actions(&self) -> impl Iterator<Item = (i64, UserAction, Option<usize>)> {
-        let own = self.journal().entries().into_iter().map(|entry| (entry.position.us, entry.action));
-        let begun = self.run().ok().and_then(|run| run.frontier().programs().begun()).unwrap_or_default();
+        let own = self
+            .journal()
+            .entries()
+            .into_iter()
+            .map(|entry| (entry.position.us, entry.action));
+        let begun = self
+            .run()
+            .ok()
+            .and_then(|run| run.frontier().programs().begun())
+            .unwrap_or_default();
         let of_host = self.recorded.iter().flat_map(|recorded| &recorded.controls);
         let of_host = of_host.map(move |(at, control)| (since(begun, *at), UserAction::Control(control.clone())));
         let mut controls = 0..;
         own.chain(of_host).map(move |(us, action)| {
-            let number = matches!(action, UserAction::Control(_)).then(|| controls.next()).flatten();
+            let number = matches!(action, UserAction::Control(_))
+                .then(|| controls.next())
+                .flatten();
             (us, action, number)
         })
     }
@@ -119,12 +129,20 @@ impl Session {
         let (experiment, reassignments) = (lab.experiment(), lab.reassignments());
         let clients = experiment.clients.iter().enumerate();
         Ok(Controls {
-            nodes: experiment.cluster.nodes.iter().map(|node| node_controls(lab, node, &reassignments)).collect(),
-            clients: clients.filter_map(|(index, client)| client_controls(lab, index, client)).collect(),
+            nodes: experiment
+                .cluster
+                .nodes
+                .iter()
+                .map(|node| node_controls(lab, node, &reassignments))
+                .collect(),
+            clients: clients
+                .filter_map(|(index, client)| client_controls(lab, index, client))
+                .collect(),
             topics: lab.topics(),
             programs_ended: lab.programs().ended(),
             pending_request: lab.programs().pending_admin_action().and_then(|pending| {
-                self.numbered_actions().find_map(|(_, action, number)| (number == Some(pending)).then_some(action))
+                self.numbered_actions()
+                    .find_map(|(_, action, number)| (number == Some(pending)).then_some(action))
             }),
         })
     }
@@ -148,7 +166,9 @@ fn node_controls(lab: &Lab, node: &ServerNode, reassignments: &Reassignments<'_>
         id: node.id,
         broker: node.roles.contains(&Role::Broker),
         controller: node.roles.contains(&Role::Controller),
-        commands: commands.filter(|command| lab.check_node_command(node.id, *command).is_ok()).collect(),
+        commands: commands
+            .filter(|command| lab.check_node_command(node.id, *command).is_ok())
+            .collect(),
         config: node.config.clone().into_iter().collect(),
         reassignment: reassignments.command_for(node.id),
     }
@@ -168,13 +188,21 @@ fn client_controls(lab: &Lab, index: usize, client: &Client) -> Option<ClientCon
         kind,
         commands: programs.client_commands(index),
         can_send: lab.check_can_send(index).is_ok(),
-        transaction_commands: transaction_commands.filter(|one| lab.check_transaction(index, *one).is_ok()).collect(),
+        transaction_commands: transaction_commands
+            .filter(|one| lab.check_transaction(index, *one).is_ok())
+            .collect(),
         stream,
         stream_interval_us: interval.map(|interval| interval.0),
         acknowledgement: lab.acknowledgement_of(&client.name),
         processing_ms: programs.processing_time(index).map(|time| time.as_ms()),
-        java_program: programs.is_started_by_program(index).then(|| programs.program_name(index).clone()),
-        topics: lab.experiment().program_of(&client.name).map(|program| program.topics()).unwrap_or_default(),
+        java_program: programs
+            .is_started_by_program(index)
+            .then(|| programs.program_name(index).clone()),
+        topics: lab
+            .experiment()
+            .program_of(&client.name)
+            .map(|program| program.topics())
+            .unwrap_or_default(),
         config: lab.config_of(client).into_iter().collect(),
     })
 }

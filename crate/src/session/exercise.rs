@@ -31,7 +31,14 @@ pub struct ExerciseView {
 impl Session {
     pub fn exercise(&self) -> Option<ExerciseView> {
         let exercise = self.variant().presentation.exercise.clone()?;
-        let starter = self.variant().experiment.java_program(&exercise.client)?.files.first()?.text.clone();
+        let starter = self
+            .variant()
+            .experiment
+            .java_program(&exercise.client)?
+            .files
+            .first()?
+            .text
+            .clone();
         let (task, hints, solution, explanation) =
             (exercise.task, exercise.hints, exercise.solution, exercise.explanation);
         let data_sets = self.lesson.data_sets(self.variant());
@@ -51,13 +58,18 @@ impl Session {
     /// The actions of a share link that runs a program's new text from the start, with the current knobs.
     pub fn program_actions(&self, client: String, text: String) -> Vec<String> {
         let program = Entry::from_start(UserAction::Program { client, text });
-        self.knob_entries().chain([program]).map(|entry| entry.to_string()).collect()
+        self.knob_entries()
+            .chain([program])
+            .map(|entry| entry.to_string())
+            .collect()
     }
 
     /// The kinds of fault that the actions of a link stand for, each once.
     #[cfg(target_arch = "wasm32")]
     pub(crate) fn linked_faults(&self, actions: &[String]) -> Vec<&'static str> {
-        let entries = actions.iter().filter_map(|text| Entry::parse(text, &self.variant().experiment));
+        let entries = actions
+            .iter()
+            .filter_map(|text| Entry::parse(text, &self.variant().experiment));
         let mut names = Vec::new();
         for fault in entries.flat_map(|entry| crate::checker::linked_faults::kinds_of(&entry.action)) {
             names.extend((!names.contains(&fault.name())).then(|| fault.name()));
@@ -69,7 +81,9 @@ impl Session {
     #[cfg_attr(not(target_arch = "wasm32"), allow(dead_code))]
     pub(crate) fn checker(&self, text: &str) -> Result<Checker, CheckError> {
         let mut data_sets = self.lesson.data_sets(self.variant());
-        data_sets.iter_mut().for_each(|it| it.experiment.seed = self.seed.unwrap_or(it.experiment.seed));
+        data_sets
+            .iter_mut()
+            .for_each(|it| it.experiment.seed = self.seed.unwrap_or(it.experiment.seed));
         Checker::new(data_sets, text)
     }
 }

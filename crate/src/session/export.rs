@@ -13,7 +13,9 @@ impl Session {
     /// otherwise replaced with counts of records.
     pub fn export_toml(&self) -> Result<String, SessionError> {
         let (run, journal) = (self.run()?, self.journal());
-        let mut experiment = journal.experiment(&self.lesson).map_err(crate::history::unplayable::RunError::Config)?;
+        let mut experiment = journal
+            .experiment(&self.lesson)
+            .map_err(crate::history::unplayable::RunError::Config)?;
         experiment.seed = run.lab().seed();
         let mut entries = run.entries();
         entries.retain(|entry| entry.position.us <= run.at());

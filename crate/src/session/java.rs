@@ -149,8 +149,13 @@ impl Session {
             }
         };
         let mut later = self.journal().timed.iter().skip(run.actions_taken());
-        let clock_us = programs.begun().map_or(0, |begun| begun.0).saturating_add_signed(run.at());
-        let stalls = own.clone().filter_map(|client| observer.why_stalled(Sender::Client(client), Instant(clock_us)));
+        let clock_us = programs
+            .begun()
+            .map_or(0, |begun| begun.0)
+            .saturating_add_signed(run.at());
+        let stalls = own
+            .clone()
+            .filter_map(|client| observer.why_stalled(Sender::Client(client), Instant(clock_us)));
         let (mut idle, mut waiting_consumers) =
             (Vec::from_iter(stalls.chain(lifecycle.busy_notice.clone())), Vec::new());
         for (client, deserializers) in java.activity.consumers.iter().cloned() {
@@ -195,8 +200,15 @@ impl Session {
     pub(crate) fn created_config(&self, client: &str) -> Option<Vec<(String, String)>> {
         let run = self.run().ok()?;
         [run.lab(), run.frontier()].into_iter().find_map(|lab| {
-            let (index, client) = lab.experiment().clients.iter().enumerate().find(|(_, it)| it.name == client)?;
-            lab.programs().has_been_created(index).then(|| lab.config_of(client).into_iter().collect())
+            let (index, client) = lab
+                .experiment()
+                .clients
+                .iter()
+                .enumerate()
+                .find(|(_, it)| it.name == client)?;
+            lab.programs()
+                .has_been_created(index)
+                .then(|| lab.config_of(client).into_iter().collect())
         })
     }
 
@@ -209,20 +221,33 @@ impl Session {
     #[cfg(target_arch = "wasm32")]
     pub(crate) fn edited_jvm_files(&self, name: &str, text: &str) -> Vec<Source> {
         let mut experiment = self.variant().experiment.clone();
-        experiment.replace_java(name, text).ok().and_then(|_| experiment.jvm_files(name)).unwrap_or_default()
+        experiment
+            .replace_java(name, text)
+            .ok()
+            .and_then(|_| experiment.jvm_files(name))
+            .unwrap_or_default()
     }
 
     pub fn find_stop(&self, query: &StopQuery) -> Result<Option<FoundStop>, SessionError> {
         let run = self.run()?;
-        let client = run.frontier().experiment().clients.iter().position(|client| client.name == query.program);
+        let client = run
+            .frontier()
+            .experiment()
+            .clients
+            .iter()
+            .position(|client| client.name == query.program);
         let is_wanted = |stop: &&Stop| {
             let is_breakpoint = |lines: &Vec<Location>| stop.at.is_some_and(|at| lines.contains(&at));
             Some(stop.client) == client && query.breakpoints.as_ref().is_none_or(is_breakpoint)
         };
         let (stops, from) = (&run.story().stops, query.event.unwrap_or(run.last_event()));
         let found = match query.is_backward {
-            true => stops[..stops.partition_point(|stop| stop.event < from)].iter().rfind(is_wanted),
-            false => stops[stops.partition_point(|stop| stop.event <= from)..].iter().find(is_wanted),
+            true => stops[..stops.partition_point(|stop| stop.event < from)]
+                .iter()
+                .rfind(is_wanted),
+            false => stops[stops.partition_point(|stop| stop.event <= from)..]
+                .iter()
+                .find(is_wanted),
         };
         Ok(found.map(|stop| FoundStop { event: stop.event, us: run.at_event(stop.event) }))
     }
@@ -231,9 +256,18 @@ impl Session {
 /// Commits are read from the coordinator, because a program does not see the automatic ones.
 fn summary(activity: &Activity, observer: &Observer<'_>) -> Vec<Message> {
     let mut lines = activity.summary();
-    for group in activity.consumers.iter().filter_map(|(client, _)| observer.group_of(*client)) {
-        let committed = group.offsets.iter().filter_map(|it| Some((topics::display(&it.partition), it.committed?)));
-        let offsets: Vec<_> = committed.map(|(name, offset)| Message::verbatim(format!("`{name}@{offset}`"))).collect();
+    for group in activity
+        .consumers
+        .iter()
+        .filter_map(|(client, _)| observer.group_of(*client))
+    {
+        let committed = group
+            .offsets
+            .iter()
+            .filter_map(|it| Some((topics::display(&it.partition), it.committed?)));
+        let offsets: Vec<_> = committed
+            .map(|(name, offset)| Message::verbatim(format!("`{name}@{offset}`")))
+            .collect();
         let line = match offsets.is_empty() {
             true => message!("activity-no-commit", group = group.id),
             false => message!("activity-committed", group = group.id, offsets = Message::list(offsets)),

@@ -65,7 +65,11 @@ impl Journal {
             Placement::Named(entry) => Some(entry.clone()),
             Placement::AtOrdinal(..) => None,
         });
-        let programs = self.programs.iter().cloned().map(|(client, text)| UserAction::Program { client, text });
+        let programs = self
+            .programs
+            .iter()
+            .cloned()
+            .map(|(client, text)| UserAction::Program { client, text });
         programs.chain(settings).map(Entry::from_start).chain(timed).collect()
     }
 
@@ -78,7 +82,12 @@ impl Journal {
         let value_in = |experiment, setting: &InitialSetting| config(experiment, &setting.target)?.get(&setting.key);
         // A knob may choose another program, which the reader's would hide.
         let is_same = |client: &str| is_data_set || old.java_program(client) == new.java_program(client);
-        journal.programs = self.programs.iter().filter(|(client, _)| is_same(client)).cloned().collect();
+        journal.programs = self
+            .programs
+            .iter()
+            .filter(|(client, _)| is_same(client))
+            .cloned()
+            .collect();
         let mut kept = self.settings.clone();
         kept.retain(|setting| value_in(old, setting) == value_in(new, setting));
         journal.settings = kept.clone();
@@ -111,7 +120,9 @@ impl Journal {
     /// The setting is checked when the journal is replayed.
     pub fn with_setting(&self, target: Target, key: String, value: String) -> Journal {
         let mut journal = self.without_timed();
-        journal.settings.retain(|setting| setting.target != target || setting.key != key);
+        journal
+            .settings
+            .retain(|setting| setting.target != target || setting.key != key);
         journal.settings.push(InitialSetting { target, key, value });
         journal
     }
@@ -151,7 +162,8 @@ impl Journal {
     }
 
     fn is_valid(&self, lesson: &Lesson) -> bool {
-        self.experiment(lesson).is_ok_and(|experiment| experiment.validate_configs().is_ok())
+        self.experiment(lesson)
+            .is_ok_and(|experiment| experiment.validate_configs().is_ok())
     }
 
     /// The variant's experiment with the settings. Client and broker settings are checked when its processes are created.
@@ -191,7 +203,14 @@ pub(super) fn config<'a>(experiment: &'a Experiment, target: &Target) -> Option<
     Some(match target {
         Target::Client { name } => &experiment.client(name)?.config,
         Target::Topic { name } => &experiment.topics.iter().find(|topic| topic.name == *name)?.config,
-        Target::Brokers => &experiment.cluster.nodes.iter().find(|node| node.roles.contains(&Role::Broker))?.config,
+        Target::Brokers => {
+            &experiment
+                .cluster
+                .nodes
+                .iter()
+                .find(|node| node.roles.contains(&Role::Broker))?
+                .config
+        }
         Target::Node { id } => &experiment.cluster.nodes.iter().find(|node| node.id == *id)?.config,
     })
 }
@@ -203,13 +222,26 @@ fn configs_mut<'a>(
     Ok(match target {
         Target::Client { name } => {
             let client = experiment.clients.iter_mut().find(|client| client.name == *name);
-            vec![&mut client.ok_or_else(|| InvalidConfig::new(name, message!("control-unknown-client")))?.config]
+            vec![
+                &mut client
+                    .ok_or_else(|| InvalidConfig::new(name, message!("control-unknown-client")))?
+                    .config,
+            ]
         }
         Target::Topic { name } => {
             let topic = experiment.topics.iter_mut().find(|topic| topic.name == *name);
-            vec![&mut topic.ok_or_else(|| InvalidConfig::new(name, message!("setting-unknown-topic")))?.config]
+            vec![
+                &mut topic
+                    .ok_or_else(|| InvalidConfig::new(name, message!("setting-unknown-topic")))?
+                    .config,
+            ]
         }
-        Target::Brokers => experiment.cluster.nodes.iter_mut().map(|node| &mut node.config).collect(),
+        Target::Brokers => experiment
+            .cluster
+            .nodes
+            .iter_mut()
+            .map(|node| &mut node.config)
+            .collect(),
         Target::Node { id } => {
             let node = experiment.cluster.nodes.iter_mut().find(|node| node.id == *id);
             let unknown = || InvalidConfig { of: message!("file-node", id), why: message!("setting-unknown-node") };

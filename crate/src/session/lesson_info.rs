@@ -192,7 +192,9 @@ impl Session {
             has_chart: !presentation.bars.is_empty(),
             run_modes: experiment.places.iter().map(|mode| mode.name().to_owned()).collect(),
             clients: clients.map(|client| self.client_info(client)).collect(),
-            topics: topics.map(|topic| TopicInfo { name: topic.name.clone(), config: pairs(&topic.config) }).collect(),
+            topics: topics
+                .map(|topic| TopicInfo { name: topic.name.clone(), config: pairs(&topic.config) })
+                .collect(),
             broker_config: config(experiment, &Target::Brokers).map(pairs).unwrap_or_default(),
             commands: presentation.console.commands.clone(),
             warning_messages: lesson.warning_messages(),
@@ -229,10 +231,15 @@ impl Session {
     /// A client's program, with the settings that apply from the start. Available before the run is ready.
     pub fn code(&self, client: &str) -> Result<CodeView, SessionError> {
         let experiment = self.replay.experiment();
-        experiment.client(client).ok_or_else(|| SessionError::UnknownClient(client.to_owned()))?;
+        experiment
+            .client(client)
+            .ok_or_else(|| SessionError::UnknownClient(client.to_owned()))?;
         Ok(CodeView {
             client: client.to_owned(),
-            program: experiment.program_of(client).map(|program| program.lines.clone()).unwrap_or_default(),
+            program: experiment
+                .program_of(client)
+                .map(|program| program.lines.clone())
+                .unwrap_or_default(),
             java: experiment.java(client).map(|java| JavaView {
                 lines: java.lines,
                 line_of: java.line_of,
@@ -247,7 +254,10 @@ impl Session {
 fn prints(program: &Program) -> bool {
     let mut callbacks = program.steps.iter().flat_map(|step| &step.callbacks);
     let mut hooks = program.interceptors.iter().flat_map(|interceptor| &interceptor.hooks);
-    program.steps.iter().any(|step| matches!(step.what, StatementKind::Print(_) | StatementKind::PrintConfig { .. }))
+    program
+        .steps
+        .iter()
+        .any(|step| matches!(step.what, StatementKind::Print(_) | StatementKind::PrintConfig { .. }))
         || callbacks.any(|callback| matches!(callback.action, Action::Print(_)))
         || hooks.any(|hook| matches!(hook.does, Does::Print(_)))
 }

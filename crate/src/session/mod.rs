@@ -214,7 +214,9 @@ impl Session {
         }
         let branch = &mut self.branches[self.current];
         if branch.outcome.is_none() {
-            branch.outcome = self.replay.outcome(&branch.journal.variant(&self.lesson).presentation);
+            branch.outcome = self
+                .replay
+                .outcome(&branch.journal.variant(&self.lesson).presentation);
         }
         Ok(())
     }
@@ -228,11 +230,17 @@ impl Session {
     }
 
     pub(crate) fn run(&self) -> Result<&Run, SessionError> {
-        self.replay.run().filter(|_| self.translation.is_none()).ok_or(SessionError::NotReady)
+        self.replay
+            .run()
+            .filter(|_| self.translation.is_none())
+            .ok_or(SessionError::NotReady)
     }
 
     fn run_mut(&mut self) -> Result<&mut Run, SessionError> {
-        self.replay.run_mut().filter(|_| self.translation.is_none()).ok_or(SessionError::NotReady)
+        self.replay
+            .run_mut()
+            .filter(|_| self.translation.is_none())
+            .ok_or(SessionError::NotReady)
     }
 
     pub fn position(&self) -> Result<Position, SessionError> {

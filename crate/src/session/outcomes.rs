@@ -57,7 +57,11 @@ impl Session {
             received: activity.received,
             printed_bytes: activity.printed_bytes,
             has_consumer: !activity.consumers.is_empty(),
-            groups: activity.consumers.iter().filter_map(|(client, _)| group_of(*client)).collect(),
+            groups: activity
+                .consumers
+                .iter()
+                .filter_map(|(client, _)| group_of(*client))
+                .collect(),
             exceptions: activity.exceptions.clone(),
             problems: activity.problems(),
             notices: activity.notices(),

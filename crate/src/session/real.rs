@@ -28,7 +28,9 @@ impl Session {
     /// Why its nodes cannot be native processes.
     pub fn real_obstacle(&self) -> Option<Message> {
         let has_actions = self.translation.is_some() || !self.journal().timed.is_empty();
-        has_actions.then(|| message!("real-link-actions")).or_else(|| real_obstacle(self.replay.experiment()))
+        has_actions
+            .then(|| message!("real-link-actions"))
+            .or_else(|| real_obstacle(self.replay.experiment()))
     }
 
     /// Starts over, with native nodes. Returns the addresses for which the host needs a port.
@@ -56,14 +58,19 @@ impl Session {
         }
         if self.replay.warm_up_until(until) {
             self.run_until(us);
-            self.simulate(&mut || false).map_err(|error| error.message)?.stop_message.map_or(Ok(()), Err)?;
+            self.simulate(&mut || false)
+                .map_err(|error| error.message)?
+                .stop_message
+                .map_or(Ok(()), Err)?;
             self.seek(us).map_err(|error| error.to_message())?;
         }
         let us = self.run().ok().map(|run| run.at());
         let (lab, reached) = self.replay.frontier_mut();
         Ok(RealProgress {
             us,
-            effects: lab.take_real_effects().ok_or_else(|| SessionError::NotReady.to_message())?,
+            effects: lab
+                .take_real_effects()
+                .ok_or_else(|| SessionError::NotReady.to_message())?,
             idle_us: lab.world().next_at().map(|at| at.since(reached).0),
         })
     }

@@ -100,7 +100,8 @@ impl Recorded {
                 let is_cancellation =
                     known.is_some_and(|known| known.active && !fault.active && known.hits == fault.hits);
                 if known.is_none() || is_cancellation {
-                    info.fault_actions.push(FaultAction { us: end_us, text: fault.text.clone(), is_cancellation });
+                    info.fault_actions
+                        .push(FaultAction { us: end_us, text: fault.text.clone(), is_cancellation });
                 }
             }
             info.faults = faults;
@@ -150,7 +151,13 @@ impl Session {
 
     /// Some of the journal's bytes, from this one. Empty at the end.
     pub fn recording_bytes(&self, from: usize) -> Result<Bytes, SessionError> {
-        Ok(self.recorded.as_ref().ok_or_else(no_recording)?.journal.lock().read(from))
+        Ok(self
+            .recorded
+            .as_ref()
+            .ok_or_else(no_recording)?
+            .journal
+            .lock()
+            .read(from))
     }
 
     /// How far to compute to reach `us`. If the run has discarded that instant, the replay starts again.
@@ -167,7 +174,9 @@ impl Session {
     }
 
     pub(super) fn check_not_recorded(&self) -> Result<(), SessionError> {
-        self.recorded.as_ref().map_or(Ok(()), |_| Err(error(message!("session-recording-read-only"))))
+        self.recorded
+            .as_ref()
+            .map_or(Ok(()), |_| Err(error(message!("session-recording-read-only"))))
     }
 }
 

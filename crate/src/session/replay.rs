@@ -56,7 +56,10 @@ impl Replay {
         // The story covers only topics in focus. An empty list means all.
         if !experiment.focus.topics.is_empty() {
             let of_steps = presentation.steps.iter().flat_map(|step| &step.topics);
-            experiment.focus.topics.extend(presentation.topics.iter().chain(of_steps).cloned());
+            experiment
+                .focus
+                .topics
+                .extend(presentation.topics.iter().chain(of_steps).cloned());
         }
         let experiment = Arc::new(experiment);
         let warm_up = warm_up(experiment.clone())?.with_console_files(&presentation.console.files);
@@ -84,7 +87,9 @@ impl Replay {
 
     /// Once the run is ready, with what the reader has added up to the position.
     pub fn experiment(&self) -> &Experiment {
-        self.run().filter(|run| run.is_live()).map_or(&self.experiment, |run| run.lab().experiment())
+        self.run()
+            .filter(|run| run.is_live())
+            .map_or(&self.experiment, |run| run.lab().experiment())
     }
 
     /// Makes the run live, if it is not yet. It is computed up to its last action.
@@ -237,7 +242,17 @@ impl Replay {
 
     /// At the last narration step, or else at the end. `None` until the run has got there.
     pub fn outcome(&self, presentation: &Presentation) -> Option<Outcome> {
-        let narrated = self.narrator.as_ref().and_then(|narrator| narrator.outcome().cloned());
-        narrated.or_else(|| Some(self.run().filter(|run| run.has_ended())?.frontier_snapshot().outcome(presentation)))
+        let narrated = self
+            .narrator
+            .as_ref()
+            .and_then(|narrator| narrator.outcome().cloned());
+        narrated.or_else(|| {
+            Some(
+                self.run()
+                    .filter(|run| run.has_ended())?
+                    .frontier_snapshot()
+                    .outcome(presentation),
+            )
+        })
     }
 }

@@ -43,7 +43,9 @@ impl Session {
         let run = self.run()?;
         let points = points.min(POINTS_MAX) as i64;
         let step = to_us.saturating_sub(from_us).max(0) / (points - 1).max(1);
-        let instants = (0..points).rev().map(|before_last| to_us.saturating_sub(before_last * step));
+        let instants = (0..points)
+            .rev()
+            .map(|before_last| to_us.saturating_sub(before_last * step));
         let mut series = Series::default();
         let mut lag: BTreeMap<&str, Vec<i64>> = BTreeMap::new();
         for us in instants.filter(|us| (0..=run.end()).contains(us)) {

@@ -49,7 +49,11 @@ fn server_keys(table: Table) -> Vec<SettingKey> {
         default: key.default.map(str::to_owned),
         values: key.choices().into_iter().map(str::to_owned).collect(),
     };
-    table.keys().filter(|key| key.is_acted_on() && !key.is_internal()).map(setting).collect()
+    table
+        .keys()
+        .filter(|key| key.is_acted_on() && !key.is_internal())
+        .map(setting)
+        .collect()
 }
 
 fn client_keys(kind: ClientKind) -> Vec<SettingKey> {
@@ -59,7 +63,11 @@ fn client_keys(kind: ClientKind) -> Vec<SettingKey> {
         default: key.default,
     };
     // The simulator sets `bootstrap.servers`.
-    kind.known_keys().into_iter().filter(|key| key.acts && key.name != "bootstrap.servers").map(setting).collect()
+    kind.known_keys()
+        .into_iter()
+        .filter(|key| key.acts && key.name != "bootstrap.servers")
+        .map(setting)
+        .collect()
 }
 
 fn client_values(key: &KnownKey) -> &'static [&'static str] {

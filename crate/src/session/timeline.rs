@@ -99,7 +99,10 @@ impl Session {
         let spans = story.spans();
         let lanes = story.lanes.iter().enumerate().map(|(index, lane)| LaneInfo {
             name: lane.name.clone(),
-            label: lane.client.and(self.variant().presentation.label(&lane.name)).cloned(),
+            label: lane
+                .client
+                .and(self.variant().presentation.label(&lane.name))
+                .cloned(),
             kind: lane_kind(lane, run.frontier()),
             real: run.frontier().frame_observer(lane.process).is_some(),
             is_terminal: run.frontier().terminal_processes().contains(&lane.process),
@@ -108,13 +111,18 @@ impl Session {
                 // The host's own clients only set up and inspect the cluster, unless they produce.
                 Some(_) => story.records.iter().any(|record| record.lane == index),
                 None => {
-                    let name = lane.client.map(|client| run.frontier().programs().declared_name(client));
+                    let name = lane
+                        .client
+                        .map(|client| run.frontier().programs().declared_name(client));
                     run.is_live() || name.is_none_or(|name| self.variant().presentation.clients.contains(name))
                 }
             },
             spans: spans[index],
         });
-        let outages = story.outages.iter().filter(|outage| outage.serving.is_none_or(|end| end >= run.start()));
+        let outages = story
+            .outages
+            .iter()
+            .filter(|outage| outage.serving.is_none_or(|end| end >= run.start()));
         let outages = outages.map(|outage| OutageInfo {
             lane: outage.lane,
             dying_us: outage.dying,

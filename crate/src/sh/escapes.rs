@@ -57,7 +57,12 @@ impl Escapes {
         }
 
         if let Some((start, digits_max, radix)) = self.digits(first) {
-            let end = start + text[start..].chars().take(digits_max).take_while(|c| c.is_digit(radix)).count();
+            let end = start
+                + text[start..]
+                    .chars()
+                    .take(digits_max)
+                    .take_while(|c| c.is_digit(radix))
+                    .count();
             if let Ok(number) = u32::from_str_radix(&text[start..end], radix) {
                 match first {
                     'u' | 'U' => bytes.extend_from_slice(char::from_u32(number)?.to_string().as_bytes()),

@@ -107,9 +107,15 @@ impl Filter {
             Kind::Tail(_) => output.extend(self.held.iter().map(String::as_str)),
             Kind::Count { words, bytes } => {
                 let counts = [('l', self.lines - usize::from(!line.is_empty())), ('w', words), ('c', bytes)];
-                let counts = counts.iter().filter(|(option, _)| self.options.is_empty() || self.has(*option));
+                let counts = counts
+                    .iter()
+                    .filter(|(option, _)| self.options.is_empty() || self.has(*option));
                 let width = if self.options.len() == 1 { 0 } else { 7 };
-                output = counts.map(|(_, count)| format!("{count:>width$}")).collect::<Vec<_>>().join(" ") + "\n";
+                output = counts
+                    .map(|(_, count)| format!("{count:>width$}"))
+                    .collect::<Vec<_>>()
+                    .join(" ")
+                    + "\n";
             }
             Kind::Sort { fields } => output = self.sorted(fields),
             Kind::Unique(count) => self.print_repeated(count, &mut output),
@@ -169,7 +175,10 @@ impl Filter {
         }
         let number =
             if has_numbers { format!("{}{}", self.lines, if is_match { ':' } else { '-' }) } else { String::new() };
-        let found = pattern.find_iter(text).map(|found| found.as_str()).filter(|found| !found.is_empty());
+        let found = pattern
+            .find_iter(text)
+            .map(|found| found.as_str())
+            .filter(|found| !found.is_empty());
         for text in if only_matches { found.collect() } else { vec![text] } {
             *output += &format!("{number}{text}\n");
         }
@@ -190,7 +199,12 @@ impl Filter {
                 Some(separator) => text.split(separator).collect(),
                 None => text.split_whitespace().collect(),
             };
-            let key = fields.into_iter().take(last).skip(first - 1).collect::<Vec<_>>().join(" ");
+            let key = fields
+                .into_iter()
+                .take(last)
+                .skip(first - 1)
+                .collect::<Vec<_>>()
+                .join(" ");
             let key = match self.has('n') || self.options.get(&'k').is_some_and(|field| field.contains('n')) {
                 true => (leading_number(&key), String::new()),
                 false => (0, key),
@@ -210,8 +224,10 @@ impl Kind {
         let lines = options.get(&'n').map_or("10", String::as_str);
         Some(match name {
             "grep" | "egrep" => {
-                let given =
-                    options.get(&'e').cloned().or_else(|| (!operands.is_empty()).then(|| operands.remove(0)))?;
+                let given = options
+                    .get(&'e')
+                    .cloned()
+                    .or_else(|| (!operands.is_empty()).then(|| operands.remove(0)))?;
                 let has = |option| options.contains_key(&option);
                 let pattern = match name == "egrep" || has('E') {
                     _ if has('F') => regex_lite::escape(&given),
@@ -219,7 +235,9 @@ impl Kind {
                     false => extended(&given),
                 };
                 let (case, edge) = (if has('i') { "(?i)" } else { "" }, if has('w') { r"\b" } else { "" });
-                options.get(&'A').map_or(Some(0), |count| count.parse::<usize>().ok())?;
+                options
+                    .get(&'A')
+                    .map_or(Some(0), |count| count.parse::<usize>().ok())?;
                 Kind::Grep {
                     pattern: Regex::new(&format!("{case}{edge}(?:{pattern}){edge}")).ok()?,
                     matches: 0,
@@ -232,7 +250,9 @@ impl Kind {
             "wc" => Kind::Count { words: 0, bytes: 0 },
             "sort" => {
                 let key = options.get(&'k').map_or("1".to_owned(), |key| key.replace('n', ""));
-                let (first, last) = key.split_once(',').map_or((&*key, None), |(first, last)| (first, Some(last)));
+                let (first, last) = key
+                    .split_once(',')
+                    .map_or((&*key, None), |(first, last)| (first, Some(last)));
                 let last = last.map_or(Some(usize::MAX), |last| last.parse().ok())?;
                 Kind::Sort { fields: (first.parse().ok().filter(|first| *first > 0)?, last) }
             }
@@ -245,7 +265,9 @@ impl Kind {
 /// The options by letter, and the other arguments. `None` for an unknown option.
 fn parse_options(args: &[String], switches: &str, with_value: &str) -> Option<(BTreeMap<char, String>, Vec<String>)> {
     let (mut options, mut operands) = (BTreeMap::new(), Vec::new());
-    let mut args = args.iter().filter(|arg| !arg.starts_with("--color") && *arg != "--line-buffered" && *arg != "-");
+    let mut args = args
+        .iter()
+        .filter(|arg| !arg.starts_with("--color") && *arg != "--line-buffered" && *arg != "-");
     while let Some(arg) = args.next() {
         let Some(letters) = arg.strip_prefix('-') else {
             operands.push(arg.clone());
@@ -259,7 +281,9 @@ fn parse_options(args: &[String], switches: &str, with_value: &str) -> Option<(B
                 continue;
             }
             let attached = Some(&letters[index + letter.len_utf8()..]).filter(|value| !value.is_empty());
-            let value = attached.or_else(|| args.next().map(String::as_str)).filter(|_| with_value.contains(letter))?;
+            let value = attached
+                .or_else(|| args.next().map(String::as_str))
+                .filter(|_| with_value.contains(letter))?;
             if options.insert(letter, value.to_owned()).is_some() {
                 return None;
             }
@@ -287,6 +311,8 @@ fn extended(basic: &str) -> String {
 fn leading_number(text: &str) -> i64 {
     let text = text.trim_start();
     let sign = usize::from(text.starts_with('-'));
-    let end = text[sign..].find(|c: char| !c.is_ascii_digit()).map_or(text.len(), |end| sign + end);
+    let end = text[sign..]
+        .find(|c: char| !c.is_ascii_digit())
+        .map_or(text.len(), |end| sign + end);
     text[..end].parse().unwrap_or(0)
 }

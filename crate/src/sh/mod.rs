@@ -137,5 +137,8 @@ pub fn file_name(path: &str) -> &str {
 /// `kafka-topics` for `bin\windows\kafka-topics.bat`.
 pub fn base_name(command: &str) -> &str {
     let name = file_name(command);
-    [".sh", ".bat", ".cmd", ".exe"].iter().find_map(|extension| name.strip_suffix(extension)).unwrap_or(name)
+    [".sh", ".bat", ".cmd", ".exe"]
+        .iter()
+        .find_map(|extension| name.strip_suffix(extension))
+        .unwrap_or(name)
 }

@@ -10,7 +10,11 @@ use serde_json::Value;
 
 static PROMPT: LazyLock<Option<Regex>> = LazyLock::new(|| {
     let prompts: Value = serde_json::from_str(include_str!("prompts.json")).ok()?;
-    let patterns: Vec<&str> = prompts.as_array()?.iter().filter_map(|prompt| prompt["pattern"].as_str()).collect();
+    let patterns: Vec<&str> = prompts
+        .as_array()?
+        .iter()
+        .filter_map(|prompt| prompt["pattern"].as_str())
+        .collect();
     Regex::new(&format!(r"^(?:\([\w.-]+\) )?(?:{})", patterns.join("|"))).ok()
 });
 
@@ -18,6 +22,11 @@ static PROMPT: LazyLock<Option<Regex>> = LazyLock::new(|| {
 pub fn without_prompt(line: &str) -> &str {
     let line = line.trim_start();
     let Some(groups) = PROMPT.as_ref().and_then(|prompt| prompt.captures(line)) else { return line };
-    let end = groups.iter().skip(1).flatten().next().map_or(groups[0].len(), |after| after.start());
+    let end = groups
+        .iter()
+        .skip(1)
+        .flatten()
+        .next()
+        .map_or(groups[0].len(), |after| after.start());
     line[end..].trim_start()
 }

@@ -47,7 +47,9 @@ impl Repairs {
     }
 
     pub(super) fn edit(&mut self, range: Range<usize>, replacement: &str) {
-        let index = self.edits.partition_point(|(earlier, _)| earlier.start <= range.start);
+        let index = self
+            .edits
+            .partition_point(|(earlier, _)| earlier.start <= range.start);
         self.edits.insert(index, (range, replacement.to_owned()));
     }
 

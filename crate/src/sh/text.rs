@@ -8,7 +8,8 @@ const SEQ_USAGE: &str = "seq [-f TEXT%g] [FIRST [STEP]] LAST";
 
 pub fn echo(args: &[String]) -> Result<String, Message> {
     let is_option = |arg: &&String| {
-        arg.strip_prefix('-').is_some_and(|letters| !letters.is_empty() && letters.chars().all(|c| "neE".contains(c)))
+        arg.strip_prefix('-')
+            .is_some_and(|letters| !letters.is_empty() && letters.chars().all(|c| "neE".contains(c)))
     };
     let (options, words) = args.split_at(args.iter().take_while(is_option).count());
     let options = options.concat();

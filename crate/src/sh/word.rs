@@ -73,7 +73,10 @@ impl Word {
 
     /// Its source up to the first quote.
     pub(super) fn before_quotes(&self) -> &str {
-        self.source.split(['\'', '"', '‘', '’', '“', '”']).next().unwrap_or_default()
+        self.source
+            .split(['\'', '"', '‘', '’', '“', '”'])
+            .next()
+            .unwrap_or_default()
     }
 
     /// Turns its dashes into hyphens, up to the first quote. A dash that is a property's whole value stays.
@@ -222,7 +225,10 @@ pub fn is_name(name: &str) -> bool {
 
 /// The letters, digits and underscores that a text begins with, and the rest.
 pub fn split_name(text: &str) -> (&str, &str) {
-    text.split_at(text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(text.len()))
+    text.split_at(
+        text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_')
+            .unwrap_or(text.len()),
+    )
 }
 
 /// The word that stands for exactly this text.

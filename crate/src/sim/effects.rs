@@ -55,7 +55,8 @@ impl<M: Machine> World<M> {
                 self.queue.push(at, Some(cause), Item::Input { process, run, input });
             }
             EffectKind::Slice(token) => {
-                self.queue.push(self.now, Some(cause), Item::Slice { process, run, token: *token });
+                self.queue
+                    .push(self.now, Some(cause), Item::Slice { process, run, token: *token });
             }
             EffectKind::Reply(call, reply) => stepped.replies.push((process, *call, reply.clone())),
             EffectKind::Exit { code, .. } => {
@@ -85,20 +86,23 @@ impl<M: Machine> World<M> {
         owner.listeners.insert(port, listener);
         let run = owner.run_number();
         let input = Box::new(Input::Listening { listener, address: Address { port, ..address.clone() } });
-        self.queue.push(self.now, Some(cause), Item::Input { process, run, input });
+        self.queue
+            .push(self.now, Some(cause), Item::Input { process, run, input });
     }
 
     fn connect(&mut self, process: ProcessId, run: u32, token: ConnectToken, address: &Address, cause: Cause) {
         let Some(target) = self.host_of(address) else {
             let input = Box::new(Input::ConnectFailed { token, why: CloseReason::Unreachable });
-            self.queue.push(self.now, Some(cause), Item::Input { process, run, input });
+            self.queue
+                .push(self.now, Some(cause), Item::Input { process, run, input });
             return;
         };
         let connection = self.next_connection;
         self.next_connection += 1;
         let specs = [self.link(process, target), self.link(target, process)];
         let ends = (End::new(process, run), End::new(target, 0));
-        self.connections.insert(connection, Connection::new(ends.0, ends.1, specs, token, address.clone()));
+        self.connections
+            .insert(connection, Connection::new(ends.0, ends.1, specs, token, address.clone()));
         if let Some(at) = self.arrival(connection, 0, self.now) {
             self.queue.push(at, Some(cause), Item::Syn { connection });
         }
@@ -106,10 +110,15 @@ impl<M: Machine> World<M> {
 
     /// The process that listens on `address`, or else the first process on that host.
     pub(super) fn host_of(&self, address: &Address) -> Option<ProcessId> {
-        let on_host =
-            || self.process_ids().filter(|id| self.spec(*id).is_some_and(|process| process.host == address.host));
+        let on_host = || {
+            self.process_ids()
+                .filter(|id| self.spec(*id).is_some_and(|process| process.host == address.host))
+        };
         on_host()
-            .find(|id| self.process(*id).is_some_and(|process| process.listeners.contains_key(&address.port)))
+            .find(|id| {
+                self.process(*id)
+                    .is_some_and(|process| process.listeners.contains_key(&address.port))
+            })
             .or_else(|| on_host().next())
     }
 
@@ -131,7 +140,8 @@ impl<M: Machine> World<M> {
                 let why = LostWhy::Closed(CloseReason::Reset);
                 self.abort_end(connection, side, why, cause);
                 let input = Box::new(Input::Closed { conn, why: CloseReason::Reset });
-                self.queue.push(self.now, Some(cause), Item::Input { process, run, input });
+                self.queue
+                    .push(self.now, Some(cause), Item::Input { process, run, input });
             }
         }
     }
@@ -156,7 +166,9 @@ impl<M: Machine> World<M> {
             .connections
             .iter()
             .flat_map(|(number, connection)| {
-                (0..2).filter(|side| connection.ends[*side].process == process).map(|side| conn_of(*number, side))
+                (0..2)
+                    .filter(|side| connection.ends[*side].process == process)
+                    .map(|side| conn_of(*number, side))
             })
             .collect();
         for conn in open {
@@ -175,7 +187,8 @@ impl<M: Machine> World<M> {
     }
 
     pub(super) fn lose(&mut self, conn: ConnId, write: Cause, len: u64, place: LostIn, why: LostWhy, cause: Cause) {
-        self.queue.push(self.now, Some(cause), Item::Lost { conn, write, len, place, why });
+        self.queue
+            .push(self.now, Some(cause), Item::Lost { conn, write, len, place, why });
     }
 
     /// The arrival time of a segment that `side` sends at `departs`.
@@ -183,7 +196,9 @@ impl<M: Machine> World<M> {
         let rngs = &mut self.link_rngs;
         let connection = self.connections.get_mut(&connection)?;
         let key = (connection.ends[side].process, connection.ends[1 - side].process);
-        let rng = rngs.entry(key).or_insert_with(|| link_rng(&self.rng, &self.processes, key));
+        let rng = rngs
+            .entry(key)
+            .or_insert_with(|| link_rng(&self.rng, &self.processes, key));
         Some(connection.pipes[side].arrival_after(departs, rng))
     }
 }

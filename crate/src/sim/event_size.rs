@@ -30,6 +30,10 @@ impl Event {
         };
         EVENT_BYTES
             + BUFFER_BYTES_PER_BYTE * input_bytes
-            + self.effects().iter().map(|effect| EFFECT_BYTES + effect_bytes(effect)).sum::<usize>()
+            + self
+                .effects()
+                .iter()
+                .map(|effect| EFFECT_BYTES + effect_bytes(effect))
+                .sum::<usize>()
     }
 }

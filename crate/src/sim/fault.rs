@@ -155,7 +155,8 @@ impl<M: Machine> World<M> {
         let Some(owner) = self.process_mut(process).filter(|owner| owner.is_alive()) else { return };
         owner.shutting_down = true;
         let queued = QueuedCommand { process, call: CallId::NONE, command: Command::Shutdown, earlier: Vec::new() };
-        self.queue.push(self.now, Some(cause), Item::Command(Box::new(queued)));
+        self.queue
+            .push(self.now, Some(cause), Item::Command(Box::new(queued)));
     }
 
     fn stop(&mut self, process: ProcessId) {
@@ -202,7 +203,8 @@ impl<M: Machine> World<M> {
             exit_code: None,
         });
         let run = owner.run_number();
-        self.queue.push(now + boot, Some(by.into()), Item::Boot { process, run });
+        self.queue
+            .push(now + boot, Some(by.into()), Item::Boot { process, run });
     }
 
     pub(super) fn boot(
@@ -219,7 +221,11 @@ impl<M: Machine> World<M> {
         }
         // The seed depends only on the world's seed, the process name and the run number, not on event order. The label
         // is part of the seed: changing it changes every trace.
-        let seed = self.rng.fork(&owner.spec.name).fork(&format!("life {life}")).next_u64();
+        let seed = self
+            .rng
+            .fork(&owner.spec.name)
+            .fork(&format!("life {life}"))
+            .next_u64();
         let owner = self.process_mut(process)?;
         owner.machine.boot(seed);
         owner.state = ProcessState::Running;

@@ -106,13 +106,20 @@ impl<M: Machine> World<M> {
 
     pub(super) fn in_transit(&self, write: WriteId) -> Option<&Write> {
         let pipes = self.connections.values().flat_map(|connection| &connection.pipes);
-        pipes.flat_map(|pipe| pipe.in_transit()).find(|one| WriteId::of(one.cause) == Some(write))
+        pipes
+            .flat_map(|pipe| pipe.in_transit())
+            .find(|one| WriteId::of(one.cause) == Some(write))
     }
 
     /// Marks a frame in transit with the action to apply when it arrives.
     pub(super) fn mark(&mut self, write: WriteId, action: FrameAction, by: EventId) {
-        let pipes = self.connections.values_mut().flat_map(|connection| &mut connection.pipes);
-        let found = pipes.flat_map(|pipe| pipe.in_transit_mut()).find(|one| WriteId::of(one.cause) == Some(write));
+        let pipes = self
+            .connections
+            .values_mut()
+            .flat_map(|connection| &mut connection.pipes);
+        let found = pipes
+            .flat_map(|pipe| pipe.in_transit_mut())
+            .find(|one| WriteId::of(one.cause) == Some(write));
         if let Some(found) = found {
             found.marked = Some((action, by));
         }
@@ -133,7 +140,8 @@ impl<M: Machine> World<M> {
         let until = now + span;
         pipe.hold = Some(Hold { until, by, due: 1 });
         pipe.last_arrival = pipe.last_arrival.max(until + AFTER_HOLD);
-        self.queue.push(until, Some(by.into()), Item::Release { connection, side });
+        self.queue
+            .push(until, Some(by.into()), Item::Release { connection, side });
         true
     }
 
@@ -198,7 +206,8 @@ impl<M: Machine> World<M> {
         link.pipes[side].cut = Some(Cut { after, by });
         let after = link.pipes[1 - side].on_wire();
         link.pipes[1 - side].cut = Some(Cut { after, by });
-        self.queue.push(self.now + silence, Some(by.into()), Item::CloseCutConnection { connection });
+        self.queue
+            .push(self.now + silence, Some(by.into()), Item::CloseCutConnection { connection });
     }
 
     /// Sends each end a FIN that comes from the network rather than from its peer.
@@ -207,7 +216,9 @@ impl<M: Machine> World<M> {
         for side in 0..2 {
             let Some(at) = self.arrival(connection, side, self.now) else { return };
             if let Some(link) = self.connections.get_mut(&connection) {
-                link.pipes[side].in_flight.push_back(Write::new(cause, bytes::Bytes::new(), true, 0));
+                link.pipes[side]
+                    .in_flight
+                    .push_back(Write::new(cause, bytes::Bytes::new(), true, 0));
                 self.queue.push(at, None, Item::Arrive { connection, side });
             }
         }
@@ -246,7 +257,9 @@ impl<M: Machine> World<M> {
 fn match_duplicate_response(duplicate_responses: &mut Vec<DuplicateResponse>, write: &Write) -> Option<EventId> {
     // In a response, the correlation id follows the size.
     let correlation_id = int_at(&write.bytes, 4)?;
-    let index = duplicate_responses.iter().position(|one| one.correlation_id == correlation_id)?;
+    let index = duplicate_responses
+        .iter()
+        .position(|one| one.correlation_id == correlation_id)?;
     if !duplicate_responses[index].original_seen {
         duplicate_responses[index].original_seen = true;
         return None;

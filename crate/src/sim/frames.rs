@@ -126,7 +126,8 @@ impl Frames {
 
     /// Removes the exchanges and connections that ended before the event with ordinal `recent`.
     pub(crate) fn prune(&mut self, recent: u64) {
-        self.wires.retain(|_, wire| wire.ends.last().is_none_or(|(event, ..)| event.ordinal >= recent));
+        self.wires
+            .retain(|_, wire| wire.ends.last().is_none_or(|(event, ..)| event.ordinal >= recent));
         self.connecting.retain(|attempt, _| attempt.event.ordinal >= recent);
         let mut open: BTreeMap<ConnId, usize> = BTreeMap::new();
         for (conn, _) in self.open_requests.keys() {
@@ -142,7 +143,10 @@ impl Frames {
         let mut kept: Vec<bool> = self.frames.iter().map(is_current).collect();
         let current = self.frames.iter().filter(|frame| is_current(frame));
         let related = current.flat_map(|frame| [frame.copy_of, frame.header.and_then(|header| header.answers)]);
-        for number in related.filter_map(|write| self.index_of(write?)).chain(self.open_requests.values().copied()) {
+        for number in related
+            .filter_map(|write| self.index_of(write?))
+            .chain(self.open_requests.values().copied())
+        {
             if let Some(index) = position(&self.numbers, number) {
                 kept[index] = true;
             }
@@ -150,8 +154,10 @@ impl Frames {
         let (mut of_frames, mut of_numbers) = (kept.iter(), kept.iter());
         self.frames.retain(|_| of_frames.next() == Some(&true));
         self.numbers.retain(|_| of_numbers.next() == Some(&true));
-        self.by_write.retain(|_, number| position(&self.numbers, *number).is_some());
-        self.copies.retain(|original, _| position(&self.numbers, *original).is_some());
+        self.by_write
+            .retain(|_, number| position(&self.numbers, *number).is_some());
+        self.copies
+            .retain(|original, _| position(&self.numbers, *original).is_some());
     }
 
     /// The number of a write's frame.
@@ -221,8 +227,15 @@ impl Frames {
             }
             Input::Opened { conn, by, peer, .. } => {
                 let number = conn.0 / 2;
-                let listener = self.listeners.iter().rfind(|(address, _)| address == peer).map(|(_, process)| *process);
-                let opener = event.cause.and_then(|attempt| self.connecting.remove(&attempt)).unwrap_or(process);
+                let listener = self
+                    .listeners
+                    .iter()
+                    .rfind(|(address, _)| address == peer)
+                    .map(|(_, process)| *process);
+                let opener = event
+                    .cause
+                    .and_then(|attempt| self.connecting.remove(&attempt))
+                    .unwrap_or(process);
                 let wire = self.wires.entry(number).or_insert(Wire {
                     opener,
                     acceptor: None,
@@ -279,7 +292,10 @@ impl Frames {
 
     /// Records a duplicate of a frame that is still in flight.
     fn sent_again(&mut self, event: &Event, write: WriteId) {
-        let original = self.frames.iter().rposition(|frame| WriteId::of(frame.write) == Some(write));
+        let original = self
+            .frames
+            .iter()
+            .rposition(|frame| WriteId::of(frame.write) == Some(write));
         let Some((index, frame)) = original.and_then(|index| Some((index, self.frames.get(index)?))) else { return };
         if frame.outcome != Outcome::Pending {
             return;

@@ -56,7 +56,10 @@ impl Replica {
     fn truncate(&mut self, log_end: i64) {
         let kept = self.batches.partition_point(|batch| batch.last_offset < log_end);
         // The truncation point can fall inside a merged batch, whose first part is then kept.
-        let cut = self.batches.get(kept).filter(|batch| batch.base_offset < log_end.min(self.merged_end));
+        let cut = self
+            .batches
+            .get(kept)
+            .filter(|batch| batch.base_offset < log_end.min(self.merged_end));
         let cut = cut.map(|batch| Batch { last_offset: log_end - 1, ..*batch });
         self.batches.truncate(kept);
         self.batches.extend(cut);
@@ -67,7 +70,10 @@ impl Replica {
     /// Below `compacted_to`, a gap is a batch that the leader had removed before this replica fetched it.
     fn has(&self, offset: i64, leader_epoch: i32, compacted_to: i64) -> bool {
         let is_gap = || offset < compacted_to && self.batches.last().is_some_and(|last| last.base_offset > offset);
-        offset < self.log_start || self.at(offset).map_or_else(is_gap, |batch| batch.leader_epoch == leader_epoch)
+        offset < self.log_start
+            || self
+                .at(offset)
+                .map_or_else(is_gap, |batch| batch.leader_epoch == leader_epoch)
     }
 
     fn at(&self, offset: i64) -> Option<&Batch> {
@@ -76,7 +82,9 @@ impl Replica {
 
     /// Merges the batches that have been compared.
     fn merge(&mut self) {
-        let compared = self.batches.partition_point(|batch| batch.last_offset < self.compared);
+        let compared = self
+            .batches
+            .partition_point(|batch| batch.last_offset < self.compared);
         let later = self.batches.split_off(compared);
         self.batches.dedup_by(|next, batch| batch.absorb(next));
         self.merged_end = self.batches.last().map_or(0, |batch| batch.last_offset + 1);
@@ -134,7 +142,10 @@ impl Partition {
                 _ => self.committed_earlier.push(batch),
             }
         }
-        for (offset, ack) in std::mem::take(&mut self.acknowledged).into_iter().filter(|(_, ack)| !ack.is_lost) {
+        for (offset, ack) in std::mem::take(&mut self.acknowledged)
+            .into_iter()
+            .filter(|(_, ack)| !ack.is_lost)
+        {
             // With several producers, acknowledgements are not quite in offset order.
             let mut recent = self.acknowledged_earlier.iter_mut().rev().take(4);
             match recent.find(|(range, first)| range.end == offset && first.leader_epoch == ack.leader_epoch) {
@@ -174,7 +185,9 @@ impl Invariants {
     /// or compaction.
     pub fn has(&self, node: ProcessId, partition: &TopicPartition, offset: i64, leader_epoch: i32) -> bool {
         let Some(Partition { replicas, compacted_to, .. }) = self.partitions.get(partition) else { return false };
-        replicas.get(&node).is_some_and(|replica| replica.has(offset, leader_epoch, *compacted_to))
+        replicas
+            .get(&node)
+            .is_some_and(|replica| replica.has(offset, leader_epoch, *compacted_to))
     }
 
     /// False once a client has requested the deletion of the topic. Notes identify topics by name, so a topic that is
@@ -185,13 +198,21 @@ impl Invariants {
 
     /// The node that has led the partition in the highest epoch so far.
     pub fn latest_leader(&self, partition: &TopicPartition) -> Option<ProcessId> {
-        self.partitions.get(partition)?.leaders.last_key_value().map(|(_, leader)| *leader)
+        self.partitions
+            .get(partition)?
+            .leaders
+            .last_key_value()
+            .map(|(_, leader)| *leader)
     }
 
     /// The last offset and the leader epoch of the last batch that was below any replica's high watermark.
     pub fn last_committed(&self, partition: &TopicPartition) -> Option<(i64, i32)> {
-        let (_, last) =
-            self.partitions.get(partition).filter(|_| self.covers(partition))?.committed.last_key_value()?;
+        let (_, last) = self
+            .partitions
+            .get(partition)
+            .filter(|_| self.covers(partition))?
+            .committed
+            .last_key_value()?;
         Some((last.last_offset, last.leader_epoch))
     }
 
@@ -216,7 +237,10 @@ impl Invariants {
             EventKind::Handled { process, effects, .. } => (process, effects),
             // The restarted node has no log to load, so no note would reset these replicas.
             EventKind::Fault(Fault::LoseDisk(process)) => {
-                let replicas = self.partitions.values_mut().filter_map(|partition| partition.replicas.get_mut(process));
+                let replicas = self
+                    .partitions
+                    .values_mut()
+                    .filter_map(|partition| partition.replicas.get_mut(process));
                 return replicas.for_each(|replica| *replica = Replica::default());
             }
             _ => return,
@@ -235,7 +259,9 @@ impl Invariants {
             }
         }
         // Any send may be a Produce response, whose sender is looked up when the client reports the acknowledgement.
-        is_node |= effects.iter().any(|effect| matches!(effect.kind, EffectKind::Send { .. }));
+        is_node |= effects
+            .iter()
+            .any(|effect| matches!(effect.kind, EffectKind::Send { .. }));
         if is_node {
             let at = (event.id.ordinal - self.first_event) as usize;
             if self.nodes.len() <= at {
@@ -246,7 +272,10 @@ impl Invariants {
     }
 
     fn node_of(&self, event: EventId) -> Option<ProcessId> {
-        self.nodes.get(event.ordinal.checked_sub(self.first_event)? as usize).copied().flatten()
+        self.nodes
+            .get(event.ordinal.checked_sub(self.first_event)? as usize)
+            .copied()
+            .flatten()
     }
 
     /// Applies a note to the model. Returns whether it is one of the server notes that the checker tracks.
@@ -297,9 +326,16 @@ impl Invariants {
         // A follower need not truncate diverging batches that are below the leader's log start: it deletes them.
         let deleted_to = replicas.values().map(|replica| replica.log_start).max().unwrap_or(0);
         let Some(replica) = replicas.get_mut(&node) else { return };
-        let from = replica.batches.partition_point(|batch| batch.base_offset < replica.compared.max(deleted_to));
+        let from = replica
+            .batches
+            .partition_point(|batch| batch.base_offset < replica.compared.max(deleted_to));
         let mut differs = None;
-        for batch in replica.batches.iter().skip(from).take_while(|batch| batch.last_offset < high_watermark) {
+        for batch in replica
+            .batches
+            .iter()
+            .skip(from)
+            .take_while(|batch| batch.last_offset < high_watermark)
+        {
             match committed.get(&batch.base_offset) {
                 Some(first) if first == batch => {}
                 None if batch_at(committed_earlier, batch.base_offset)
@@ -336,9 +372,14 @@ impl Invariants {
         let replica = replicas.entry(node).or_default();
         let mut lost: Option<(i64, EventId)> = None;
         let mut records = 0;
-        for (range, ack) in acknowledged_earlier.iter_mut().filter(|(_, ack)| ack.leader_epoch <= leader_epoch) {
+        for (range, ack) in acknowledged_earlier
+            .iter_mut()
+            .filter(|(_, ack)| ack.leader_epoch <= leader_epoch)
+        {
             // Truncation removes a suffix, so it is enough to find the last offset that remains.
-            let kept = range.clone().rfind(|offset| replica.has(*offset, ack.leader_epoch, *compacted_to));
+            let kept = range
+                .clone()
+                .rfind(|offset| replica.has(*offset, ack.leader_epoch, *compacted_to));
             let end = kept.map_or(range.start, |last| last + 1);
             if end < range.end {
                 lost.get_or_insert((end, ack.event));
@@ -369,7 +410,8 @@ impl Invariants {
 
     fn report_violation(&mut self, event: EventId, partition: &TopicPartition, how: Violation) {
         if self.covers(partition) {
-            self.broken.push(InvariantViolation { event, partition: partition.clone(), how });
+            self.broken
+                .push(InvariantViolation { event, partition: partition.clone(), how });
         }
     }
 }

@@ -139,7 +139,9 @@ impl Pipe {
             0 => 0,
             most => rng.below(most + 1),
         };
-        self.last_arrival = self.last_arrival.max(departs + self.spec.delay + Duration::from_us(jitter));
+        self.last_arrival = self
+            .last_arrival
+            .max(departs + self.spec.delay + Duration::from_us(jitter));
         self.last_arrival
     }
 
@@ -163,7 +165,10 @@ impl Pipe {
     }
 
     pub fn in_transit_mut(&mut self) -> impl Iterator<Item = &mut Write> {
-        self.in_flight.iter_mut().chain(&mut self.unsent).chain(&mut self.waiting)
+        self.in_flight
+            .iter_mut()
+            .chain(&mut self.unsent)
+            .chain(&mut self.waiting)
     }
 
     /// The number of bytes transmitted so far.
@@ -242,7 +247,10 @@ impl Connection {
     /// Whether both ends are closed and no data is in transit.
     pub fn is_finished(&self) -> bool {
         self.ends.iter().all(|end| !end.open)
-            && self.pipes.iter().all(|pipe| pipe.in_flight.is_empty() && !pipe.blocked())
+            && self
+                .pipes
+                .iter()
+                .all(|pipe| pipe.in_flight.is_empty() && !pipe.blocked())
     }
 }
 
@@ -256,9 +264,15 @@ fn timed_api_versions_len(response: &[u8]) -> u64 {
     /// has of the former. Indexed by how often it is listed: a starting node has not finalized it yet.
     const UNSERVED_FEATURES_BYTES: [u64; 3] = [82, 62, 43];
     const SERVED_FEATURE: &[u8] = b"share.version";
-    let listed = response.windows(SERVED_FEATURE.len()).filter(|name| *name == SERVED_FEATURE).take(2).count();
+    let listed = response
+        .windows(SERVED_FEATURE.len())
+        .filter(|name| *name == SERVED_FEATURE)
+        .take(2)
+        .count();
     // The compact array length (the count plus one) follows the size, correlation id and error code.
-    let added = response.get(10).map_or(0, |length| length.saturating_sub(TIMED_APIS + 1));
+    let added = response
+        .get(10)
+        .map_or(0, |length| length.saturating_sub(TIMED_APIS + 1));
     (response.len() as u64 + UNSERVED_FEATURES_BYTES[listed]).saturating_sub(u64::from(added) * BYTES_PER_API)
 }
 

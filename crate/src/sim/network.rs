@@ -48,7 +48,8 @@ impl<M: Machine> World<M> {
             let stepped =
                 self.record_event(cause, Vec::new(), EventKind::ConnectRefused { process: target, by: from }, trace);
             let input = Box::new(Input::ConnectFailed { token, why: CloseReason::Refused });
-            self.queue.push(back_at, Some(stepped.event.into()), Item::Input { process: from, run, input });
+            self.queue
+                .push(back_at, Some(stepped.event.into()), Item::Input { process: from, run, input });
             return Some(stepped);
         };
         let target_run = self.process(target)?.run_number();
@@ -94,7 +95,9 @@ impl<M: Machine> World<M> {
         let rngs = &mut self.link_rngs;
         let Some(link) = self.connections.get_mut(&connection) else { return };
         let key = (link.ends[side].process, link.ends[1 - side].process);
-        let rng = rngs.entry(key).or_insert_with(|| link_rng(&self.rng, &self.processes, key));
+        let rng = rngs
+            .entry(key)
+            .or_insert_with(|| link_rng(&self.rng, &self.processes, key));
         let End { process, run, .. } = link.ends[side];
         let pipe = &mut link.pipes[side];
         while let Some(taken) = pipe.take() {
@@ -283,7 +286,8 @@ impl<M: Machine> World<M> {
         if !peer_needs_reset {
             self.remove_if_finished(connection);
         } else if !is_silent && let Some(at) = self.arrival(connection, side, self.now) {
-            self.queue.push(at, Some(cause), Item::Reset { connection, side: 1 - side });
+            self.queue
+                .push(at, Some(cause), Item::Reset { connection, side: 1 - side });
         }
     }
 
@@ -291,7 +295,9 @@ impl<M: Machine> World<M> {
     fn discard_unsent(&mut self, connection: u64, side: usize, why: LostWhy, cause: Cause) {
         let Some(link) = self.connections.get_mut(&connection) else { return };
         let pipe = &mut link.pipes[side];
-        let unsent = [mem::take(&mut pipe.unsent), mem::take(&mut pipe.waiting)].into_iter().flatten();
+        let unsent = [mem::take(&mut pipe.unsent), mem::take(&mut pipe.waiting)]
+            .into_iter()
+            .flatten();
         let lost: Vec<_> = unsent.filter(|write| !write.fin).collect();
         for write in lost {
             self.lose(conn_of(connection, 1 - side), write.cause, write.len(), LostIn::SendBuffer, why, cause);

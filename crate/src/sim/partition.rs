@@ -32,7 +32,13 @@ struct Undelivered {
 impl Outages {
     /// The number of cuts and of undelivered segments, for the state hash.
     pub fn len(&self) -> (u64, u64) {
-        (self.cuts.len() as u64, self.undelivered.values().map(|undelivered| undelivered.items.len() as u64).sum())
+        (
+            self.cuts.len() as u64,
+            self.undelivered
+                .values()
+                .map(|undelivered| undelivered.items.len() as u64)
+                .sum(),
+        )
     }
 }
 
@@ -57,12 +63,15 @@ impl<M: Machine> World<M> {
             .iter()
             .flat_map(|(number, connection)| {
                 let first_missed_at = |side: usize| Some((*number, side, connection.ends[side].first_missed_at?));
-                (0..2).filter(|side| connection.ends[*side].process == host).filter_map(first_missed_at)
+                (0..2)
+                    .filter(|side| connection.ends[*side].process == host)
+                    .filter_map(first_missed_at)
             })
             .collect();
         for (connection, side, since) in dead {
             let at = next_retransmission(since, self.now, DATA_TIMEOUT);
-            self.queue.push(at, Some(by.into()), Item::Reset { connection, side: 1 - side });
+            self.queue
+                .push(at, Some(by.into()), Item::Reset { connection, side: 1 - side });
         }
     }
 
@@ -76,7 +85,8 @@ impl<M: Machine> World<M> {
             let connects = matches!(undelivered.items.first(), Some((Item::Syn { .. } | Item::SynAck { .. }, _)));
             let at =
                 next_retransmission(undelivered.since, self.now, if connects { CONNECT_TIMEOUT } else { DATA_TIMEOUT });
-            self.queue.push(at, Some(by.into()), Item::Retransmit { connection, side });
+            self.queue
+                .push(at, Some(by.into()), Item::Retransmit { connection, side });
         }
     }
 
@@ -103,8 +113,10 @@ impl<M: Machine> World<M> {
         {
             return Some(item);
         }
-        let undelivered =
-            outages.undelivered.entry((connection, side)).or_insert(Undelivered { since: self.now, items: Vec::new() });
+        let undelivered = outages
+            .undelivered
+            .entry((connection, side))
+            .or_insert(Undelivered { since: self.now, items: Vec::new() });
         undelivered.items.push((item, cause));
         None
     }

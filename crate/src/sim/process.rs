@@ -127,6 +127,10 @@ impl<M> Process<M> {
 /// The random generator for one direction of a link. It is derived from the process names, so it does not depend on
 /// process ids or on traffic over other links.
 pub(super) fn link_rng<M>(rng: &Rng, processes: &[Process<M>], (from, to): (ProcessId, ProcessId)) -> Rng {
-    let name = |id: ProcessId| processes.get(id.0 as usize).map_or("", |process| process.spec.name.as_str());
+    let name = |id: ProcessId| {
+        processes
+            .get(id.0 as usize)
+            .map_or("", |process| process.spec.name.as_str())
+    };
     rng.fork("link").fork(name(from)).fork(name(to))
 }

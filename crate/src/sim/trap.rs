@@ -55,7 +55,9 @@ pub(super) struct Traps {
 impl<M: Machine> World<M> {
     /// Adds a trap and returns its index. It counts no frames until [`World::arm`] is called.
     pub fn set_trap(&mut self, trap: Trap) -> usize {
-        self.traps.set.push(TrapState { trap, is_for_any_client: false, armed: false, seen: 0, triggered_by: None });
+        self.traps
+            .set
+            .push(TrapState { trap, is_for_any_client: false, armed: false, seen: 0, triggered_by: None });
         self.traps.set.len() - 1
     }
 
@@ -64,11 +66,17 @@ impl<M: Machine> World<M> {
         let nth = 1 + self.responses_to_lose(server) as u64;
         let trap =
             Trap { client: server, server, api_key, response: true, nth, action: FrameAction::CutBefore(CLOSES_AFTER) };
-        self.traps.set.push(TrapState { trap, is_for_any_client: true, armed: true, seen: 0, triggered_by: None });
+        self.traps
+            .set
+            .push(TrapState { trap, is_for_any_client: true, armed: true, seen: 0, triggered_by: None });
     }
 
     pub(crate) fn responses_to_lose(&self, server: ProcessId) -> usize {
-        self.traps.set.iter().filter(|set| set.awaits_any_client() && set.trap.server == server).count()
+        self.traps
+            .set
+            .iter()
+            .filter(|set| set.awaits_any_client() && set.trap.server == server)
+            .count()
     }
 
     /// Starts counting frames. The n-th one produces a [`super::Change::Fault`].
@@ -96,7 +104,11 @@ impl<M: Machine> World<M> {
             return;
         }
         let Some(between) = self.between(connection, side) else { return };
-        if self.connections.get(&connection).is_some_and(|link| link.pipes[side].cut.is_some()) {
+        if self
+            .connections
+            .get(&connection)
+            .is_some_and(|link| link.pipes[side].cut.is_some())
+        {
             // Frames on a cut connection do not count, just as a proxy would not see them after a cut.
             return;
         }
@@ -104,7 +116,10 @@ impl<M: Machine> World<M> {
         let (client, server) = if response { (between.1, between.0) } else { between };
         let traps = &mut self.traps;
         let key = match response {
-            false => bytes.get(4..).and_then(|bytes| bytes.first_chunk()).map(|key| i16::from_be_bytes(*key)),
+            false => bytes
+                .get(4..)
+                .and_then(|bytes| bytes.first_chunk())
+                .map(|key| i16::from_be_bytes(*key)),
             true => {
                 int_at(bytes, 4).and_then(|correlation_id| traps.open_requests.remove(&(connection, correlation_id)))
             }
@@ -128,7 +143,8 @@ impl<M: Machine> World<M> {
             {
                 set.triggered_by = Some(write_id);
                 let fault = Fault::Frame { write: write_id, action: trap.action };
-                self.queue.push(self.now, Some(write), Item::Fault { fault, earlier: Vec::new() });
+                self.queue
+                    .push(self.now, Some(write), Item::Fault { fault, earlier: Vec::new() });
             }
         }
     }

@@ -155,25 +155,29 @@ impl<M: Machine> World<M> {
     ) {
         let (cause, earlier) = causes(because);
         let queued = QueuedCommand { process, call, command, earlier };
-        self.queue.push(at.max(self.now), cause, Item::Command(Box::new(queued)));
+        self.queue
+            .push(at.max(self.now), cause, Item::Command(Box::new(queued)));
     }
 
     pub fn fault(&mut self, at: Instant, fault: Fault, because: Option<Causes>) {
         let (cause, earlier) = causes(because);
-        self.queue.push(at.max(self.now), cause, Item::Fault { fault, earlier });
+        self.queue
+            .push(at.max(self.now), cause, Item::Fault { fault, earlier });
     }
 
     /// Sets a timer for a program. It produces [`Change::Woke`] with this token.
     pub fn wake(&mut self, at: Instant, token: u64, because: Option<Causes>) {
         let (cause, earlier) = causes(because);
-        self.queue.push(at.max(self.now), cause, Item::Wake { token, earlier });
+        self.queue
+            .push(at.max(self.now), cause, Item::Wake { token, earlier });
     }
 
     /// Schedules a [`Change::Line`] at the current time, recording that a client program moves to this line. The
     /// commands of that line should have this event as their cause.
     pub fn program_line(&mut self, program: u32, line: u32, because: Option<Causes>) {
         let (cause, earlier) = causes(because);
-        self.queue.push(self.now, cause, Item::Line { program, line, earlier });
+        self.queue
+            .push(self.now, cause, Item::Line { program, line, earlier });
     }
 
     /// Assigns subsequent events to this branch.
@@ -314,7 +318,9 @@ impl<M: Machine> World<M> {
         }
         let owner = self.process_mut(process)?;
         let run = owner.run_number();
-        owner.stalled.push((Item::Input { process, run, input: Box::new(input) }, cause));
+        owner
+            .stalled
+            .push((Item::Input { process, run, input: Box::new(input) }, cause));
         None
     }
 
@@ -434,7 +440,14 @@ impl<M: Machine> World<M> {
     pub fn clock(&self, process: ProcessId) -> Now {
         let offset_ms = self.process(process).map_or(0, |process| process.spec.wall_offset_ms);
         let passed_ms = i64::try_from(self.now.0 / 1000).unwrap_or(i64::MAX);
-        Now { mono: self.now, wall_ms: self.setup.epoch_ms.saturating_add(passed_ms).saturating_add(offset_ms) }
+        Now {
+            mono: self.now,
+            wall_ms: self
+                .setup
+                .epoch_ms
+                .saturating_add(passed_ms)
+                .saturating_add(offset_ms),
+        }
     }
 
     /// The time of the next queued item. No event occurs earlier.
@@ -492,7 +505,8 @@ impl<M: Machine> World<M> {
     }
 
     pub fn find(&self, name: &str) -> Option<ProcessId> {
-        self.process_ids().find(|id| self.process(*id).is_some_and(|process| process.spec.name == name))
+        self.process_ids()
+            .find(|id| self.process(*id).is_some_and(|process| process.spec.name == name))
     }
 
     pub fn spec(&self, process: ProcessId) -> Option<&ProcessSpec> {
@@ -518,7 +532,8 @@ impl<M: Machine> World<M> {
 
     /// [`ProcessState::Down`] for a process that was never added.
     pub fn state(&self, process: ProcessId) -> ProcessState {
-        self.process(process).map_or(ProcessState::Down, |process| process.state)
+        self.process(process)
+            .map_or(ProcessState::Down, |process| process.state)
     }
 
     /// Whether a controlled shutdown of the process is in progress.
@@ -541,7 +556,9 @@ impl<M: Machine> World<M> {
 
     /// `Some` if the process is running or paused, and `run` is its current run.
     pub(super) fn check_run(&self, process: ProcessId, run: u32) -> Option<()> {
-        self.process(process).filter(|process| process.is_alive() && process.run_number() == run).map(|_| ())
+        self.process(process)
+            .filter(|process| process.is_alive() && process.run_number() == run)
+            .map(|_| ())
     }
 }
 

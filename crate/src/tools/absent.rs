@@ -76,7 +76,9 @@ impl AbsentTool {
     /// Accepts any spelling of the command, such as `bin/kafka-acls.sh` or `acls`.
     pub fn from_name(command: &str) -> Option<AbsentTool> {
         let given = base_name(command);
-        let found = TOOLS.iter().find(|(name, ..)| *name == given || name.strip_prefix("kafka-") == Some(given));
+        let found = TOOLS
+            .iter()
+            .find(|(name, ..)| *name == given || name.strip_prefix("kafka-") == Some(given));
         found.map(|&(name, purpose, why, instead)| AbsentTool { name, purpose, why, instead })
     }
 

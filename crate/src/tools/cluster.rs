@@ -19,7 +19,9 @@ pub const USAGE: Usage = Usage {
 
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
-    let subcommand = options.subcommand.ok_or("Missing command: cluster-id or list-endpoints")?;
+    let subcommand = options
+        .subcommand
+        .ok_or("Missing command: cluster-id or list-endpoints")?;
     let cluster = admin.describe_cluster(options.has("include-fenced-brokers"))?;
     admin.console.println(match subcommand {
         "cluster-id" => format!("Cluster ID: {}", cluster.cluster_id),
@@ -30,7 +32,11 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 
 fn endpoints(brokers: &[DescribeClusterBroker]) -> String {
     let host_width = brokers.iter().map(|broker| broker.host.len()).max().unwrap_or(0);
-    let rack_width = brokers.iter().filter_map(|broker| Some(broker.rack.as_ref()?.len())).max().unwrap_or(10);
+    let rack_width = brokers
+        .iter()
+        .filter_map(|broker| Some(broker.rack.as_ref()?.len()))
+        .max()
+        .unwrap_or(10);
     let columns =
         [("ID", 10), ("HOST", host_width), ("PORT", 10), ("RACK", rack_width), ("STATE", 10), ("ENDPOINT_TYPE", 15)];
     let mut rows = Vec::new();

@@ -119,16 +119,27 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 
 /// The entity's type and name. An empty name stands for the default of all brokers.
 fn entity(options: &Options) -> Step<(&'static EntityType, Option<&str>)> {
-    let mut entities: Vec<_> =
-        ENTITY_TYPES.iter().filter_map(|entity| Some((entity.name, Some(options.value(entity.flag)?)))).collect();
+    let mut entities: Vec<_> = ENTITY_TYPES
+        .iter()
+        .filter_map(|entity| Some((entity.name, Some(options.value(entity.flag)?))))
+        .collect();
     entities.extend(options.has("broker-defaults").then_some(("brokers", Some(""))));
-    if !entities.is_empty() && !options.among(&["entity-type", "entity-name", "entity-default"]).is_empty() {
+    if !entities.is_empty()
+        && !options
+            .among(&["entity-type", "entity-name", "entity-default"])
+            .is_empty()
+    {
         return Err("--entity-{type,name,default} should not be used in conjunction with specific entity flags".into());
     }
 
     let names = options.values("entity-name");
     let name = names.first().copied().or(options.has("entity-default").then_some(""));
-    entities.extend(options.values("entity-type").into_iter().map(|entity_type| (entity_type, name)));
+    entities.extend(
+        options
+            .values("entity-type")
+            .into_iter()
+            .map(|entity_type| (entity_type, name)),
+    );
     let (type_name, name) = match entities[..] {
         [] => return Err("At least one entity type must be specified".into()),
         // The pair names a quota. Neither type is supported, so it is refused below.
@@ -164,7 +175,9 @@ fn parse_additions(text: &str) -> Result<Properties, String> {
         c == ',' && !in_brackets
     });
     let pairs = pairs.map(|pair| {
-        let (key, value) = pair.split_once('=').filter(|(_, value)| value.contains('[') || !value.contains('='))?;
+        let (key, value) = pair
+            .split_once('=')
+            .filter(|(_, value)| value.contains('[') || !value.contains('='))?;
         Some((key.trim().to_owned(), value.replace(['[', ']'], "").trim().to_owned()))
     });
     pairs.collect::<Option<_>>().ok_or_else(|| {
@@ -176,7 +189,10 @@ fn parse_additions(text: &str) -> Result<Properties, String> {
 
 fn alter(entity_type: &EntityType, name: &str, invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
-    if options.among(&["add-config", "add-config-file", "delete-config"]).is_empty() {
+    if options
+        .among(&["add-config", "add-config-file", "delete-config"])
+        .is_empty()
+    {
         return Err(
             "At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter".into(),
         );
@@ -188,8 +204,13 @@ fn alter(entity_type: &EntityType, name: &str, invocation: &Invocation, admin: &
         Some(text) => parse_additions(text)?,
         None => invocation.properties(&["add-config-file"], &[])?,
     };
-    let deletions = options.values("delete-config").into_iter().flat_map(|list| list.split(','));
-    let additions = additions.iter().map(|(key, value)| (key.as_str(), Some(value.as_str())));
+    let deletions = options
+        .values("delete-config")
+        .into_iter()
+        .flat_map(|list| list.split(','));
+    let additions = additions
+        .iter()
+        .map(|(key, value)| (key.as_str(), Some(value.as_str())));
     let changes: Vec<_> = deletions.map(|key| (key.trim(), None)).chain(additions).collect();
     admin.alter_configs(entity_type.broker(name), entity_type.resource_type, name, &changes)?;
     admin.console.println(match name {
@@ -201,7 +222,14 @@ fn alter(entity_type: &EntityType, name: &str, invocation: &Invocation, admin: &
 
 fn existing(resource_type: i8, admin: &mut Admin<'_>) -> Step<Vec<String>> {
     let mut names: BTreeSet<String> = match resource_type {
-        BROKER => return Ok(admin.brokers()?.keys().map(i32::to_string).chain([String::new()]).collect()),
+        BROKER => {
+            return Ok(admin
+                .brokers()?
+                .keys()
+                .map(i32::to_string)
+                .chain([String::new()])
+                .collect());
+        }
         TOPIC => return Ok(hash_order(admin.list_topics()?.into_iter().map(|topic| topic.name), |name| name)),
         GROUP => admin.list_groups()?.into_iter().map(|group| group.group_id).collect(),
         _ => BTreeSet::new(),
@@ -210,7 +238,11 @@ fn existing(resource_type: i8, admin: &mut Admin<'_>) -> Step<Vec<String>> {
         let request = ListConfigResourcesRequest { resource_types: vec![resource_type], ..Default::default() };
         let response: ListConfigResourcesResponse = attempt.send_if_supported(None, request)?.unwrap_or_default();
         check(response.error_code, None)?;
-        Ok(response.config_resources.into_iter().map(|resource| resource.resource_name).collect::<Vec<_>>())
+        Ok(response
+            .config_resources
+            .into_iter()
+            .map(|resource| resource.resource_name)
+            .collect::<Vec<_>>())
     })?);
     Ok(names.into_iter().collect())
 }
@@ -219,11 +251,18 @@ fn describe(entity_type: &EntityType, name: Option<&str>, all: bool, admin: &mut
     let (resource_type, singular) = (entity_type.resource_type, entity_type.singular());
     let names = match name {
         None => existing(resource_type, admin)?,
-        Some(name) if all || existing(resource_type, admin)?.iter().any(|existing| existing == name) => {
+        Some(name)
+            if all
+                || existing(resource_type, admin)?
+                    .iter()
+                    .any(|existing| existing == name) =>
+        {
             vec![name.to_owned()]
         }
         Some(name) => {
-            admin.console.println(format!("The {singular} '{name}' doesn't exist and doesn't have dynamic config."));
+            admin
+                .console
+                .println(format!("The {singular} '{name}' doesn't exist and doesn't have dynamic config."));
             return Ok(());
         }
     };
@@ -237,10 +276,15 @@ fn describe(entity_type: &EntityType, name: Option<&str>, all: bool, admin: &mut
             _ => format!("{} configs for {singular} {name} are:", if all { "All" } else { "Dynamic" }),
         });
         let source = if name.is_empty() { ConfigSource::ClusterDefault } else { entity_type.source };
-        let entries =
-            configs.get(&name).into_iter().flatten().filter(|entry| all || entry.config_source == source as i8);
+        let entries = configs
+            .get(&name)
+            .into_iter()
+            .flatten()
+            .filter(|entry| all || entry.config_source == source as i8);
         let by_name: BTreeMap<_, _> = entries.map(|entry| (&entry.name, entry)).collect();
-        by_name.values().for_each(|entry| admin.console.println(entry_line(entry)));
+        by_name
+            .values()
+            .for_each(|entry| admin.console.println(entry_line(entry)));
     }
     Ok(())
 }
@@ -248,7 +292,10 @@ fn describe(entity_type: &EntityType, name: Option<&str>, all: bool, admin: &mut
 fn entry_line(entry: &DescribeConfigsResourceResult) -> String {
     let pair = |name: &str, value: &Option<String>| format!("{name}={}", value.as_deref().unwrap_or("null"));
     let synonyms = entry.synonyms.iter().map(|synonym| {
-        let source = usize::try_from(synonym.source).ok().and_then(|id| SOURCES.get(id)).unwrap_or(&SOURCES[0]);
+        let source = usize::try_from(synonym.source)
+            .ok()
+            .and_then(|id| SOURCES.get(id))
+            .unwrap_or(&SOURCES[0]);
         format!("{source}:{}", pair(&synonym.name, &synonym.value))
     });
     format!(

@@ -155,8 +155,13 @@ impl Invocation {
     /// Kafka's readers and formatters take any other value than `true` for false, also `"true"` in quotes.
     pub fn warn_of_invalid_booleans(&self, console: &mut Console) {
         let pair_flags = ["reader-property", "formatter-property", "property"];
-        for (key, value) in self.properties(&["reader-config", "formatter-config"], &pair_flags).unwrap_or_default() {
-            let is_boolean = ["print.", "parse.", "ignore."].iter().any(|prefix| key.starts_with(prefix));
+        for (key, value) in self
+            .properties(&["reader-config", "formatter-config"], &pair_flags)
+            .unwrap_or_default()
+        {
+            let is_boolean = ["print.", "parse.", "ignore."]
+                .iter()
+                .any(|prefix| key.starts_with(prefix));
             if is_boolean && !is_true(&value) && !value.trim().eq_ignore_ascii_case("false") {
                 console.hint(message!("tool-counts-as-false", key, value));
             }
@@ -238,15 +243,20 @@ impl Console {
 
     /// Notes an error that the caller prints, and after which the tool still exits with 0.
     pub fn note_error(&mut self, text: &str) {
-        self.error.get_or_insert_with(|| text.lines().next().unwrap_or_default().to_owned());
+        self.error
+            .get_or_insert_with(|| text.lines().next().unwrap_or_default().to_owned());
     }
 
     /// Removes the first exit and everything after it, and returns its code.
     pub fn take_exit(&mut self) -> Option<i32> {
-        let (end, code) = self.output.iter().enumerate().find_map(|(index, output)| match output {
-            ConsoleOutput::Exit(code) => Some((index, *code)),
-            ConsoleOutput::Stdout(_) | ConsoleOutput::Stderr(_) => None,
-        })?;
+        let (end, code) = self
+            .output
+            .iter()
+            .enumerate()
+            .find_map(|(index, output)| match output {
+                ConsoleOutput::Exit(code) => Some((index, *code)),
+                ConsoleOutput::Stdout(_) | ConsoleOutput::Stderr(_) => None,
+            })?;
         self.output.truncate(end);
         self.remarks.retain(|(index, _)| *index < end);
         Some(code)

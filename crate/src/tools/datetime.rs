@@ -24,7 +24,9 @@ pub fn format(wall_ms: i64) -> String {
 /// Replaces the fields `yyyy`, `MM`, `dd`, `HH`, `mm`, `ss` and `SSS` of a SimpleDateFormat pattern.
 pub fn format_as(pattern: &str, wall_ms: i64) -> String {
     let time = format(wall_ms);
-    let fields = ["yyyy", "MM", "dd", "HH", "mm", "ss", "SSS"].into_iter().zip(time.split(['-', ' ', ':', ',']));
+    let fields = ["yyyy", "MM", "dd", "HH", "mm", "ss", "SSS"]
+        .into_iter()
+        .zip(time.split(['-', ' ', ':', ',']));
     fields.fold(pattern.to_owned(), |text, (field, digits)| text.replace(field, digits))
 }
 
@@ -32,7 +34,12 @@ pub fn format_as(pattern: &str, wall_ms: i64) -> String {
 pub fn parse(text: &str) -> Option<i64> {
     let pattern = r"^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)\.(\d{1,3})(?:Z|([+-])(\d\d):?(\d\d)?)?$";
     let captures = Regex::new(pattern).ok()?.captures(text)?;
-    let number = |group| captures.get(group).and_then(|digits| digits.as_str().parse::<i64>().ok()).unwrap_or(0);
+    let number = |group| {
+        captures
+            .get(group)
+            .and_then(|digits| digits.as_str().parse::<i64>().ok())
+            .unwrap_or(0)
+    };
     let [year, month, day, hour, minute, second, ms] = [1, 2, 3, 4, 5, 6, 7].map(number);
     let year = year - i64::from(month <= 2);
     let year_of_era = year.rem_euclid(400);

@@ -32,7 +32,10 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let partitions: Vec<_> = offsets.keys().cloned().collect();
     let results = admin.call("deleteRecords", |attempt| {
         attempt.on_leaders(&partitions, |attempt, leader, partitions| {
-            let entries: Vec<_> = partitions.iter().map(|partition| (partition, offsets[partition])).collect();
+            let entries: Vec<_> = partitions
+                .iter()
+                .map(|partition| (partition, offsets[partition]))
+                .collect();
             let request = requests::delete_records(&entries, REQUEST_TIMEOUT_MS);
             let response: DeleteRecordsResponse = attempt.send(Some(leader), request)?;
             let results = response.topics.iter().flat_map(|topic| {
@@ -53,7 +56,9 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
             |exception| format!("error: {}", java::to_string(&exception)),
             |offset| format!("low_watermark: {offset}"),
         );
-        admin.console.println(format!("partition: {}\t{result}", display(&partition)));
+        admin
+            .console
+            .println(format!("partition: {}\t{result}", display(&partition)));
     }
     Ok(())
 }

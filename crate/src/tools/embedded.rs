@@ -40,7 +40,9 @@ impl Embedded {
                 is_share: client.consumer_state().is_none(),
                 is_read_committed,
             }),
-            None => client.producer_config().map(|config| ToolNote::ProducerCreated { acks: config.acks }),
+            None => client
+                .producer_config()
+                .map(|config| ToolNote::ProducerCreated { acks: config.acks }),
         };
         Embedded {
             client,

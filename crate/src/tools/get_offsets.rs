@@ -44,11 +44,16 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 fn print_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let (rules, timestamp) = (rules(options)?, timestamp(options)?);
     let mut partitions = Vec::new();
-    for topic in
-        admin.list_topics()?.iter().filter(|topic| !(topic.is_internal && options.has("exclude-internal-topics")))
+    for topic in admin
+        .list_topics()?
+        .iter()
+        .filter(|topic| !(topic.is_internal && options.has("exclude-internal-topics")))
     {
-        let ranges: Vec<_> =
-            rules.iter().filter(|(filter, _)| filter.matches(&topic.name)).map(|(_, range)| range).collect();
+        let ranges: Vec<_> = rules
+            .iter()
+            .filter(|(filter, _)| filter.matches(&topic.name))
+            .map(|(_, range)| range)
+            .collect();
         partitions.extend(
             topic
                 .topic_partitions()
@@ -59,8 +64,9 @@ fn print_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         return Err(error("Could not match any topic-partitions with the specified filters"));
     }
     let results = admin.list_offsets(&partitions, timestamp)?.into_iter();
-    let by_name: BTreeMap<_, _> =
-        results.map(|(partition, offset)| (display(&partition), (partition, offset))).collect();
+    let by_name: BTreeMap<_, _> = results
+        .map(|(partition, offset)| (display(&partition), (partition, offset)))
+        .collect();
     for (name, (TopicPartition { topic, partition }, offset)) in by_name {
         match offset {
             Ok(-1) => {}
@@ -77,13 +83,19 @@ fn print_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
 fn timestamp(options: &Options) -> Step<i64> {
     let Some(time) = options.value("time") else { return Ok(LATEST) };
     let named = || (1..).map(|number: i64| -number).zip(TIMES);
-    named().find(|(_, name)| *name == time).map(|(timestamp, _)| timestamp).or(time.parse().ok()).ok_or_else(|| {
-        let choices: Vec<_> = named().map(|(timestamp, name)| format!("{timestamp} or {name}")).collect();
-        error(&format!(
-            "Malformed time argument {time}. Please use {}, or a specified long format timestamp",
-            choices.join(" / ")
-        ))
-    })
+    named()
+        .find(|(_, name)| *name == time)
+        .map(|(timestamp, _)| timestamp)
+        .or(time.parse().ok())
+        .ok_or_else(|| {
+            let choices: Vec<_> = named()
+                .map(|(timestamp, name)| format!("{timestamp} or {name}"))
+                .collect();
+            error(&format!(
+                "Malformed time argument {time}. Please use {}, or a specified long format timestamp",
+                choices.join(" / ")
+            ))
+        })
 }
 
 fn rules(options: &Options) -> Step<Vec<Rule>> {
@@ -98,7 +110,9 @@ fn rules(options: &Options) -> Step<Vec<Rule>> {
                     "--partitions expects a comma separated list of numeric partition ids, but received: {list}"
                 ))
             };
-            list.split(',').map(|index| Ok((TopicFilter::new(topic)?, single(index).ok_or_else(invalid)?))).collect()
+            list.split(',')
+                .map(|index| Ok((TopicFilter::new(topic)?, single(index).ok_or_else(invalid)?)))
+                .collect()
         }
     }
 }

@@ -42,7 +42,9 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     group_type = group_type.or(options.among(&["share", "streams"]).pop().and_then(type_name));
     let groups = admin.list_groups();
     let groups = rethrow(groups, |exception| {
-        admin.console.println(format!("Error while executing groups command : {}", exception.message));
+        admin
+            .console
+            .println(format!("Error while executing groups command : {}", exception.message));
         Stop::error(java::stack_trace(&exception))
     })?;
     let is_selected = |group: &ListedGroup| {
@@ -56,10 +58,17 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         .filter(is_selected)
         .map(|group| row![group.group_id, type_name(&group.group_type).unwrap_or_default(), group.protocol_type])
         .collect();
-    let width = Width::Fixed(rows.iter().flatten().map(String::len).fold(COLUMN_WIDTH_MIN, usize::max));
+    let width = Width::Fixed(
+        rows.iter()
+            .flatten()
+            .map(String::len)
+            .fold(COLUMN_WIDTH_MIN, usize::max),
+    );
     let table = spaced(&[("GROUP", width), ("TYPE", width), ("PROTOCOL", width)], &rows);
     for (index, line) in table.lines().enumerate() {
-        admin.console.println(format!("{line}{}", if index == 0 { "" } else { " " }));
+        admin
+            .console
+            .println(format!("{line}{}", if index == 0 { "" } else { " " }));
     }
     Ok(())
 }

@@ -27,7 +27,10 @@ pub fn to_string(exception: &Exception) -> String {
 
 /// Throwable.printStackTrace without the frames, and without causes that the message already quotes.
 pub fn stack_trace(exception: &Exception) -> String {
-    let causes = exception.chain().skip(1).filter(|cause| !exception.message.contains(&cause.message));
+    let causes = exception
+        .chain()
+        .skip(1)
+        .filter(|cause| !exception.message.contains(&cause.message));
     causes.fold(to_string(exception), |text, cause| format!("{text}\nCaused by: {}", to_string(cause)))
 }
 
@@ -43,7 +46,8 @@ pub fn execution(cause: Exception) -> Exception {
 
 /// Integer.parseInt.
 pub fn parse_int(text: &str) -> Result<i32, Exception> {
-    text.parse().map_err(|_| Exception::new("NumberFormatException", format!("For input string: \"{text}\"")))
+    text.parse()
+        .map_err(|_| Exception::new("NumberFormatException", format!("For input string: \"{text}\"")))
 }
 
 pub trait HashCode {

@@ -32,7 +32,12 @@ const SCOPES: [&str; 3] = ["topic", "all-topic-partitions", "path-to-json-file"]
 
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
-    let missing = join(["bootstrap-server", "election-type"].iter().filter(|flag| !options.has(flag)), ", ");
+    let missing = join(
+        ["bootstrap-server", "election-type"]
+            .iter()
+            .filter(|flag| !options.has(flag)),
+        ", ",
+    );
     if !missing.is_empty() {
         return Err(format!("Missing required option(s): {missing}").into());
     }
@@ -68,7 +73,12 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     for (outcome, text) in
         [(ErrorCode::NONE, &*elected), (ErrorCode::ELECTION_NOT_NEEDED, "Valid replica already elected")]
     {
-        let partitions = join(with(&|error| error == outcome).iter().map(|(partition, _)| display(partition)), ", ");
+        let partitions = join(
+            with(&|error| error == outcome)
+                .iter()
+                .map(|(partition, _)| display(partition)),
+            ", ",
+        );
         if !partitions.is_empty() {
             admin.console.println(format!("{text} for partitions {partitions}"));
         }
@@ -99,9 +109,12 @@ fn scope(invocation: &Invocation) -> Step<Option<Vec<TopicPartition>>> {
         (["topic"], None) => Err("Missing required option(s): partition".into()),
         ([_], Some(_)) => Err("Option partition is only allowed if topic is used".into()),
         (["all-topic-partitions"], None) => Ok(None),
-        ([file], None) => {
-            Ok(Some(partitions_json::parse(invocation.text_file(file)?).map_err(Stop::Error)?.into_keys().collect()))
-        }
+        ([file], None) => Ok(Some(
+            partitions_json::parse(invocation.text_file(file)?)
+                .map_err(Stop::Error)?
+                .into_keys()
+                .collect(),
+        )),
         _ => Err(format!("One and only one of the following options is required: {}", SCOPES.join(", ")).into()),
     }
 }

@@ -28,7 +28,13 @@ pub const USAGE: Usage = Usage {
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     options.require("describe")?;
-    let list = |flag| options.value(flag).unwrap_or_default().split(',').filter(|item| !item.is_empty());
+    let list = |flag| {
+        options
+            .value(flag)
+            .unwrap_or_default()
+            .split(',')
+            .filter(|item| !item.is_empty())
+    };
     let topics: Vec<&str> = list("topic-list").collect();
     let mut brokers = BTreeSet::new();
     for id in list("broker-list") {
@@ -45,35 +51,47 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     if brokers.is_empty() {
         brokers.extend(existing.keys());
     }
-    admin.console.println("Querying brokers for log directories information");
+    admin
+        .console
+        .println("Querying brokers for log directories information");
     let mut entries = Vec::new();
     for id in &brokers {
         let directories = hash_order(admin.describe_log_dirs(*id)?, |directory| &directory.log_dir);
         let directories = join(directories.iter().map(|directory| directory_json(directory, &topics)), ",");
         entries.push(format!(r#"{{"broker":{id},"logDirs":[{directories}]}}"#));
     }
-    admin.console.println(format!("Received log directory information from brokers {}", join(&brokers, ",")));
-    admin.console.println(format!(r#"{{"brokers":[{}],"version":1}}"#, entries.join(",")));
+    admin
+        .console
+        .println(format!("Received log directory information from brokers {}", join(&brokers, ",")));
+    admin
+        .console
+        .println(format!(r#"{{"brokers":[{}],"version":1}}"#, entries.join(",")));
     Ok(())
 }
 
 /// An empty `topics` selects all.
 fn directory_json(directory: &DescribeLogDirsResult, topics: &[&str]) -> String {
     let mut replicas = Vec::new();
-    for topic in directory.topics.iter().filter(|topic| topics.is_empty() || topics.contains(&&*topic.name)) {
+    for topic in directory
+        .topics
+        .iter()
+        .filter(|topic| topics.is_empty() || topics.contains(&&*topic.name))
+    {
         for log in &topic.partitions {
             replicas.push((TopicPartition { topic: topic.name.clone(), partition: log.partition_index }, log));
         }
     }
-    let replicas = hash_order(replicas, |(partition, _)| partition).into_iter().map(|(partition, log)| {
-        format!(
-            r#"{{"partition":{},"size":{},"offsetLag":{},"isFuture":{}}}"#,
-            quoted(&display(&partition)),
-            log.partition_size,
-            log.offset_lag,
-            log.is_future_key
-        )
-    });
+    let replicas = hash_order(replicas, |(partition, _)| partition)
+        .into_iter()
+        .map(|(partition, log)| {
+            format!(
+                r#"{{"partition":{},"size":{},"offsetLag":{},"isFuture":{}}}"#,
+                quoted(&display(&partition)),
+                log.partition_size,
+                log.offset_lag,
+                log.is_future_key
+            )
+        });
     let error = match result(directory.error_code, None) {
         Ok(()) => "null".to_owned(),
         Err(exception) => quoted(&java::class_name(&exception)),

@@ -34,7 +34,10 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         _ => {}
     }
     let (cluster_id, response) = admin.call("describeMetadataQuorum", |attempt| {
-        let cluster_id = attempt.metadata(Some(Default::default()))?.cluster_id.unwrap_or_default();
+        let cluster_id = attempt
+            .metadata(Some(Default::default()))?
+            .cluster_id
+            .unwrap_or_default();
         let response: DescribeQuorumResponse = attempt.send(None, requests::describe_quorum())?;
         check(response.error_code, response.error_message.as_deref())?;
         for partition in response.topics.iter().flat_map(|topic| &topic.partitions) {
@@ -43,9 +46,15 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         Ok((cluster_id, response))
     })?;
     let quorum = response.topics.first().and_then(|topic| topic.partitions.first());
-    let leader =
-        quorum.and_then(|quorum| quorum.current_voters.iter().find(|voter| voter.replica_id == quorum.leader_id));
-    let (quorum, leader) = quorum.zip(leader).ok_or_else(|| Stop::error("The quorum has no leader.".to_owned()))?;
+    let leader = quorum.and_then(|quorum| {
+        quorum
+            .current_voters
+            .iter()
+            .find(|voter| voter.replica_id == quorum.leader_id)
+    });
+    let (quorum, leader) = quorum
+        .zip(leader)
+        .ok_or_else(|| Stop::error("The quorum has no leader.".to_owned()))?;
     let text = if options.has("status") {
         status(&cluster_id, quorum, leader, &response.nodes)
     } else {
@@ -56,7 +65,11 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 }
 
 fn status(cluster_id: &str, quorum: &PartitionData, leader: &ReplicaState, nodes: &[Node]) -> String {
-    let slowest = quorum.current_voters.iter().min_by_key(|voter| voter.log_end_offset).unwrap_or(leader);
+    let slowest = quorum
+        .current_voters
+        .iter()
+        .min_by_key(|voter| voter.log_end_offset)
+        .unwrap_or(leader);
     let lag_ms = match (leader.last_caught_up_timestamp, slowest.last_caught_up_timestamp) {
         _ if slowest.replica_id == leader.replica_id => 0,
         (-1, _) | (_, -1) => -1,
@@ -70,7 +83,13 @@ fn status(cluster_id: &str, quorum: &PartitionData, leader: &ReplicaState, nodes
         ("LeaderId:", quorum.leader_id.to_string()),
         ("LeaderEpoch:", quorum.leader_epoch.to_string()),
         ("HighWatermark:", quorum.high_watermark.to_string()),
-        ("MaxFollowerLag:", leader.log_end_offset.saturating_sub(slowest.log_end_offset).to_string()),
+        (
+            "MaxFollowerLag:",
+            leader
+                .log_end_offset
+                .saturating_sub(slowest.log_end_offset)
+                .to_string(),
+        ),
         ("MaxFollowerLagTimeMs:", lag_ms.to_string()),
         ("CurrentVoters:", replicas(&quorum.current_voters)),
         ("CurrentObservers:", replicas(&quorum.observers)),
@@ -83,7 +102,10 @@ fn replica_json(replica: &ReplicaState, nodes: &[Node]) -> String {
     if !replica.replica_directory_id.is_zero() {
         fields.push(format!("\"directoryId\": \"{}\"", replica.replica_directory_id));
     }
-    let listeners = nodes.iter().filter(|node| node.node_id == replica.replica_id).flat_map(|node| &node.listeners);
+    let listeners = nodes
+        .iter()
+        .filter(|node| node.node_id == replica.replica_id)
+        .flat_map(|node| &node.listeners);
     let endpoints =
         join(listeners.map(|listener| format!("\"{}://{}:{}\"", listener.name, listener.host, listener.port)), ", ");
     if !endpoints.is_empty() {
@@ -98,10 +120,16 @@ fn replication(quorum: &PartitionData, leader: &ReplicaState, now_ms: Option<i64
         Some(now_ms) if timestamp >= 0 => format!("{} ms ago", now_ms - timestamp),
         _ => timestamp.to_string(),
     };
-    let followers = quorum.current_voters.iter().filter(|voter| voter.replica_id != leader.replica_id);
-    let replicas = [(leader, "Leader")].into_iter().chain(followers.map(|voter| (voter, "Follower")));
-    let rows =
-        replicas.chain(quorum.observers.iter().map(|observer| (observer, "Observer"))).map(|(replica, status)| {
+    let followers = quorum
+        .current_voters
+        .iter()
+        .filter(|voter| voter.replica_id != leader.replica_id);
+    let replicas = [(leader, "Leader")]
+        .into_iter()
+        .chain(followers.map(|voter| (voter, "Follower")));
+    let rows = replicas
+        .chain(quorum.observers.iter().map(|observer| (observer, "Observer")))
+        .map(|(replica, status)| {
             let lag = leader.log_end_offset.saturating_sub(replica.log_end_offset);
             let [fetched, caught_up] = [replica.last_fetch_timestamp, replica.last_caught_up_timestamp].map(time);
             row![

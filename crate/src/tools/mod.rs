@@ -161,7 +161,10 @@ impl ToolKind {
 
     /// Whether this is one of its flags, and takes no value.
     pub(crate) fn is_switch(self, name: &str) -> bool {
-        self.usage().flags.iter().any(|flag| flag.0 == name && flag.1.is_empty())
+        self.usage()
+            .flags
+            .iter()
+            .any(|flag| flag.0 == name && flag.1.is_empty())
     }
 
     /// The files that these arguments name. The caller reads them into the [`Environment`].
@@ -169,7 +172,9 @@ impl ToolKind {
         if self == ToolKind::Kcat {
             return kcat::files(args);
         }
-        Options::parse(self.usage(), args).map(|options| options.files()).unwrap_or_default()
+        Options::parse(self.usage(), args)
+            .map(|options| options.files())
+            .unwrap_or_default()
     }
 }
 
@@ -212,7 +217,8 @@ impl Environment {
         if kind == FileKind::Properties {
             let entries = crate::config::properties::parse(text)
                 .map_err(|error| message!("tool-malformed-escape", path, line = error.line))?;
-            self.property_files.insert(path, entries.into_iter().map(|entry| (entry.key, entry.value)).collect());
+            self.property_files
+                .insert(path, entries.into_iter().map(|entry| (entry.key, entry.value)).collect());
         } else {
             self.text_files.insert(path, text.to_owned());
         }

@@ -64,15 +64,28 @@ impl Usage {
 
     pub fn words(&self) -> Vec<String> {
         let subcommands = self.subcommands.iter().map(|(name, ..)| (*name).to_owned());
-        subcommands.chain(self.all_flags().map(|Flag(name, ..)| format!("--{name}"))).collect()
+        subcommands
+            .chain(self.all_flags().map(|Flag(name, ..)| format!("--{name}")))
+            .collect()
     }
 
     pub fn help(&self) -> String {
-        let subcommands = self.subcommands.iter().map(|(name, _, help)| ((*name).to_owned(), *help));
-        let flags = self.all_flags().map(|Flag(name, value, help)| (format!("--{name} {value}"), *help));
-        let rows: Vec<_> = subcommands.chain(flags).filter(|(_, help)| !help.is_empty()).collect();
+        let subcommands = self
+            .subcommands
+            .iter()
+            .map(|(name, _, help)| ((*name).to_owned(), *help));
+        let flags = self
+            .all_flags()
+            .map(|Flag(name, value, help)| (format!("--{name} {value}"), *help));
+        let rows: Vec<_> = subcommands
+            .chain(flags)
+            .filter(|(_, help)| !help.is_empty())
+            .collect();
         let width = rows.iter().map(|(left, _)| left.len()).max().unwrap_or(0);
-        let rows: String = rows.iter().map(|(left, help)| format!("  {left:width$}  {help}\n")).collect();
+        let rows: String = rows
+            .iter()
+            .map(|(left, help)| format!("  {left:width$}  {help}\n"))
+            .collect();
         format!("{}\n\n{rows}", self.about)
     }
 
@@ -85,10 +98,16 @@ impl Usage {
         }
         let candidates: Vec<_> = self.all_flags().filter(|flag| flag.0.starts_with(name)).collect();
         // One letter is a short option of the tools that use argparse4j.
-        let is_ambiguous = name.len() > 1 && self.unsupported.iter().any(|unsupported| unsupported.starts_with(name));
+        let is_ambiguous = name.len() > 1
+            && self
+                .unsupported
+                .iter()
+                .any(|unsupported| unsupported.starts_with(name));
         let meant: Vec<&str> = match candidates.as_slice() {
             [flag] if !is_ambiguous => return Ok(flag),
-            [] => nearest_within(name, self.all_flags().map(|flag| flag.0), 2).into_iter().collect(),
+            [] => nearest_within(name, self.all_flags().map(|flag| flag.0), 2)
+                .into_iter()
+                .collect(),
             several => several.iter().map(|flag| flag.0).collect(),
         };
         let meant = meant.iter().map(|name| Message::verbatim(format!("--{name}")));
@@ -113,11 +132,17 @@ impl Options {
         let mut options = Options { subcommand: None, given: Vec::new() };
         let mut args = args.iter().peekable();
         while let Some(arg) = args.next() {
-            let Some(name) = arg.strip_prefix("--").or(arg.strip_prefix('-')).filter(|name| !name.is_empty()) else {
+            let Some(name) = arg
+                .strip_prefix("--")
+                .or(arg.strip_prefix('-'))
+                .filter(|name| !name.is_empty())
+            else {
                 options.set_subcommand(usage, arg)?;
                 continue;
             };
-            let (name, attached) = name.split_once('=').map_or((name, None), |(name, value)| (name, Some(value)));
+            let (name, attached) = name
+                .split_once('=')
+                .map_or((name, None), |(name, value)| (name, Some(value)));
             let flag @ Flag(name, placeholder, _) = usage.find(name)?;
             let value = match (attached, *placeholder) {
                 (Some(_), "") => return Err(Message::verbatim(format!("Option {name} does not take an argument"))),
@@ -156,7 +181,11 @@ impl Options {
     }
 
     fn check_subcommand_flags(&self, usage: &Usage) -> Result<(), Message> {
-        let Some((name, own, _)) = usage.subcommands.iter().find(|(name, ..)| Some(*name) == self.subcommand) else {
+        let Some((name, own, _)) = usage
+            .subcommands
+            .iter()
+            .find(|(name, ..)| Some(*name) == self.subcommand)
+        else {
             return Ok(());
         };
         let mut of_subcommands = usage.subcommands.iter().flat_map(|(_, flags, _)| *flags);
@@ -167,11 +196,14 @@ impl Options {
     }
 
     pub fn files(&self) -> Vec<(FileKind, String)> {
-        let files = self.given.iter().filter_map(|(flag, value)| match (flag.1, value.clone()?) {
-            (PROPERTIES, path) => Some((FileKind::Properties, path)),
-            (JSON | CSV | TEXT, path) if !is_inline_json(&path) => Some((FileKind::Text, path)),
-            _ => None,
-        });
+        let files = self
+            .given
+            .iter()
+            .filter_map(|(flag, value)| match (flag.1, value.clone()?) {
+                (PROPERTIES, path) => Some((FileKind::Properties, path)),
+                (JSON | CSV | TEXT, path) if !is_inline_json(&path) => Some((FileKind::Text, path)),
+                _ => None,
+            });
         files.collect()
     }
 
@@ -185,7 +217,11 @@ impl Options {
     }
 
     pub fn values(&self, name: &str) -> Vec<&str> {
-        self.given.iter().filter(|(flag, _)| flag.0 == name).filter_map(|(_, value)| value.as_deref()).collect()
+        self.given
+            .iter()
+            .filter(|(flag, _)| flag.0 == name)
+            .filter_map(|(_, value)| value.as_deref())
+            .collect()
     }
 
     pub fn value(&self, name: &str) -> Option<&str> {
@@ -202,8 +238,11 @@ impl Options {
     }
 
     pub fn number<T: FromStr>(&self, name: &str) -> Result<Option<T>, String> {
-        let parse =
-            |value: &str| value.parse().map_err(|_| format!("Cannot parse argument '{value}' of option {name}"));
+        let parse = |value: &str| {
+            value
+                .parse()
+                .map_err(|_| format!("Cannot parse argument '{value}' of option {name}"))
+        };
         self.value(name).map(parse).transpose()
     }
 
@@ -213,7 +252,11 @@ impl Options {
 
     /// Fails if `name` is given together with one of `others`.
     pub fn exclude(&self, name: &str, others: &[&str]) -> Result<(), String> {
-        match self.among(others).into_iter().find(|other| *other != name && self.has(name)) {
+        match self
+            .among(others)
+            .into_iter()
+            .find(|other| *other != name && self.has(name))
+        {
             Some(other) => Err(format!("Option \"[{name}]\" can't be used with option \"[{other}]\"")),
             None => Ok(()),
         }

@@ -13,7 +13,10 @@ use crate::pasted::with_line_feeds;
 pub fn parse(text: &str) -> Result<BTreeMap<TopicPartition, Value>, Message> {
     let json = document(text)?;
     let mut partitions = BTreeMap::new();
-    for entry in json["partitions"].as_array().ok_or_else(|| Message::verbatim("Missing partitions field"))? {
+    for entry in json["partitions"]
+        .as_array()
+        .ok_or_else(|| Message::verbatim("Missing partitions field"))?
+    {
         let partition = partition(entry)?;
         if partitions.insert(partition.clone(), entry.clone()).is_some() {
             return Err(message!("tool-json-duplicate", partition = display(&partition)));
@@ -35,9 +38,15 @@ pub fn document(text: &str) -> Result<Value, Message> {
 /// Kafka's message, and the position as an editor shows it: serde_json counts columns in bytes.
 fn syntax_error(text: &str, error: &serde_json::Error) -> Message {
     let line = text.lines().nth(error.line().saturating_sub(1)).unwrap_or_default();
-    let column = line.char_indices().take_while(|(byte, _)| *byte < error.column()).count().max(1);
+    let column = line
+        .char_indices()
+        .take_while(|(byte, _)| *byte < error.column())
+        .count()
+        .max(1);
     // serde_json gives the cause only together with its position.
-    let cause = error.to_string().replace(&format!(" at line {} column {}", error.line(), error.column()), "");
+    let cause = error
+        .to_string()
+        .replace(&format!(" at line {} column {}", error.line(), error.column()), "");
     with_advice(
         "The input string is not a valid JSON",
         message!("tool-json-syntax", cause, line = error.line(), column),

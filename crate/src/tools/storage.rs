@@ -16,6 +16,8 @@ pub const USAGE: Usage = Usage {
 
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     invocation.options.subcommand.ok_or("Missing command: random-uuid")?;
-    admin.console.println(random_uuid(&mut Rng::new(invocation.environment.seed).fork("uuid")));
+    admin
+        .console
+        .println(random_uuid(&mut Rng::new(invocation.environment.seed).fork("uuid")));
     Ok(())
 }

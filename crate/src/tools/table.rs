@@ -3,7 +3,11 @@
 use std::fmt::Display;
 
 pub fn join<T: Display>(items: impl IntoIterator<Item = T>, separator: &str) -> String {
-    items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(separator)
+    items
+        .into_iter()
+        .map(|item| item.to_string())
+        .collect::<Vec<_>>()
+        .join(separator)
 }
 
 /// Builds a row from values of any type.
@@ -30,7 +34,11 @@ fn pad(text: &str, width: usize) -> String {
 }
 
 fn widest(rows: &[Vec<String>], column: usize) -> usize {
-    rows.iter().filter_map(|row| row.get(column)).map(|cell| length(cell)).max().unwrap_or(0)
+    rows.iter()
+        .filter_map(|row| row.get(column))
+        .map(|cell| length(cell))
+        .max()
+        .unwrap_or(0)
 }
 
 /// Columns separated by a space, as kafka-consumer-groups prints them. The last line has no terminator.
@@ -49,5 +57,9 @@ pub fn spaced(columns: &[(&str, Width)], rows: &[Vec<String>]) -> String {
 pub fn tabbed(headers: &[&str], mut rows: Vec<Vec<String>>) -> String {
     rows.insert(0, headers.iter().map(|header| (*header).to_owned()).collect());
     let widths: Vec<usize> = (0..headers.len()).map(|column| widest(&rows, column)).collect();
-    join(rows.iter().map(|row| join(row.iter().zip(&widths).map(|(cell, width)| pad(cell, *width) + "\t"), "")), "\n")
+    join(
+        rows.iter()
+            .map(|row| join(row.iter().zip(&widths).map(|(cell, width)| pad(cell, *width) + "\t"), "")),
+        "\n",
+    )
 }

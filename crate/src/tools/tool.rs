@@ -81,7 +81,10 @@ impl Tool {
         let mut effects = Vec::new();
         let at = At { event: EventId::default(), now: Now { mono: Instant(0), wall_ms: 0 } };
         self.handle(at, Input::Started, &mut effects);
-        let messages = self.remarks.into_iter().map(|(_, Remark::Hint(message) | Remark::Error(message))| message);
+        let messages = self
+            .remarks
+            .into_iter()
+            .map(|(_, Remark::Hint(message) | Remark::Error(message))| message);
         let is_failure =
             |effect: &Effect| matches!(effect.kind, EffectKind::Reply(_, Reply::Console(ConsoleOutput::Exit(1..))));
         effects.iter().any(is_failure).then(|| messages.collect())
@@ -129,7 +132,10 @@ impl Tool {
 
     /// The typed form of an output of the latest input. `index` counts that input's [`Reply::Console`]s.
     pub(crate) fn remark(&self, index: usize) -> Option<&Remark> {
-        self.remarks.iter().find(|(at, _)| *at == index).map(|(_, remark)| remark)
+        self.remarks
+            .iter()
+            .find(|(at, _)| *at == index)
+            .map(|(_, remark)| remark)
     }
 
     fn start(
@@ -250,11 +256,21 @@ impl Tool {
 }
 
 fn note_on_files(environment: &Environment) -> Option<Message> {
-    let texts = environment.text_files.iter().map(|(path, text)| (path, Pasted::find(text)));
+    let texts = environment
+        .text_files
+        .iter()
+        .map(|(path, text)| (path, Pasted::find(text)));
     let properties = environment.property_files.iter().map(|(path, properties)| {
-        (path, properties.iter().find_map(|(key, value)| Pasted::find(key).or(Pasted::find(value))))
+        (
+            path,
+            properties
+                .iter()
+                .find_map(|(key, value)| Pasted::find(key).or(Pasted::find(value))),
+        )
     });
-    texts.chain(properties).find_map(|(path, pasted)| Some(message!("tool-pasted-in-file", path, pasted = pasted?)))
+    texts
+        .chain(properties)
+        .find_map(|(path, pasted)| Some(message!("tool-pasted-in-file", path, pasted = pasted?)))
 }
 
 impl Node for Tool {
@@ -303,7 +319,9 @@ impl Node for Tool {
         self.remarks = console.remarks;
         let mut outbox = Outbox::new(at, out);
         if matches!(self.state, State::Exited) {
-            std::mem::take(&mut self.connections).into_iter().for_each(|conn| outbox.emit(EffectKind::Close(conn)));
+            std::mem::take(&mut self.connections)
+                .into_iter()
+                .for_each(|conn| outbox.emit(EffectKind::Close(conn)));
         }
         for output in console.output {
             outbox.emit(EffectKind::Reply(CallId::NONE, Reply::Console(output)));

@@ -30,11 +30,19 @@ impl Context for Observer<'_> {
         let copies = || self.logs().entries().filter_map(|entry| Some(entry.send? as i64));
         // A record that the application sent again counts as its first send.
         let duplicates = || {
-            let entries = self.logs().entries().filter(|entry| entry.mark == Some(RecordMark::Duplicate));
+            let entries = self
+                .logs()
+                .entries()
+                .filter(|entry| entry.mark == Some(RecordMark::Duplicate));
             entries.filter_map(|entry| Some(sends.get(entry.send?)?.original as i64))
         };
         let sends_where = |wanted: &dyn Fn(&Send) -> bool| {
-            sends.recent().iter().filter(|send| wanted(send)).map(|send| send.id as i64).collect()
+            sends
+                .recent()
+                .iter()
+                .filter(|send| wanted(send))
+                .map(|send| send.id as i64)
+                .collect()
         };
         // A send that is only counted has the id −1.
         let padded = |ids: Vec<i64>, count: fn(LogTotals) -> usize| {
@@ -58,7 +66,14 @@ impl Context for Observer<'_> {
     }
 
     fn texts(&self, texts: Texts) -> Option<Vec<String>> {
-        let records = || Some(self.whole_logs()?.partitions.values().flat_map(|log| log.reference().records()));
+        let records = || {
+            Some(
+                self.whole_logs()?
+                    .partitions
+                    .values()
+                    .flat_map(|log| log.reference().records()),
+            )
+        };
         match texts {
             Texts::Printed => Context::texts(self.measures(), texts),
             Texts::LandedKeys => Some(records()?.map(|(_, key, _)| text(&key)).collect()),
@@ -115,9 +130,14 @@ impl Context for Observer<'_> {
                 Value::List(ids) => self.sends_value(wanted, &ids),
                 _ => None,
             },
-            (Observation::RowValues, [Name(table)]) => {
-                Some(Value::Texts(self.measures().tables.get(table)?.iter().map(|(_, value)| value.clone()).collect()))
-            }
+            (Observation::RowValues, [Name(table)]) => Some(Value::Texts(
+                self.measures()
+                    .tables
+                    .get(table)?
+                    .iter()
+                    .map(|(_, value)| value.clone())
+                    .collect(),
+            )),
             (Observation::Events, [MarkKind(kind), ..]) => self.count_marks(*kind, party),
             (Observation::Requests, [ApiKey(api), ..]) => self.count_frames(FrameKind::Request, *api, party),
             (Observation::Responses, [ApiKey(api), ..]) => self.count_frames(FrameKind::Response, *api, party),
@@ -129,7 +149,9 @@ impl Context for Observer<'_> {
 impl Observer<'_> {
     fn client(&self, party: &Party) -> Option<usize> {
         let clients = &self.snapshot.lab.experiment().clients;
-        clients.iter().position(|client| matches!(party, Party::Client(name) if *name == client.name))
+        clients
+            .iter()
+            .position(|client| matches!(party, Party::Client(name) if *name == client.name))
     }
 
     fn total(&self, wanted: TotalObservation, group: Option<&String>) -> Option<Value> {
@@ -150,7 +172,9 @@ impl Observer<'_> {
     fn quorum_field(&self, field: Field) -> Option<Value> {
         let nodes = |voters: bool| {
             let nodes = self.snapshot.lab.experiment().cluster.nodes.iter();
-            nodes.filter(move |node| node.roles.contains(&Role::Controller) == voters).map(|node| node.id)
+            nodes
+                .filter(move |node| node.roles.contains(&Role::Controller) == voters)
+                .map(|node| node.id)
         };
         match field {
             Field::Controller => number(self.active_controller().unwrap_or(-1)),
@@ -183,7 +207,10 @@ impl Observer<'_> {
 
     fn group_value(&self, wanted: GroupObservation, id: &str, partition: Option<&TopicPartition>) -> Option<Value> {
         let group = self.group(id)?;
-        let mut offsets = group.offsets.iter().filter(|offset| partition.is_none_or(|of| offset.partition == *of));
+        let mut offsets = group
+            .offsets
+            .iter()
+            .filter(|offset| partition.is_none_or(|of| offset.partition == *of));
         match wanted {
             GroupObservation::Committed => number(offsets.next()?.committed?),
             GroupObservation::Pending => number(offsets.next()?.pending?),
@@ -208,23 +235,33 @@ impl Observer<'_> {
         last: &Argument,
     ) -> Option<Value> {
         let (share, log) = (self.history.shares.partition(id, partition), self.logs().partitions.get(partition)?);
-        let mut states =
-            share.map(|share| share.states(log.reference().high_watermark)).unwrap_or_default().into_iter();
+        let mut states = share
+            .map(|share| share.states(log.reference().high_watermark))
+            .unwrap_or_default()
+            .into_iter();
         match (wanted, last) {
             (ShareObservation::StartOffset, _) => number(share?.start_offset),
-            (ShareObservation::Offsets(state), _) => {
-                list(states.filter(|(_, of)| of.state == state).flat_map(|(offsets, _)| offsets))
-            }
+            (ShareObservation::Offsets(state), _) => list(
+                states
+                    .filter(|(_, of)| of.state == state)
+                    .flat_map(|(offsets, _)| offsets),
+            ),
             (ShareObservation::DeliveryCount, Argument::Value(offset)) => {
                 let Value::Int(offset) = offset.evaluate(self)? else { return None };
-                number(states.find(|(offsets, _)| offsets.contains(&offset)).map_or(0, |(_, of)| of.delivery_count))
+                number(
+                    states
+                        .find(|(offsets, _)| offsets.contains(&offset))
+                        .map_or(0, |(_, of)| of.delivery_count),
+                )
             }
             _ => None,
         }
     }
 
     fn transaction_value(&self, wanted: TransactionObservation, id: &str) -> Option<Value> {
-        let transaction = state::transactions(self.snapshot.lab).into_iter().find(|found| found.id == id)?;
+        let transaction = state::transactions(self.snapshot.lab)
+            .into_iter()
+            .find(|found| found.id == id)?;
         match wanted {
             TransactionObservation::State => Some(Value::Text(transaction.state.to_string())),
             TransactionObservation::ProducerId => number(transaction.producer_id),
@@ -244,24 +281,34 @@ impl Observer<'_> {
             sends.map(|send| text(&send.value)).collect()
         };
         let consumed = || {
-            let values = self.consumed(client)?.into_iter().filter_map(|record| match (wanted, record) {
-                (ClientObservation::Processed, Consumed::Processed(of)) => Some(text(&of.record.value)),
-                (ClientObservation::Repeated, Consumed::Processed(of)) if of.is_repeated => {
-                    Some(text(&of.record.value))
-                }
-                (ClientObservation::Skipped, Consumed::Skipped(record)) => Some(text(&record.value)),
-                _ => None,
-            });
+            let values = self
+                .consumed(client)?
+                .into_iter()
+                .filter_map(|record| match (wanted, record) {
+                    (ClientObservation::Processed, Consumed::Processed(of)) => Some(text(&of.record.value)),
+                    (ClientObservation::Repeated, Consumed::Processed(of)) if of.is_repeated => {
+                        Some(text(&of.record.value))
+                    }
+                    (ClientObservation::Skipped, Consumed::Skipped(record)) => Some(text(&record.value)),
+                    _ => None,
+                });
             Some(values.collect())
         };
         Some(Value::Texts(match wanted {
             ClientObservation::Buffered => sends(SendState::Buffered),
             ClientObservation::InFlight => sends(SendState::InFlight),
-            ClientObservation::Received => history.records.received.iter().map(|record| text(&record.value)).collect(),
+            ClientObservation::Received => history
+                .records
+                .received
+                .iter()
+                .map(|record| text(&record.value))
+                .collect(),
             ClientObservation::Processed | ClientObservation::Skipped | ClientObservation::Repeated => consumed()?,
-            ClientObservation::Assigned => {
-                self.assignment(client).iter().map(|of| format!("{}-{}", of.topic, of.partition)).collect()
-            }
+            ClientObservation::Assigned => self
+                .assignment(client)
+                .iter()
+                .map(|of| format!("{}-{}", of.topic, of.partition))
+                .collect(),
             ClientObservation::Position => return number(*history.positions.get(of?)?),
             ClientObservation::Restarts => return number(history.restarts),
             ClientObservation::Error => return Some(Value::Text(history.error.unwrap_or_default().to_string())),
@@ -280,7 +327,11 @@ impl Observer<'_> {
                 // A send is in `sent` a few events before its producer has it.
                 let before_the_call = |id| Some(display_text(self.measures().sends.get::<usize>(id)?.value.as_bytes()));
                 let value = |id| self.history.sends.get(id).map(|send| text(&send.value));
-                Some(Value::Texts(ids().filter_map(|id| value(id).or_else(|| before_the_call(id))).collect()))
+                Some(Value::Texts(
+                    ids()
+                        .filter_map(|id| value(id).or_else(|| before_the_call(id)))
+                        .collect(),
+                ))
             }
             SendObservation::Keys => Some(Value::Texts(sends.map(|send| text(&send.key)).collect())),
             SendObservation::Partitions => list(sends.filter_map(|send| Some(send.partition.as_ref()?.partition))),
@@ -301,7 +352,12 @@ impl Observer<'_> {
             Party::Node(node) => lab.servers().get(node)?,
             client => lab.clients().get(self.client(client)?)?,
         };
-        self.snapshot.story.lanes.iter().position(|lane| lane.process == *process).map(Some)
+        self.snapshot
+            .story
+            .lanes
+            .iter()
+            .position(|lane| lane.process == *process)
+            .map(Some)
     }
 
     fn count_marks(&self, kind: u8, party: Option<&Party>) -> Option<Value> {
@@ -344,7 +400,9 @@ fn log_value(wanted: LogObservation, log: &ReplicaLog) -> Option<Value> {
 
 /// Each leader epoch with its first offset: `0@0 1@5`.
 fn epochs(log: &ReplicaLog) -> String {
-    let runs = log.batches.chunk_by(|a, b| a.partition_leader_epoch() == b.partition_leader_epoch());
+    let runs = log
+        .batches
+        .chunk_by(|a, b| a.partition_leader_epoch() == b.partition_leader_epoch());
     let firsts = runs.filter_map(|run| run.first());
     firsts
         .map(|batch| format!("{}@{}", batch.partition_leader_epoch(), batch.base_offset()))

@@ -95,9 +95,14 @@ impl FlowClients {
     }
 
     fn link(&mut self, topic: &str) -> &mut FlowLink {
-        let index = self.links.iter().position(|link| link.topic == topic).unwrap_or(self.links.len());
+        let index = self
+            .links
+            .iter()
+            .position(|link| link.topic == topic)
+            .unwrap_or(self.links.len());
         if index == self.links.len() {
-            self.links.push(FlowLink { topic: topic.to_owned(), ..FlowLink::default() });
+            self.links
+                .push(FlowLink { topic: topic.to_owned(), ..FlowLink::default() });
         }
         &mut self.links[index]
     }
@@ -107,7 +112,10 @@ impl FlowClients {
         self.lanes.push(client.lane);
         self.active += usize::from(client.is_connected && self.kind != FlowKind::Group);
         self.error = self.error.or(client.error.filter(|_| client.is_connected));
-        client.assignment.iter().for_each(|partition| _ = self.link(&partition.topic));
+        client
+            .assignment
+            .iter()
+            .for_each(|partition| _ = self.link(&partition.topic));
         for (topic, meter) in client.history.iter().flat_map(|history| &history.records.meters.0) {
             let link = self.link(topic);
             link.records += meter.total;
@@ -128,7 +136,10 @@ impl Snapshot<'_> {
                 (_, Some(group)) => (FlowKind::Group, group),
                 (_, None) => (FlowKind::Consumer, client_id),
             };
-            let index = nodes.iter().position(|node| node.kind == kind && node.name == *name).unwrap_or(nodes.len());
+            let index = nodes
+                .iter()
+                .position(|node| node.kind == kind && node.name == *name)
+                .unwrap_or(nodes.len());
             if index == nodes.len() {
                 nodes.push(FlowClients::new(kind, name.clone()));
             }
@@ -156,8 +167,11 @@ fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
     let (Snapshot { lab, story, .. }, history) = (observer.snapshot, observer.history);
     let mut clients = Vec::new();
     for (lane, of) in story.lanes.iter().enumerate() {
-        for (index, client) in
-            lab.frame_observer(of.process).map_or(&[][..], |frames| frames.clients()).iter().enumerate()
+        for (index, client) in lab
+            .frame_observer(of.process)
+            .map_or(&[][..], |frames| frames.clients())
+            .iter()
+            .enumerate()
         {
             clients.push(Client {
                 lane,
@@ -170,7 +184,9 @@ fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
                 history: history.undeclared.get(&Sender::Real(of.process, index)),
             });
         }
-        let Some((index, client)) = of.client.and_then(|index| Some((index, lab.experiment().clients.get(index)?)))
+        let Some((index, client)) = of
+            .client
+            .and_then(|index| Some((index, lab.experiment().clients.get(index)?)))
         else {
             continue;
         };
@@ -182,7 +198,9 @@ fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
             group: observer.config(index).remove("group.id"),
             is_connected: matches!(observer.client_status(index), Status::Idle | Status::Running),
             error: history.and_then(|history| history.error),
-            assignment: history.map(|history| history.assigned.iter().collect()).unwrap_or_default(),
+            assignment: history
+                .map(|history| history.assigned.iter().collect())
+                .unwrap_or_default(),
             history,
         });
     }
@@ -200,7 +218,10 @@ fn topics(observer: &Observer<'_>, now: Instant) -> Vec<FlowTopic> {
         topic.records += history.meter.total;
         topic.rate += history.meter.rate(now);
         topic.deleted += log.count(lab, history, name).deleted;
-        let first_us = history.meter.since.map(|at| since(lab.begun().unwrap_or_default(), at));
+        let first_us = history
+            .meter
+            .since
+            .map(|at| since(lab.begun().unwrap_or_default(), at));
         topic.first_us = earliest(&[first_us, topic.first_us]);
         topics.push(topic);
     }

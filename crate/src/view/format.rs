@@ -15,8 +15,12 @@ pub(super) fn with_labels(expression: &Expr, value: &Value, presentation: &Prese
         _ => return None,
     };
     let format = |language: Language| {
-        let label =
-            |name: &String| presentation.label(name).map_or(name.as_str(), |label| language.of(label)).to_owned();
+        let label = |name: &String| {
+            presentation
+                .label(name)
+                .map_or(name.as_str(), |label| language.of(label))
+                .to_owned()
+        };
         format_value(&Value::Texts(names.iter().map(label).collect()))
     };
     let has_label = names.iter().any(|name| presentation.label(name).is_some());

@@ -74,7 +74,13 @@ pub(crate) fn tree(bytes: &Bytes, row: &FrameRow) -> Tree {
 /// The typed value of one of a frame's fields. `None` for the size prefix, and inside a batch.
 pub(super) fn leaf<'a>(tree: &'a Tree, field: &Field) -> Option<&'a Leaf> {
     let position = (field.depth, field.start.checked_sub(SIZE_PREFIX_BYTES)?, field.end - SIZE_PREFIX_BYTES);
-    Some(&tree.nodes.iter().find(|node| (node.depth, node.start as usize, node.end as usize) == position)?.value)
+    Some(
+        &tree
+            .nodes
+            .iter()
+            .find(|node| (node.depth, node.start as usize, node.end as usize) == position)?
+            .value,
+    )
 }
 
 /// The bytes of one of the story's frames, with their fields.
@@ -206,7 +212,9 @@ pub(super) fn add_batch(
 /// A big-endian integer of up to 8 bytes.
 pub(super) fn signed(bytes: &[u8]) -> i64 {
     let negative = bytes.first().is_some_and(|first| first & 0x80 != 0);
-    bytes.iter().fold(if negative { -1 } else { 0 }, |value: i64, byte| value << 8 | i64::from(*byte))
+    bytes
+        .iter()
+        .fold(if negative { -1 } else { 0 }, |value: i64, byte| value << 8 | i64::from(*byte))
 }
 
 fn add_record(fields: &mut Vec<Field>, rest: &mut &[u8], mut start: usize, index: i32, depth: u8) -> Option<()> {

@@ -82,7 +82,10 @@ impl BatchSizes {
 
     /// The payload size: the keys and values of the records and their headers.
     pub fn data(&self) -> u64 {
-        [KEY, VALUE, HEADER_KEY, HEADER_VALUE].iter().map(|&field| self.fields[field].bytes).sum()
+        [KEY, VALUE, HEADER_KEY, HEADER_VALUE]
+            .iter()
+            .map(|&field| self.fields[field].bytes)
+            .sum()
     }
 
     /// The keys, the values, and the headers with their lengths.

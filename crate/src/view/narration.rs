@@ -76,9 +76,13 @@ impl Narrator {
         let is_reached = match self.next_step().map(|step| &step.when) {
             Some(Anchor::Start) => true,
             Some(Anchor::When(condition)) => {
-                let metadata =
-                    servers(snapshot.lab).filter_map(|(_, server)| Some(server.metadata()?.end_offset)).max();
-                let last = snapshot.ordinal.checked_sub(1).and_then(|ordinal| snapshot.event(ordinal));
+                let metadata = servers(snapshot.lab)
+                    .filter_map(|(_, server)| Some(server.metadata()?.end_offset))
+                    .max();
+                let last = snapshot
+                    .ordinal
+                    .checked_sub(1)
+                    .and_then(|ordinal| snapshot.event(ordinal));
                 let counts_traffic =
                     [Observation::Now, Observation::Requests, Observation::Responses, Observation::Events];
                 if self.evaluated_at == metadata
@@ -105,7 +109,8 @@ impl Narrator {
         }
         if self.next_step().is_some() {
             let problem = message!("narration-never-reached");
-            self.problems.push(message!("narration-step", number = self.steps.len() + 1, problem));
+            self.problems
+                .push(message!("narration-step", number = self.steps.len() + 1, problem));
         }
         if self.outcome.is_none() {
             self.outcome = Some(snapshot.outcome(&self.presentation));
@@ -143,7 +148,11 @@ impl Narrator {
         if let Some(check) = &step.check {
             problems.extend(check_problem(check, &observer));
         }
-        if let Some(Err(problem)) = step.files.as_ref().map(|focus| files::narration::check(&observer, focus)) {
+        if let Some(Err(problem)) = step
+            .files
+            .as_ref()
+            .map(|focus| files::narration::check(&observer, focus))
+        {
             problems.push(message!("narration-key", key = "files", problem));
         }
         let frame = step.frame.as_ref().and_then(|focus| {
@@ -159,8 +168,15 @@ impl Narrator {
         }
         let en = fill(&step.text.en, &observer, &self.presentation, "en", |text| text.en, &mut problems);
         let zh = fill(&step.text.zh, &observer, &self.presentation, "zh", |text| text.zh, &mut problems);
-        let earlier_topics = self.steps.last().map(|step| &step.topics).filter(|_| step.topics.is_empty());
-        let first_event = self.steps.last().map_or(snapshot.history.first_event, |step| step.event + 1);
+        let earlier_topics = self
+            .steps
+            .last()
+            .map(|step| &step.topics)
+            .filter(|_| step.topics.is_empty());
+        let first_event = self
+            .steps
+            .last()
+            .map_or(snapshot.history.first_event, |step| step.event + 1);
         self.steps.push(StepView {
             event: snapshot.ordinal.saturating_sub(1),
             us: snapshot.lab.elapsed().0,
@@ -170,18 +186,27 @@ impl Narrator {
             frame,
             lines: step.lines.clone(),
             topics: earlier_topics.unwrap_or(&step.topics).clone(),
-            question: step.question.as_ref().map(|asked| question(asked, &self.presentation)),
+            question: step
+                .question
+                .as_ref()
+                .map(|asked| question(asked, &self.presentation)),
             action: step_action::of(snapshot, &self.presentation, first_event),
         });
         self.evaluated_at = None;
         let number = self.steps.len();
-        self.problems.extend(problems.iter().map(|problem| message!("narration-step", number, problem)));
+        self.problems.extend(
+            problems
+                .iter()
+                .map(|problem| message!("narration-step", number, problem)),
+        );
         if number == self.presentation.steps.len() {
             let mut steps = self.presentation.steps.iter().enumerate();
             if let Some((index, question)) = steps.find_map(|(index, step)| Some((index, step.question.as_ref()?))) {
                 match answer(question, &observer) {
                     Ok(answer) => self.answer = Some(answer),
-                    Err(problem) => self.problems.push(message!("narration-step", number = index + 1, problem)),
+                    Err(problem) => self
+                        .problems
+                        .push(message!("narration-step", number = index + 1, problem)),
                 }
             }
             self.outcome = Some(observer.outcome(&self.presentation));
@@ -213,9 +238,15 @@ fn holds(condition: &Expr, observer: &Observer<'_>) -> bool {
 
 /// Describes the first false conjunct of a check, with the values that it compares.
 fn check_problem(check: &Expr, observer: &Observer<'_>) -> Option<Message> {
-    let value = |side: &Expr| side.evaluate(observer).map_or_else(|| message!("narration-no-value"), Message::verbatim);
+    let value = |side: &Expr| {
+        side.evaluate(observer)
+            .map_or_else(|| message!("narration-no-value"), Message::verbatim)
+    };
     let conjuncts = check.conjuncts();
-    let (index, failed) = conjuncts.iter().enumerate().find(|(_, part)| !holds(part, observer))?;
+    let (index, failed) = conjuncts
+        .iter()
+        .enumerate()
+        .find(|(_, part)| !holds(part, observer))?;
     let part = if conjuncts.len() > 1 {
         message!("narration-check-part", number = index + 1)
     } else {
@@ -250,8 +281,9 @@ fn fill(
             Fragment::Text(literal) => text.push_str(literal),
             Fragment::Value(expression) => {
                 placeholders += 1;
-                let value =
-                    expression.evaluate(observer).map(|value| select(display(expression, &value, presentation)));
+                let value = expression
+                    .evaluate(observer)
+                    .map(|value| select(display(expression, &value, presentation)));
                 if value.is_none() {
                     problems.push(message!("narration-empty-placeholder", number = placeholders, language));
                 }
@@ -271,13 +303,20 @@ fn display(expression: &Expr, value: &Value, presentation: &Presentation) -> Tex
 
 fn question(question: &Prediction, presentation: &Presentation) -> QuestionView {
     let choices = question.choices.iter();
-    let choices = choices
-        .map(|choice| choice.label.clone().unwrap_or_else(|| display(&question.answer, &choice.value, presentation)));
+    let choices = choices.map(|choice| {
+        choice
+            .label
+            .clone()
+            .unwrap_or_else(|| display(&question.answer, &choice.value, presentation))
+    });
     QuestionView { text: question.text.clone(), choices: choices.collect() }
 }
 
 fn answer(question: &Prediction, observer: &Observer<'_>) -> Result<usize, Message> {
-    let value = question.answer.evaluate(observer).ok_or_else(|| message!("narration-no-answer"))?;
+    let value = question
+        .answer
+        .evaluate(observer)
+        .ok_or_else(|| message!("narration-no-answer"))?;
     let index = question.choices.iter().position(|choice| choice.value == value);
     index.ok_or_else(|| message!("narration-answer-not-a-choice", value = value.to_string()))
 }

@@ -38,7 +38,11 @@ impl Scope {
             }
             has_lanes
         });
-        frames.retain(|id| story.frame(*id).is_some_and(|frame| !excluded.contains(&exchange(frame))));
+        frames.retain(|id| {
+            story
+                .frame(*id)
+                .is_some_and(|frame| !excluded.contains(&exchange(frame)))
+        });
     }
 
     pub(super) fn has_mark(&self, run: &Run, mark: &MarkRow) -> bool {
@@ -69,7 +73,10 @@ impl Scope {
     /// False if the event is only about other topics or groups.
     fn has_event(&self, run: &Run, event: u64) -> bool {
         let notes = run.event(event).into_iter().flat_map(|event| event.notes());
-        notes.filter_map(|note| self.has_subject(note)).reduce(|any, this| any || this).unwrap_or(true)
+        notes
+            .filter_map(|note| self.has_subject(note))
+            .reduce(|any, this| any || this)
+            .unwrap_or(true)
     }
 
     /// `None` if the note is about no user topic or group.

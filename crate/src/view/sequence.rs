@@ -103,15 +103,22 @@ fn record_value(run: &Run, record: i64) -> Option<String> {
     let EventKind::Handled { input: Input::Command(_, Command::Send(record)), .. } = &run.event(sent)?.what else {
         return None;
     };
-    Some(record.value.as_ref().map_or_else(|| "null".to_owned(), |value| display_text(value)))
+    Some(
+        record
+            .value
+            .as_ref()
+            .map_or_else(|| "null".to_owned(), |value| display_text(value)),
+    )
 }
 
 fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
     let write = frame.write().and_then(WriteId::of).filter(|_| frame.sent >= 0);
     let shared = run.share_records(frame).unwrap_or_default();
     let sends = run.sends_of(&shared);
-    let (first, last) =
-        sends.first().zip(sends.last()).map_or(frame.records, |(first, last)| (*first as i64, *last as i64));
+    let (first, last) = sends
+        .first()
+        .zip(sends.last())
+        .map_or(frame.records, |(first, last)| (*first as i64, *last as i64));
     let records = std::iter::once(first).chain((last != first).then_some(last));
     FrameView {
         id,
@@ -137,7 +144,10 @@ fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
 
 /// In a lane of real clients: the one whose request a fault affects, or that sends a batch.
 fn real_client(run: &Run, mark: &MarkRow) -> Option<String> {
-    let clients = run.lab().frame_observer(run.story().lanes.get(mark.lane)?.process)?.clients();
+    let clients = run
+        .lab()
+        .frame_observer(run.story().lanes.get(mark.lane)?.process)?
+        .clients();
     let event = run.event(mark.event)?;
     let index = match mark.what {
         MarkEvent::Fault { real_sender, .. } => real_sender,
@@ -150,15 +160,22 @@ fn real_client(run: &Run, mark: &MarkRow) -> Option<String> {
 }
 
 fn is_in_share_group(run: &Run, mark: &MarkRow) -> bool {
-    run.event(mark.event).into_iter().flat_map(|event| event.notes()).any(|note| match note {
-        Note::GroupStateChanged { group, .. }
-        | Note::MemberJoined { group, .. }
-        | Note::MemberRemoved { group, .. }
-        | Note::OffsetDeleted { group, .. } => {
-            run.snapshot().history.shares.members.iter().any(|member| member.group == *group)
-        }
-        _ => false,
-    })
+    run.event(mark.event)
+        .into_iter()
+        .flat_map(|event| event.notes())
+        .any(|note| match note {
+            Note::GroupStateChanged { group, .. }
+            | Note::MemberJoined { group, .. }
+            | Note::MemberRemoved { group, .. }
+            | Note::OffsetDeleted { group, .. } => run
+                .snapshot()
+                .history
+                .shares
+                .members
+                .iter()
+                .any(|member| member.group == *group),
+            _ => false,
+        })
 }
 
 fn mark_view(run: &Run, index: usize) -> MarkView {
@@ -183,7 +200,9 @@ fn mark_view(run: &Run, index: usize) -> MarkView {
 
 /// How many marks have happened at the position.
 fn mark_count(run: &Run) -> usize {
-    run.story().mark_rows.partition_point(|mark| mark.event < run.ordinal())
+    run.story()
+        .mark_rows
+        .partition_point(|mark| mark.event < run.ordinal())
 }
 
 /// The frames and marks of a scope between `from_us` and the position. With `fold`, without background traffic, except
@@ -210,7 +229,9 @@ pub(crate) fn sequence(run: &Run, steps: &[StepView], scope: Option<&Scope>, fro
     SequenceView {
         us: run.at(),
         event: run.last_event(),
-        frames: frames.filter_map(|id| Some(frame_view(run, id, story.frame(id)?))).collect(),
+        frames: frames
+            .filter_map(|id| Some(frame_view(run, id, story.frame(id)?)))
+            .collect(),
         marks: marks.map(|index| mark_view(run, index)).collect(),
     }
 }
@@ -218,9 +239,16 @@ pub(crate) fn sequence(run: &Run, steps: &[StepView], scope: Option<&Scope>, fro
 /// The marks of the last event since t = 0 that has any, without background ones.
 pub(crate) fn latest_marks(run: &Run) -> Vec<MarkView> {
     let marks = &run.story().mark_rows[..mark_count(run)];
-    let Some(last) = marks.iter().rfind(|mark| !mark.background).filter(|mark| mark.at >= 0) else {
+    let Some(last) = marks
+        .iter()
+        .rfind(|mark| !mark.background)
+        .filter(|mark| mark.at >= 0)
+    else {
         return Vec::new();
     };
     let latest = marks.partition_point(|mark| mark.event < last.event)..marks.len();
-    latest.filter(|index| !marks[*index].background).map(|index| mark_view(run, index)).collect()
+    latest
+        .filter(|index| !marks[*index].background)
+        .map(|index| mark_view(run, index))
+        .collect()
 }

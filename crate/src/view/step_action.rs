@@ -62,8 +62,13 @@ impl Step<'_, '_> {
     /// `None` unless the mark's lane is drawn.
     fn card(&self, mark: &MarkRow) -> Option<String> {
         let (lab, lane) = (self.snapshot.lab, self.snapshot.story.lanes.get(mark.lane)?);
-        let is_broker =
-            |id| lab.experiment().cluster.nodes.iter().any(|node| node.id == id && node.roles.contains(&Role::Broker));
+        let is_broker = |id| {
+            lab.experiment()
+                .cluster
+                .nodes
+                .iter()
+                .any(|node| node.id == id && node.roles.contains(&Role::Broker))
+        };
         let is_drawn = node_of(lab, lane.process).map_or(self.presentation.clients.contains(&lane.name), is_broker);
         is_drawn.then(|| lane.name.clone())
     }
@@ -82,7 +87,10 @@ impl Step<'_, '_> {
             let MarkEvent::Fault { fault: FaultEvent { verb, ms: None, error: None, .. }, .. } = &mark.what else {
                 continue;
             };
-            let mut earlier = self.marks(0..index).filter(|own| own.lane == mark.lane).map(|own| own.what.kind());
+            let mut earlier = self
+                .marks(0..index)
+                .filter(|own| own.lane == mark.lane)
+                .map(|own| own.what.kind());
             let is_fault = match verb {
                 Verb::Kill if self.ends_by_itself(mark) => false,
                 // A program's `restart` also kills a client that it has closed.
@@ -96,7 +104,11 @@ impl Step<'_, '_> {
             faults.extend(self.card(mark).filter(|_| is_fault).map(|card| (*verb, card)));
         }
         let ends_process = |verb: Verb| matches!(verb, Verb::Kill | Verb::PowerCut | Verb::DiskLost);
-        let verb = faults.iter().find(|(verb, _)| ends_process(*verb)).or(faults.first())?.0;
+        let verb = faults
+            .iter()
+            .find(|(verb, _)| ends_process(*verb))
+            .or(faults.first())?
+            .0;
         let cards = distinct(faults.into_iter().filter(|(of, _)| *of == verb).map(|(_, card)| card));
         Some(StepAction::Fault { cards, verb })
     }

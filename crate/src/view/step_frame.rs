@@ -36,10 +36,15 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
         let is_end = |lane| frame.from == lane || frame.to == lane;
         (frame.api_key, frame.kind) == (api.0, kind)
             && (observer.history.first_event..snapshot.ordinal).contains(&frame.event)
-            && focus.ends.iter().all(|end| observer.lane(Some(end)).flatten().is_some_and(is_end))
+            && focus
+                .ends
+                .iter()
+                .all(|end| observer.lane(Some(end)).flatten().is_some_and(is_end))
     });
     let (id, frame) = matching.last().ok_or_else(|| message!("narration-no-frame", name))?;
-    let bytes = snapshot.frame_bytes(frame).ok_or_else(|| message!("narration-no-bytes", name))?;
+    let bytes = snapshot
+        .frame_bytes(frame)
+        .ok_or_else(|| message!("narration-no-bytes", name))?;
     let inspected = inspect::frame(bytes, frame);
     let (tree, mut fields) = (inspect::tree(&inspected.bytes, frame), Vec::new());
     for path in &focus.fields {
@@ -65,7 +70,9 @@ fn has_path(fields: &[Field], path: &str) -> bool {
         is_ancestor && is_named(field)
     });
     fields.last().is_some_and(is_named)
-        && path.rsplit('.').all(|name| ancestry.next().is_some_and(|field| field.name == name))
+        && path
+            .rsplit('.')
+            .all(|name| ancestry.next().is_some_and(|field| field.name == name))
 }
 
 /// A field's value, with the contents of an array or a struct.
@@ -74,10 +81,20 @@ fn value(frame: &Inspected, tree: &Tree, index: usize, api: ApiKey) -> String {
     let is_array = match inspect::leaf(tree, field) {
         Some(Leaf::Array(_)) => true,
         Some(Leaf::Struct) => false,
-        leaf => return leaf.and_then(|leaf| decoded(frame, field, leaf, api)).unwrap_or_else(|| field.value.clone()),
+        leaf => {
+            return leaf
+                .and_then(|leaf| decoded(frame, field, leaf, api))
+                .unwrap_or_else(|| field.value.clone());
+        }
     };
     let mut items = Vec::new();
-    for (at, child) in frame.fields.iter().enumerate().skip(index + 1).take_while(|(_, of)| of.depth > field.depth) {
+    for (at, child) in frame
+        .fields
+        .iter()
+        .enumerate()
+        .skip(index + 1)
+        .take_while(|(_, of)| of.depth > field.depth)
+    {
         if child.depth == field.depth + 1 && child.name != "tagged_fields" {
             let value = value(frame, tree, at, api);
             items.push(if is_array { value } else { format!("{}: {value}", child.name) });
@@ -96,10 +113,21 @@ fn decoded(frame: &Inspected, field: &Field, leaf: &Leaf, api: ApiKey) -> Option
     let payload = frame.bytes.slice(field.end.checked_sub(length)?..field.end);
     let mut names = Vec::new();
     match api {
-        ApiKey::JOIN_GROUP => names = decode_versioned::<ConsumerProtocolSubscription>(&payload).ok()?.topics,
+        ApiKey::JOIN_GROUP => {
+            names = decode_versioned::<ConsumerProtocolSubscription>(&payload)
+                .ok()?
+                .topics
+        }
         ApiKey::SYNC_GROUP => {
-            for of in decode_versioned::<ConsumerProtocolAssignment>(&payload).ok()?.assigned_partitions {
-                names.extend(of.partitions.iter().map(|partition| format!("{}-{partition}", of.topic)));
+            for of in decode_versioned::<ConsumerProtocolAssignment>(&payload)
+                .ok()?
+                .assigned_partitions
+            {
+                names.extend(
+                    of.partitions
+                        .iter()
+                        .map(|partition| format!("{}-{partition}", of.topic)),
+                );
             }
         }
         _ => return None,

@@ -98,7 +98,9 @@ fn real_client(run: &Run, link: &Link, query: &WhyQuery) -> Option<String> {
         let mut own = transitions(run.event(link.event)?)
             .filter(|of| covers(of, query.group.as_ref().unwrap_or(&of.group), partition, offset));
         // One event can release a record and then give it to another member.
-        let member_id = &own.find(|of| of.lock.is_some() == matches!(link.what, LinkEvent::Acquired { .. }))?.member_id;
+        let member_id = &own
+            .find(|of| of.lock.is_some() == matches!(link.what, LinkEvent::Acquired { .. }))?
+            .member_id;
         return real_member(run.lab(), member_id).cloned();
     }
     match run.snapshot().history.sends.get(query.record?)?.sender? {
@@ -113,7 +115,9 @@ impl Why {
         let finding = explain(run, query);
         let named = |link| WhyStep { client: real_client(run, &link, query), ..step(run, link) };
         Why {
-            cause: finding.cause.map(|(fault, reason)| WhyCause { fault: named(fault), reason }),
+            cause: finding
+                .cause
+                .map(|(fault, reason)| WhyCause { fault: named(fault), reason }),
             steps: finding.links.into_iter().map(named).collect(),
         }
     }

@@ -17,7 +17,12 @@ impl Session {
     /// Why the first of `Progress.unapplied` could not be applied.
     #[wasm_bindgen(js_name = linkError)]
     pub fn link_error(&self) -> Result<Option<Ts<ReturnedMessage>>> {
-        self.0.link_error_message().cloned().map(ReturnedMessage).map(to_js).transpose()
+        self.0
+            .link_error_message()
+            .cloned()
+            .map(ReturnedMessage)
+            .map(to_js)
+            .transpose()
     }
 
     pub fn journal(&self) -> Result<Vec<Ts<JournalEntry>>> {

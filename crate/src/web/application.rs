@@ -22,6 +22,9 @@ impl Session {
     /// Undefined unless the leader's log has it.
     #[wasm_bindgen(js_name = recordRow)]
     pub fn record_row(&self, topic: String, partition: i32, offset: f64) -> Result<Option<Ts<RecordRow>>> {
-        self.0.record_row(&TopicPartition { topic, partition }, offset as i64)?.map(to_js).transpose()
+        self.0
+            .record_row(&TopicPartition { topic, partition }, offset as i64)?
+            .map(to_js)
+            .transpose()
     }
 }

@@ -68,8 +68,15 @@ pub fn compile_catalog(sources: Ts<CatalogSources>) -> Result<Vec<Ts<CompiledExp
             is_exercise: opened.presentation.exercise.is_some(),
             twin_of: offered_by.map(|other| other.name.clone()),
             full_size: lesson.full_size.clone(),
-            run_modes: opened.experiment.places.iter().map(|mode| mode.name().to_owned()).collect(),
-            left_out: left_out.map(|left| (left.place.name().to_owned(), left.reason.clone())).collect(),
+            run_modes: opened
+                .experiment
+                .places
+                .iter()
+                .map(|mode| mode.name().to_owned())
+                .collect(),
+            left_out: left_out
+                .map(|left| (left.place.name().to_owned(), left.reason.clone()))
+                .collect(),
             bytes: served.to_bytes().into(),
         });
     }
@@ -82,7 +89,10 @@ fn twins(lessons: &[Lesson]) -> Result<BTreeMap<String, Lesson>> {
     for lesson in lessons {
         for (index, knob) in lesson.knobs.iter().enumerate() {
             for value in knob.values.iter().map(|known| &known.value) {
-                let twin = &lesson.variant(&BTreeMap::from([(knob.name.clone(), value.clone())]))?.experiment.name;
+                let twin = &lesson
+                    .variant(&BTreeMap::from([(knob.name.clone(), value.clone())]))?
+                    .experiment
+                    .name;
                 if *twin == lesson.name {
                     continue;
                 }
@@ -132,7 +142,11 @@ impl FinishedRun {
         let kept = experiment.programs.iter().flat_map(|program| &program.kept);
         let names = Names {
             clients: experiment.clients.iter().map(|client| client.name.as_str()).collect(),
-            topics: experiment.topics.iter().map(|topic| (topic.name.as_str(), topic.partitions)).collect(),
+            topics: experiment
+                .topics
+                .iter()
+                .map(|topic| (topic.name.as_str(), topic.partitions))
+                .collect(),
             kept: kept.map(|(name, asks)| (name.as_str(), *asks)).collect(),
             ..Names::default()
         };

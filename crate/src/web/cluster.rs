@@ -90,7 +90,9 @@ pub struct EmbeddedCluster(Cluster);
 impl EmbeddedCluster {
     #[wasm_bindgen(constructor)]
     pub fn new(setup: Ts<Setup>) -> std::result::Result<EmbeddedCluster, JsValue> {
-        Cluster::new(&setup.to_rust().map_err(JsError::from)?).map(EmbeddedCluster).map_err(bad_config)
+        Cluster::new(&setup.to_rust().map_err(JsError::from)?)
+            .map(EmbeddedCluster)
+            .map_err(bad_config)
     }
 
     pub fn elapsed(&self) -> f64 {
@@ -119,7 +121,13 @@ impl EmbeddedCluster {
 
     pub fn run(&mut self, limit_ms: f64, steps_max: u32) -> Result<Vec<Ts<ClusterEvent>>> {
         wasm_memory::grow_ahead();
-        list_to_js(self.0.run(Instant(to_us(limit_ms)), steps_max).into_iter().map(ClusterEvent::from).collect())
+        list_to_js(
+            self.0
+                .run(Instant(to_us(limit_ms)), steps_max)
+                .into_iter()
+                .map(ClusterEvent::from)
+                .collect(),
+        )
     }
 
     #[wasm_bindgen(js_name = addClient)]
@@ -130,7 +138,10 @@ impl EmbeddedCluster {
             EmbeddedClientKind::Producer => ClientKind::Producer,
             EmbeddedClientKind::Consumer => ClientKind::Consumer,
         };
-        self.0.add_client(kind, config).map(|process| process.0).map_err(bad_config)
+        self.0
+            .add_client(kind, config)
+            .map(|process| process.0)
+            .map_err(bad_config)
     }
 
     #[wasm_bindgen(js_name = removeClient)]
@@ -139,7 +150,8 @@ impl EmbeddedCluster {
     }
 
     pub fn call(&mut self, client: u32, call: f64, request: Ts<ClientRequest>) -> Result {
-        self.0.call(ProcessId(client), CallId(call as u64), request.to_rust()?.into());
+        self.0
+            .call(ProcessId(client), CallId(call as u64), request.to_rust()?.into());
         Ok(())
     }
 
@@ -181,7 +193,11 @@ impl EmbeddedCluster {
     #[wasm_bindgen(js_name = requestCounts)]
     pub fn request_counts(&self) -> Result<Vec<Ts<RequestCount>>> {
         list_to_js(
-            self.0.request_counts().iter().map(|&(api, count)| RequestCount { api: api.name(), count }).collect(),
+            self.0
+                .request_counts()
+                .iter()
+                .map(|&(api, count)| RequestCount { api: api.name(), count })
+                .collect(),
         )
     }
 
@@ -207,12 +223,23 @@ impl EmbeddedCluster {
     /// Since the traffic was reset.
     #[wasm_bindgen(js_name = recordEvents)]
     pub fn record_events(&mut self) -> Result<Vec<Ts<RecordEvent>>> {
-        list_to_js(self.0.findings_mut()?.record_events.as_ref().map_or(Vec::new(), |events| events.all.clone()))
+        list_to_js(
+            self.0
+                .findings_mut()?
+                .record_events
+                .as_ref()
+                .map_or(Vec::new(), |events| events.all.clone()),
+        )
     }
 
     /// How many responses have delivered records since the traffic was reset.
     pub fn deliveries(&mut self) -> Result<u32> {
-        Ok(self.0.findings_mut()?.record_events.as_ref().map_or(0, |events| events.deliveries))
+        Ok(self
+            .0
+            .findings_mut()?
+            .record_events
+            .as_ref()
+            .map_or(0, |events| events.deliveries))
     }
 
     /// The present on a report's timeline.
@@ -235,14 +262,21 @@ impl EmbeddedCluster {
 
     #[wasm_bindgen(js_name = topicNames)]
     pub fn topic_names(&self) -> Vec<String> {
-        self.0.metadata().into_iter().flat_map(MetadataImage::topics_by_name).map(|topic| topic.name.clone()).collect()
+        self.0
+            .metadata()
+            .into_iter()
+            .flat_map(MetadataImage::topics_by_name)
+            .map(|topic| topic.name.clone())
+            .collect()
     }
 
     /// Empty if the topic does not exist.
     pub fn partitions(&self, topic: &str) -> Result<Vec<Ts<PartitionMetadata>>> {
         let topic = self.0.metadata().and_then(|image| image.topic(topic));
-        let partitions =
-            topic.into_iter().flat_map(|topic| &topic.partitions).map(|(index, state)| PartitionMetadata {
+        let partitions = topic
+            .into_iter()
+            .flat_map(|topic| &topic.partitions)
+            .map(|(index, state)| PartitionMetadata {
                 partition: *index,
                 leader: (state.leader >= 0).then_some(state.leader),
                 leader_epoch: state.leader_epoch,
@@ -259,7 +293,9 @@ impl EmbeddedCluster {
 
     pub fn replicating(&self, topic: &str, partition: i32) -> Result<Option<Ts<OffsetRange>>> {
         let offsets = self.0.replicating(topic, partition);
-        offsets.map(|offsets| to_js(OffsetRange { start: offsets.start as f64, end: offsets.end as f64 })).transpose()
+        offsets
+            .map(|offsets| to_js(OffsetRange { start: offsets.start as f64, end: offsets.end as f64 }))
+            .transpose()
     }
 
     /// Why a record of this size cannot be handed to a producer. It may use half of the brokers' reserve, so that a
@@ -277,8 +313,12 @@ impl EmbeddedCluster {
     /// Returns the advertised addresses. They and the bound `ports` are ordered by broker id.
     pub fn advertise(&mut self, clients: Ts<ClientAddresses>, ports: &[u16]) -> Result<Vec<String>> {
         let clients = clients.to_rust()?;
-        let bound = (1..).zip(ports).map(|(id, port)| (id, Address { host: clients.bound_host.clone(), port: *port }));
-        let addresses: BTreeMap<_, _> = bound.map(|(id, address)| (id, clients.advertised(id, address))).collect();
+        let bound = (1..)
+            .zip(ports)
+            .map(|(id, port)| (id, Address { host: clients.bound_host.clone(), port: *port }));
+        let addresses: BTreeMap<_, _> = bound
+            .map(|(id, address)| (id, clients.advertised(id, address)))
+            .collect();
         let texts = addresses.values().map(ToString::to_string).collect();
         self.0.advertise(addresses);
         Ok(texts)
@@ -324,5 +364,10 @@ pub fn check_addresses(
     bind: &str,
     advertise: &str,
 ) -> Result<Ts<ClientAddresses>> {
-    to_js(options.to_rust()?.check(brokers, [port, bind, advertise]).map_err(|why| Message::verbatim(&why))?)
+    to_js(
+        options
+            .to_rust()?
+            .check(brokers, [port, bind, advertise])
+            .map_err(|why| Message::verbatim(&why))?,
+    )
 }

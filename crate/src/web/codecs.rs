@@ -37,9 +37,15 @@ fn call(
 ) -> Result<Vec<u8>, JsValue> {
     FUNCTIONS.with_borrow(|functions| {
         // Returning an error here would look like a corrupt batch, and the run would show records as lost.
-        let function = select(functions.as_ref().expect("the codec wasm is loaded before a run that uses a codec"));
+        let function = select(
+            functions
+                .as_ref()
+                .expect("the codec wasm is loaded before a run that uses a codec"),
+        );
         let (codec, bytes) = (JsValue::from(codec as u8), JsValue::from(Uint8Array::from(bytes)));
-        function.call3(&JsValue::NULL, &codec, &bytes, &number.into()).map(|output| Uint8Array::new(&output).to_vec())
+        function
+            .call3(&JsValue::NULL, &codec, &bytes, &number.into())
+            .map(|output| Uint8Array::new(&output).to_vec())
     })
 }
 
@@ -54,8 +60,9 @@ pub fn decompress(codec: Codec, bytes: &[u8], limit: usize) -> Result<Vec<u8>, R
     call(|(_, decompress)| decompress, codec, bytes, limit as f64).map_err(|thrown| {
         // Anything else is a failure of the codec wasm, and says nothing about the batch.
         let number = thrown.as_f64().unwrap_or_else(|| wasm_bindgen::throw_val(thrown));
-        let known =
-            [Refused::Truncated, Refused::TooLarge].into_iter().find(|refused| f64::from(*refused as u8) == number);
+        let known = [Refused::Truncated, Refused::TooLarge]
+            .into_iter()
+            .find(|refused| f64::from(*refused as u8) == number);
         known.unwrap_or(Refused::Corrupt)
     })
 }

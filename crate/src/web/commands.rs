@@ -73,7 +73,10 @@ pub struct JavaCommand {
 impl JavaCommand {
     fn prepare(&self, seed: Option<u64>, language: Language) -> std::result::Result<JavaRun, Message> {
         let invalid = |text: &String, why| Message::verbatim(format!("--topic {text}")).with_detail(&why);
-        let topics = self.topics.iter().map(|text| parse_topic(text).map_err(|why| invalid(text, why)));
+        let topics = self
+            .topics
+            .iter()
+            .map(|text| parse_topic(text).map_err(|why| invalid(text, why)));
         let topics = topics.collect::<std::result::Result<_, _>>()?;
         let until = self.until_us.map(|us| Duration::from_us(us as u64));
         let options = JavaOptions::simulated(self.brokers, topics, seed, until, language);
@@ -218,7 +221,10 @@ pub fn list_command(
     is_terminal: bool,
 ) -> Result<Ts<CommandOutput>> {
     let sources = LazyCell::new(|| -> std::result::Result<BuiltInSources, Message> {
-        let sources = prepare_compiler.call0(&JsValue::NULL).map_err(thrown_message).map_err(Message::verbatim)?;
+        let sources = prepare_compiler
+            .call0(&JsValue::NULL)
+            .map_err(thrown_message)
+            .map_err(Message::verbatim)?;
         Ts::new_unchecked(sources).to_rust().map_err(Message::verbatim)
     });
     let compile = &|name: &str| {
@@ -227,7 +233,12 @@ pub fn list_command(
     };
     let summaries = postcard::from_bytes(summaries).map_err(Message::verbatim)?;
     let listing = Listing { summaries, compile, words_file, language: language(lang) };
-    let built_in = listing.summaries.iter().any(|known| known.name == query).then(|| compile(query)).transpose()?;
+    let built_in = listing
+        .summaries
+        .iter()
+        .any(|known| known.name == query)
+        .then(|| compile(query))
+        .transpose()?;
     output_to_js(match built_in.or(compiled.as_deref().map(Lesson::from_bytes).transpose()?) {
         Some(lesson) => listing.one(default_entry(&lesson)?),
         None => listing.matches(query, is_terminal),

@@ -14,11 +14,17 @@ use crate::session::ExerciseView;
 /// The names of the APIs at which this kind of fault is injected.
 #[wasm_bindgen(js_name = faultApis)]
 pub fn fault_apis(kind: &str) -> Vec<String> {
-    fault_named(kind).iter().flat_map(|fault| fault.apis()).map(|api| api.name().to_owned()).collect()
+    fault_named(kind)
+        .iter()
+        .flat_map(|fault| fault.apis())
+        .map(|api| api.name().to_owned())
+        .collect()
 }
 
 fn fault_named(name: &str) -> Option<ExerciseFault> {
-    ExerciseFault::ALL.into_iter().find_map(|(known, fault)| (known == name).then_some(fault))
+    ExerciseFault::ALL
+        .into_iter()
+        .find_map(|(known, fault)| (known == name).then_some(fault))
 }
 
 /// The order in which to try `count` points.
@@ -52,7 +58,10 @@ impl Checker {
 
     /// Simulates for about `budget_ms`. Do not call it after a verdict.
     pub fn work(&mut self, budget_ms: f64) -> Result<Ts<CheckProgress>> {
-        let verdict = self.0.work(&mut deadline_after(budget_ms)).map_err(|error| error.to_message())?;
+        let verdict = self
+            .0
+            .work(&mut deadline_after(budget_ms))
+            .map_err(|error| error.to_message())?;
         let (runs, total) = self.0.progress();
         to_js(CheckProgress { runs, total, survived: self.0.survived(), verdict })
     }
@@ -73,7 +82,11 @@ impl Session {
     /// The kinds of fault that the actions of a link stand for.
     #[wasm_bindgen(js_name = linkedFaults)]
     pub fn linked_faults(&self, actions: Vec<String>) -> Vec<String> {
-        self.0.linked_faults(&actions).into_iter().map(str::to_owned).collect()
+        self.0
+            .linked_faults(&actions)
+            .into_iter()
+            .map(str::to_owned)
+            .collect()
     }
 
     /// Throws if the text does not compile.

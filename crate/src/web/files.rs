@@ -37,7 +37,11 @@ impl Directory {
     /// The page of `length` batches that holds `position`. With `Infinity`, the last batches.
     pub fn page(&self, name: &str, position: f64, length: usize) -> Result<Ts<SegmentPage>> {
         let length = NonZeroUsize::new(length).unwrap_or(NonZeroUsize::MIN);
-        to_js(self.0.page(name, position as usize, length).ok_or_else(|| no_file(name))?)
+        to_js(
+            self.0
+                .page(name, position as usize, length)
+                .ok_or_else(|| no_file(name))?,
+        )
     }
 
     pub fn part(&self, name: &str, position: f64) -> Result<Ts<FilePart>> {
@@ -73,6 +77,12 @@ impl Session {
     /// The directory before and after its last compaction, or an empty list.
     #[wasm_bindgen(js_name = lastCompaction)]
     pub fn last_compaction(&mut self, node: i32, name: &str) -> Result<Vec<Directory>> {
-        Ok(self.0.last_compaction(node, name)?.into_iter().flatten().map(Directory).collect())
+        Ok(self
+            .0
+            .last_compaction(node, name)?
+            .into_iter()
+            .flatten()
+            .map(Directory)
+            .collect())
     }
 }

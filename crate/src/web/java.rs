@@ -44,7 +44,9 @@ pub struct ClientListings(Vec<ClientListing>);
 /// A compiled lesson in which these clients have these programs.
 #[wasm_bindgen(js_name = withListings)]
 pub fn with_listings(compiled: &[u8], listings: Ts<ClientListings>) -> Result<Vec<u8>> {
-    Ok(Lesson::from_bytes(compiled)?.with_listings(&listings.to_rust()?.0)?.to_bytes())
+    Ok(Lesson::from_bytes(compiled)?
+        .with_listings(&listings.to_rust()?.0)?
+        .to_bytes())
 }
 
 /// The knobs that change the program of one of these clients.
@@ -52,11 +54,19 @@ pub fn with_listings(compiled: &[u8], listings: Ts<ClientListings>) -> Result<Ve
 pub fn program_knobs(compiled: &[u8], clients: Vec<String>) -> Result<Vec<String>> {
     let lesson = Lesson::from_bytes(compiled)?;
     let programs = |knob: &String, value: &String| {
-        let variant = lesson.variant(&BTreeMap::from([(knob.clone(), value.clone())])).ok()?;
-        Some(Vec::from_iter(clients.iter().map(|client| Some(&variant.experiment.program_of(client)?.lines))))
+        let variant = lesson
+            .variant(&BTreeMap::from([(knob.clone(), value.clone())]))
+            .ok()?;
+        Some(Vec::from_iter(
+            clients
+                .iter()
+                .map(|client| Some(&variant.experiment.program_of(client)?.lines)),
+        ))
     };
     let knobs = lesson.knobs.iter().filter(|knob| {
-        knob.values.iter().any(|other| programs(&knob.name, &other.value) != programs(&knob.name, &knob.default))
+        knob.values
+            .iter()
+            .any(|other| programs(&knob.name, &other.value) != programs(&knob.name, &knob.default))
     });
     Ok(knobs.map(|knob| knob.name.clone()).collect())
 }
@@ -64,7 +74,10 @@ pub fn program_knobs(compiled: &[u8], clients: Vec<String>) -> Result<Vec<String
 /// Whether the class library must be loaded before this lesson is run.
 #[wasm_bindgen(js_name = hasJava)]
 pub fn has_java(compiled: &[u8]) -> Result<bool> {
-    Ok(Lesson::from_bytes(compiled)?.variants.iter().any(|variant| variant.experiment.has_java()))
+    Ok(Lesson::from_bytes(compiled)?
+        .variants
+        .iter()
+        .any(|variant| variant.experiment.has_java()))
 }
 
 #[wasm_bindgen]
@@ -76,7 +89,11 @@ impl Session {
 
     #[wasm_bindgen(js_name = createdConfig)]
     pub fn created_config(&self, client: &str) -> Result<Option<Ts<CreatedConfig>>> {
-        self.0.created_config(client).map(CreatedConfig).map(to_js).transpose()
+        self.0
+            .created_config(client)
+            .map(CreatedConfig)
+            .map(to_js)
+            .transpose()
     }
 
     #[wasm_bindgen(js_name = jvmFiles)]

@@ -172,7 +172,9 @@ impl Api {
             return None;
         }
         // An API that is not advertised is served in all its versions.
-        let last = self.advertised(listener).map_or(self.last_version, |advertised| *advertised.end());
+        let last = self
+            .advertised(listener)
+            .map_or(self.last_version, |advertised| *advertised.end());
         Some(self.first_version..=last)
     }
 }

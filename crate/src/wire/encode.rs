@@ -131,7 +131,9 @@ fn lowest_tag_above(version: i16, source: &dyn Struct, last: Option<u32>) -> Opt
         .filter(|(index, field, tag)| {
             last.is_none_or(|last| *tag > last)
                 && field.is_in(version)
-                && source.value(*index).is_some_and(|value| !is_default(field.preset, &value))
+                && source
+                    .value(*index)
+                    .is_some_and(|value| !is_default(field.preset, &value))
         })
         .min_by_key(|(_, _, tag)| *tag)
 }
@@ -244,7 +246,11 @@ pub(super) fn is_default(preset: Preset, value: &Value<'_>) -> bool {
         (_, Value::Struct(source)) => {
             let mut fields = source.table().fields.iter().enumerate();
             source.unknown_tags().as_slice().is_empty()
-                && fields.all(|(index, field)| source.value(index).is_none_or(|value| is_default(field.preset, &value)))
+                && fields.all(|(index, field)| {
+                    source
+                        .value(index)
+                        .is_none_or(|value| is_default(field.preset, &value))
+                })
         }
     }
 }

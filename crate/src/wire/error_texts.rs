@@ -13,7 +13,9 @@ impl ErrorCode {
 
     fn texts(self) -> &'static (&'static str, &'static str) {
         let index = usize::try_from(self.0).ok().and_then(|code| code.checked_sub(1));
-        index.and_then(|index| CLASSES.get(index)).unwrap_or(&UNKNOWN_SERVER_ERROR)
+        index
+            .and_then(|index| CLASSES.get(index))
+            .unwrap_or(&UNKNOWN_SERVER_ERROR)
     }
 }
 

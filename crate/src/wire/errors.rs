@@ -170,7 +170,10 @@ error_codes! {
 impl ErrorCode {
     /// Every code of Kafka 4.3.0 except NONE.
     pub(crate) fn errors() -> impl Iterator<Item = ErrorCode> {
-        CODES.iter().map(|row| ErrorCode(row.0)).filter(|code| code.is_error())
+        CODES
+            .iter()
+            .map(|row| ErrorCode(row.0))
+            .filter(|code| code.is_error())
     }
 
     fn row(self) -> Option<&'static (i16, &'static str, Retry)> {

@@ -43,7 +43,10 @@ impl FrameSplitter {
         } else if self.chunk.is_empty() {
             self.chunk = chunk;
         } else {
-            let announced = self.chunk.first_chunk().map_or(0, |size| i32::from_be_bytes(*size).max(0) as usize);
+            let announced = self
+                .chunk
+                .first_chunk()
+                .map_or(0, |size| i32::from_be_bytes(*size).max(0) as usize);
             let expected = announced.saturating_add(SIZE_BYTES).min(RESERVED_BYTES_MAX);
             self.partial.reserve(expected.max(self.chunk.len() + chunk.len()));
             self.partial.extend_from_slice(&std::mem::take(&mut self.chunk));

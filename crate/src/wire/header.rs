@@ -46,7 +46,9 @@ pub const fn response_header_version(key: i16, flexible: bool) -> i16 {
 /// whether the version is supported, because an ApiVersions request of any version gets a response.
 pub fn decode_request_header(frame: &Bytes) -> Result<(RequestHeader, usize), WireError> {
     let (key, version) = key_and_version(frame)?;
-    let api = ApiKey(key).api().ok_or(WireError::new(0, WireErrorKind::UnknownMessage { key }))?;
+    let api = ApiKey(key)
+        .api()
+        .ok_or(WireError::new(0, WireErrorKind::UnknownMessage { key }))?;
     decode_prefix(frame, 0, request_header_version(api.is_flexible(version)))
 }
 
@@ -59,6 +61,8 @@ pub(super) fn key_and_version(frame: &Bytes) -> Result<(i16, i16), WireError> {
 /// Decodes a response header and returns it with the body's position. `key` and `version` are those of the request with
 /// the same correlation id.
 pub fn decode_response_header(frame: &Bytes, key: ApiKey, version: i16) -> Result<(ResponseHeader, usize), WireError> {
-    let api = key.api().ok_or(WireError::new(0, WireErrorKind::UnknownMessage { key: key.0 }))?;
+    let api = key
+        .api()
+        .ok_or(WireError::new(0, WireErrorKind::UnknownMessage { key: key.0 }))?;
     decode_prefix(frame, 0, response_header_version(key.0, api.is_flexible(version)))
 }

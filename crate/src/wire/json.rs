@@ -147,7 +147,10 @@ impl<'a> Walk<'a> {
             }
             Leaf::Bytes { length } => {
                 let end = node.end as usize;
-                let bytes = self.frame.get(end.saturating_sub(*length as usize)..end).unwrap_or_default();
+                let bytes = self
+                    .frame
+                    .get(end.saturating_sub(*length as usize)..end)
+                    .unwrap_or_default();
                 write_base64(out, bytes);
                 return bytes.is_empty() && matches!(field.preset, Preset::Zero | Preset::Empty);
             }

@@ -117,14 +117,18 @@ impl<'a> Walk<'a> {
 
     fn request(&mut self) -> Result<(), WireError> {
         let (key, version) = key_and_version(self.reader.frame())?;
-        let api = ApiKey(key).api().ok_or(WireError::new(0, WireErrorKind::UnknownMessage { key }))?;
+        let api = ApiKey(key)
+            .api()
+            .ok_or(WireError::new(0, WireErrorKind::UnknownMessage { key }))?;
         let header_version = request_header_version(api.is_flexible(version));
         self.schema(Label::Header, RequestHeader::SCHEMA, header_version)?;
         self.message(Label::Body, Kind::Request(key), version)
     }
 
     fn response(&mut self, key: ApiKey, version: i16) -> Result<(), WireError> {
-        let api = key.api().ok_or(WireError::new(0, WireErrorKind::UnknownMessage { key: key.0 }))?;
+        let api = key
+            .api()
+            .ok_or(WireError::new(0, WireErrorKind::UnknownMessage { key: key.0 }))?;
         let header_version = response_header_version(key.0, api.is_flexible(version));
         self.schema(Label::Header, ResponseHeader::SCHEMA, header_version)?;
         self.message(Label::Body, Kind::Response(key.0), version)
@@ -152,7 +156,9 @@ impl<'a> Walk<'a> {
     ) -> Result<(), WireError> {
         let index = self.tree.nodes.len();
         let start = self.reader.position as u32;
-        self.tree.nodes.push(Node { label, depth: self.depth, start, end: start, value });
+        self.tree
+            .nodes
+            .push(Node { label, depth: self.depth, start, end: start, value });
         self.depth += 1;
         let result = read(self);
         self.depth -= 1;
@@ -186,7 +192,8 @@ impl<'a> Walk<'a> {
 
     fn field(&mut self, field: &'static Field) -> Result<(), WireError> {
         let label = Label::Field(field.name);
-        self.value(label, field, &field.ty).map_err(|error| error.in_field(field.name))
+        self.value(label, field, &field.ty)
+            .map_err(|error| error.in_field(field.name))
     }
 
     fn value(&mut self, label: Label, field: &'static Field, ty: &'static Type) -> Result<(), WireError> {
@@ -248,7 +255,10 @@ impl<'a> Walk<'a> {
         for _ in 0..count {
             let at = self.reader.position;
             let (tag, size) = self.reader.tag()?;
-            let known = table.fields.iter().find(|field| field.tag == Some(tag) && field.is_in(self.reader.version));
+            let known = table
+                .fields
+                .iter()
+                .find(|field| field.tag == Some(tag) && field.is_in(self.reader.version));
             let Some(field) = known else {
                 self.reader.take_elements(1)?;
                 let value = Leaf::Bytes { length: size as u32 };

@@ -131,7 +131,9 @@ pub(super) struct TagStart {
 
 /// A length that fits Kafka's int32.
 pub(super) fn length_u32(length: u64) -> Result<u32, WireError> {
-    i32::try_from(length).map(|length| length as u32).map_err(|_| too_large(length))
+    i32::try_from(length)
+        .map(|length| length as u32)
+        .map_err(|_| too_large(length))
 }
 
 #[cold]

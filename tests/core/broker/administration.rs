@@ -47,7 +47,10 @@ impl Admin {
     }
 
     fn call<Response: Message>(&mut self, version: i16, body: &impl Message) -> Response {
-        match self.shell.exchange(self.conn, frame(version, 1, body), Duration::from_ms(5000)) {
+        match self
+            .shell
+            .exchange(self.conn, frame(version, 1, body), Duration::from_ms(5000))
+        {
             Seen::Reply(frame) => decode_response(&frame, version).expect("a response").1,
             other => panic!("{other:?}"),
         }
@@ -221,7 +224,10 @@ fn a_feature_downgrade_must_be_explicit_and_must_not_lose_metadata() {
         ..Default::default()
     };
     let versions: ApiVersionsResponse = admin.call(4, &body);
-    let level = versions.finalized_features.iter().find(|feature| feature.name == "transaction.version");
+    let level = versions
+        .finalized_features
+        .iter()
+        .find(|feature| feature.name == "transaction.version");
     assert_eq!(level.map(|feature| feature.max_version_level), Some(1));
 }
 
@@ -236,7 +242,11 @@ fn describe_cluster_on_a_controller_lists_controllers_and_rejects_the_broker_end
     };
     let controllers = describe(2);
     assert_eq!((controllers.error_code, controllers.controller_id, controllers.endpoint_type), (0, 1, 2));
-    let nodes: Vec<(i32, &str)> = controllers.brokers.iter().map(|node| (node.broker_id, node.host.as_str())).collect();
+    let nodes: Vec<(i32, &str)> = controllers
+        .brokers
+        .iter()
+        .map(|node| (node.broker_id, node.host.as_str()))
+        .collect();
     assert_eq!(nodes, [(1, "127.0.0.1")]);
     let brokers = describe(1);
     assert_eq!(brokers.error_code, ErrorCode::MISMATCHED_ENDPOINT_TYPE.0);

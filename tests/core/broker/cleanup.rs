@@ -21,7 +21,9 @@ const OPT_IN: &str = "steplog.cleanup.existing.topics";
 
 fn create_with(shell: &mut Shell, topic: &str, configs: &[(&str, &str)]) {
     create(shell, topic);
-    configs.iter().for_each(|(key, value)| set(shell, TOPIC, topic, key, value));
+    configs
+        .iter()
+        .for_each(|(key, value)| set(shell, TOPIC, topic, key, value));
 }
 
 /// A batch of 70 bytes with the current time.
@@ -83,7 +85,9 @@ fn compaction_waits_for_the_minimum_lag_and_resumes_from_its_checkpoint() {
     let mut shell = Shell::start(config(&FAST));
     let configs = [("cleanup.policy", "compact"), ("internal.segment.bytes", "210"), ("min.compaction.lag.ms", "2500")];
     create_with(&mut shell, "t", &configs);
-    ["a", "b", "a", "c"].iter().for_each(|key| produce(&mut shell, "t", key));
+    ["a", "b", "a", "c"]
+        .iter()
+        .for_each(|key| produce(&mut shell, "t", key));
     assert_eq!(notes_until(&mut shell, 2999), []);
     let cleaned = Note::LogCleaned {
         partition: partition("t"),
@@ -118,10 +122,19 @@ fn flush_ms_bounds_what_a_power_cut_loses() {
 pub(super) fn released_disk(release: &str, archive: &str) -> MemoryDisk {
     let directory = tempfile::tempdir().unwrap();
     let archive = format!("{}/tests/fixtures/release-{release}/{archive}.tar.gz", env!("CARGO_MANIFEST_DIR"));
-    let tar = std::process::Command::new("tar").args(["-xvzf", &archive, "-C"]).arg(directory.path()).output().unwrap();
+    let tar = std::process::Command::new("tar")
+        .args(["-xvzf", &archive, "-C"])
+        .arg(directory.path())
+        .output()
+        .unwrap();
     let mut disk = MemoryDisk::new();
-    for path in String::from_utf8(tar.stdout).unwrap().lines().filter(|path| !path.ends_with('/')) {
-        disk.replace(path.trim_start_matches("./"), &std::fs::read(directory.path().join(path)).unwrap()).unwrap();
+    for path in String::from_utf8(tar.stdout)
+        .unwrap()
+        .lines()
+        .filter(|path| !path.ends_with('/'))
+    {
+        disk.replace(path.trim_start_matches("./"), &std::fs::read(directory.path().join(path)).unwrap())
+            .unwrap();
     }
     disk
 }
@@ -133,7 +146,15 @@ fn start_released(archive: &str, more: &[(&str, &str)]) -> Shell {
 }
 
 fn log_start_offset(shell: &Shell, topic: &str) -> i64 {
-    shell.server.state().topics.iter().find(|state| state.name == topic).unwrap().partitions[0].log_start_offset
+    shell
+        .server
+        .state()
+        .topics
+        .iter()
+        .find(|state| state.name == topic)
+        .unwrap()
+        .partitions[0]
+        .log_start_offset
 }
 
 #[test]

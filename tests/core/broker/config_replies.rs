@@ -49,7 +49,9 @@ fn topic_and_config_responses_match_kafka() {
 
 pub(super) fn bytes_of(hex: &Value) -> Vec<u8> {
     let hex = hex.as_str().expect("hex");
-    (0..hex.len() / 2).map(|i| u8::from_str_radix(&hex[2 * i..2 * i + 2], 16).expect("hex")).collect()
+    (0..hex.len() / 2)
+        .map(|i| u8::from_str_radix(&hex[2 * i..2 * i + 2], 16).expect("hex"))
+        .collect()
 }
 
 fn replace(bytes: &mut [u8], from: &Uuid, to: &Uuid) {
@@ -64,7 +66,11 @@ fn replace(bytes: &mut [u8], from: &Uuid, to: &Uuid) {
 pub(super) fn map_topic_ids(ids: &mut BTreeMap<Uuid, Uuid>, recorded: &Value, ours: &Value) {
     let id = |topic: &Value| topic["topicId"].as_str()?.parse().ok();
     for topic in recorded.as_array().into_iter().flatten() {
-        let same = ours.as_array().into_iter().flatten().find(|other| other["name"] == topic["name"]);
+        let same = ours
+            .as_array()
+            .into_iter()
+            .flatten()
+            .find(|other| other["name"] == topic["name"]);
         if let (Some(recorded), Some(ours)) = (id(topic), same.and_then(id)) {
             ids.insert(recorded, ours);
         }

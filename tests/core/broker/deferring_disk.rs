@@ -71,7 +71,13 @@ impl Disk for DeferringDisk {
     }
     fn exists(&self, path: &str) -> bool {
         let (directory, name) = path.rsplit_once('/').unwrap_or(("", path));
-        let is_listed = || self.disk.list(directory).unwrap().iter().any(|other| other.eq_ignore_ascii_case(name));
+        let is_listed = || {
+            self.disk
+                .list(directory)
+                .unwrap()
+                .iter()
+                .any(|other| other.eq_ignore_ascii_case(name))
+        };
         self.disk.exists(path) || (self.ignores_case && is_listed())
     }
     fn close(&mut self, file: FileId) {

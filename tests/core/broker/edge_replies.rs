@@ -27,7 +27,12 @@ fn responses_to_crafted_requests_match_kafka() {
     let mut differences = Differences::load("edge");
     let mut ids = Ids::default();
     let cases = fixture("edge-replies.json.gz");
-    for case in cases.as_array().expect("cases").iter().filter(|case| case["on"] != "controller") {
+    for case in cases
+        .as_array()
+        .expect("cases")
+        .iter()
+        .filter(|case| case["on"] != "controller")
+    {
         let name = case["case"].as_str().expect("a name");
         let request = ids.rewrite_request(&bytes_of(&case["request"]));
         let conn = shell.connect();
@@ -68,7 +73,9 @@ fn without_unserved_features(mut response: Value) -> Value {
 
 fn bytes_of(hex: &Value) -> Vec<u8> {
     let hex = hex.as_str().expect("hex");
-    (0..hex.len() / 2).map(|i| u8::from_str_radix(&hex[2 * i..2 * i + 2], 16).expect("hex")).collect()
+    (0..hex.len() / 2)
+        .map(|i| u8::from_str_radix(&hex[2 * i..2 * i + 2], 16).expect("hex"))
+        .collect()
 }
 
 fn correlation_id(seen: &Seen) -> String {
@@ -97,8 +104,12 @@ impl Ids {
     /// Topics are matched by name.
     fn map_ids(&mut self, case: &Value, frame: &Bytes) {
         let Some(body) = decoded(case, frame) else { return };
-        let session =
-            |body: &Value| body["sessionId"].as_i64().filter(|id| *id != 0).map(|id| (id as i32).to_be_bytes());
+        let session = |body: &Value| {
+            body["sessionId"]
+                .as_i64()
+                .filter(|id| *id != 0)
+                .map(|id| (id as i32).to_be_bytes())
+        };
         if let (Some(recorded), Some(ours)) = (session(&case["body"]), session(&body)) {
             self.ours_by_recorded.insert(recorded.to_vec(), ours.to_vec());
         }
@@ -227,7 +238,11 @@ fn sort_by(list: &mut Value, field: &str) {
 fn without_times(value: &mut Value) {
     const FIRST_TIME: i64 = 1_700_000_000_000;
     match value {
-        Value::Number(number) if number.as_i64().is_some_and(|n| (FIRST_TIME..2 * FIRST_TIME).contains(&n)) => {
+        Value::Number(number)
+            if number
+                .as_i64()
+                .is_some_and(|n| (FIRST_TIME..2 * FIRST_TIME).contains(&n)) =>
+        {
             *value = json!("{ms}");
         }
         Value::String(text) => *text = without_long_numbers(text),

@@ -45,7 +45,9 @@ fn send(shell: &mut Shell, client_id: &str, version: i16, body: &impl Message) -
 }
 
 fn receive<M: Message>(shell: &mut Shell, conn: ConnId, version: i16) -> M {
-    decode_response(&shell.next_frame(conn).expect("a response"), version).unwrap().1
+    decode_response(&shell.next_frame(conn).expect("a response"), version)
+        .unwrap()
+        .1
 }
 
 fn classic_join(member_id: &str) -> JoinGroupRequest {
@@ -93,14 +95,18 @@ pub fn the_lowest_member_id_becomes_the_next_leader() -> bool {
         &LeaveGroupRequest { group_id: "g".into(), member_id: leader, ..Default::default() },
     );
     let conns = others.map(|id| send(&mut shell, "member", JOIN_VERSION, &classic_join(&id)));
-    receive::<JoinGroupResponse>(&mut shell, conns[0], JOIN_VERSION).leader.starts_with("a-")
+    receive::<JoinGroupResponse>(&mut shell, conns[0], JOIN_VERSION)
+        .leader
+        .starts_with("a-")
 }
 
 pub fn a_deep_pattern_is_rejected() -> bool {
     let error_at_depth = |depth| {
         let regex = format!("{}orders{}", "(a".repeat(depth), ")".repeat(depth));
         let request = ConsumerGroupHeartbeatRequest { subscribed_topic_regex: Some(regex), ..consumer_join() };
-        coordinator(&[]).request::<ConsumerGroupHeartbeatResponse>(1, &request).error_code
+        coordinator(&[])
+            .request::<ConsumerGroupHeartbeatResponse>(1, &request)
+            .error_code
     };
     error_at_depth(20) == ErrorCode::NONE.0 && error_at_depth(60) == ErrorCode::INVALID_REGULAR_EXPRESSION.0
 }

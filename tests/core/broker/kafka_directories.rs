@@ -25,7 +25,10 @@ fn quickstart(more: &[(&str, &str)]) -> ServerConfig {
         ("offsets.topic.num.partitions", "1"),
         ("transaction.state.log.num.partitions", "1"),
     ];
-    let properties = properties.iter().chain(more).map(|(key, value)| (key.to_string(), value.to_string()));
+    let properties = properties
+        .iter()
+        .chain(more)
+        .map(|(key, value)| (key.to_string(), value.to_string()));
     ServerConfig::from_properties(&properties.collect()).unwrap()
 }
 
@@ -41,22 +44,38 @@ fn our_snapshot(disk: MemoryDisk) -> String {
     let before = disk.list(METADATA).unwrap();
     let more = [("metadata.log.max.record.bytes.between.snapshots", "1"), ("metadata.max.retention.bytes", "1")];
     let mut disk = start(disk, &more).kill();
-    let latest = disk.list(METADATA).unwrap().into_iter().rfind(|name| name.ends_with(".checkpoint")).unwrap();
+    let latest = disk
+        .list(METADATA)
+        .unwrap()
+        .into_iter()
+        .rfind(|name| name.ends_with(".checkpoint"))
+        .unwrap();
     assert!(!before.contains(&latest));
     dump_log(&mut disk, &format!("--cluster-metadata-decoder {METADATA}/{latest}")).stdout
 }
 
 /// What follows `label` in each line that has it.
 fn after<'a>(dump: &'a str, label: &str) -> Vec<&'a str> {
-    dump.lines().filter_map(|line| Some(line.split_once(label)?.1)).collect()
+    dump.lines()
+        .filter_map(|line| Some(line.split_once(label)?.1))
+        .collect()
 }
 
 fn kafkas_dump(path: &str) -> &'static str {
-    &RECORDING.dumps.iter().find(|dump| dump.args.last().unwrap() == path).unwrap().stdout
+    &RECORDING
+        .dumps
+        .iter()
+        .find(|dump| dump.args.last().unwrap() == path)
+        .unwrap()
+        .stdout
 }
 
 fn refusal(disk: MemoryDisk, more: &[(&str, &str)]) -> String {
-    let files = |disk: &MemoryDisk| disk.files().map(|(path, bytes)| (path.to_owned(), bytes)).collect::<Vec<_>>();
+    let files = |disk: &MemoryDisk| {
+        disk.files()
+            .map(|(path, bytes)| (path.to_owned(), bytes))
+            .collect::<Vec<_>>()
+    };
     let before = files(&disk);
     let shell = Shell::start_on(quickstart(more), disk, 1);
     assert!(files(shell.server.disk()) == before, "the directory was changed");
@@ -77,13 +96,22 @@ fn with_metadata_of(recording: &str) -> MemoryDisk {
 fn groups_transactions_and_compacted_topics_are_loaded() {
     let shell = start(disk("used/"), &[]);
     let offsets = |id: &str| {
-        let group = shell.server.groups().into_iter().find(|group| group.group_id == id).unwrap();
+        let group = shell
+            .server
+            .groups()
+            .into_iter()
+            .find(|group| group.group_id == id)
+            .unwrap();
         group.offsets.iter().map(|(_, offset)| *offset).collect::<Vec<_>>()
     };
     // The offsets and states in Kafka's dumps of the two internal topics.
     assert_eq!([offsets("classic"), offsets("consumer"), offsets("in-transaction")], [[4], [4], [1]]);
-    let mut states: Vec<_> =
-        shell.server.transactions().into_iter().map(|id| (id.transactional_id, id.state)).collect();
+    let mut states: Vec<_> = shell
+        .server
+        .transactions()
+        .into_iter()
+        .map(|id| (id.transactional_id, id.state))
+        .collect();
     states.sort();
     assert_eq!(states, [("open".to_owned(), "Ongoing"), ("writer".to_owned(), "CompleteAbort")]);
     let orders = shell.server.partition_transactions("orders", 0).unwrap();
@@ -128,10 +156,17 @@ fn our_snapshots_keep_the_voters_of_a_standalone_format() {
 fn a_new_cluster_begins_with_the_records_that_kafka_formatted_it_with() {
     let segment = format!("{METADATA}/00000000000000000000.log");
     let ours = dump_log(&mut start(disk("formatted/"), &[]).kill(), &format!("--cluster-metadata-decoder {segment}"));
-    let kafkas = RECORDING.dumps.iter().rfind(|dump| dump.args.last() == Some(&format!("used/{segment}"))).unwrap();
+    let kafkas = RECORDING
+        .dumps
+        .iter()
+        .rfind(|dump| dump.args.last() == Some(&format!("used/{segment}")))
+        .unwrap();
     let first_transaction = |dump: &str| -> Vec<String> {
         let records = after(dump, "payload: ").into_iter();
-        records.take_while(|record| !record.contains("END_TRANSACTION_RECORD")).map(str::to_owned).collect()
+        records
+            .take_while(|record| !record.contains("END_TRANSACTION_RECORD"))
+            .map(str::to_owned)
+            .collect()
     };
     assert_eq!(first_transaction(&ours.stdout), first_transaction(&kafkas.stdout));
     assert_eq!(after(&ours.stdout, "USER_SCRAM_CREDENTIAL_RECORD").len(), 1);
@@ -162,7 +197,8 @@ fn a_node_stops_when_an_acl_is_committed() {
     });
     let mut disk = disk("formatted/");
     let bootstrap = read_file(&mut disk, "bootstrap.checkpoint").unwrap();
-    disk.replace("bootstrap.checkpoint", &[acls.unwrap().into_bytes(), bootstrap].concat()).unwrap();
+    disk.replace("bootstrap.checkpoint", &[acls.unwrap().into_bytes(), bootstrap].concat())
+        .unwrap();
     let shell = Shell::start_on(quickstart(&[]), disk, 1);
     assert!(!shell.listening);
     assert!(

@@ -135,7 +135,8 @@ fn a_node_loads_its_latest_metadata_snapshot_and_replays_the_rest_of_the_log() {
     let snapshots: Vec<&String> = names.iter().filter(|name| name.ends_with(".checkpoint")).collect();
     assert!(!snapshots.is_empty(), "{names:?}");
     // Only the latest snapshot and the log after it are needed.
-    disk.remove(&format!("__cluster_metadata-0/{}", snapshots[0])).expect("removed");
+    disk.remove(&format!("__cluster_metadata-0/{}", snapshots[0]))
+        .expect("removed");
     let mut shell = Shell::start_on(often(), disk, 2);
     assert!(shell.listening, "{:?}", shell.exit);
     assert_eq!(shell.server.state().topics[0].name, "orders");
@@ -154,7 +155,12 @@ fn a_clean_shutdown_writes_the_marker_file_and_the_checkpoints() {
     assert!(shell.closed.contains(&conn));
     let mut disk = shell.kill();
     let text = |disk: &mut MemoryDisk, path: &str| {
-        String::from_utf8(read_file(disk, path).unwrap_or_else(|error| panic!("{error:?}")).to_vec()).expect("text")
+        String::from_utf8(
+            read_file(disk, path)
+                .unwrap_or_else(|error| panic!("{error:?}"))
+                .to_vec(),
+        )
+        .expect("text")
     };
     assert!(text(&mut disk, ".kafka_cleanshutdown").starts_with("{\"version\":0,\"brokerEpoch\":"));
     assert_eq!(text(&mut disk, "recovery-point-offset-checkpoint"), "0\n1\norders 0 1\n");
@@ -195,7 +201,10 @@ fn an_append_completes_a_delayed_fetch_and_the_response_records_both_causes() {
     let (_, body) = decode_response::<FetchResponse>(&reply, 12).expect("a Fetch response");
     assert_eq!(body.responses[0].partitions[0].high_watermark, 1);
     assert!(!shell.paused.contains(&reader));
-    let mut sends = shell.effects.iter().filter(|effect| matches!(effect.kind, EffectKind::Send { .. }));
+    let mut sends = shell
+        .effects
+        .iter()
+        .filter(|effect| matches!(effect.kind, EffectKind::Send { .. }));
     let last = sends.next_back().expect("a response");
     assert_eq!(last.because.earlier.len(), 1, "the fetch is the only cause besides the append: {last:?}");
 }
@@ -333,7 +342,11 @@ fn every_listed_behaviour_difference_is_demonstrated() {
             let (client_software_name, client_software_version) = ("test".to_string(), "1".to_string());
             let request = ApiVersionsRequest { client_software_name, client_software_version, ..Default::default() };
             let response: ApiVersionsResponse = Shell::start(config(&[])).request(4, &request);
-            let names: Vec<_> = response.finalized_features.iter().map(|feature| feature.name.as_str()).collect();
+            let names: Vec<_> = response
+                .finalized_features
+                .iter()
+                .map(|feature| feature.name.as_str())
+                .collect();
             names
                 == [
                     "eligible.leader.replicas.version",
@@ -346,7 +359,8 @@ fn every_listed_behaviour_difference_is_demonstrated() {
         ("other directories in log.dirs are left alone", || {
             let mine = ["to-delete/a", "photos-2024/a"];
             let mut disk = Shell::start(config(&[])).kill();
-            mine.iter().for_each(|path| disk.replace(path, b"mine").expect("created"));
+            mine.iter()
+                .for_each(|path| disk.replace(path, b"mine").expect("created"));
             let mut shell = Shell::start_on(config(&[]), disk, 2);
             shell.wait(Duration::from_ms(60_001));
             shell.listening && mine.iter().all(|path| shell.server.disk().exists(path))
@@ -374,7 +388,9 @@ fn every_listed_behaviour_difference_is_demonstrated() {
             let reply = shell.next_frame(conn).expect("a response");
             let (_, body) = decode_response::<DescribeConfigsResponse>(&reply, 4).expect("valid");
             let described = body.results.iter().flat_map(|result| &result.configs);
-            described.map(|config| (config.name.as_str(), config.documentation.is_none())).eq([("node.id", true)])
+            described
+                .map(|config| (config.name.as_str(), config.documentation.is_none()))
+                .eq([("node.id", true)])
         }),
         ("a leader that is re-elected without seeing the leader in between resets its followers' positions", || {
             (0..5).all(|seed| run_scripted("elected-again-unawares", seed, None) == Ok(()))
@@ -398,7 +414,10 @@ fn every_listed_behaviour_difference_is_demonstrated() {
                     disk.replace(path, &metadata).expect("written");
                 }
                 let shell = Shell::start_on(two(), disk, 2);
-                shell.server.partition_ends("orders", 0).is_some_and(|ends| ends.log_end_offset == 1)
+                shell
+                    .server
+                    .partition_ends("orders", 0)
+                    .is_some_and(|ends| ends.log_end_offset == 1)
             })
         }),
         ("the connection is closed if no controller accepts a request within a minute", || {
@@ -416,7 +435,10 @@ fn every_listed_behaviour_difference_is_demonstrated() {
                 let mut disk = shell.kill();
                 disk.open("orders-0/00000000000000000005.log", true).expect("created");
                 let shell = Shell::start_on(config(&[("log.cleanup.policy", policy)]), disk, 2);
-                shell.server.partition_ends("orders", 0).is_some_and(|ends| ends.log_end_offset == log_end)
+                shell
+                    .server
+                    .partition_ends("orders", 0)
+                    .is_some_and(|ends| ends.log_end_offset == log_end)
             })
         }),
         ("reading offsets and describing groups waits for replication", groups::a_read_waits_for_replication),

@@ -66,7 +66,11 @@ fn describe(shell: &mut Shell) -> Vec<DescribeLogDirsResult> {
 /// The partitions in a directory, as `topic-index`.
 fn hosted(log_dir: &DescribeLogDirsResult) -> Vec<String> {
     let of = |topic: &steplog::wire::messages::administration::log_dirs::DescribeLogDirsTopic| {
-        topic.partitions.iter().map(|one| format!("{}-{}", topic.name, one.partition_index)).collect::<Vec<_>>()
+        topic
+            .partitions
+            .iter()
+            .map(|one| format!("{}-{}", topic.name, one.partition_index))
+            .collect::<Vec<_>>()
     };
     log_dir.topics.iter().flat_map(of).collect()
 }
@@ -100,7 +104,11 @@ fn partitions_are_spread_over_the_directories_and_found_after_a_restart() {
     let ids: std::collections::BTreeSet<String> = ["", "/two/", "/three/"]
         .map(|prefix| text_of(&mut disk, &format!("{prefix}meta.properties")))
         .iter()
-        .filter_map(|text| text.lines().find(|line| line.starts_with("directory.id=")).map(str::to_string))
+        .filter_map(|text| {
+            text.lines()
+                .find(|line| line.starts_with("directory.id="))
+                .map(str::to_string)
+        })
         .collect();
     assert_eq!(ids.len(), 3, "{ids:?}");
     assert_eq!(text_of(&mut disk, "/two/recovery-point-offset-checkpoint"), "0\n2\na 1 0\nb 0 1\n");
@@ -115,11 +123,19 @@ fn partitions_are_spread_over_the_directories_and_found_after_a_restart() {
 fn the_other_directories_keep_serving_when_one_fails() {
     let mut shell = Shell::start(three());
     create(&mut shell, "a", 3);
-    assert_eq!((0..3).map(|index| produce(&mut shell, "a", index)).collect::<Vec<_>>(), [ErrorCode::NONE; 3]);
+    assert_eq!(
+        (0..3)
+            .map(|index| produce(&mut shell, "a", index))
+            .collect::<Vec<_>>(),
+        [ErrorCode::NONE; 3]
+    );
     shell.server.disk_mut().fail("/two");
     assert_eq!(produce(&mut shell, "a", 1), ErrorCode::KAFKA_STORAGE_ERROR);
     assert!(
-        shell.notes.iter().any(|note| matches!(note, Note::LogDirFailed { log_dir, error }
+        shell
+            .notes
+            .iter()
+            .any(|note| matches!(note, Note::LogDirFailed { log_dir, error }
             if log_dir == "/two" && error.starts_with("/two/a-1/"))),
         "the note names the directory and the error"
     );
@@ -129,9 +145,16 @@ fn the_other_directories_keep_serving_when_one_fails() {
         assert!(fetch(&mut shell, "a", index).is_ok());
     }
     let state = shell.server.state();
-    let leaders: Vec<i32> = state.topics[0].partitions.iter().map(|partition| partition.leader).collect();
+    let leaders: Vec<i32> = state.topics[0]
+        .partitions
+        .iter()
+        .map(|partition| partition.leader)
+        .collect();
     assert_eq!(leaders, [1, -1, 1], "the controller was notified");
-    let errors: Vec<i16> = describe(&mut shell).iter().map(|log_dir| log_dir.error_code).collect();
+    let errors: Vec<i16> = describe(&mut shell)
+        .iter()
+        .map(|log_dir| log_dir.error_code)
+        .collect();
     assert_eq!(errors, [0, ErrorCode::KAFKA_STORAGE_ERROR.0, 0]);
     // New partitions are placed in the healthy directories.
     create(&mut shell, "b", 2);
@@ -179,7 +202,9 @@ fn the_broker_exits_when_the_metadata_directory_or_the_last_log_directory_fails(
         for directory in failing {
             assert_eq!(shell.exit, None);
             shell.server.disk_mut().fail(directory);
-            (0..3).filter(|index| shell.exit.is_none() && produce(&mut shell, "a", *index) == ErrorCode::NONE).count();
+            (0..3)
+                .filter(|index| shell.exit.is_none() && produce(&mut shell, "a", *index) == ErrorCode::NONE)
+                .count();
         }
         match shell.exit {
             Some((1, ExitReason::StorageFailed(text))) => text,
@@ -203,7 +228,9 @@ fn a_directory_that_fails_at_startup_is_offline() {
     let mut shell = Shell::start_on(three(), disk, 2);
     assert!(shell.listening, "{:?}", shell.exit);
     assert_eq!(
-        (0..3).map(|index| produce(&mut shell, "a", index)).collect::<Vec<_>>(),
+        (0..3)
+            .map(|index| produce(&mut shell, "a", index))
+            .collect::<Vec<_>>(),
         [ErrorCode::NONE, ErrorCode::NONE, ErrorCode::KAFKA_STORAGE_ERROR]
     );
 }
@@ -226,7 +253,8 @@ fn a_foreign_or_unformatted_directory_is_rejected_with_advice() {
     assert!(text.starts_with("/two: there is no meta.properties, yet /one has one."), "{text}");
     let meta = text_of(&mut disk, "meta.properties");
     let without_id: Vec<&str> = meta.lines().filter(|line| !line.contains("directory.id")).collect();
-    disk.replace("/two/meta.properties", without_id.join("\n").as_bytes()).expect("written");
+    disk.replace("/two/meta.properties", without_id.join("\n").as_bytes())
+        .expect("written");
     assert!(Shell::start_on(three(), disk, 2).listening, "the suggested fix works");
     // Another node's, another cluster's, a copy, and the metadata log in the wrong place.
     for (from, to, expected) in [
@@ -236,12 +264,14 @@ fn a_foreign_or_unformatted_directory_is_rejected_with_advice() {
     ] {
         let mut disk = formatted();
         let foreign = text_of(&mut disk, "meta.properties").replace(from, to);
-        disk.replace("/two/meta.properties", foreign.as_bytes()).expect("written");
+        disk.replace("/two/meta.properties", foreign.as_bytes())
+            .expect("written");
         let text = refused(disk, three());
         assert!(text.starts_with(expected), "{text}");
     }
     let mut disk = formatted();
-    disk.open("/three/__cluster_metadata-0/00000000000000000000.log", true).expect("created");
+    disk.open("/three/__cluster_metadata-0/00000000000000000000.log", true)
+        .expect("created");
     let text = refused(disk, three());
     assert!(text.starts_with("/three: the metadata log lies here, not in /one."), "{text}");
 }
@@ -267,7 +297,10 @@ fn a_cordoned_directory_gets_no_new_log_and_a_fully_cordoned_broker_gets_no_repl
     let mut shell = cordoned("/one");
     create(&mut shell, "a", 2);
     assert_eq!(alter(&mut shell, "/one", "a", 0), ErrorCode::INVALID_REPLICA_ASSIGNMENT);
-    let dirs: Vec<_> = describe(&mut shell).iter().map(|dir| (dir.is_cordoned, hosted(dir).len())).collect();
+    let dirs: Vec<_> = describe(&mut shell)
+        .iter()
+        .map(|dir| (dir.is_cordoned, hosted(dir).len()))
+        .collect();
     assert_eq!(dirs, [(true, 0), (false, 2)]);
     let mut shell = cordoned("*");
     create(&mut shell, "a", 1);

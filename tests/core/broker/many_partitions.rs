@@ -25,7 +25,11 @@ fn create(shell: &mut Shell<impl Disk>, topics: &[(&str, i32)]) -> Vec<(ErrorCod
     };
     let request = CreateTopicsRequest { topics: topics.iter().map(topic).collect(), ..Default::default() };
     let response: CreateTopicsResponse = shell.request(7, &request);
-    response.topics.into_iter().map(|topic| (ErrorCode(topic.error_code), topic.error_message)).collect()
+    response
+        .topics
+        .into_iter()
+        .map(|topic| (ErrorCode(topic.error_code), topic.error_message))
+        .collect()
 }
 
 fn delete(shell: &mut Shell<impl Disk>, name: &str) {
@@ -46,7 +50,12 @@ fn produce(shell: &mut Shell<impl Disk>, topic: &str, partitions: i32) {
     let partition_data = (0..partitions).map(data).collect();
     let topic_data = vec![TopicProduceData { name: topic.to_string(), partition_data, ..Default::default() }];
     let response: ProduceResponse = shell.request(11, &ProduceRequest { acks: 1, topic_data, ..Default::default() });
-    assert!(response.responses[0].partition_responses.iter().all(|partition| partition.error_code == 0));
+    assert!(
+        response.responses[0]
+            .partition_responses
+            .iter()
+            .all(|partition| partition.error_code == 0)
+    );
 }
 
 fn start_deferring() -> Shell<DeferringDisk> {
@@ -63,7 +72,15 @@ fn creation_checkpoints_and_deletion_never_wait_for_the_disk_and_shutdown_waits_
     shell.wait(Duration::from_ms(61_000));
     delete(&mut shell, "gone");
     shell.wait(Duration::from_ms(61_000));
-    assert!(shell.server.disk().list("").unwrap().iter().all(|name| !name.starts_with("gone")));
+    assert!(
+        shell
+            .server
+            .disk()
+            .list("")
+            .unwrap()
+            .iter()
+            .all(|name| !name.starts_with("gone"))
+    );
     assert_eq!(shell.server.disk().blocking_calls, 0);
     shell.shut_down();
     // Then three checkpoints and the marker of a clean shutdown.
@@ -89,7 +106,14 @@ fn a_restart_waits_for_the_disk_equally_often_with_few_and_with_many_partitions(
 fn deleting_topics_one_by_one_does_not_rewrite_the_checkpoints_each_time() {
     let mut shell = start_deferring();
     let names: Vec<String> = (0..40).map(|number| format!("small{number}")).collect();
-    create(&mut shell, &names.iter().map(|name| (&**name, 1)).chain([("large", 1300)]).collect::<Vec<_>>());
+    create(
+        &mut shell,
+        &names
+            .iter()
+            .map(|name| (&**name, 1))
+            .chain([("large", 1300)])
+            .collect::<Vec<_>>(),
+    );
     produce(&mut shell, "large", 1);
     shell.wait(Duration::from_ms(61_000));
     let one_write = std::mem::take(&mut shell.server.disk_mut().checkpoint_bytes);
@@ -128,11 +152,16 @@ fn recovery_corrects_a_leader_epoch_checkpoint_that_lagged() {
     // It led epoch 7 without records, and then replicates records of earlier epochs.
     log.assign_leader_epoch(&mut disk, 7).unwrap();
     disk.flush_directory("t-0").unwrap();
-    [5, 5, 8].into_iter().for_each(|epoch| append(&mut log, &mut disk, epoch));
+    [5, 5, 8]
+        .into_iter()
+        .for_each(|epoch| append(&mut log, &mut disk, epoch));
     let mut disk = disk.after_kill();
     assert_eq!(read_file(&mut disk, "t-0/leader-epoch-checkpoint").unwrap(), "0\n2\n1 0\n7 1\n");
     let options = OpenOptions { clean_shutdown: false, recovery_point: 1, log_start_offset: 0, now_ms: WALL_MS };
-    let (recovered, _) = Log::open(&mut disk, "t-0", LogConfig::default(), options).unwrap().run(&mut disk).unwrap();
+    let (recovered, _) = Log::open(&mut disk, "t-0", LogConfig::default(), options)
+        .unwrap()
+        .run(&mut disk)
+        .unwrap();
     assert_eq!(recovered.leader_epochs().entries(), log.leader_epochs().entries());
 }
 
@@ -145,7 +174,14 @@ fn a_log_whose_topic_id_was_lost_in_a_power_cut_becomes_a_stray() {
         let mut disk = shell.kill();
         disk.replace("orders-0/partition.metadata", blank).unwrap();
         let shell = Shell::start_on(config(&[]), disk, 2);
-        assert_eq!(shell.notes.iter().filter(|note| matches!(note, Note::StrayLog { .. })).count(), 1);
+        assert_eq!(
+            shell
+                .notes
+                .iter()
+                .filter(|note| matches!(note, Note::StrayLog { .. }))
+                .count(),
+            1
+        );
         assert_eq!(shell.server.partition_ends("orders", 0).unwrap().log_end_offset, 0);
     }
 }
@@ -157,11 +193,21 @@ fn a_restart_loads_and_recreates_many_logs_in_slices() {
     let mut disk: MemoryDisk = shell.kill();
     (0..400).for_each(|index| disk.remove(&format!("lost-{index}")).unwrap());
     let shell = Shell::start_on(config(&[]), disk, 2);
-    let slices: Vec<_> = shell.effects.split(|effect| matches!(effect.kind, EffectKind::Slice(_))).collect();
+    let slices: Vec<_> = shell
+        .effects
+        .split(|effect| matches!(effect.kind, EffectKind::Slice(_)))
+        .collect();
     let is_loaded = |kind: &EffectKind| matches!(kind, EffectKind::Note(Note::LogLoaded { .. }));
-    assert_eq!(slices.iter().position(|slice| slice.iter().any(|effect| is_loaded(&effect.kind))), Some(600 / 256));
+    assert_eq!(
+        slices
+            .iter()
+            .position(|slice| slice.iter().any(|effect| is_loaded(&effect.kind))),
+        Some(600 / 256)
+    );
     let is_created = |kind: &EffectKind| matches!(kind, EffectKind::Note(Note::LogCreated { .. }));
-    let created = slices.iter().map(|slice| slice.iter().filter(|effect| is_created(&effect.kind)).count());
+    let created = slices
+        .iter()
+        .map(|slice| slice.iter().filter(|effect| is_created(&effect.kind)).count());
     assert_eq!((created.clone().sum(), created.max()), (400, Some(256)));
 }
 
@@ -172,9 +218,15 @@ fn flushes_of_many_partitions_are_started_a_limited_number_at_a_time() {
     produce(&mut shell, "many", 200);
     shell.effects.clear();
     shell.wait(Duration::from_ms(200));
-    let flushes: Vec<_> =
-        shell.effects.iter().filter(|effect| matches!(effect.kind, EffectKind::Flush { .. })).collect();
-    let at_once = flushes.iter().filter(|effect| effect.because.now == flushes[0].because.now).count();
+    let flushes: Vec<_> = shell
+        .effects
+        .iter()
+        .filter(|effect| matches!(effect.kind, EffectKind::Flush { .. }))
+        .collect();
+    let at_once = flushes
+        .iter()
+        .filter(|effect| effect.because.now == flushes[0].because.now)
+        .count();
     assert_eq!((flushes.len(), at_once), (3 * 200, 256));
 }
 
@@ -184,7 +236,13 @@ fn partitions_beyond_the_limit_of_a_broker_are_refused_until_others_are_deleted(
     let results = create(&mut shell, &[("a", 6), ("b", 5), ("c", 4)]);
     let codes: Vec<_> = results.iter().map(|(code, _)| *code).collect();
     assert_eq!(codes, [ErrorCode::NONE, ErrorCode::POLICY_VIOLATION, ErrorCode::NONE]);
-    assert!(results[1].1.as_ref().unwrap().starts_with("Broker 1 would have 11 partitions, but the limit is 10."));
+    assert!(
+        results[1]
+            .1
+            .as_ref()
+            .unwrap()
+            .starts_with("Broker 1 would have 11 partitions, but the limit is 10.")
+    );
     let grow = |shell: &mut Shell| {
         let topics =
             vec![CreatePartitionsTopic { name: "c".into(), count: 10, assignments: None, ..Default::default() }];
@@ -203,7 +261,11 @@ fn a_topic_whose_directory_exists_in_another_case_stays_offline() {
     shell.server.disk_mut().ignores_case = true;
     create(&mut shell, &[("Orders", 1)]);
     create(&mut shell, &[("orders", 1)]);
-    assert!(shell.notes.contains(&Note::LogNameTaken { directory: "orders-0".to_owned() }));
+    assert!(
+        shell
+            .notes
+            .contains(&Note::LogNameTaken { directory: "orders-0".to_owned() })
+    );
     assert!(!shell.notes.iter().any(|note| matches!(note, Note::StrayLog { .. })));
     produce(&mut shell, "Orders", 1);
     delete(&mut shell, "orders");

@@ -192,11 +192,13 @@ impl Case<'_> {
         });
         // Round robin over the brokers from 1 to this one.
         let brokers = (1..=self.shell().server.config().node_id).cycle();
-        let assignments = (0..partitions).zip(brokers).map(|(partition_index, broker)| CreatableReplicaAssignment {
-            partition_index,
-            broker_ids: vec![broker],
-            ..Default::default()
-        });
+        let assignments = (0..partitions)
+            .zip(brokers)
+            .map(|(partition_index, broker)| CreatableReplicaAssignment {
+                partition_index,
+                broker_ids: vec![broker],
+                ..Default::default()
+            });
         let topic = CreatableTopic {
             name: name.to_string(),
             num_partitions: -1,
@@ -284,7 +286,11 @@ impl Case<'_> {
         partitions: Vec<(i32, Option<Vec<u8>>)>,
         timeout_ms: i32,
     ) {
-        for records in partitions.iter().filter_map(|(_, records)| records.as_ref()).filter(|r| r.len() >= 61) {
+        for records in partitions
+            .iter()
+            .filter_map(|(_, records)| records.as_ref())
+            .filter(|r| r.len() >= 61)
+        {
             let timestamp = i64::from_be_bytes(records[35..43].try_into().expect("8 bytes"));
             if timestamp > 0 && !self.sent.iter().any(|(_, sent)| *sent == timestamp) {
                 self.sent.push((self.next_step, timestamp));
@@ -346,7 +352,8 @@ impl Case<'_> {
         if expected["log_end_offset_after"].is_null() {
             ours["log_end_offset_after"] = Value::Null;
         }
-        self.differences.compare(&format!("{}: {what}", self.name), &kafka, &ours);
+        self.differences
+            .compare(&format!("{}: {what}", self.name), &kafka, &ours);
         self.next_step += 1;
     }
 
@@ -355,7 +362,8 @@ impl Case<'_> {
         assert_eq!(self.steps[self.next_step]["request"], what);
         let end = self.log_end_offset();
         let kafka = self.steps[self.next_step]["log_end_offset_after"].clone();
-        self.differences.compare(&format!("{}: {what}", self.name), &kafka, &end);
+        self.differences
+            .compare(&format!("{}: {what}", self.name), &kafka, &end);
         self.next_step += 1;
     }
 
@@ -400,10 +408,15 @@ impl Case<'_> {
             assert_eq!(node.port, i32::from(OTHER_PORT));
             json!({"node_id": node.node_id, "host": node.host, "port": "{port}"})
         });
-        let recorded = self.steps[self.next_step]["node_endpoints"].as_array().cloned().unwrap_or_default();
+        let recorded = self.steps[self.next_step]["node_endpoints"]
+            .as_array()
+            .cloned()
+            .unwrap_or_default();
         assert_eq!(endpoints.collect::<Vec<Value>>(), recorded, "{}, step {}", self.name, self.next_step);
         let partitions = response.responses.iter().flat_map(|topic| &topic.partition_responses);
-        let mut described: Vec<Value> = partitions.map(|partition| self.described_partition(partition)).collect();
+        let mut described: Vec<Value> = partitions
+            .map(|partition| self.described_partition(partition))
+            .collect();
         match described.as_mut_slice() {
             [only] => {
                 only.as_object_mut().expect("an object").remove("partition");
@@ -424,7 +437,10 @@ impl Case<'_> {
             "log_start_offset": partition.log_start_offset,
         });
         let errors = partition.record_errors.iter().map(|error| {
-            let message = error.batch_index_error_message.as_ref().map(|text| self.normalize(text));
+            let message = error
+                .batch_index_error_message
+                .as_ref()
+                .map(|text| self.normalize(text));
             json!({"batch_index": error.batch_index, "message": message})
         });
         described["record_errors"] = errors.collect();
@@ -512,7 +528,12 @@ struct Run {
 
 impl Run {
     fn case(&mut self, name: &str, body: impl FnOnce(&mut Case<'_>)) {
-        let recorded = self.recorded.iter().find(|case| case["case"] == name).expect("a recorded case").clone();
+        let recorded = self
+            .recorded
+            .iter()
+            .find(|case| case["case"] == name)
+            .expect("a recorded case")
+            .clone();
         let shell = self.shell.as_mut().expect("running");
         let conn = shell.connect();
         let mut case = Case {
@@ -531,8 +552,10 @@ impl Run {
             append_times: Vec::new(),
         };
         let configs = recorded["topic_config"].as_object().cloned().unwrap_or_default();
-        let configs: Vec<(&str, &str)> =
-            configs.iter().map(|(key, value)| (key.as_str(), value.as_str().expect("text"))).collect();
+        let configs: Vec<(&str, &str)> = configs
+            .iter()
+            .map(|(key, value)| (key.as_str(), value.as_str().expect("text")))
+            .collect();
         let partitions = recorded["partitions"].as_i64().unwrap_or(1) as i32;
         let topic = case.topic.clone();
         case.topic_id = case.create_topic(&topic, partitions, &configs);
@@ -746,7 +769,10 @@ fn requests_and_acks(run: &mut Run) {
         let own = (c.topic.clone(), c.topic_id);
         c.multi("no topics at all", 11, -1, None, own.clone(), Vec::new(), 3000);
         let both = |c: &mut Case<'_>, what: &str, parts: [(i32, Vec<u8>); 2]| {
-            let parts = parts.into_iter().map(|(index, records)| (index, Some(records))).collect();
+            let parts = parts
+                .into_iter()
+                .map(|(index, records)| (index, Some(records)))
+                .collect();
             c.multi(what, 11, -1, None, own.clone(), parts, 3000);
         };
         let parts = [(0, c.bytes(&b().n(1))), (1, c.bytes(&b().n(2)))];
@@ -756,7 +782,9 @@ fn requests_and_acks(run: &mut Run) {
         let two = [c.bytes(&b().n(1)), c.bytes(&b().n(1))].concat();
         let parts = [(0, two), (1, c.bytes(&b().n(1)))];
         both(c, "partition 0 two batches, partition 1 good", parts);
-        let second = b().record(Some("b"), Some("second"), 0).record(Some("b"), Some("third"), 0);
+        let second = b()
+            .record(Some("b"), Some("second"), 0)
+            .record(Some("b"), Some("third"), 0);
         let parts = [(0, c.bytes(&b().record(Some("a"), Some("first"), 0))), (0, c.bytes(&second))];
         both(c, "partition 0 twice in one request", parts);
         let parts = [(0, c.bytes(&b().n(1))), (7, c.bytes(&b().n(1)))];
@@ -872,7 +900,8 @@ fn of_size(size: usize) -> RawBatch {
 fn records_and_times(run: &mut Run) {
     run.case("counts", |c| {
         let counts = |records: usize, count: Option<i32>, last: Option<i32>| {
-            b().n(records).with(|b| (b.count, b.last_offset_delta) = (count, last))
+            b().n(records)
+                .with(|b| (b.count, b.last_offset_delta) = (count, last))
         };
         c.send("2 records, count 3, lastOffsetDelta 1", counts(2, Some(3), None));
         c.send("2 records, count 3, lastOffsetDelta 2", counts(2, Some(3), Some(2)));
@@ -905,7 +934,9 @@ fn records_and_times(run: &mut Run) {
         c.send("CreateTime 1", at(1));
         c.send("CreateTime -1", at(-1));
         let deltas = [0, 4_000_000, 5_000_000, 6_000_000, 7_000_000];
-        let five = deltas.iter().fold(b(), |batch, delta| batch.record(Some("a"), Some("b"), *delta));
+        let five = deltas
+            .iter()
+            .fold(b(), |batch, delta| batch.record(Some("a"), Some("b"), *delta));
         c.send("5 records, the last 4 too far ahead", five.with(|b| b.first_timestamp = Some(now)));
         let max = |max: i64| at(now).with(|b| b.max_timestamp = Some(max));
         c.send("maxTimestamp 150 min ahead, record now", max(now + 9_000_000));
@@ -996,7 +1027,8 @@ fn transactions(run: &mut Run) {
             "same_pid": next_id == producer_id,
             "log_end_offset_after": c.log_end_offset(),
         });
-        c.differences.compare("transactional: InitProducerId again", &c.steps[c.next_step], &fenced);
+        c.differences
+            .compare("transactional: InitProducerId again", &c.steps[c.next_step], &fenced);
         c.next_step += 1;
         c.transactional("v12, old epoch, seq 2", 12, id, batch(2));
         c.transactional("v11, old epoch, seq 2", 11, id, batch(2));
@@ -1038,7 +1070,9 @@ fn second_broker(run: &mut Run) {
     run.shell = Some(shell);
     run.case("not-leader", |c| {
         // Only broker 1 could report the log end offset.
-        c.steps.iter_mut().for_each(|step| step["log_end_offset_after"] = Value::Null);
+        c.steps
+            .iter_mut()
+            .for_each(|step| step["log_end_offset_after"] = Value::Null);
         for version in [9, 10, 11, 13] {
             let what = format!("version {version} to broker 2; leader of partition 0 is broker 1");
             c.step_batch(&what, version, -1, 0, b().n(1));

@@ -52,7 +52,12 @@ fn heartbeat(shell: &mut Shell, member_epoch: i32) -> ShareGroupHeartbeatRespons
 fn assigned(shell: &mut Shell) -> Option<Uuid> {
     heartbeat(shell, 0);
     wait(shell, 2);
-    heartbeat(shell, 0).assignment.unwrap().topic_partitions.pop().map(|topic| topic.topic_id)
+    heartbeat(shell, 0)
+        .assignment
+        .unwrap()
+        .topic_partitions
+        .pop()
+        .map(|topic| topic.topic_id)
 }
 
 fn alter(shell: &mut Shell, start_offset: i64) -> ErrorCode {
@@ -66,7 +71,12 @@ fn alter(shell: &mut Shell, start_offset: i64) -> ErrorCode {
 fn read(shell: &mut Shell, topic_id: Uuid) -> PartitionState {
     let topics = vec![ReadStateData { topic_id, partitions: vec![ReadPartition::default()], ..Default::default() }];
     let request = ReadShareGroupStateRequest { group_id: ID.into(), topics, ..Default::default() };
-    shell.request::<ReadShareGroupStateResponse>(0, &request).results.remove(0).partitions.remove(0)
+    shell
+        .request::<ReadShareGroupStateResponse>(0, &request)
+        .results
+        .remove(0)
+        .partitions
+        .remove(0)
 }
 
 fn delete_group(shell: &mut Shell) -> ErrorCode {
@@ -173,7 +183,14 @@ fn a_late_duplicate_of_the_initialization_keeps_the_state_but_an_administrator_c
     let partitions = vec![InitializePartition { state_epoch, start_offset: -1, ..Default::default() }];
     let topics = vec![InitializeStateData { topic_id, partitions, ..Default::default() }];
     let request = InitializeShareGroupStateRequest { group_id: ID.into(), topics, ..Default::default() };
-    assert_eq!(shell.request::<InitializeShareGroupStateResponse>(0, &request).results[0].partitions[0].error_code, 0);
+    assert_eq!(
+        shell
+            .request::<InitializeShareGroupStateResponse>(0, &request)
+            .results[0]
+            .partitions[0]
+            .error_code,
+        0
+    );
     assert_eq!(read(&mut shell, topic_id).start_offset, 7);
     alter(&mut shell, -1);
     assert_eq!(read(&mut shell, topic_id).start_offset, -1);
@@ -189,7 +206,9 @@ fn extreme_and_inverted_ranges_are_combined() {
         delivery_count,
         ..Default::default()
     };
-    let state_batches = [(i64::MAX, i64::MAX, 2), (i64::MAX, i64::MIN, 3), (i64::MIN, i64::MAX, 1)].map(batch).into();
+    let state_batches = [(i64::MAX, i64::MAX, 2), (i64::MAX, i64::MIN, 3), (i64::MIN, i64::MAX, 1)]
+        .map(batch)
+        .into();
     let partitions = vec![WritePartition { state_epoch: -1, state_batches, ..Default::default() }];
     let topics = vec![WriteStateData { topic_id, partitions, ..Default::default() }];
     let _: WriteShareGroupStateResponse =

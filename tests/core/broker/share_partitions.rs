@@ -81,7 +81,11 @@ impl Queue {
         };
         let mut response: ShareFetchResponse = decode_response(&reply, 2).unwrap().1;
         assert_eq!(response.error_code, 0);
-        response.responses.pop().and_then(|mut topic| topic.partitions.pop()).unwrap_or_default()
+        response
+            .responses
+            .pop()
+            .and_then(|mut topic| topic.partitions.pop())
+            .unwrap_or_default()
     }
 
     /// Each acquired offset with its delivery count.
@@ -127,7 +131,9 @@ fn random_fetch(queue: &mut Queue, rng: &mut Rng, member: usize, records: &mut [
         ..up_to(max_records)
     };
     let start = records.iter().take_while(|record| record.is_finished).count();
-    let next = records.iter().position(|record| !record.is_finished && record.holder.is_none());
+    let next = records
+        .iter()
+        .position(|record| !record.is_finished && record.holder.is_none());
     let acquired = queue.fetch(member, limits);
     if !acquired.is_empty() || next.is_some_and(|next| next < start + 100) {
         assert_eq!(acquired.first().map(|(offset, _)| *offset as usize), next);
@@ -143,14 +149,21 @@ fn random_fetch(queue: &mut Queue, rng: &mut Rng, member: usize, records: &mut [
 }
 
 fn random_acknowledgement(queue: &mut Queue, rng: &mut Rng, member: usize, records: &mut [Record]) {
-    let held: Vec<usize> = (0..records.len()).filter(|at| records[*at].holder == Some(member)).collect();
+    let held: Vec<usize> = (0..records.len())
+        .filter(|at| records[*at].holder == Some(member))
+        .collect();
     let Some(&first) = held.get(rng.below(held.len() as u64 + 1) as usize) else { return };
     let last = (first + rng.below(6) as usize).min(records.len() - 1);
-    let types: Vec<i8> = (first..=last).map(|_| [ACCEPT, RELEASE, RELEASE, REJECT][rng.below(4) as usize]).collect();
+    let types: Vec<i8> = (first..=last)
+        .map(|_| [ACCEPT, RELEASE, RELEASE, REJECT][rng.below(4) as usize])
+        .collect();
     let is_valid = (first..=last).all(|at| held.contains(&at));
     assert_eq!(queue.acknowledge(member, first as i64, last as i64, &types) == ErrorCode::NONE, is_valid);
     if is_valid {
-        records[first..].iter_mut().zip(types).for_each(|(record, kind)| record.acknowledge(kind));
+        records[first..]
+            .iter_mut()
+            .zip(types)
+            .for_each(|(record, kind)| record.acknowledge(kind));
     }
 }
 
@@ -172,7 +185,8 @@ fn random_requests_expiries_and_crashes_agree_with_a_model_of_single_records() {
                 queue.shell.wait(LOCK);
             }
             0 => {
-                held.filter(|record| record.holder == Some(member)).for_each(|record| record.acknowledge(RELEASE));
+                held.filter(|record| record.holder == Some(member))
+                    .for_each(|record| record.acknowledge(RELEASE));
                 if let Some((conn, _)) = queue.sessions[member].take() {
                     queue.shell.close(conn);
                 }
@@ -194,7 +208,12 @@ fn extreme_offsets_and_limits_change_nothing() {
     let mut queue = Queue::new();
     queue.produce(3);
     assert_eq!(queue.fetch(0, ShareFetchRequest { min_bytes: i32::MIN, ..up_to(i32::MIN) }), []);
-    assert_eq!(queue.fetch(0, ShareFetchRequest { batch_size: i32::MIN, ..up_to(i32::MAX) }).len(), 3);
+    assert_eq!(
+        queue
+            .fetch(0, ShareFetchRequest { batch_size: i32::MIN, ..up_to(i32::MAX) })
+            .len(),
+        3
+    );
     for first in [i64::MIN, -1, 0, i64::MAX - 1, i64::MAX] {
         for types in [&[][..], &[ACCEPT], &[ACCEPT, REJECT], &[i8::MIN]] {
             assert_eq!(queue.acknowledge(0, first, i64::MAX, types), ErrorCode::INVALID_REQUEST);
@@ -273,7 +292,13 @@ fn disabling_share_groups_drops_sessions_and_locks() {
             FeatureUpdateKey { feature: "share.version".into(), max_version_level, upgrade_type, ..Default::default() };
         let request = UpdateFeaturesRequest { feature_updates: vec![update], ..Default::default() };
         assert_eq!(queue.shell.request::<UpdateFeaturesResponse>(2, &request).error_code, 0);
-        assert_eq!(queue.shell.request::<ShareFetchResponse>(2, &fetch_request(queue.topic_id, 1)).error_code, error.0);
+        assert_eq!(
+            queue
+                .shell
+                .request::<ShareFetchResponse>(2, &fetch_request(queue.topic_id, 1))
+                .error_code,
+            error.0
+        );
     }
     assert_eq!(queue.fetch(1, up_to(1)), [(0, 1)]);
 }

@@ -38,7 +38,11 @@ fn share_group_responses_and_records_match_kafka() {
         if let Some(ms) = case["wait_ms"].as_u64() {
             shell.wait(Duration::from_ms(ms));
         } else if let Some(name) = case["disconnect"].as_str() {
-            replay.connections.remove(name).into_iter().for_each(|conn| shell.close(conn));
+            replay
+                .connections
+                .remove(name)
+                .into_iter()
+                .for_each(|conn| shell.close(conn));
         } else if case["restart"] == true {
             shell = Shell::start_on(config(&properties), shell.kill(), 2);
             // The controller registers the broker again once its old session has expired.
@@ -72,7 +76,10 @@ impl Replay {
         for (recorded, ours) in &self.topic_ids {
             replace(&mut request, &recorded.0, &ours.0);
         }
-        let conn = *self.connections.entry(text(&case["connection"]).into()).or_insert_with(|| shell.connect());
+        let conn = *self
+            .connections
+            .entry(text(&case["connection"]).into())
+            .or_insert_with(|| shell.connect());
         let seen = shell.exchange(conn, request, Duration::from_ms(40_000));
         shell.wait(Duration::from_ms(10));
         let Seen::Reply(frame) = seen else {
@@ -102,14 +109,19 @@ impl Replay {
                 records.extend(share_record(topic, record.key.expect("a key"), record.value));
             }
         }
-        records.into_iter().filter(|record| record["key"]["groupId"] == *group_id).collect()
+        records
+            .into_iter()
+            .filter(|record| record["key"]["groupId"] == *group_id)
+            .collect()
     }
 
     /// Also masks the topic ids, so that `differences.json` outlasts a new recording.
     fn normalize(&self, value: &Value) -> Value {
         let mut text = value.to_string();
         for (recorded, ours) in &self.topic_ids {
-            text = text.replace(&recorded.to_string(), "{id}").replace(&ours.to_string(), "{id}");
+            text = text
+                .replace(&recorded.to_string(), "{id}")
+                .replace(&ours.to_string(), "{id}");
         }
         let mut value = serde_json::from_str(&text).expect("JSON");
         remove_variation(&mut value);
@@ -141,7 +153,9 @@ fn list_batches(json: &mut Value, response: &ShareFetchResponse) {
         for (index, partition) in topic.partitions.iter().enumerate() {
             let batches = Batches::new(partition.records.to_bytes().expect("in memory")).map_while(Result::ok);
             let ranges = batches.map(|batch| format!("{}-{}", batch.base_offset(), batch.last_offset()));
-            let fields = json["responses"][topic_index]["partitions"][index].as_object_mut().expect("a partition");
+            let fields = json["responses"][topic_index]["partitions"][index]
+                .as_object_mut()
+                .expect("a partition");
             fields.remove("recordsSizeInBytes");
             fields.insert("records".into(), ranges.collect());
         }

@@ -55,19 +55,33 @@ fn random_members_and_leaders_get_kafkas_responses_also_after_loading_kafkas_log
     let path = std::env::var_os("SHARE_SCENARIOS")
         .unwrap_or(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/groups/share-scenarios.jsonl.gz").into());
     let lines = BufReader::new(flate2::read::GzDecoder::new(std::fs::File::open(path).unwrap())).lines();
-    let results: Vec<_> = lines.map(|line| replay(&serde_json::from_str(&line.unwrap()).unwrap())).collect();
-    let failures = results.iter().enumerate().filter_map(|(seed, result)| Some((seed, result.as_ref().err()?)));
-    let failures: Vec<String> = failures.map(|(seed, error)| format!("scenario {seed}, {error}")).collect();
+    let results: Vec<_> = lines
+        .map(|line| replay(&serde_json::from_str(&line.unwrap()).unwrap()))
+        .collect();
+    let failures = results
+        .iter()
+        .enumerate()
+        .filter_map(|(seed, result)| Some((seed, result.as_ref().err()?)));
+    let failures: Vec<String> = failures
+        .map(|(seed, error)| format!("scenario {seed}, {error}"))
+        .collect();
     assert!(!results.is_empty() && failures.is_empty(), "{}", failures.join("\n"));
 }
 
 fn replay(scenario: &Scenario) -> Result<(), String> {
     let mut settings = vec![("metadata.max.idle.interval.ms", "0")];
-    settings.extend(scenario.settings.iter().map(|(key, value)| (key.as_str(), value.as_str())));
+    settings.extend(
+        scenario
+            .settings
+            .iter()
+            .map(|(key, value)| (key.as_str(), value.as_str())),
+    );
     let mut replay = Replay { shell: Shell::start(config(&settings)), topics: BTreeMap::new() };
     create(&mut replay.shell, OFFSETS);
     create(&mut replay.shell, STATES);
-    let (steps, reads) = scenario.steps.split_at(scenario.steps.iter().position(|step| step.kind == "reload").unwrap());
+    let (steps, reads) = scenario
+        .steps
+        .split_at(scenario.steps.iter().position(|step| step.kind == "reload").unwrap());
     replay.run(steps)?;
     replay.shell.shut_down();
     replay.shell.wait(Duration::from_ms(5000));
@@ -85,7 +99,9 @@ fn replay(scenario: &Scenario) -> Result<(), String> {
     for (name, disk) in [("our", ours), ("Kafka's", kafkas)] {
         replay.shell = Shell::start_on(config(&settings), disk, 2);
         replay.shell.wait(Duration::from_ms(1000));
-        replay.run(&reads[1..]).map_err(|error| format!("after loading {name} log, {error}"))?;
+        replay
+            .run(&reads[1..])
+            .map_err(|error| format!("after loading {name} log, {error}"))?;
     }
     Ok(())
 }
@@ -106,7 +122,14 @@ impl Replay {
                 _ => self.change_topic(step),
             }
             if let Some(offset) = step.pruned {
-                let topic = self.shell.server.state().topics.into_iter().find(|topic| topic.name == STATES).unwrap();
+                let topic = self
+                    .shell
+                    .server
+                    .state()
+                    .topics
+                    .into_iter()
+                    .find(|topic| topic.name == STATES)
+                    .unwrap();
                 compare(offset, topic.partitions[0].log_start_offset).map_err(at_step)?;
             }
         }
@@ -127,8 +150,9 @@ impl Replay {
             MetadataRecord::Partition(added) if added.partition_id > 0 => {
                 let (name, count) = (self.topics[&added.topic_id].0.clone(), added.partition_id + 1);
                 let topics = vec![CreatePartitionsTopic { name, count, assignments: None, ..Default::default() }];
-                let response: CreatePartitionsResponse =
-                    self.shell.request(3, &CreatePartitionsRequest { topics, ..Default::default() });
+                let response: CreatePartitionsResponse = self
+                    .shell
+                    .request(3, &CreatePartitionsRequest { topics, ..Default::default() });
                 assert_eq!(response.results[0].error_code, 0);
             }
             _ => {}
@@ -148,7 +172,9 @@ impl Replay {
 
     fn with_our_ids(&self, hex: &str) -> Vec<u8> {
         let mut bytes = bytes_of(&json!(hex));
-        self.topics.iter().for_each(|(kafkas, (_, ours))| replace(&mut bytes, &kafkas.0, &ours.0));
+        self.topics
+            .iter()
+            .for_each(|(kafkas, (_, ours))| replace(&mut bytes, &kafkas.0, &ours.0));
         bytes
     }
 
@@ -159,10 +185,13 @@ impl Replay {
     }
 
     fn exchange(&mut self, step: &Step) -> Result<(), String> {
-        let header = [step.key, step.version, 0, 0, step.client.len() as i16].map(i16::to_be_bytes).concat();
+        let header = [step.key, step.version, 0, 0, step.client.len() as i16]
+            .map(i16::to_be_bytes)
+            .concat();
         let request = [&header, step.client.as_bytes(), &[0], &self.with_our_ids(&step.body)[2..]].concat();
         let conn = self.shell.connect();
-        self.shell.send(conn, [&(request.len() as u32).to_be_bytes(), request.as_slice()].concat());
+        self.shell
+            .send(conn, [&(request.len() as u32).to_be_bytes(), request.as_slice()].concat());
         let decode = |frame: Bytes| sorted(fields::response(&frame, ApiKey(step.key), step.version).unwrap());
         let ours = decode(self.shell.next_frame(conn).ok_or("no response")?);
         self.shell.close(conn);
@@ -183,9 +212,10 @@ fn compare<T: PartialEq + std::fmt::Debug>(kafkas: T, ours: T) -> Result<(), Str
 /// Sorts the lists that Kafka fills from hash maps.
 fn sorted(value: Value) -> Value {
     match value {
-        Value::Object(fields) if !fields.contains_key("stateBatches") => {
-            fields.into_iter().map(|(name, value)| (name, sorted(value))).collect()
-        }
+        Value::Object(fields) if !fields.contains_key("stateBatches") => fields
+            .into_iter()
+            .map(|(name, value)| (name, sorted(value)))
+            .collect(),
         Value::Array(items) => {
             let mut items: Vec<Value> = items.into_iter().map(sorted).collect();
             items.sort_by_cached_key(Value::to_string);
@@ -214,7 +244,8 @@ fn replace_log(disk: &mut MemoryDisk, topic: &str, records: &[Record]) {
     for (key, value) in records {
         batch.append(WALL_MS, Some(key), value.as_deref(), std::iter::empty());
     }
-    disk.replace(&segment(topic, "log"), &batch.build(ProducerIdentity::NONE)).unwrap();
+    disk.replace(&segment(topic, "log"), &batch.build(ProducerIdentity::NONE))
+        .unwrap();
     for index in ["index", "timeindex"] {
         disk.replace(&segment(topic, index), b"").unwrap();
     }

@@ -79,7 +79,13 @@ fn flush_messages_holds_back_the_acknowledgement_and_later_appends_share_the_nex
         let mut broker = Broker::start(&[("flush.messages", "1")]);
         let conns = [(); 3].map(|()| broker.produce(0, acks));
         assert_eq!(conns.map(|conn| broker.result(conn)), [None; 3]);
-        assert!(!broker.0.notes.iter().any(|note| matches!(note, Note::HighWatermark { .. })));
+        assert!(
+            !broker
+                .0
+                .notes
+                .iter()
+                .any(|note| matches!(note, Note::HighWatermark { .. }))
+        );
         broker.complete_flushes();
         assert_eq!(conns.map(|conn| broker.result(conn)), [Some(ErrorCode::NONE), None, None]);
         broker.complete_flushes();
@@ -123,11 +129,16 @@ fn deleting_segments_never_waits_for_the_disk() {
     }
     let segments = |broker: &Broker| {
         let names = broker.0.server.disk().list("t-0").unwrap();
-        names.iter().filter_map(|name| name.strip_suffix(".log")?.parse().ok()).collect::<Vec<i64>>()
+        names
+            .iter()
+            .filter_map(|name| name.strip_suffix(".log")?.parse().ok())
+            .collect::<Vec<i64>>()
     };
     let partitions = vec![DeleteRecordsPartition { offset: 2, ..Default::default() }];
     let topics = vec![DeleteRecordsTopic { name: "t".to_owned(), partitions, ..Default::default() }];
-    let _: DeleteRecordsResponse = broker.0.request(2, &DeleteRecordsRequest { topics, ..Default::default() });
+    let _: DeleteRecordsResponse = broker
+        .0
+        .request(2, &DeleteRecordsRequest { topics, ..Default::default() });
     assert_eq!(segments(&broker), [2, 3]);
     broker.0.wait(Duration::from_ms(400_000));
     assert_eq!(segments(&broker), [4]);

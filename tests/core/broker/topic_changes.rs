@@ -256,8 +256,15 @@ fn a_topic_changes_over_to_log_append_time() {
     set(&mut shell, TOPIC, "orders", "message.timestamp.type", "LogAppendTime");
     produce(&mut shell, "orders", b"two");
     let response: FetchResponse = shell.request(12, &fetch_request("orders", 0));
-    let records = response.responses[0].partitions[0].records.as_ref().expect("records").to_bytes().expect("read");
-    let kinds: Vec<TimestampType> = Batches::new(records).map(|batch| batch.expect("whole").timestamp_type()).collect();
+    let records = response.responses[0].partitions[0]
+        .records
+        .as_ref()
+        .expect("records")
+        .to_bytes()
+        .expect("read");
+    let kinds: Vec<TimestampType> = Batches::new(records)
+        .map(|batch| batch.expect("whole").timestamp_type())
+        .collect();
     assert_eq!(kinds, [TimestampType::CreateTime, TimestampType::LogAppendTime]);
 }
 
@@ -315,8 +322,11 @@ fn a_replica_reassigned_while_its_broker_was_down_is_not_reused_by_a_later_topic
     // What the reassignment would have left here.
     let mut disk = shell.kill();
     disk.rename("old-0", "orders-0").expect("renamed");
-    PartitionMetadata { topic_id }.write(&mut disk, "orders-0").expect("written");
-    disk.replace("log-start-offset-checkpoint", b"0\n1\norders 0 1\n").expect("written");
+    PartitionMetadata { topic_id }
+        .write(&mut disk, "orders-0")
+        .expect("written");
+    disk.replace("log-start-offset-checkpoint", b"0\n1\norders 0 1\n")
+        .expect("written");
 
     let mut shell = Shell::start_on(config(&[]), disk, 2);
     let left = directories(&shell, "orders");
@@ -333,9 +343,14 @@ fn a_replica_reassigned_while_its_broker_was_down_is_not_reused_by_a_later_topic
 fn many_partitions_are_created_in_slices_and_can_be_deleted() {
     let mut shell = Shell::start(config(&[]));
     create_on(&mut shell, "many", 300, 1);
-    let slices = shell.effects.split(|effect| matches!(effect.kind, EffectKind::Slice(_)));
+    let slices = shell
+        .effects
+        .split(|effect| matches!(effect.kind, EffectKind::Slice(_)));
     let led = slices.map(|slice| {
-        slice.iter().filter(|effect| matches!(effect.kind, EffectKind::Note(Note::BecameLeader { .. }))).count()
+        slice
+            .iter()
+            .filter(|effect| matches!(effect.kind, EffectKind::Note(Note::BecameLeader { .. })))
+            .count()
     });
     assert_eq!(led.filter(|count| *count > 0).collect::<Vec<_>>(), [vec![8; 37], vec![4]].concat());
     delete(&mut shell, "many");

@@ -84,7 +84,11 @@ impl Broker {
     }
 
     fn name(&self, id: Uuid) -> String {
-        self.topics.keys().find(|name| Broker::id(name) == id).cloned().unwrap_or_default()
+        self.topics
+            .keys()
+            .find(|name| Broker::id(name) == id)
+            .cloned()
+            .unwrap_or_default()
     }
 
     /// Returns the size-prefixed response, if there is one.
@@ -169,7 +173,13 @@ impl Broker {
         MetadataResponse {
             brokers: vec![broker],
             controller_id: 1,
-            topics: request.topics.unwrap_or_default().into_iter().filter_map(|t| t.name).map(topic).collect(),
+            topics: request
+                .topics
+                .unwrap_or_default()
+                .into_iter()
+                .filter_map(|t| t.name)
+                .map(topic)
+                .collect(),
             ..Default::default()
         }
     }

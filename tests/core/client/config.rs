@@ -11,7 +11,9 @@ fn recorded() -> Value {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/client/config.json.gz");
     let file = std::fs::File::open(path).expect("the fixture is there");
     let mut text = String::new();
-    flate2::read::GzDecoder::new(file).read_to_string(&mut text).expect("gzip of UTF-8");
+    flate2::read::GzDecoder::new(file)
+        .read_to_string(&mut text)
+        .expect("gzip of UTF-8");
     serde_json::from_str(&text).expect("JSON")
 }
 
@@ -112,14 +114,18 @@ fn a_key_without_effect_is_reported() {
 }
 
 fn with_bootstrap(key: &str, value: &str) -> BTreeMap<String, String> {
-    [("bootstrap.servers", "localhost:9092"), (key, value)].map(|(key, value)| (key.into(), value.into())).into()
+    [("bootstrap.servers", "localhost:9092"), (key, value)]
+        .map(|(key, value)| (key.into(), value.into()))
+        .into()
 }
 
 #[test]
 fn by_duration_takes_the_format_of_java_time_duration() {
     let parse = |text: &str| {
         let keys = with_bootstrap("auto.offset.reset", &format!("by_duration:{text}"));
-        ConsumerSettings::parse(&keys).ok().map(|settings| settings.reset_by_duration_ms.unwrap())
+        ConsumerSettings::parse(&keys)
+            .ok()
+            .map(|settings| settings.reset_by_duration_ms.unwrap())
     };
     for (text, ms) in [("PT10M5S", 605_000), ("P1DT1H", 90_000_000), ("pt1.5s", 1500), ("PT0S", 0)] {
         assert_eq!(parse(text), Some(ms), "{text}");
@@ -131,7 +137,12 @@ fn by_duration_takes_the_format_of_java_time_duration() {
 
 #[test]
 fn the_plain_configs_do_not_drop_group_or_transaction_keys_silently() {
-    assert_eq!(ConsumerConfig::parse(&with_bootstrap("group.id", "g")).unwrap().no_effect, ["group.id"]);
+    assert_eq!(
+        ConsumerConfig::parse(&with_bootstrap("group.id", "g"))
+            .unwrap()
+            .no_effect,
+        ["group.id"]
+    );
     let transactional = ProducerConfig::parse(&with_bootstrap("transactional.id", "t"));
     assert!(matches!(transactional, Err(ConfigError::NotServed { key: "transactional.id", .. })));
 }

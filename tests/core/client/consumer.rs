@@ -46,7 +46,9 @@ fn polled(world: &World, call: CallId) -> Vec<(i64, String)> {
 }
 
 fn of(list: &[(i64, &str)]) -> Vec<(i64, String)> {
-    list.iter().map(|(offset, value)| (*offset, (*value).to_owned())).collect()
+    list.iter()
+        .map(|(offset, value)| (*offset, (*value).to_owned()))
+        .collect()
 }
 
 #[test]
@@ -210,10 +212,15 @@ fn batches_are_decompressed_and_a_corrupt_one_stops_the_consumer() {
     let mut world = consumer(&[("auto.offset.reset", "earliest")], &[]);
     let compressed = |codec, values: &[&str]| {
         let mut builder = BatchBuilder::new().compressed(Compression::of(codec), CompressionRatio::ONE);
-        values.iter().for_each(|value| builder.append(0, None, Some(value.as_bytes()), std::iter::empty()));
+        values
+            .iter()
+            .for_each(|value| builder.append(0, None, Some(value.as_bytes()), std::iter::empty()));
         Batch::new(builder.build(ProducerIdentity::NONE)).expect("a batch")
     };
-    for (codec, values) in Codec::ALL.into_iter().zip([["a", "b"], ["c", "d"], ["e", "f"], ["g", "h"]]) {
+    for (codec, values) in Codec::ALL
+        .into_iter()
+        .zip([["a", "b"], ["c", "d"], ["e", "f"], ["g", "h"]])
+    {
         world.broker.append("t", 0, compressed(codec, &values));
     }
     let mut garbage = compressed(Codec::Gzip, &["never read"]).into_bytes().to_vec();
@@ -221,7 +228,9 @@ fn batches_are_decompressed_and_a_corrupt_one_stops_the_consumer() {
     let mut garbage = Batch::new(garbage).expect("a batch");
     // Recomputes the CRC.
     garbage.set_producer(ProducerIdentity::NONE);
-    world.broker.append("t", 0, Batch::new(garbage.into_bytes().into()).expect("a batch"));
+    world
+        .broker
+        .append("t", 0, Batch::new(garbage.into_bytes().into()).expect("a batch"));
     let call = poll(&mut world, 1000);
     let letters = ["a", "b", "c", "d", "e", "f", "g", "h"];
     assert_eq!(polled(&world, call), (0..).zip(letters).map(|(o, l)| (o, l.to_owned())).collect::<Vec<_>>());

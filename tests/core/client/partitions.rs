@@ -12,7 +12,9 @@ fn recorded(name: &str) -> Value {
     let path = format!("{}/tests/fixtures/client/{name}.json.gz", env!("CARGO_MANIFEST_DIR"));
     let file = std::fs::File::open(path).expect("the fixture is there");
     let mut text = String::new();
-    flate2::read::GzDecoder::new(file).read_to_string(&mut text).expect("gzip of UTF-8");
+    flate2::read::GzDecoder::new(file)
+        .read_to_string(&mut text)
+        .expect("gzip of UTF-8");
     serde_json::from_str(&text).expect("JSON")
 }
 
@@ -25,7 +27,10 @@ fn every_recorded_key_hashes_and_maps_to_partitions_as_in_kafka() {
         let of = &key["key"];
         let text = match of.as_str() {
             Some(text) => text.to_owned(),
-            None => of["repeat"].as_str().expect("a text").repeat(of["times"].as_u64().expect("a number") as usize),
+            None => of["repeat"]
+                .as_str()
+                .expect("a text")
+                .repeat(of["times"].as_u64().expect("a number") as usize),
         };
         let bytes = text.as_bytes();
         assert_eq!(Some(bytes.len() as u64), key["bytes"].as_u64(), "{key}");
@@ -57,14 +62,24 @@ fn record(key: Option<&str>, value_bytes: u64) -> ProducerRecord {
 
 /// The recorded settings, e.g. `[batch.size, 500, linger.ms, 0]`.
 fn settings(conf: &str) -> Vec<(String, String)> {
-    let words: Vec<&str> = conf.trim_matches(['[', ']']).split(", ").filter(|word| !word.is_empty()).collect();
-    words.chunks(2).map(|pair| (pair[0].to_owned(), pair[1].to_owned())).collect()
+    let words: Vec<&str> = conf
+        .trim_matches(['[', ']'])
+        .split(", ")
+        .filter(|word| !word.is_empty())
+        .collect();
+    words
+        .chunks(2)
+        .map(|pair| (pair[0].to_owned(), pair[1].to_owned()))
+        .collect()
 }
 
 /// Replays a recorded case and returns the partition of each record.
 fn replay(case: &Value, key: Option<&str>) -> Vec<i32> {
     let settings = settings(case["conf"].as_str().expect("settings"));
-    let keys: Vec<(&str, &str)> = settings.iter().map(|(key, value)| (key.as_str(), value.as_str())).collect();
+    let keys: Vec<(&str, &str)> = settings
+        .iter()
+        .map(|(key, value)| (key.as_str(), value.as_str()))
+        .collect();
     let mut world = producer(&keys, ProducerPlugins::default());
     let sync = case["sync"].as_bool().expect("sync");
     let mut calls = Vec::new();
@@ -96,8 +111,12 @@ fn round_robin_takes_the_available_partitions_in_the_order_of_kafkas_client() {
         ("round_robin_with_key", Some("k")),
     ] {
         let case = &recorded["stable"][name];
-        let expected: Vec<i64> =
-            case["sequence"].as_array().expect("partitions").iter().map(|p| p.as_i64().expect("a number")).collect();
+        let expected: Vec<i64> = case["sequence"]
+            .as_array()
+            .expect("partitions")
+            .iter()
+            .map(|p| p.as_i64().expect("a number"))
+            .collect();
         let ours: Vec<i64> = replay(case, key).into_iter().map(i64::from).collect();
         assert_eq!(ours, expected, "{name}");
     }
@@ -154,7 +173,12 @@ fn with_partitioner(partition: i32) -> World {
 /// A recorded exception's class and text, its outer ExecutionException left off.
 fn thrown(case: &Value) -> (String, String) {
     let case = if case["cause"].is_object() { &case["cause"] } else { case };
-    let class = case["class"].as_str().expect("a class").rsplit('.').next().expect("a name");
+    let class = case["class"]
+        .as_str()
+        .expect("a class")
+        .rsplit('.')
+        .next()
+        .expect("a name");
     (class.to_owned(), case["message"].as_str().expect("a text").to_owned())
 }
 
@@ -165,7 +189,12 @@ fn a_custom_partitioner_must_return_an_existing_partition() {
     let call = world.send_record(record(Some("k"), 10));
     world.run(100);
     assert!(matches!(world.reply(call), Some(Reply::Acked(metadata)) if metadata.partition.partition == 1));
-    assert!(world.replies.iter().any(|(_, _, reply)| *reply == Reply::Printed("always 1".to_owned())));
+    assert!(
+        world
+            .replies
+            .iter()
+            .any(|(_, _, reply)| *reply == Reply::Printed("always 1".to_owned()))
+    );
 
     let mut world = with_partitioner(-2);
     let call = world.send_record(record(Some("k"), 10));

@@ -119,8 +119,16 @@ fn expiry_is_per_batch_five_in_flight_and_one_with_the_rest() {
     world.run(8010);
     let failed: Vec<&str> = calls.iter().filter_map(|call| Some(world.failed(*call)?.2)).collect();
     assert_eq!(failed.len(), 9);
-    assert!(failed[..5].iter().all(|text| text.starts_with("Expiring 1 record(s) for t-0:80")));
-    assert!(failed[5..].iter().all(|text| text.starts_with("Expiring 4 record(s) for t-0:80")));
+    assert!(
+        failed[..5]
+            .iter()
+            .all(|text| text.starts_with("Expiring 1 record(s) for t-0:80"))
+    );
+    assert!(
+        failed[5..]
+            .iter()
+            .all(|text| text.starts_with("Expiring 4 record(s) for t-0:80"))
+    );
 }
 
 #[test]
@@ -159,7 +167,14 @@ fn cut_with_five_in_flight(idempotence: &str) -> World {
     world.broker.sent.clear();
     world.cut(CloseReason::Finished);
     world.run(2000);
-    assert!(world.replies.iter().filter(|(_, _, reply)| matches!(reply, Reply::Acked(_))).count() == 12);
+    assert!(
+        world
+            .replies
+            .iter()
+            .filter(|(_, _, reply)| matches!(reply, Reply::Acked(_)))
+            .count()
+            == 12
+    );
     world
 }
 
@@ -175,7 +190,13 @@ fn with_idempotence_in_flight_batches_are_retried_in_order_with_their_sequences(
     assert_eq!(values(&world), ["4", "5", "6", "7", "8", "9+10+11"]);
     let sequences: Vec<i32> = world.broker.sent.iter().map(|sent| sent.base_sequence).collect();
     assert_eq!(sequences, [5, 6, 7, 8, 9, 10], "after the warm-up record and four more");
-    assert!(world.broker.sent.iter().all(|sent| (sent.producer_id, sent.epoch) == (1000, 0)));
+    assert!(
+        world
+            .broker
+            .sent
+            .iter()
+            .all(|sent| (sent.producer_id, sent.epoch) == (1000, 0))
+    );
 }
 
 #[test]
@@ -255,7 +276,10 @@ fn with_retries_0_the_application_sees_the_brokers_error_with_retries_only_the_t
     assert_eq!(world.failed(call).map(|(_, class, _)| class), Some("NotEnoughReplicasException"));
 
     let mut world = World::warm_producer(&with(CHAPTER, &[("acks", "all")]));
-    world.broker.outcomes.extend(std::iter::repeat_n(Outcome::Error(19), 100));
+    world
+        .broker
+        .outcomes
+        .extend(std::iter::repeat_n(Outcome::Error(19), 100));
     let call = world.send("a");
     world.run(8000);
     assert_eq!(
@@ -271,10 +295,21 @@ fn a_request_timeout_disconnects_and_the_retry_may_append_a_duplicate() {
     let start = world.now_ms;
     let call = world.send("a");
     world.run(3000);
-    assert_eq!(world.notes.iter().filter(|(_, note)| matches!(note, Note::Disconnected { .. })).count(), 0);
+    assert_eq!(
+        world
+            .notes
+            .iter()
+            .filter(|(_, note)| matches!(note, Note::Disconnected { .. }))
+            .count(),
+        0
+    );
     world.broker.silent = false;
     world.run(2000);
-    let left = world.notes.iter().find(|(_, note)| matches!(note, Note::Disconnected { .. })).map(|(at, _)| *at);
+    let left = world
+        .notes
+        .iter()
+        .find(|(_, note)| matches!(note, Note::Disconnected { .. }))
+        .map(|(at, _)| *at);
     assert_eq!(left, Some(start + 3001), "request.timeout.ms must be exceeded");
     assert_eq!(values(&world), ["a", "a"]);
     assert_eq!(world.offset(call), Some(1), "without idempotence the record is in the log twice");
@@ -288,8 +323,12 @@ fn an_idempotent_producer_bumps_its_epoch_after_an_out_of_order_sequence() {
     world.broker.outcomes.push_back(Outcome::Error(45));
     let call = world.send("b");
     world.run(1000);
-    let seen: Vec<(String, i16, i32)> =
-        world.broker.sent.iter().map(|s| (s.values.join("+"), s.epoch, s.base_sequence)).collect();
+    let seen: Vec<(String, i16, i32)> = world
+        .broker
+        .sent
+        .iter()
+        .map(|s| (s.values.join("+"), s.epoch, s.base_sequence))
+        .collect();
     assert_eq!(seen, [("a".into(), 0, 1), ("b".into(), 0, 2), ("b".into(), 1, 0)]);
     assert_eq!(world.offset(call), Some(1));
 }
@@ -311,10 +350,17 @@ fn a_batch_too_large_for_the_broker_is_split() {
     let calls: Vec<CallId> = (0..4).map(|i| world.send(&format!("{i}{value}"))).collect();
     world.run(1000);
     assert_eq!(world.broker.sent[0].values.len(), 4);
-    let first: Vec<char> =
-        world.broker.sent[1..].iter().flat_map(|s| &s.values).filter_map(|v| v.chars().next()).collect();
+    let first: Vec<char> = world.broker.sent[1..]
+        .iter()
+        .flat_map(|s| &s.values)
+        .filter_map(|v| v.chars().next())
+        .collect();
     assert_eq!(first, ['0', '1', '2', '3'], "nothing is lost or reordered");
-    assert!(calls.iter().all(|call| world.offset(*call).is_some_and(|offset| offset >= 0)));
+    assert!(
+        calls
+            .iter()
+            .all(|call| world.offset(*call).is_some_and(|offset| offset >= 0))
+    );
 }
 
 #[test]
@@ -360,7 +406,10 @@ fn flush_sends_at_once_and_returns_when_all_callbacks_have_fired() {
     world.run(10);
     assert_eq!(world.offset(call), Some(0));
     assert_eq!(world.reply(flush), Some(&Reply::Done));
-    let acked = world.replies.iter().position(|(_, c, reply)| *c == call && matches!(reply, Reply::Acked(_)));
+    let acked = world
+        .replies
+        .iter()
+        .position(|(_, c, reply)| *c == call && matches!(reply, Reply::Acked(_)));
     let done = world.replies.iter().position(|(_, c, _)| *c == flush);
     assert!(acked < done);
 }
@@ -428,8 +477,13 @@ fn api_versions_is_retried_in_the_version_that_an_older_broker_supports() {
         let call = world.call(Command::PartitionsFor { topic: "t".to_owned() });
         world.run(500);
         assert_eq!(world.reply(call), Some(&Reply::Partitions(1)));
-        let versions: Vec<i16> =
-            world.broker.requests.iter().filter(|(_, key, _)| *key == 18).map(|(_, _, v)| *v).collect();
+        let versions: Vec<i16> = world
+            .broker
+            .requests
+            .iter()
+            .filter(|(_, key, _)| *key == 18)
+            .map(|(_, _, v)| *v)
+            .collect();
         assert_eq!(versions[..2], [4, newest]);
     }
 }
@@ -529,7 +583,13 @@ fn a_compressed_batch_that_is_too_large_is_retried_and_then_split() {
     assert_eq!((&first.values, &retry.values), (&all, &all));
     assert!(parts.len() >= 2);
     assert_eq!(parts.iter().flat_map(|part| &part.values).collect::<Vec<_>>(), all.iter().collect::<Vec<_>>());
-    assert!(world.broker.sent.iter().all(|sent| sent.compression == CompressionType::Packed(Codec::Lz4)));
+    assert!(
+        world
+            .broker
+            .sent
+            .iter()
+            .all(|sent| sent.compression == CompressionType::Packed(Codec::Lz4))
+    );
     for (offset, call) in (0..).zip(calls) {
         assert_eq!(world.offset(call), Some(offset));
     }

@@ -40,7 +40,10 @@ enum Event {
 
 fn config(keys: &[(&str, &str)]) -> BTreeMap<String, String> {
     let mut all = BTreeMap::from([("bootstrap.servers".to_owned(), "broker:9092".to_owned())]);
-    all.extend(keys.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())));
+    all.extend(
+        keys.iter()
+            .map(|(key, value)| ((*key).to_owned(), (*value).to_owned())),
+    );
     all
 }
 
@@ -131,11 +134,18 @@ impl World {
 
     pub fn reply(&self, call: CallId) -> Option<&Reply> {
         let is_result = |reply: &Reply| !matches!(reply, Reply::Returned | Reply::Printed(_));
-        self.replies.iter().rev().find(|(_, c, reply)| *c == call && is_result(reply)).map(|(_, _, r)| r)
+        self.replies
+            .iter()
+            .rev()
+            .find(|(_, c, reply)| *c == call && is_result(reply))
+            .map(|(_, _, r)| r)
     }
 
     pub fn replied_at(&self, call: CallId, reply: &Reply) -> Option<i64> {
-        self.replies.iter().find(|(_, c, r)| *c == call && r == reply).map(|(at, _, _)| *at)
+        self.replies
+            .iter()
+            .find(|(_, c, r)| *c == call && r == reply)
+            .map(|(at, _, _)| *at)
     }
 
     pub fn failed(&self, call: CallId) -> Option<(i64, &'static str, &str)> {
@@ -175,7 +185,10 @@ impl World {
         loop {
             steps += 1;
             assert!(steps < 1_000_000, "the client never becomes idle");
-            let timer = self.client.next_timeout().map(|at| i64::try_from(at.0 / 1000).expect("small"));
+            let timer = self
+                .client
+                .next_timeout()
+                .map(|at| i64::try_from(at.0 / 1000).expect("small"));
             let timer = timer.map(|at| at.max(self.now_ms));
             let queued = self.queue.keys().next().map(|(at, _)| *at);
             match (queued, timer) {
@@ -203,7 +216,10 @@ impl World {
             Event::ToClient(Input::Bytes { conn, .. }) if !self.open.contains(&conn) => {}
             Event::ToClient(input) => self.feed(input),
             Event::ToBroker(conn, bytes) if self.up && !self.frozen && self.open.contains(&conn) => {
-                let splitter = self.received.entry(conn).or_insert_with(|| FrameSplitter::new(i32::MAX));
+                let splitter = self
+                    .received
+                    .entry(conn)
+                    .or_insert_with(|| FrameSplitter::new(i32::MAX));
                 splitter.push(bytes);
                 let mut frames = Vec::new();
                 while let Ok(Some(frame)) = splitter.next_frame() {

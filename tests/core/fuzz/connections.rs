@@ -21,10 +21,15 @@ fn with_orders() -> (Shell, Uuid) {
     let header = RequestHeader { request_api_key: 19, request_api_version: 7, ..Default::default() };
     let body = CreateTopicsRequest { topics: vec![topic], ..Default::default() };
     let chunks = encode_request(&header, &body).expect("a request");
-    let request: Vec<u8> = chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory")).collect();
+    let request: Vec<u8> = chunks
+        .iter()
+        .flat_map(|chunk| chunk.to_bytes().expect("in memory"))
+        .collect();
     let conn = shell.connect();
     let Seen::Reply(reply) = shell.exchange(conn, request, Duration::from_ms(1000)) else { panic!("no response") };
-    let created = decode_response::<CreateTopicsResponse>(&reply, 7).expect("a response").1;
+    let created = decode_response::<CreateTopicsResponse>(&reply, 7)
+        .expect("a response")
+        .1;
     (shell, created.topics[0].topic_id)
 }
 
@@ -137,7 +142,10 @@ fn pipelined_requests_are_handled_in_slices() {
     let conn = shell.connect();
     let before = shell.effects.len();
     shell.send(conn, api_versions().repeat(1000));
-    let slices = shell.effects[before..].iter().filter(|effect| matches!(effect.kind, EffectKind::Slice(_))).count();
+    let slices = shell.effects[before..]
+        .iter()
+        .filter(|effect| matches!(effect.kind, EffectKind::Slice(_)))
+        .count();
     assert_eq!(slices, 15);
     for _ in 0..1000 {
         assert!(shell.next_frame(conn).is_some());

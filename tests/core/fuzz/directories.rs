@@ -20,7 +20,10 @@ const CASES: u64 = 25;
 fn call<M: Message, R: Message>(shell: &mut Shell, key: i16, version: i16, body: &M) -> R {
     let header = RequestHeader { request_api_key: key, request_api_version: version, ..Default::default() };
     let chunks = encode_request(&header, body).expect("a request");
-    let request: Vec<u8> = chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory")).collect();
+    let request: Vec<u8> = chunks
+        .iter()
+        .flat_map(|chunk| chunk.to_bytes().expect("in memory"))
+        .collect();
     let conn = shell.connect();
     let Seen::Reply(response) = shell.exchange(conn, request, Duration::from_ms(5000)) else {
         panic!("no response to key {key}; exit: {:?}", shell.exit)
@@ -52,9 +55,15 @@ fn read_back(shell: &mut Shell) -> Vec<(i64, i32)> {
         let body = FetchRequest { topics: vec![topic], ..Default::default() };
         let response: FetchResponse = call(shell, 1, 12, &body);
         let data = &response.responses[0].partitions[0];
-        let bytes = data.records.as_ref().map_or_else(Bytes::new, |records| records.to_bytes().expect("in memory"));
+        let bytes = data
+            .records
+            .as_ref()
+            .map_or_else(Bytes::new, |records| records.to_bytes().expect("in memory"));
         let before = found.len();
-        for batch in Batches::new(bytes).map_while(Result::ok).filter(|batch| batch.is_crc_valid()) {
+        for batch in Batches::new(bytes)
+            .map_while(Result::ok)
+            .filter(|batch| batch.is_crc_valid())
+        {
             if batch.base_offset() >= fetch_offset {
                 found.push((batch.base_offset(), batch.base_sequence()));
             }
@@ -140,14 +149,20 @@ fn damage(rng: &mut Rng, disk: &mut MemoryDisk, path: &str, bytes: &Bytes) -> (S
 
 fn replace(disk: &mut MemoryDisk, path: &str, bytes: &[u8], what: String) -> String {
     let file = disk.open(path, true).expect("opened");
-    disk.set_len(file, 0).and_then(|()| disk.append(file, &[bytes])).expect("written");
+    disk.set_len(file, 0)
+        .and_then(|()| disk.append(file, &[bytes]))
+        .expect("written");
     disk.close(file);
     what
 }
 
 /// The offset of the first batch that is not whole before `position` of the segment.
 fn first_damaged(path: &str, bytes: &Bytes, position: u64) -> i64 {
-    let base = path.rsplit('/').next().and_then(|name| name.trim_end_matches(".log").parse().ok()).unwrap_or(0);
+    let base = path
+        .rsplit('/')
+        .next()
+        .and_then(|name| name.trim_end_matches(".log").parse().ok())
+        .unwrap_or(0);
     let (mut end, mut next) = (0, base);
     for batch in Batches::new(bytes.clone()).map_while(Result::ok) {
         end += batch.size_in_bytes();
@@ -199,7 +214,11 @@ fn a_damaged_directory_is_rejected_with_a_message_or_served_intact() {
             } else {
                 i64::MAX
             };
-            let expected: Vec<_> = written.iter().copied().filter(|(offset, _)| *offset < intact).collect();
+            let expected: Vec<_> = written
+                .iter()
+                .copied()
+                .filter(|(offset, _)| *offset < intact)
+                .collect();
             let found = read_back(&mut shell);
             assert!(found.starts_with(&expected), "{case}: {found:?}");
             // The log accepts an append, which survives another restart.

@@ -21,7 +21,8 @@ fn batch(base_offset: i64) -> Bytes {
 fn segments(base_offsets: &[i64], suffix: &str) -> MemoryDisk {
     let mut disk = MemoryDisk::new();
     for base_offset in base_offsets {
-        disk.replace(&segment_file("t-0", *base_offset, suffix), &batch(*base_offset)).unwrap();
+        disk.replace(&segment_file("t-0", *base_offset, suffix), &batch(*base_offset))
+            .unwrap();
     }
     disk
 }
@@ -30,7 +31,9 @@ fn segments(base_offsets: &[i64], suffix: &str) -> MemoryDisk {
 fn open(disk: &mut MemoryDisk, clean_shutdown: bool) -> Result<i64, String> {
     let options = OpenOptions { clean_shutdown, recovery_point: 0, log_start_offset: 0, now_ms: 1 };
     let opened = Log::open(disk, "t-0", LogConfig::default(), options).and_then(|recovery| recovery.run(disk));
-    opened.map(|(log, _)| log.log_end_offset()).map_err(|error| error.to_string())
+    opened
+        .map(|(log, _)| log.log_end_offset())
+        .map_err(|error| error.to_string())
 }
 
 #[test]
@@ -58,7 +61,8 @@ fn a_follower_refuses_a_batch_near_the_largest_offset() {
 fn a_checkpoint_with_an_impossible_offset_is_malformed() {
     for offset in [i64::MAX, i64::MIN] {
         let mut disk = MemoryDisk::new();
-        disk.replace("checkpoint", format!("0\n1\nt 0 {offset}\n").as_bytes()).unwrap();
+        disk.replace("checkpoint", format!("0\n1\nt 0 {offset}\n").as_bytes())
+            .unwrap();
         let error = read_offset_checkpoint(&mut disk, "checkpoint").unwrap_err();
         assert_eq!(error.to_string(), "checkpoint, line 3: expected topic partition offset");
     }
@@ -69,7 +73,11 @@ fn recovery_refuses_overlapping_segments_and_keeps_both() {
     let mut disk = segments(&[0, 2], ".log");
     let error = open(&mut disk, false).unwrap_err();
     assert!(error.starts_with("t-0/00000000000000000002.log: expected a base offset after the last batch"), "{error}");
-    let logs: Vec<Bytes> = disk.files().filter(|(path, _)| path.ends_with(".log")).map(|(_, bytes)| bytes).collect();
+    let logs: Vec<Bytes> = disk
+        .files()
+        .filter(|(path, _)| path.ends_with(".log"))
+        .map(|(_, bytes)| bytes)
+        .collect();
     assert_eq!(logs, [batch(0), batch(2)]);
     assert_eq!(open(&mut segments(&[0, 3], ".log"), false), Ok(6));
 }

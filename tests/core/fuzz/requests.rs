@@ -51,17 +51,25 @@ pub fn recorded() -> Vec<Bytes> {
     let path = format!("{}/tests/fixtures/wire/decoded.json.gz", env!("CARGO_MANIFEST_DIR"));
     let compressed = std::fs::read(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
     let mut text = String::new();
-    flate2::read::GzDecoder::new(compressed.as_slice()).read_to_string(&mut text).expect("gzip");
+    flate2::read::GzDecoder::new(compressed.as_slice())
+        .read_to_string(&mut text)
+        .expect("gzip");
     let entries: Vec<Value> = serde_json::from_str(&text).expect("JSON");
     let served = |entry: &&Value| {
         let key = entry["key"].as_i64().expect("a key");
         entry["request"].as_bool() == Some(true) && SERVED.iter().any(|served| i64::from(*served) == key)
     };
     let hex = |text: &str| -> Vec<u8> {
-        (0..text.len()).step_by(2).map(|at| u8::from_str_radix(&text[at..at + 2], 16).expect("hex")).collect()
+        (0..text.len())
+            .step_by(2)
+            .map(|at| u8::from_str_radix(&text[at..at + 2], 16).expect("hex"))
+            .collect()
     };
-    let frames: Vec<Bytes> =
-        entries.iter().filter(served).map(|entry| sized(&hex(entry["hex"].as_str().expect("hex")))).collect();
+    let frames: Vec<Bytes> = entries
+        .iter()
+        .filter(served)
+        .map(|entry| sized(&hex(entry["hex"].as_str().expect("hex"))))
+        .collect();
     assert!(frames.len() > 90, "{} recorded requests", frames.len());
     frames
 }
@@ -145,7 +153,11 @@ fn encode<M: Message>(rng: &mut Rng, key: i16, versions: std::ops::RangeInclusiv
     };
     // If this version cannot encode the body, send an empty frame.
     let Ok(chunks) = encode_request(&header, body) else { return Bytes::from_static(&[0, 0, 0, 0]) };
-    chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory")).collect::<Vec<u8>>().into()
+    chunks
+        .iter()
+        .flat_map(|chunk| chunk.to_bytes().expect("in memory"))
+        .collect::<Vec<u8>>()
+        .into()
 }
 
 /// A well-formed request with boundary values and unusual names.

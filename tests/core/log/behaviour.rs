@@ -57,14 +57,24 @@ fn read(log: &Log, disk: &MemoryDisk, offset: i64, max: u64, bound: i64, whole: 
 fn a_duplicate_returns_its_original_offset_and_timestamp() {
     let (mut disk, mut log) = new_log(LogConfig::default());
     for sequence in 0..8 {
-        assert_eq!(append(&mut log, &mut disk, &idempotent(0, sequence, 1)).unwrap().log_append_time, -1);
+        assert_eq!(
+            append(&mut log, &mut disk, &idempotent(0, sequence, 1))
+                .unwrap()
+                .log_append_time,
+            -1
+        );
     }
     for sequence in 3..8 {
         let again = append(&mut log, &mut disk, &idempotent(0, sequence, 1)).unwrap();
         assert_eq!((again.duplicate, again.first_offset), (true, i64::from(sequence)));
         assert_eq!(again.log_append_time, NOW_MS);
     }
-    assert_eq!(append(&mut log, &mut disk, &idempotent(0, 2, 1)).unwrap_err().error_code(), 45);
+    assert_eq!(
+        append(&mut log, &mut disk, &idempotent(0, 2, 1))
+            .unwrap_err()
+            .error_code(),
+        45
+    );
     assert_eq!(log.log_end_offset(), 8);
 }
 
@@ -171,10 +181,18 @@ fn log_append_time_is_the_leaders_clock_with_a_crc_to_match() {
     let (mut disk, mut log) = new_log(config);
     let appended = append(&mut log, &mut disk, &plain(&[1, 2])).unwrap();
     assert_eq!(appended.log_append_time, NOW_MS);
-    let stored = Batches::new(read(&log, &disk, 0, u64::MAX, 2, true)).next().unwrap().unwrap();
+    let stored = Batches::new(read(&log, &disk, 0, u64::MAX, 2, true))
+        .next()
+        .unwrap()
+        .unwrap();
     assert!(stored.is_crc_valid());
     assert_eq!(stored.timestamp_type(), TimestampType::LogAppendTime);
-    assert!(stored.records().unwrap().all(|record| record.unwrap().timestamp == NOW_MS));
+    assert!(
+        stored
+            .records()
+            .unwrap()
+            .all(|record| record.unwrap().timestamp == NOW_MS)
+    );
     let claims = patched(&plain(&[NOW_MS]), 21, &8i16.to_be_bytes());
     let error = append(&mut log, &mut disk, &claims).unwrap_err();
     assert_eq!(
@@ -200,7 +218,10 @@ fn a_read_gives_at_least_one_batch_and_nothing_beyond_its_bound() {
     assert_eq!(read(&log, &disk, 0, u64::MAX, 4, true).len() as u64, 2 * size, "up to the bound");
     assert_eq!(read(&log, &disk, 4, u64::MAX, 4, true).len(), 0);
     assert_eq!(read(&log, &disk, 20, u64::MAX, 20, true).len(), 0);
-    let first = Batches::new(read(&log, &disk, 7, u64::MAX, 20, true)).next().unwrap().unwrap();
+    let first = Batches::new(read(&log, &disk, 7, u64::MAX, 20, true))
+        .next()
+        .unwrap()
+        .unwrap();
     assert_eq!(first.base_offset(), 6, "the batch that holds the offset");
     assert!(matches!(log.read(&disk, 21, 1, 20, true), Err(ReadError::OffsetOutOfRange { .. })));
     log.increment_log_start_offset(&mut disk, 9).unwrap();
@@ -217,7 +238,11 @@ fn a_timestamp_is_looked_up_across_segments() {
     for i in 0..12 {
         append(&mut log, &mut disk, &plain(&[NOW_MS + 10 * i, NOW_MS + 10 * i + 5])).unwrap();
     }
-    let offset = |timestamp| log.offset_for_timestamp(&disk, timestamp).unwrap().map(|found| found.offset);
+    let offset = |timestamp| {
+        log.offset_for_timestamp(&disk, timestamp)
+            .unwrap()
+            .map(|found| found.offset)
+    };
     for i in 0..24 {
         assert_eq!(offset(NOW_MS + 5 * i), Some(i));
         assert_eq!(offset(NOW_MS + 5 * i - 1), Some(i));
@@ -231,12 +256,15 @@ fn a_timestamp_is_looked_up_across_segments() {
 fn truncation_removes_records_producer_state_and_epochs() {
     let (mut disk, mut log) = new_log(LogConfig { segment_bytes: 200, ..LogConfig::default() });
     for sequence in 0..6 {
-        log.append_as_leader(&mut disk, &idempotent(0, sequence, 1), sequence / 2, NOW_MS).unwrap();
+        log.append_as_leader(&mut disk, &idempotent(0, sequence, 1), sequence / 2, NOW_MS)
+            .unwrap();
     }
     assert!(log.truncate_to(&mut disk, 3, NOW_MS).unwrap());
     assert_eq!((log.log_end_offset(), log.producers().get(5).unwrap().last_sequence()), (3, 2));
     assert_eq!(log.leader_epochs().latest().unwrap().epoch, 1);
-    let appended = log.append_as_leader(&mut disk, &idempotent(0, 3, 1), 7, NOW_MS).unwrap();
+    let appended = log
+        .append_as_leader(&mut disk, &idempotent(0, 3, 1), 7, NOW_MS)
+        .unwrap();
     assert_eq!(appended.first_offset, 3);
     assert!(!log.truncate_to(&mut disk, 4, NOW_MS).unwrap());
     log.truncate_fully_and_start_at(&mut disk, 40, NOW_MS).unwrap();

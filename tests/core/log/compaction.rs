@@ -25,9 +25,14 @@ fn field<'a>(line: &'a str, name: &str) -> Option<&'a str> {
 #[track_caller]
 fn assert_first_segment_is_kafkas(log: &Log, disk: &MemoryDisk, name: &str) {
     let dump = recorded_dump(name);
-    let kafkas: Vec<u32> = dump.lines().filter_map(|line| field(line, "crc")?.parse().ok()).collect();
+    let kafkas: Vec<u32> = dump
+        .lines()
+        .filter_map(|line| field(line, "crc")?.parse().ok())
+        .collect();
     let end = log.segment_base_offsets().nth(1).unwrap_or(i64::MAX);
-    let ours = batches(log, disk).into_iter().filter(|batch| batch.base_offset() < end);
+    let ours = batches(log, disk)
+        .into_iter()
+        .filter(|batch| batch.base_offset() < end);
     assert_eq!(ours.map(|batch| batch.crc()).collect::<Vec<_>>(), kafkas, "{name}");
 }
 
@@ -41,9 +46,14 @@ fn two_passes_write_the_same_batches_as_kafka() {
         append_batch(log, disk, builder(log, timestamp, record).build(producer));
     };
     let send_recorded = |log: &mut Log, disk: &mut MemoryDisk| {
-        let line =
-            dumps.lines().find(|line| line.starts_with(&format!("| offset: {} ", log.log_end_offset()))).unwrap();
-        let record: Vec<&str> = ["key", "payload"].iter().filter_map(|name| field(line, name)).collect();
+        let line = dumps
+            .lines()
+            .find(|line| line.starts_with(&format!("| offset: {} ", log.log_end_offset())))
+            .unwrap();
+        let record: Vec<&str> = ["key", "payload"]
+            .iter()
+            .filter_map(|name| field(line, name))
+            .collect();
         send(log, disk, field(line, "CreateTime").unwrap().parse().unwrap(), &record.join("="));
     };
     log.update_config(LogConfig { segment_ms: 4500, ..log.config().clone() });
@@ -57,7 +67,9 @@ fn two_passes_write_the_same_batches_as_kafka() {
     assert_first_segment_is_kafkas(&log, &disk, "after");
     assert_eq!((stats.records_before, stats.records_after, stats.bytes_before, stats.bytes_after), (7, 4, 502, 288));
     assert_eq!((log.log_start_offset(), log.first_dirty_offset()), (0, Some(7)));
-    log.take_deleted_files().iter().for_each(|path| disk.remove(path).unwrap());
+    log.take_deleted_files()
+        .iter()
+        .for_each(|path| disk.remove(path).unwrap());
     assert_eq!(file_names(&disk), "0.index 0.log 0.timeindex 7.log 7.snapshot");
     assert_eq!(log.dirty_range(8, horizon + 8000), None, "time alone triggers no pass");
 
@@ -73,13 +85,19 @@ fn a_log_is_cleaned_only_above_the_dirty_ratio_or_after_the_maximum_lag() {
     let mut config = compacting();
     (config.min_cleanable_dirty_millionths, config.max_compaction_lag_ms) = (500_000, 5000);
     let (mut log, mut disk) = compacted(config);
-    ["a=1", "b=1"].iter().for_each(|record| roll(&mut log, &mut disk, record));
+    ["a=1", "b=1"]
+        .iter()
+        .for_each(|record| roll(&mut log, &mut disk, record));
     clean(&mut log, &mut disk, MAP_BYTES, NOW_MS);
     roll(&mut log, &mut disk, "c=1");
     assert_eq!(log.dirty_range(3, NOW_MS + 5000), None, "exactly half is dirty");
     assert_eq!(log.dirty_range(3, NOW_MS + 5001).unwrap().ratio_millionths(), 500_000);
     roll(&mut log, &mut disk, "d=1");
-    assert_eq!(log.dirty_range(4, NOW_MS).map(|range| (range.first_dirty_offset, range.end_offset)), Some((1, 3)));
+    assert_eq!(
+        log.dirty_range(4, NOW_MS)
+            .map(|range| (range.first_dirty_offset, range.end_offset)),
+        Some((1, 3))
+    );
     append(&mut log, &mut disk, NOW_MS + 5001, "e=1");
     assert_eq!(log.segment_base_offsets().last(), Some(4), "the maximum lag also rolls the active segment");
 }
@@ -90,8 +108,13 @@ fn cleaning_stops_at_the_minimum_lag_and_at_the_last_stable_offset() {
     config.min_compaction_lag_ms = 1000;
     let (mut log, mut disk) = compacted(config);
     append(&mut log, &mut disk, NOW_MS - 500, "a=1 a=2");
-    ["a=3 a=4", "a=5"].iter().for_each(|records| roll(&mut log, &mut disk, records));
-    let end = |last_stable_offset, ms| log.dirty_range(last_stable_offset, NOW_MS + ms).map(|range| range.end_offset);
+    ["a=3 a=4", "a=5"]
+        .iter()
+        .for_each(|records| roll(&mut log, &mut disk, records));
+    let end = |last_stable_offset, ms| {
+        log.dirty_range(last_stable_offset, NOW_MS + ms)
+            .map(|range| range.end_offset)
+    };
     assert_eq!(
         [end(5, 499), end(5, 500), end(5, 1000), end(3, 1000), end(1, 1000)],
         [None, Some(2), Some(4), Some(2), None]
@@ -125,19 +148,27 @@ fn an_active_producers_last_batch_stays_empty_and_a_new_follower_learns_its_sequ
     let producer = ProducerIdentity { producer_id: 7, producer_epoch: 0, base_sequence: 5 };
     let batch = builder(&log, NOW_MS + 50, "a=1 b=1").build(producer);
     append_batch(&mut log, &mut disk, batch);
-    ["x=2", "a=2 b=2"].iter().for_each(|records| append(&mut log, &mut disk, NOW_MS + 10, records));
+    ["x=2", "a=2 b=2"]
+        .iter()
+        .for_each(|records| append(&mut log, &mut disk, NOW_MS + 10, records));
     roll(&mut log, &mut disk, "c=1");
     append(&mut log, &mut disk, NOW_MS + 20, "d=1");
     clean(&mut log, &mut disk, MAP_BYTES, NOW_MS);
     assert_eq!(contents(&log, &disk), "1:empty 3:x=2 4:a=2 5:b=2 6:c=1 7:d=1");
 
-    let offset_at = |timestamp| log.offset_for_timestamp(&disk, timestamp).unwrap().map(|found| found.offset);
+    let offset_at = |timestamp| {
+        log.offset_for_timestamp(&disk, timestamp)
+            .unwrap()
+            .map(|found| found.offset)
+    };
     assert_eq!([0, NOW_MS + 15, NOW_MS + 50].map(offset_at), [Some(3), Some(7), None]);
     assert_eq!(log.offset_of_max_timestamp(&disk).unwrap().unwrap().offset, 7);
 
     let (mut follower, mut follower_disk) = compacted(compacting());
     for batch in batches(&log, &disk) {
-        follower.append_as_follower(&mut follower_disk, batch.bytes(), 0, NOW_MS).unwrap();
+        follower
+            .append_as_follower(&mut follower_disk, batch.bytes(), 0, NOW_MS)
+            .unwrap();
     }
     assert_eq!(contents(&follower, &follower_disk), contents(&log, &disk));
     assert_eq!(follower.producers().get(7).unwrap().last_sequence(), 6);
@@ -170,9 +201,13 @@ fn a_small_offset_map_takes_several_passes_to_the_same_result() {
     let records: Vec<String> = (0..600).map(|i| format!("k{}={i}", i * i % 401)).collect();
     let [small, large] = [24 * 50, MAP_BYTES].map(|map_bytes| {
         let (mut log, mut disk) = compacted(compacting());
-        records.chunks(40).for_each(|records| roll(&mut log, &mut disk, &records.join(" ")));
+        records
+            .chunks(40)
+            .for_each(|records| roll(&mut log, &mut disk, &records.join(" ")));
         roll(&mut log, &mut disk, "z=1");
-        let passes = (1..).find(|_| clean(&mut log, &mut disk, map_bytes, NOW_MS).end_offset == 600).unwrap();
+        let passes = (1..)
+            .find(|_| clean(&mut log, &mut disk, map_bytes, NOW_MS).end_offset == 600)
+            .unwrap();
         (
             passes,
             contents(&log, &disk)
@@ -190,7 +225,9 @@ fn a_small_offset_map_takes_several_passes_to_the_same_result() {
 #[test]
 fn truncation_cancels_a_pass_and_moves_the_dirty_offset_back() {
     let (mut log, mut disk) = compacted(compacting());
-    ["a=1", "b=1", "c=1"].iter().for_each(|record| roll(&mut log, &mut disk, record));
+    ["a=1", "b=1", "c=1"]
+        .iter()
+        .for_each(|record| roll(&mut log, &mut disk, record));
     clean(&mut log, &mut disk, MAP_BYTES, NOW_MS);
     roll(&mut log, &mut disk, "d=1");
     log.start_cleaning(log.dirty_range(4, NOW_MS).unwrap(), MAP_BYTES, NOW_MS);
@@ -206,7 +243,9 @@ fn truncation_cancels_a_pass_and_moves_the_dirty_offset_back() {
 #[test]
 fn a_damaged_batch_fails_the_pass_instead_of_getting_a_new_crc() {
     let (mut log, mut disk) = compacted(compacting());
-    ["a=1 b=1", "a=2", "z=1"].iter().for_each(|records| roll(&mut log, &mut disk, records));
+    ["a=1 b=1", "a=2", "z=1"]
+        .iter()
+        .for_each(|records| roll(&mut log, &mut disk, records));
     let file = disk.open("t-0/00000000000000000000.log", false).unwrap();
     disk.write_at(file, disk.len(file).unwrap() - 2, b"7").unwrap();
     log.start_cleaning(log.dirty_range(4, NOW_MS).unwrap(), MAP_BYTES, NOW_MS);
@@ -219,7 +258,9 @@ fn a_log_in_real_files_is_compacted_and_reopens() {
     let (directory, config) = (tempfile::tempdir().unwrap(), LogConfig { compact: true, ..LogConfig::default() });
     let mut disk = steplog::native::file_disk::FileDisk::open(directory.path()).unwrap();
     let mut log = create(&mut disk, &config, compacting());
-    ["a=1 b=1", "a=2", "z=1"].iter().for_each(|records| roll(&mut log, &mut disk, records));
+    ["a=1 b=1", "a=2", "z=1"]
+        .iter()
+        .for_each(|records| roll(&mut log, &mut disk, records));
     clean(&mut log, &mut disk, MAP_BYTES, NOW_MS);
     assert_eq!(contents(&log, &disk), "1:b=1 2:a=2 3:z=1");
     log.close(&mut disk);

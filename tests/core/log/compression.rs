@@ -25,8 +25,15 @@ fn tests() -> PathBuf {
 }
 
 fn recorded_batch(directory: &str) -> Batch<Bytes> {
-    let path = tests().join("fixtures/segments").join(directory).join("00000000000000000000.log");
-    let mut batches = Batches::new(std::fs::read(&path).unwrap_or_else(|error| panic!("{path:?}: {error}")).into());
+    let path = tests()
+        .join("fixtures/segments")
+        .join(directory)
+        .join("00000000000000000000.log");
+    let mut batches = Batches::new(
+        std::fs::read(&path)
+            .unwrap_or_else(|error| panic!("{path:?}: {error}"))
+            .into(),
+    );
     let batch = batches.next().expect("a batch").expect("whole");
     assert!(batches.next().is_none() && batch.is_crc_valid());
     batch
@@ -146,7 +153,11 @@ fn log_append_time_changes_only_the_header_of_a_compressed_batch() {
             assert!(stored.is_crc_valid());
             assert_eq!((stored.timestamp_type(), stored.max_timestamp()), (log_append_time, NOW_MS));
             let records = stored.decompressed_records(LIMIT).unwrap();
-            assert!(stored.records_in(&records).all(|record| record.unwrap().timestamp == NOW_MS));
+            assert!(
+                stored
+                    .records_in(&records)
+                    .all(|record| record.unwrap().timestamp == NOW_MS)
+            );
             assert_eq!(records, users(None).compressed_records());
         }
     }
@@ -163,7 +174,14 @@ fn compressed_records_are_validated_like_uncompressed_ones() {
     };
     let config = || LogConfig { compact: true, ..LogConfig::default() };
     let plain = appended(config(), &keyless(None)).unwrap_err();
-    assert_eq!(plain.record_errors().iter().map(|record| record.batch_index).collect::<Vec<_>>(), [1, 2]);
+    assert_eq!(
+        plain
+            .record_errors()
+            .iter()
+            .map(|record| record.batch_index)
+            .collect::<Vec<_>>(),
+        [1, 2]
+    );
     for codec in Codec::ALL {
         assert_eq!(appended(config(), &keyless(Some(codec))).unwrap_err(), plain);
     }
@@ -272,8 +290,9 @@ fn lz4_frames_are_accepted_and_rejected_as_in_kafka() {
 
 #[test]
 fn a_level_changes_the_size_where_kafka_has_levels() {
-    let text: Vec<u8> =
-        (0..4000).flat_map(|i| format!("order-{i} reader-{} borrow;", i * i % 89).into_bytes()).collect();
+    let text: Vec<u8> = (0..4000)
+        .flat_map(|i| format!("order-{i} reader-{} borrow;", i * i % 89).into_bytes())
+        .collect();
     for (codec, least, most) in [(Codec::Gzip, 1, 9), (Codec::Lz4, 1, 17), (Codec::Lz4, 9, 2), (Codec::Zstd, -7, 19)] {
         let [fast, small] = [least, most].map(|level| compress(codec, level, &text));
         assert!(small.len() < fast.len(), "{codec:?}: {} and {}", fast.len(), small.len());

@@ -148,7 +148,10 @@ fn a_removed_log_directory_is_not_recreated() {
     disk.replace(&checkpoint, b"0").unwrap();
     std::fs::remove_dir_all(&other).unwrap();
     assert!(disk.replace(&checkpoint, b"0").is_err());
-    assert!(disk.open(&format!("{}/orders-0/0.log", other.display()), true).is_err());
+    assert!(
+        disk.open(&format!("{}/orders-0/0.log", other.display()), true)
+            .is_err()
+    );
     assert!(!other.exists());
 }
 

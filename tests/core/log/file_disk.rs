@@ -19,7 +19,9 @@ fn numbered_files(disk: &mut FileDisk, count: usize) -> Vec<FileId> {
 /// The segment files that this process has open below a directory.
 #[cfg(target_os = "linux")]
 fn open_below(directory: &Path) -> Vec<String> {
-    let links = std::fs::read_dir("/proc/self/fd").unwrap().filter_map(|entry| entry.ok()?.path().read_link().ok());
+    let links = std::fs::read_dir("/proc/self/fd")
+        .unwrap()
+        .filter_map(|entry| entry.ok()?.path().read_link().ok());
     let directory = directory.canonicalize().unwrap();
     let below = links.filter_map(|path| Some(path.strip_prefix(&directory).ok()?.to_str()?.to_owned()));
     below.filter(|path| path.contains(".log")).collect()
@@ -58,7 +60,11 @@ fn the_least_recently_used_file_is_closed_first_and_none_stays_open_in_a_renamed
     let is_open = ["t-0/0.log", "t-2/59.log", "t-2/2.log"].map(|path| open.iter().any(|open| open == path));
     assert_eq!(is_open, [true, true, false]);
     disk.rename("t-0", "moved").unwrap();
-    assert!(open_below(directory.path()).iter().all(|path| !path.starts_with("moved")));
+    assert!(
+        open_below(directory.path())
+            .iter()
+            .all(|path| !path.starts_with("moved"))
+    );
 }
 
 #[test]
@@ -74,7 +80,9 @@ fn a_file_without_a_descriptor_survives_renames_and_its_removal() {
     disk.close(files[4]);
     disk.remove("t-1/4.log").unwrap();
     files[5..].iter().for_each(|file| _ = disk.read(*file, 0, 1).unwrap());
-    files[..3].iter().for_each(|file| disk.append(*file, &[b"!"]).unwrap());
+    files[..3]
+        .iter()
+        .for_each(|file| disk.append(*file, &[b"!"]).unwrap());
     let content = |path: &str| std::fs::read_to_string(directory.path().join(path)).unwrap();
     assert_eq!(["t-0-delete/0.log", "t-0/0.log", "t-1/one.log"].map(content), ["0!", "", "1!"]);
     assert_eq!((disk.read(files[2], 0, 9).unwrap(), disk.len(successor)), ("2!".into(), Ok(0)));
@@ -89,7 +97,10 @@ fn a_flush_completes_the_deferred_replacements_of_its_directory() {
     let log = disk.open("t-0/0.log", true).unwrap();
     disk.replace_deferred("t-0/epochs", b"new").unwrap();
     assert_eq!(on_disk(), "new");
-    (0..50).for_each(|version| disk.replace_deferred("t-0/epochs", format!("{version}").as_bytes()).unwrap());
+    (0..50).for_each(|version| {
+        disk.replace_deferred("t-0/epochs", format!("{version}").as_bytes())
+            .unwrap()
+    });
     assert_eq!(disk.list("t-0").unwrap(), ["0.log", "epochs"]);
     disk.flush_job(log)().unwrap();
     assert_eq!(on_disk(), "49");
@@ -103,7 +114,8 @@ fn a_deferred_replacement_follows_its_directory_and_leaves_the_successor_alone()
     let mut disk = FileDisk::open(directory.path()).unwrap();
     for round in 0..10 {
         disk.replace_deferred("t-0/epochs", b"first").unwrap();
-        disk.replace_deferred("t-0/epochs", format!("{round}").as_bytes()).unwrap();
+        disk.replace_deferred("t-0/epochs", format!("{round}").as_bytes())
+            .unwrap();
         disk.rename_deferred("t-0", &format!("old-{round}")).unwrap();
     }
     disk.finish_deferred("").unwrap();

@@ -22,7 +22,13 @@ fn assert_finds_every_batch(log: &Log, disk: &dyn Disk, count: i64) {
     for batch in 0..count {
         let position = |offset| log.offset_metadata(disk, offset).unwrap().position;
         assert_eq!(position(2 * batch), position(2 * batch + 1));
-        assert_eq!(log.offset_for_timestamp(disk, NOW_MS + batch).unwrap().unwrap().offset, 2 * batch);
+        assert_eq!(
+            log.offset_for_timestamp(disk, NOW_MS + batch)
+                .unwrap()
+                .unwrap()
+                .offset,
+            2 * batch
+        );
     }
 }
 
@@ -46,7 +52,11 @@ fn a_rolled_segment_has_all_its_index_entries_in_the_file() {
     fill(&mut log, &mut disk, 1100, "a=1 b=2");
     roll(&mut log, &mut disk, "a=1");
     let index = read_file(&mut disk, "t-0/00000000000000000000.index").unwrap();
-    let offsets = index.as_chunks::<8>().0.iter().map(|entry| i32::from_be_bytes(*entry.first_chunk().unwrap()));
+    let offsets = index
+        .as_chunks::<8>()
+        .0
+        .iter()
+        .map(|entry| i32::from_be_bytes(*entry.first_chunk().unwrap()));
     // As in Kafka, the first batch has no entry, and an entry holds its batch's last offset.
     assert_eq!(offsets.collect::<Vec<_>>(), (1..1100).map(|batch| 2 * batch + 1).collect::<Vec<_>>());
 }

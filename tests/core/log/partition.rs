@@ -38,14 +38,17 @@ pub fn create(disk: &mut dyn Disk, config: &LogConfig, cleanup: CleanupConfig) -
 pub fn builder(log: &Log, timestamp: i64, records: &str) -> BatchBuilder {
     let mut builder = BatchBuilder::at(log.log_end_offset(), 0);
     for record in records.split(' ') {
-        let (key, value) = record.split_once('=').map_or((record, None), |(key, value)| (key, Some(value.as_bytes())));
+        let (key, value) = record
+            .split_once('=')
+            .map_or((record, None), |(key, value)| (key, Some(value.as_bytes())));
         builder.append(timestamp, Some(key.as_bytes()), value, std::iter::empty());
     }
     builder
 }
 
 pub fn append_batch(log: &mut Log, disk: &mut dyn Disk, batch: Bytes) {
-    log.append_as_internal(disk, &Batch::new(batch).unwrap(), NOW_MS).unwrap();
+    log.append_as_internal(disk, &Batch::new(batch).unwrap(), NOW_MS)
+        .unwrap();
 }
 
 pub fn append(log: &mut Log, disk: &mut dyn Disk, timestamp: i64, records: &str) {
@@ -53,7 +56,10 @@ pub fn append(log: &mut Log, disk: &mut dyn Disk, timestamp: i64, records: &str)
 }
 
 pub fn append_transactional(log: &mut Log, disk: &mut dyn Disk, producer_id: i64, records: &str) {
-    let base_sequence = log.producers().get(producer_id).map_or(0, |producer| producer.last_sequence() + 1);
+    let base_sequence = log
+        .producers()
+        .get(producer_id)
+        .map_or(0, |producer| producer.last_sequence() + 1);
     let producer = ProducerIdentity { producer_id, producer_epoch: 0, base_sequence };
     append_batch(log, disk, builder(log, NOW_MS, records).transactional(true).build(producer));
 }
@@ -72,13 +78,18 @@ pub fn roll(log: &mut Log, disk: &mut dyn Disk, records: &str) {
 }
 
 pub fn flush(log: &mut Log, disk: &mut dyn Disk) {
-    log.files_to_flush(log.log_end_offset()).into_iter().for_each(|file| disk.flush(file).unwrap());
+    log.files_to_flush(log.log_end_offset())
+        .into_iter()
+        .for_each(|file| disk.flush(file).unwrap());
     log.mark_flushed(log.log_end_offset());
 }
 
 /// Runs one pass, one batch per slice.
 pub fn clean(log: &mut Log, disk: &mut dyn Disk, map_bytes: u64, now_ms: i64) -> CleaningStats {
-    let last_stable_offset = log.producers().first_undecided_offset().unwrap_or(log.log_end_offset());
+    let last_stable_offset = log
+        .producers()
+        .first_undecided_offset()
+        .unwrap_or(log.log_end_offset());
     log.start_cleaning(log.dirty_range(last_stable_offset, now_ms).expect("a dirty range"), map_bytes, now_ms);
     loop {
         match log.continue_cleaning(disk, 1).unwrap() {
@@ -113,14 +124,21 @@ pub fn describe(batch: &Batch<Bytes>) -> Vec<String> {
     }
     let bytes = batch.decompressed_records(usize::MAX).unwrap();
     let records = batch.records_in(&bytes).map(Result::unwrap).map(|record| {
-        let value = record.value.map(|value| format!("={}", value.escape_ascii())).unwrap_or_default();
+        let value = record
+            .value
+            .map(|value| format!("={}", value.escape_ascii()))
+            .unwrap_or_default();
         format!("{}:{}{value}", record.offset, record.key.unwrap().escape_ascii())
     });
     records.collect()
 }
 
 pub fn contents(log: &Log, disk: &dyn Disk) -> String {
-    batches(log, disk).iter().flat_map(describe).collect::<Vec<_>>().join(" ")
+    batches(log, disk)
+        .iter()
+        .flat_map(describe)
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 /// File names without their leading zeros.

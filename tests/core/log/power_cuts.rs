@@ -77,7 +77,12 @@ impl Recorder {
                 let log = open(&mut disk, config, false).unwrap();
                 check(&log, &disk);
                 let names = file_names(&disk);
-                assert!([".cleaned", ".swap", ".deleted"].iter().all(|suffix| !names.contains(suffix)), "{names}");
+                assert!(
+                    [".cleaned", ".swap", ".deleted"]
+                        .iter()
+                        .all(|suffix| !names.contains(suffix)),
+                    "{names}"
+                );
             }
         }
     }
@@ -89,7 +94,10 @@ fn small_segments(compact: bool) -> LogConfig {
 }
 
 fn numbered(offsets: std::ops::Range<i64>) -> String {
-    offsets.map(|offset| format!("{offset}:k={offset}")).collect::<Vec<_>>().join(" ")
+    offsets
+        .map(|offset| format!("{offset}:k={offset}"))
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 #[test]
@@ -146,7 +154,9 @@ fn a_deletion_recovers_to_a_suffix_and_offsets_never_restart() {
         disk.states.clear();
         let flushed = log.recovery_point();
         while log.apply_retention(&mut disk, 8, NOW_MS + 100, 1).unwrap().is_some() {}
-        log.take_deleted_files().iter().for_each(|path| disk.remove(path).unwrap());
+        log.take_deleted_files()
+            .iter()
+            .for_each(|path| disk.remove(path).unwrap());
         assert_eq!(log.log_start_offset(), 8);
         disk.check_crashes(&config, |log, disk| {
             assert!(log.log_end_offset() >= flushed);
@@ -159,7 +169,10 @@ fn a_deletion_recovers_to_a_suffix_and_offsets_never_restart() {
 fn committed_state(log: &Log, disk: &MemoryDisk) -> String {
     let aborted = log.aborted_transactions(disk, 0, i64::MAX).unwrap();
     let mut state = std::collections::BTreeMap::new();
-    for batch in batches(log, disk).iter().filter(|batch| !batch.is_control_batch() && batch.record_count() > 0) {
+    for batch in batches(log, disk)
+        .iter()
+        .filter(|batch| !batch.is_control_batch() && batch.record_count() > 0)
+    {
         let is_aborted = aborted.iter().any(|txn| {
             txn.producer_id == batch.producer_id() && (txn.first_offset..txn.last_offset).contains(&batch.base_offset())
         });
@@ -179,10 +192,14 @@ fn committed_state(log: &Log, disk: &MemoryDisk) -> String {
 fn cleaning_and_its_recovery_keep_the_latest_value_of_every_key() {
     let (mut disk, config) = (Recorder::default(), small_segments(true));
     let mut log = create(&mut disk, &config, compacting());
-    ["a=1 b=1", "c=1", "d=1"].iter().for_each(|records| append(&mut log, &mut disk, NOW_MS, records));
+    ["a=1 b=1", "c=1", "d=1"]
+        .iter()
+        .for_each(|records| append(&mut log, &mut disk, NOW_MS, records));
     append_transactional(&mut log, &mut disk, 1, "a=X");
     append_transactional(&mut log, &mut disk, 2, "b=2");
-    ["c=2", "d", "c=3"].iter().for_each(|records| append(&mut log, &mut disk, NOW_MS, records));
+    ["c=2", "d", "c=3"]
+        .iter()
+        .for_each(|records| append(&mut log, &mut disk, NOW_MS, records));
     end_transaction(&mut log, &mut disk, 1, false);
     end_transaction(&mut log, &mut disk, 2, true);
     append_transactional(&mut log, &mut disk, 1, "e=1");
@@ -193,7 +210,11 @@ fn cleaning_and_its_recovery_keep_the_latest_value_of_every_key() {
         flush(&mut log, &mut disk);
         disk.states.clear();
         clean(&mut log, &mut disk, 1000, NOW_MS + 1000 * pass);
-        for state in disk.states.iter().filter(|state| pass == 1 && file_names(state).contains(".swap")) {
+        for state in disk
+            .states
+            .iter()
+            .filter(|state| pass == 1 && file_names(state).contains(".swap"))
+        {
             let mut recovering = Recorder { disk: state.clone(), states: Vec::new() };
             recovering.disk.power_cut();
             open(&mut recovering, &config, false).unwrap();
@@ -202,7 +223,9 @@ fn cleaning_and_its_recovery_keep_the_latest_value_of_every_key() {
             recovering.check_crashes(&config, check);
         }
         disk.check_crashes(&config, check);
-        log.take_deleted_files().iter().for_each(|path| disk.remove(path).unwrap());
+        log.take_deleted_files()
+            .iter()
+            .for_each(|path| disk.remove(path).unwrap());
     }
     assert_eq!(contents(&log, &disk.disk), "0:a=1 5:b=2 10:commit 11:e=1 12:commit 14:c=3 15:c=3");
 }
@@ -213,7 +236,9 @@ fn a_flushed_value_is_not_removed_in_favour_of_an_unflushed_one() {
     let mut log = create(&mut disk, &config, compacting());
     append(&mut log, &mut disk, NOW_MS, "a=1");
     flush(&mut log, &mut disk);
-    ["a=2", "z"].iter().for_each(|record| append(&mut log, &mut disk, NOW_MS, record));
+    ["a=2", "z"]
+        .iter()
+        .for_each(|record| append(&mut log, &mut disk, NOW_MS, record));
     disk.states.clear();
     clean(&mut log, &mut disk, 1000, NOW_MS);
     disk.check_crashes(&config, |log, disk| assert!(committed_state(log, disk).starts_with("a=")));

@@ -17,7 +17,9 @@ fn damage(disk: &mut MemoryDisk, case: &str) {
         "100 zero bytes appended" => disk.append(file, &[&[0; 100]]),
         "last 10 bytes cut off" => disk.set_len(file, 760),
         "one bit flipped in the last byte of the seventh batch (offset 6)" => disk.write_at(file, 7 * 77 - 1, &[1]),
-        "index and timeindex removed" => disk.remove(INDEX).and(disk.remove("t-0/00000000000000000000.timeindex")),
+        "index and timeindex removed" => disk
+            .remove(INDEX)
+            .and(disk.remove("t-0/00000000000000000000.timeindex")),
         other => panic!("{other}"),
     };
     result.unwrap();
@@ -36,8 +38,14 @@ fn the_nine_recorded_cases_recover_as_in_kafka() {
         let (mut disk, is_clean) = (MemoryDisk::new(), case["shutdown"] == "SIGTERM");
         let size = |disk: &MemoryDisk, name| disk.files().find(|(path, _)| *path == name).unwrap().1.len();
         let mut log = open(&mut disk, &LogConfig::default(), true).unwrap();
-        PartitionMetadata { topic_id: "VFSTQTHZTuicqadrqhsxCw".into() }.write(&mut disk, "t-0").unwrap();
-        (0..10).for_each(|sequence| _ = log.append_as_leader(&mut disk, &batch(0, sequence), 0, NOW_MS).unwrap());
+        PartitionMetadata { topic_id: "VFSTQTHZTuicqadrqhsxCw".into() }
+            .write(&mut disk, "t-0")
+            .unwrap();
+        (0..10).for_each(|sequence| {
+            _ = log
+                .append_as_leader(&mut disk, &batch(0, sequence), 0, NOW_MS)
+                .unwrap()
+        });
         assert_eq!(case["bytes_before"], log.size_in_bytes());
         if is_clean {
             log.close_clean(&mut disk).unwrap();
@@ -55,7 +63,10 @@ fn the_nine_recorded_cases_recover_as_in_kafka() {
         ours["files_after"] = disk.list("t-0").unwrap().into();
         ours["index_bytes"] = size(&disk, INDEX).into();
         assert_eq!(ours, case);
-        let next = log.append_as_leader(&mut disk, &batch(1, 0), 1, NOW_MS).unwrap().first_offset;
+        let next = log
+            .append_as_leader(&mut disk, &batch(1, 0), 1, NOW_MS)
+            .unwrap()
+            .first_offset;
         assert!(case["send_after"].as_str().unwrap().ends_with(&format!("@{next}")), "{case}");
     }
 }
@@ -65,19 +76,26 @@ fn a_gap_between_segments_does_not_cut_a_log_that_was_compacted_under_an_earlier
     let mut disk = MemoryDisk::new();
     let config = LogConfig { segment_bytes: 150, ..LogConfig::default() };
     let mut log = create(&mut disk, &config, compacting());
-    ["a=1", "b=1", "b=2", "c=1", "d=1"].iter().for_each(|record| append(&mut log, &mut disk, NOW_MS, record));
+    ["a=1", "b=1", "b=2", "c=1", "d=1"]
+        .iter()
+        .for_each(|record| append(&mut log, &mut disk, NOW_MS, record));
     clean(&mut log, &mut disk, 1000, NOW_MS);
     disk.process_kill();
     let options = OpenOptions { clean_shutdown: false, recovery_point: 0, log_start_offset: 0, now_ms: NOW_MS };
     let recovery = steplog::log::Log::open(&mut disk, "t-0", config.clone(), options).unwrap();
-    let (log, _) = recovery.with_first_dirty_offset(log.first_dirty_offset()).run(&mut disk).unwrap();
+    let (log, _) = recovery
+        .with_first_dirty_offset(log.first_dirty_offset())
+        .run(&mut disk)
+        .unwrap();
     assert_eq!(contents(&log, &disk), "0:a=1 2:b=2 3:c=1 4:d=1");
 
     // A follower that copies it has no cleaner checkpoint.
     let (mut copy, config) = (MemoryDisk::new(), LogConfig { segment_bytes: 100, ..config });
     let mut follower = open(&mut copy, &config, true).unwrap();
     for batch in batches(&log, &disk) {
-        follower.append_as_follower(&mut copy, batch.bytes(), 0, NOW_MS).unwrap();
+        follower
+            .append_as_follower(&mut copy, batch.bytes(), 0, NOW_MS)
+            .unwrap();
     }
     copy.process_kill();
     assert_eq!(contents(&open(&mut copy, &config, false).unwrap(), &copy), contents(&log, &disk));
@@ -100,7 +118,9 @@ fn a_segment_with_magic_0_or_1_is_refused_by_name_and_left_intact() {
         disk.replace(LOG, &[0x7f; 50]).unwrap();
         let (path, message) = ("t-0/00000000000000000005.log", legacy_message(5, magic));
         disk.replace(path, &message).unwrap();
-        let error = open(&mut disk, &LogConfig::default(), is_clean).unwrap_err().to_string();
+        let error = open(&mut disk, &LogConfig::default(), is_clean)
+            .unwrap_err()
+            .to_string();
         assert!(
             error.starts_with(&format!("00000000000000000005.log, at position 0: message format v{magic} ")),
             "{error}"

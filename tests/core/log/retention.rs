@@ -19,7 +19,9 @@ fn log_of(batches: i64, cleanup: CleanupConfig) -> (Log, MemoryDisk) {
 fn retention_by_time_deletes_up_to_the_high_watermark_and_then_the_active_segment() {
     let (mut log, mut disk) = log_of(230, cleanup(|config| config.retention_ms = Some(60_000)));
     let mut apply = |high_watermark, ms| {
-        let deleted = log.apply_retention(&mut disk, high_watermark, NOW_MS + ms, 9).unwrap()?;
+        let deleted = log
+            .apply_retention(&mut disk, high_watermark, NOW_MS + ms, 9)
+            .unwrap()?;
         Some((deleted.reason, deleted.base_offsets, deleted.rolled))
     };
     assert_eq!(apply(230, 60_103), None, "the newest record of a segment decides");

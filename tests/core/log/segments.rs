@@ -80,7 +80,9 @@ fn files_are_kafkas(case: &str, first: impl Fn() -> Vec<Sent>, second: impl Fn()
         log.assign_leader_epoch(disk, 2).unwrap();
         append(&mut log, disk, &second(), 2);
         log.close_clean(disk).unwrap();
-        let recorded = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/segments").join(case);
+        let recorded = Path::new(env!("CARGO_MANIFEST_DIR"))
+            .join("tests/fixtures/segments")
+            .join(case);
         let mut names: Vec<String> = std::fs::read_dir(&recorded)
             .unwrap()
             .map(|entry| entry.unwrap().file_name().into_string().unwrap())
@@ -102,7 +104,9 @@ fn files_are_kafkas(case: &str, first: impl Fn() -> Vec<Sent>, second: impl Fn()
 
 fn reader_records(count: i64) -> Vec<Rec> {
     let value = |i| format!("order-{i} reader-{} borrow", i % 7);
-    (0..count).map(|i| key_value(T + i, &format!("key-{}", i % 10), &value(i))).collect()
+    (0..count)
+        .map(|i| key_value(T + i, &format!("key-{}", i % 10), &value(i)))
+        .collect()
 }
 
 #[test]
@@ -113,7 +117,11 @@ fn batches_has_kafkas_bytes() {
 
 #[test]
 fn idempotent_batches_has_kafkas_bytes() {
-    let v = |range: std::ops::Range<i64>| range.map(|i| key_value(T + i, "k", &format!("v{i}"))).collect::<Vec<_>>();
+    let v = |range: std::ops::Range<i64>| {
+        range
+            .map(|i| key_value(T + i, "k", &format!("v{i}")))
+            .collect::<Vec<_>>()
+    };
     files_are_kafkas("idempotent-batches", || vec![sent(3, vec![v(0..4), v(4..5), v(5..8)])], Vec::new);
 }
 

@@ -22,7 +22,9 @@ fn killed_log() -> (MemoryDisk, Vec<(u64, i64)>) {
     let mut log = Log::create(&mut disk, "t-0", LogConfig::default(), NOW_MS).unwrap();
     let mut ends = vec![(0, 0)];
     for (sequence, values) in [(0, &["a"][..]), (1, &["b", "c"]), (3, &["d"]), (4, &["e", "f"]), (6, &["g"])] {
-        let appended = log.append_as_leader(&mut disk, &batch(7, sequence, values), 3, NOW_MS).unwrap();
+        let appended = log
+            .append_as_leader(&mut disk, &batch(7, sequence, values), 3, NOW_MS)
+            .unwrap();
         ends.push((log.size_in_bytes(), appended.last_offset + 1));
     }
     disk.process_kill();
@@ -31,11 +33,16 @@ fn killed_log() -> (MemoryDisk, Vec<(u64, i64)>) {
 
 fn reopen(disk: &mut MemoryDisk, clean_shutdown: bool) -> (Log, Loaded) {
     let options = OpenOptions { clean_shutdown, recovery_point: 0, log_start_offset: 0, now_ms: NOW_MS };
-    Log::open(disk, "t-0", LogConfig::default(), options).unwrap().run(disk).unwrap()
+    Log::open(disk, "t-0", LogConfig::default(), options)
+        .unwrap()
+        .run(disk)
+        .unwrap()
 }
 
 fn values(log: &Log, disk: &MemoryDisk) -> Vec<(i64, String)> {
-    let read = log.read(disk, log.log_start_offset(), u64::MAX, log.log_end_offset(), true).unwrap();
+    let read = log
+        .read(disk, log.log_start_offset(), u64::MAX, log.log_end_offset(), true)
+        .unwrap();
     let Some(Slice::Bytes(bytes)) = read.records else { return Vec::new() };
     let mut values = Vec::new();
     for batch in Batches::new(bytes) {
@@ -75,7 +82,9 @@ fn a_log_truncated_anywhere_recovers_to_its_last_whole_batch_and_accepts_appends
         if end > 0 {
             assert_eq!(log.producers().get(7).unwrap().last_sequence(), last, "cut at {len}");
         }
-        let appended = log.append_as_leader(&mut disk, &batch(7, last + 1, &["next"]), 4, NOW_MS).unwrap();
+        let appended = log
+            .append_as_leader(&mut disk, &batch(7, last + 1, &["next"]), 4, NOW_MS)
+            .unwrap();
         assert_eq!(appended.first_offset, end, "cut at {len}");
         assert_eq!(values(&log, &disk).last().unwrap(), &(end, "next".to_owned()));
     }
@@ -92,7 +101,9 @@ fn a_tail_torn_after_a_clean_shutdown_stays_in_the_file_until_the_next_append() 
     assert_eq!((log.log_end_offset(), loaded.truncated_bytes), (end, 0));
     let file = disk.open(LOG_FILE, false).unwrap();
     assert_eq!(disk.len(file), Ok(whole + 30));
-    let appended = log.append_as_leader(&mut disk, &batch(8, 0, &["next"]), 4, NOW_MS).unwrap();
+    let appended = log
+        .append_as_leader(&mut disk, &batch(8, 0, &["next"]), 4, NOW_MS)
+        .unwrap();
     assert_eq!(appended.first_offset, end);
     assert_eq!(values(&log, &disk).last().unwrap(), &(end, "next".to_owned()));
 }
@@ -123,13 +134,17 @@ fn recovery_rebuilds_identical_indexes() {
     let mut disk = MemoryDisk::new();
     let mut log = Log::create(&mut disk, "t-0", config.clone(), NOW_MS).unwrap();
     for sequence in 0..50 {
-        log.append_as_leader(&mut disk, &batch(7, sequence, &["value"]), 0, NOW_MS + i64::from(sequence)).unwrap();
+        log.append_as_leader(&mut disk, &batch(7, sequence, &["value"]), 0, NOW_MS + i64::from(sequence))
+            .unwrap();
     }
     let mut stopped = disk.clone();
     log.close_clean(&mut stopped).unwrap();
     disk.process_kill();
     let options = OpenOptions { clean_shutdown: false, recovery_point: 0, log_start_offset: 0, now_ms: NOW_MS };
-    let (log, loaded) = Log::open(&mut disk, "t-0", config, options).unwrap().run(&mut disk).unwrap();
+    let (log, loaded) = Log::open(&mut disk, "t-0", config, options)
+        .unwrap()
+        .run(&mut disk)
+        .unwrap();
     assert_eq!(loaded, Loaded { recovered_batches: 50, truncated_bytes: 0 });
     log.close_clean(&mut disk).unwrap();
     let names: Vec<&str> = stopped.files().map(|(path, _)| path).collect();
@@ -145,7 +160,8 @@ fn segments_after_a_corrupt_one_are_removed() {
     let mut disk = MemoryDisk::new();
     let mut log = Log::create(&mut disk, "t-0", config.clone(), NOW_MS).unwrap();
     for sequence in 0..10 {
-        log.append_as_leader(&mut disk, &batch(7, sequence, &["value"]), 0, NOW_MS).unwrap();
+        log.append_as_leader(&mut disk, &batch(7, sequence, &["value"]), 0, NOW_MS)
+            .unwrap();
     }
     assert_eq!(log.segment_base_offsets().collect::<Vec<_>>(), [0, 2, 4, 6, 8]);
     disk.process_kill();
@@ -181,9 +197,13 @@ fn only_the_last_batch_is_deduplicated_after_any_restart() {
         }
         disk.process_kill();
         let (mut log, _) = reopen(&mut disk, clean);
-        let newest = log.append_as_leader(&mut disk, &batch(7, 6, &["g"]), 4, NOW_MS).unwrap();
+        let newest = log
+            .append_as_leader(&mut disk, &batch(7, 6, &["g"]), 4, NOW_MS)
+            .unwrap();
         assert_eq!((newest.duplicate, newest.first_offset, newest.log_append_time), (true, 6, NOW_MS));
-        let older = log.append_as_leader(&mut disk, &batch(7, 4, &["e", "f"]), 4, NOW_MS).unwrap_err();
+        let older = log
+            .append_as_leader(&mut disk, &batch(7, 4, &["e", "f"]), 4, NOW_MS)
+            .unwrap_err();
         assert_eq!(older.error_code(), 45);
     }
 }
@@ -192,14 +212,16 @@ fn only_the_last_batch_is_deduplicated_after_any_restart() {
 fn a_power_cut_keeps_what_was_flushed() {
     let mut disk = MemoryDisk::new();
     let mut log = Log::create(&mut disk, "t-0", LogConfig::default(), NOW_MS).unwrap();
-    log.append_as_leader(&mut disk, &batch(7, 0, &["a", "b"]), 0, NOW_MS).unwrap();
+    log.append_as_leader(&mut disk, &batch(7, 0, &["a", "b"]), 0, NOW_MS)
+        .unwrap();
     let end = log.log_end_offset();
     for file in log.files_to_flush(end) {
         disk.flush(file).unwrap();
     }
     log.mark_flushed(end);
     assert_eq!(log.recovery_point(), 2);
-    log.append_as_leader(&mut disk, &batch(7, 2, &["c"]), 0, NOW_MS).unwrap();
+    log.append_as_leader(&mut disk, &batch(7, 2, &["c"]), 0, NOW_MS)
+        .unwrap();
     disk.power_cut();
     let (log, _) = reopen(&mut disk, false);
     assert_eq!(values(&log, &disk), [(0, "a".to_owned()), (1, "b".to_owned())]);

@@ -14,7 +14,8 @@ fn kafka_directory() -> MemoryDisk {
     let mut disk = MemoryDisk::new();
     for entry in std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/transactions/t-0")).unwrap() {
         let entry = entry.unwrap();
-        disk.replace(&format!("t-0/{}", entry.file_name().display()), &std::fs::read(entry.path()).unwrap()).unwrap();
+        disk.replace(&format!("t-0/{}", entry.file_name().display()), &std::fs::read(entry.path()).unwrap())
+            .unwrap();
     }
     disk
 }
@@ -26,12 +27,18 @@ fn open(disk: &mut MemoryDisk, clean_shutdown: bool, recovery_point: i64) -> Log
 }
 
 fn files(disk: &MemoryDisk, suffix: &str) -> Vec<(String, Bytes)> {
-    disk.files().filter(|(name, _)| name.ends_with(suffix)).map(|(name, bytes)| (name.to_owned(), bytes)).collect()
+    disk.files()
+        .filter(|(name, _)| name.ends_with(suffix))
+        .map(|(name, bytes)| (name.to_owned(), bytes))
+        .collect()
 }
 
 fn aborted(log: &Log, disk: &MemoryDisk) -> Vec<[i64; 3]> {
     let aborted = log.aborted_transactions(disk, 0, i64::MAX).unwrap();
-    aborted.iter().map(|txn| [txn.first_offset, txn.last_offset, txn.last_stable_offset]).collect()
+    aborted
+        .iter()
+        .map(|txn| [txn.first_offset, txn.last_offset, txn.last_stable_offset])
+        .collect()
 }
 
 /// Appends the batches of Kafka's log that `log` lacks.

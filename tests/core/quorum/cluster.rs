@@ -261,8 +261,10 @@ impl Cluster {
         let responses: Vec<_> = std::iter::from_fn(|| quorum.next_response()).collect();
         let sends: Vec<_> = std::iter::from_fn(|| quorum.next_send()).collect();
         let next_timeout = quorum.next_timeout();
-        let responses: Vec<_> =
-            responses.into_iter().filter_map(|(token, frame)| Some((node.inbound.remove(&token)?, frame))).collect();
+        let responses: Vec<_> = responses
+            .into_iter()
+            .filter_map(|(token, frame)| Some((node.inbound.remove(&token)?, frame)))
+            .collect();
         node.in_flight.extend(sends.iter().map(|send| send.number));
         for event in events {
             self.check(id, &event);
@@ -309,7 +311,10 @@ impl Cluster {
             QuorumEvent::Active { epoch } => {
                 assert_eq!(self.leaders.get(epoch), Some(&id), "{id} is active in epoch {epoch}");
                 // An active controller has applied all committed records.
-                let missing = self.committed.iter().find(|(offset, _)| !node.applied.contains_key(offset));
+                let missing = self
+                    .committed
+                    .iter()
+                    .find(|(offset, _)| !node.applied.contains_key(offset));
                 assert_eq!(missing, None, "{id} is active but lacks a committed record");
                 node.is_active = true;
             }
@@ -331,9 +336,18 @@ impl Cluster {
             }
             QuorumEvent::Snapshot { end_offset, records } => {
                 // A snapshot holds only the last number before its end offset.
-                node.applied = self.committed.range(..end_offset).map(|(offset, number)| (*offset, *number)).collect();
-                let last: Vec<MetadataRecord> =
-                    node.applied.values().last().map(|number| record(*number)).into_iter().collect();
+                node.applied = self
+                    .committed
+                    .range(..end_offset)
+                    .map(|(offset, number)| (*offset, *number))
+                    .collect();
+                let last: Vec<MetadataRecord> = node
+                    .applied
+                    .values()
+                    .last()
+                    .map(|number| record(*number))
+                    .into_iter()
+                    .collect();
                 let records: Vec<&MetadataRecord> = records.iter().map(|record| &**record).collect();
                 assert_eq!(records, last.iter().collect::<Vec<_>>(), "{id} has a snapshot up to {end_offset}");
             }
@@ -424,7 +438,13 @@ impl Cluster {
     /// The active controller with the highest epoch.
     pub fn active(&self) -> Option<i32> {
         let active = self.nodes.iter().filter(|(_, node)| node.is_active);
-        let epoch = |id: &i32| self.leaders.iter().rev().find(|(_, leader)| *leader == id).map(|(epoch, _)| *epoch);
+        let epoch = |id: &i32| {
+            self.leaders
+                .iter()
+                .rev()
+                .find(|(_, leader)| *leader == id)
+                .map(|(epoch, _)| *epoch)
+        };
         active.map(|(id, _)| *id).max_by_key(epoch)
     }
 
@@ -448,11 +468,19 @@ impl Cluster {
 
     /// Whether there is a leader, and every node is running and has applied the whole log.
     pub fn agrees(&self) -> bool {
-        let end = self.nodes.values().filter_map(|node| node.quorum.as_ref()).map(Quorum::end_offset).max();
+        let end = self
+            .nodes
+            .values()
+            .filter_map(|node| node.quorum.as_ref())
+            .map(Quorum::end_offset)
+            .max();
         self.active().is_some()
             && self.nodes.values().all(|node| {
                 node.applied == self.committed
-                    && node.quorum.as_ref().is_some_and(|quorum| Some(quorum.high_watermark()) == end)
+                    && node
+                        .quorum
+                        .as_ref()
+                        .is_some_and(|quorum| Some(quorum.high_watermark()) == end)
             })
     }
 }

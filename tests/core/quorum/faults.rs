@@ -29,8 +29,12 @@ fn run_with_faults(voters: i32, observers: i32, seed: u64) {
             6 => cluster.flush_time = ms(1 + cluster.random(50)),
             _ => {
                 // Every node that considers itself active appends, including stale leaders.
-                let active: Vec<i32> =
-                    cluster.nodes.iter().filter(|(_, node)| node.is_active).map(|(id, _)| *id).collect();
+                let active: Vec<i32> = cluster
+                    .nodes
+                    .iter()
+                    .filter(|(_, node)| node.is_active)
+                    .map(|(id, _)| *id)
+                    .collect();
                 for id in active {
                     cluster.append(id);
                 }
@@ -45,7 +49,11 @@ fn run_with_faults(voters: i32, observers: i32, seed: u64) {
     let leader = cluster.wait_for_leader();
     cluster.append(leader);
     cluster.run_until("agreement", Cluster::agrees);
-    assert!(before.iter().all(|(offset, number)| cluster.committed.get(offset) == Some(number)));
+    assert!(
+        before
+            .iter()
+            .all(|(offset, number)| cluster.committed.get(offset) == Some(number))
+    );
     assert!(cluster.committed.len() > before.len());
 }
 

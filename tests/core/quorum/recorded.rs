@@ -23,11 +23,16 @@ use super::cluster::{WALL_MS, config, ms};
 fn recorded(line: u64) -> Bytes {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/quorum/conversation.json.gz");
     let mut text = String::new();
-    flate2::read::GzDecoder::new(std::fs::File::open(path).unwrap()).read_to_string(&mut text).unwrap();
+    flate2::read::GzDecoder::new(std::fs::File::open(path).unwrap())
+        .read_to_string(&mut text)
+        .unwrap();
     let frames: Vec<Value> = serde_json::from_str(&text).unwrap();
     let frame = frames.iter().find(|frame| frame["line"] == line).unwrap();
     let hex = frame["hex"].as_str().unwrap();
-    (0..hex.len()).step_by(2).map(|at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap()).collect()
+    (0..hex.len())
+        .step_by(2)
+        .map(|at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap())
+        .collect()
 }
 
 fn request(line: u64) -> RequestFrame {
@@ -102,7 +107,11 @@ impl Voter {
     }
 
     fn receive(&mut self, number: u64, line: u64) {
-        self.with(|quorum, disk, out| quorum.handle_response(disk, out, number, Some(recorded(line))).unwrap());
+        self.with(|quorum, disk, out| {
+            quorum
+                .handle_response(disk, out, number, Some(recorded(line)))
+                .unwrap()
+        });
     }
 }
 
@@ -136,7 +145,14 @@ fn a_voter_sends_kafkas_messages_while_another_is_elected_and_resigns() {
     for (sent, reply) in [(15, 17), (21, 22), (27, 31), (32, 34)] {
         let (number, fetch) = voter.next_request(3);
         let QuorumRequest::Fetch(body) = &fetch else { panic!("{fetch:?}") };
-        assert_eq!(text(body), text(&request(sent).read::<steplog::wire::messages::fetch::FetchRequest>().unwrap()));
+        assert_eq!(
+            text(body),
+            text(
+                &request(sent)
+                    .read::<steplog::wire::messages::fetch::FetchRequest>()
+                    .unwrap()
+            )
+        );
         voter.receive(number, reply);
     }
     let events: Vec<QuorumEvent> = std::iter::from_fn(|| voter.quorum.next_event()).collect();

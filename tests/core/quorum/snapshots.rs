@@ -58,10 +58,20 @@ fn a_snapshot_has_kafkas_file_format() {
     let batches: Vec<_> = Batches::new(bytes).map(Result::unwrap).collect();
     let kinds: Vec<Option<ControlRecordType>> = batches
         .iter()
-        .map(|batch| batch.records().unwrap().next().and_then(|record| ControlRecordType::of(&record.unwrap())))
+        .map(|batch| {
+            batch
+                .records()
+                .unwrap()
+                .next()
+                .and_then(|record| ControlRecordType::of(&record.unwrap()))
+        })
         .collect();
     assert_eq!(kinds, [Some(ControlRecordType::SnapshotHeader), None, Some(ControlRecordType::SnapshotFooter)]);
-    assert!(batches.iter().all(|batch| batch.is_crc_valid() && batch.partition_leader_epoch() == 1));
+    assert!(
+        batches
+            .iter()
+            .all(|batch| batch.is_crc_valid() && batch.partition_leader_epoch() == 1)
+    );
     assert_eq!(batches.iter().map(|batch| batch.base_offset()).collect::<Vec<_>>(), [0, 1, 2]);
 }
 
@@ -76,7 +86,10 @@ fn a_voter_that_lost_its_disk_fetches_a_snapshot_in_chunks_and_then_the_log() {
     cluster.sent.clear();
     cluster.start(lost);
     cluster.run_until("agreement", Cluster::agrees);
-    let pieces = cluster.sent.iter().filter(|(_, send)| matches!(send.request, QuorumRequest::FetchSnapshot(_)));
+    let pieces = cluster
+        .sent
+        .iter()
+        .filter(|(_, send)| matches!(send.request, QuorumRequest::FetchSnapshot(_)));
     assert!(pieces.count() >= 3, "100 bytes each");
     assert_eq!(files(&mut cluster, lost, ".checkpoint").len(), 1);
     append_slowly(&mut cluster, 1);

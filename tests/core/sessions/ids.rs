@@ -109,15 +109,22 @@ impl Ids {
     /// Batches carry their producer, and a checksum over it.
     fn rewrite_batches(&self, mut records: &mut [u8]) {
         while records.len() > PRODUCER_EPOCH_AT + 2 {
-            let length = u32::from_be_bytes(records[BATCH_LENGTH_AT..BATCH_LENGTH_AT + 4].try_into().expect("4 bytes"));
+            let length = u32::from_be_bytes(
+                records[BATCH_LENGTH_AT..BATCH_LENGTH_AT + 4]
+                    .try_into()
+                    .expect("4 bytes"),
+            );
             let size = BATCH_LENGTH_AT + 4 + length as usize;
             if size > records.len() {
                 return;
             }
             let (batch, rest) = records.split_at_mut(size);
             let id = i64::from_be_bytes(batch[PRODUCER_ID_AT..PRODUCER_ID_AT + 8].try_into().expect("8 bytes"));
-            let epoch =
-                i16::from_be_bytes(batch[PRODUCER_EPOCH_AT..PRODUCER_EPOCH_AT + 2].try_into().expect("2 bytes"));
+            let epoch = i16::from_be_bytes(
+                batch[PRODUCER_EPOCH_AT..PRODUCER_EPOCH_AT + 2]
+                    .try_into()
+                    .expect("2 bytes"),
+            );
             if let Some((id, epoch)) = self.producers.get(&(id, i64::from(epoch))) {
                 batch[PRODUCER_ID_AT..PRODUCER_ID_AT + 8].copy_from_slice(&id.to_be_bytes());
                 batch[PRODUCER_EPOCH_AT..PRODUCER_EPOCH_AT + 2].copy_from_slice(&(*epoch as i16).to_be_bytes());
@@ -132,8 +139,13 @@ impl Ids {
 fn topic_ids(response: &Value) -> BTreeMap<String, Uuid> {
     let mut ids = BTreeMap::new();
     walk(response, &mut |fields| {
-        let name = ["name", "topicName", "topic"].iter().find_map(|name| fields.get(*name)?.as_str());
-        let id: Option<Uuid> = fields.get("topicId").and_then(Value::as_str).and_then(|id| id.parse().ok());
+        let name = ["name", "topicName", "topic"]
+            .iter()
+            .find_map(|name| fields.get(*name)?.as_str());
+        let id: Option<Uuid> = fields
+            .get("topicId")
+            .and_then(Value::as_str)
+            .and_then(|id| id.parse().ok());
         if let (Some(name), Some(id)) = (name, id.filter(|id| !id.is_zero())) {
             ids.insert(name.to_string(), id);
         }

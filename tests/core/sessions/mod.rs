@@ -129,7 +129,8 @@ impl Replay {
     fn warm_up(&mut self) {
         let conn = self.shell.connect();
         for key_type in [0, 1] {
-            self.shell.send(conn, frame(1, 0, &FindCoordinatorRequest { key_type, ..Default::default() }));
+            self.shell
+                .send(conn, frame(1, 0, &FindCoordinatorRequest { key_type, ..Default::default() }));
         }
         self.shell.send(conn, frame(0, 0, &InitProducerIdRequest::default()));
         self.shell.close(conn);
@@ -202,7 +203,10 @@ impl Replay {
             return;
         }
         let shell = &mut self.shell;
-        let conn = *self.conns.entry(line.conn.clone()).or_insert_with(|| shell.connect_to(listener));
+        let conn = *self
+            .conns
+            .entry(line.conn.clone())
+            .or_insert_with(|| shell.connect_to(listener));
         if self.shell.closed.contains(&conn) {
             return;
         }
@@ -214,7 +218,10 @@ impl Replay {
 
     fn response(&mut self, line: &Line, differences: &mut Differences) {
         let recorded = hex(&line.hex);
-        if self.skipped.remove(&(line.conn.clone(), correlation_id(&recorded, 0))) {
+        if self
+            .skipped
+            .remove(&(line.conn.clone(), correlation_id(&recorded, 0)))
+        {
             return;
         }
         let key = ApiKey(line.key);
@@ -271,17 +278,28 @@ fn lost_race(response: &Line) -> Option<&'static str> {
     };
     let mut codes = Vec::new();
     walk(&fields::response(&hex(&response.hex), key, response.version)?, &mut |fields| {
-        codes.extend(["errorCode", "partitionErrorCode"].iter().filter_map(|name| fields.get(*name)?.as_i64()));
+        codes.extend(
+            ["errorCode", "partitionErrorCode"]
+                .iter()
+                .filter_map(|name| fields.get(*name)?.as_i64()),
+        );
     });
-    races.iter().find(|(error, _)| codes.contains(&error.0.into())).map(|(_, case)| *case)
+    races
+        .iter()
+        .find(|(error, _)| codes.contains(&error.0.into()))
+        .map(|(_, case)| *case)
 }
 
 fn recording(client: &str) -> Vec<Line> {
     let path = format!("{}/tests/fixtures/sessions/{client}.jsonl.gz", env!("CARGO_MANIFEST_DIR"));
     let bytes = std::fs::read(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
     let mut text = String::new();
-    flate2::read::GzDecoder::new(bytes.as_slice()).read_to_string(&mut text).expect("gzip");
-    text.lines().map(|line| serde_json::from_str(line).unwrap_or_else(|error| panic!("{path}: {error}"))).collect()
+    flate2::read::GzDecoder::new(bytes.as_slice())
+        .read_to_string(&mut text)
+        .expect("gzip");
+    text.lines()
+        .map(|line| serde_json::from_str(line).unwrap_or_else(|error| panic!("{path}: {error}")))
+        .collect()
 }
 
 fn hex(text: &str) -> Bytes {

@@ -34,13 +34,17 @@ pub struct Frame {
 }
 
 pub fn fixture(name: &str) -> Vec<u8> {
-    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/wire").join(name);
+    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR"))
+        .join("tests/fixtures/wire")
+        .join(name);
     std::fs::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
 pub fn hex(text: &str) -> Bytes {
     let digits = (0..text.len()).step_by(2);
-    digits.map(|at| u8::from_str_radix(&text[at..at + 2], 16).unwrap()).collect()
+    digits
+        .map(|at| u8::from_str_radix(&text[at..at + 2], 16).unwrap())
+        .collect()
 }
 
 /// The gzipped lists of frames.
@@ -60,7 +64,9 @@ pub fn frames() -> Vec<Frame> {
 fn frames_of(file: &str) -> Vec<Frame> {
     let compressed = fixture(file);
     let mut text = String::new();
-    flate2::read::GzDecoder::new(compressed.as_slice()).read_to_string(&mut text).unwrap();
+    flate2::read::GzDecoder::new(compressed.as_slice())
+        .read_to_string(&mut text)
+        .unwrap();
     let list: Vec<Value> = serde_json::from_str(&text).unwrap();
     let frames = list.into_iter().map(|mut entry| Frame {
         name: entry["name"].as_str().unwrap().to_owned(),

@@ -29,7 +29,11 @@ fn positions(frame: &Frame) -> Vec<usize> {
     let (tree, _) = tree_of(frame, &frame.bytes);
     let is_batch = |node: &&Node| matches!(node.value, Leaf::Records { length } if length > 16);
     let batches: Vec<_> = tree.nodes.iter().filter(is_batch).collect();
-    let inside = |at: usize| batches.iter().any(|node| at > node.start as usize + 8 && at + 1 < node.end as usize);
+    let inside = |at: usize| {
+        batches
+            .iter()
+            .any(|node| at > node.start as usize + 8 && at + 1 < node.end as usize)
+    };
     (0..frame.bytes.len()).filter(|at| !inside(*at)).collect()
 }
 
@@ -78,7 +82,9 @@ fn the_tree_covers_every_byte_of_a_frame() {
         assert_eq!(tops[1].end as usize, end, "{}", frame.name);
         // Children lie within their parent, one after the other.
         for (index, node) in tree.nodes.iter().enumerate() {
-            let children = tree.nodes[index + 1..].iter().take_while(|child| child.depth > node.depth);
+            let children = tree.nodes[index + 1..]
+                .iter()
+                .take_while(|child| child.depth > node.depth);
             let mut at = node.start;
             for child in children.filter(|child| child.depth == node.depth + 1) {
                 assert!(child.start >= at && child.end <= node.end, "{}: {node:?} {child:?}", frame.name);

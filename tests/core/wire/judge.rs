@@ -71,7 +71,9 @@ fn text(rng: &mut Rng) -> String {
     // Some are longer than 127 bytes, so that compact lengths take two.
     let length_max = if rng.below(8) == 0 { 300 } else { 12 };
     let length = rng.below(length_max);
-    (0..length).map(|_| ['a', 'Z', '9', '-', 'é', '中'][rng.below(6) as usize]).collect()
+    (0..length)
+        .map(|_| ['a', 'Z', '9', '-', 'é', '中'][rng.below(6) as usize])
+        .collect()
 }
 
 fn bytes(rng: &mut Rng) -> Bytes {
@@ -101,7 +103,8 @@ where
             let read = Theirs::decode(&mut rest, version).unwrap_or_else(|error| panic!("{what}: {error}"));
             assert!(rest.is_empty(), "{what}: {} bytes are left", rest.len());
             let mut again = BytesMut::new();
-            read.encode(&mut again, version).unwrap_or_else(|error| panic!("{what}: {error}"));
+            read.encode(&mut again, version)
+                .unwrap_or_else(|error| panic!("{what}: {error}"));
             assert_eq!(encoded, again.freeze(), "{what}");
             let (ours, end) = decode_prefix::<Ours>(&encoded, 0, version).unwrap();
             assert_eq!((&ours, end), (&message, encoded.len()), "{what}");

@@ -14,7 +14,9 @@ const WITHOUT_SCHEMA: &[&str] = &["ApiVersions-v5-req-0", "Metadata-v14-req-0"];
 fn readable() -> impl Iterator<Item = Frame> {
     let frames = frames();
     assert!(frames.len() >= 200, "{} frames", frames.len());
-    frames.into_iter().filter(|frame| !WITHOUT_SCHEMA.contains(&frame.name.as_str()))
+    frames
+        .into_iter()
+        .filter(|frame| !WITHOUT_SCHEMA.contains(&frame.name.as_str()))
 }
 
 #[test]
@@ -49,7 +51,10 @@ fn every_recorded_frame_encodes_to_the_same_bytes() {
 #[test]
 fn a_version_without_schema_is_a_typed_error_and_its_header_is_read() {
     let mut found = 0;
-    for frame in frames().iter().filter(|frame| WITHOUT_SCHEMA.contains(&frame.name.as_str())) {
+    for frame in frames()
+        .iter()
+        .filter(|frame| WITHOUT_SCHEMA.contains(&frame.name.as_str()))
+    {
         let (header, _) = decode_request_header(&frame.bytes).unwrap();
         assert_eq!(serde_json::from_str::<Value>(&json::to_json(&header, 2)).unwrap(), frame.header);
         let error = read(frame, &frame.bytes).err().map(|error| error.kind);
@@ -174,12 +179,19 @@ fn every_served_api_has_schemas_that_agree_with_the_api_table() {
     let mut served = [0, 0];
     for api in api::all() {
         let listeners = [ListenerKind::Broker, ListenerKind::Controller];
-        let ranges = listeners.into_iter().enumerate().filter_map(|(at, listener)| Some((at, api.served(listener)?)));
+        let ranges = listeners
+            .into_iter()
+            .enumerate()
+            .filter_map(|(at, listener)| Some((at, api.served(listener)?)));
         for (at, range) in ranges {
             for kind in [Kind::Request(api.key.0), Kind::Response(api.key.0)] {
                 let schema = messages::schema(kind).unwrap_or_else(|| panic!("{kind:?} has no schema"));
                 assert_eq!((schema.first_version, schema.last_version), (api.first_version, api.last_version));
-                assert!(range.clone().all(|version| schema.is_flexible(version) == api.is_flexible(version)));
+                assert!(
+                    range
+                        .clone()
+                        .all(|version| schema.is_flexible(version) == api.is_flexible(version))
+                );
             }
             served[at] += 1;
         }

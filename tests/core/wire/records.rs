@@ -53,7 +53,11 @@ fn records_of_a_real_metadata_log_decode_to_kafkas_fields_and_encode_to_the_same
     assert_eq!(list.len(), 56);
     for entry in &list {
         let value = hex(entry["hex"].as_str().unwrap());
-        let name = entry.get("type").or(entry.get("control")).and_then(Value::as_str).unwrap();
+        let name = entry
+            .get("type")
+            .or(entry.get("control"))
+            .and_then(Value::as_str)
+            .unwrap();
         let version = entry.get("version").and_then(Value::as_i64).unwrap_or_default() as i16;
         let (data, again) = read(name, &value, version);
         assert_eq!(data, entry["data"], "{name}");

@@ -101,7 +101,9 @@ fn unknown_tags_are_kept_and_go_between_the_known_ones() {
     response.supported_features = vec![SupportedFeatureKey { name: "f".into(), ..Default::default() }];
     response.zk_migration_ready = true;
     response.unknown_tags.push(UnknownTag { tag: 2, bytes: bytes(&[1]) });
-    response.unknown_tags.push(UnknownTag { tag: 200, bytes: bytes(&[9, 9]) });
+    response
+        .unknown_tags
+        .push(UnknownTag { tag: 200, bytes: bytes(&[9, 9]) });
     // Tag 2 is known in version 4, so that an unknown field of the same number cannot stand beside it.
     response.finalized_features = vec![Default::default()];
     assert_eq!(encode(&response, 4).unwrap_err().kind, WireErrorKind::TagOrder { tag: 2 });

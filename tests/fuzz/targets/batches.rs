@@ -87,7 +87,13 @@ fn check(batch: &Batch<Bytes>, config: &LogConfig) {
     let mut follower = Log::create(&mut disk, "t-1", config.clone(), WALL_MS).unwrap();
     match leader.append_as_leader(&mut disk, batch, 0, WALL_MS) {
         Ok(_) => {
-            let stored = leader.read(&disk, 0, u64::MAX, i64::MAX, true).unwrap().records.unwrap().to_bytes().unwrap();
+            let stored = leader
+                .read(&disk, 0, u64::MAX, i64::MAX, true)
+                .unwrap()
+                .records
+                .unwrap()
+                .to_bytes()
+                .unwrap();
             let read = Batch::new(stored.clone()).unwrap();
             assert!(read.is_crc_valid() && records.is_some());
             assert_eq!(contents(&read), records);
@@ -104,7 +110,10 @@ fn check(batch: &Batch<Bytes>, config: &LogConfig) {
     let end_offset = leader.log_end_offset();
     leader.close(&mut disk);
     let options = OpenOptions { clean_shutdown: false, recovery_point: 0, log_start_offset: 0, now_ms: WALL_MS };
-    let (recovered, _) = Log::open(&mut disk, "t-0", config.clone(), options).unwrap().run(&mut disk).unwrap();
+    let (recovered, _) = Log::open(&mut disk, "t-0", config.clone(), options)
+        .unwrap()
+        .run(&mut disk)
+        .unwrap();
     assert_eq!(recovered.log_end_offset(), end_offset);
 }
 
@@ -121,7 +130,9 @@ fn contents(batch: &Batch<Bytes>) -> Option<Vec<Content>> {
 }
 
 fn seeds() -> Vec<Vec<u8>> {
-    let segments = seeds::partition_directories().into_iter().flat_map(|directory| seeds::list(directory, ".log"));
+    let segments = seeds::partition_directories()
+        .into_iter()
+        .flat_map(|directory| seeds::list(directory, ".log"));
     let batches = segments.flat_map(|path| Batches::new(seeds::read(path).into()).flatten().take(4));
     let seeds = batches.flat_map(|mut batch| {
         // Producers send base offset 0.

@@ -50,14 +50,30 @@ fn names(experiment: &Experiment) -> Names<'_> {
     let programs = || experiment.programs.iter();
     Names {
         clients: experiment.clients.iter().map(|client| client.name.as_str()).collect(),
-        topics: experiment.topics.iter().map(|topic| (topic.name.as_str(), topic.partitions)).collect(),
+        topics: experiment
+            .topics
+            .iter()
+            .map(|topic| (topic.name.as_str(), topic.partitions))
+            .collect(),
         nodes: vec![1],
         faults: experiment.faults.len(),
         labels: vec!["produced"],
-        counters: programs().flat_map(|program| &program.counters).map(String::as_str).collect(),
-        answers: programs().flat_map(|program| &program.answers).map(String::as_str).collect(),
-        kept: programs().flat_map(|program| &program.kept).map(|(name, asks)| (name.as_str(), *asks)).collect(),
-        tables: programs().flat_map(|program| &program.tables).map(String::as_str).collect(),
+        counters: programs()
+            .flat_map(|program| &program.counters)
+            .map(String::as_str)
+            .collect(),
+        answers: programs()
+            .flat_map(|program| &program.answers)
+            .map(String::as_str)
+            .collect(),
+        kept: programs()
+            .flat_map(|program| &program.kept)
+            .map(|(name, asks)| (name.as_str(), *asks))
+            .collect(),
+        tables: programs()
+            .flat_map(|program| &program.tables)
+            .map(String::as_str)
+            .collect(),
         asks: false,
     }
 }
@@ -103,7 +119,12 @@ fn file(text: &str, runs: bool) {
         Ok(lesson) => {
             assert_eq!(Lesson::from_bytes(&lesson.to_bytes()).unwrap(), lesson);
             lesson::check_export(&lesson.variants[0].experiment);
-            if runs && lesson.variants.iter().all(|variant| programs::is_small(&variant.experiment)) {
+            if runs
+                && lesson
+                    .variants
+                    .iter()
+                    .all(|variant| programs::is_small(&variant.experiment))
+            {
                 lesson::play(lesson, &[]);
             }
         }
@@ -117,7 +138,9 @@ fn file(text: &str, runs: bool) {
 
 fn seeds() -> Vec<Vec<u8>> {
     let mut all = Vec::new();
-    let inputs = seeds::list("tests/fixtures/inputs", ".toml").into_iter().map(seeds::read);
+    let inputs = seeds::list("tests/fixtures/inputs", ".toml")
+        .into_iter()
+        .map(seeds::read);
     all.extend(inputs.map(|file| join(FILE_AND_RUN, [file])));
     all.push(join(FILE_AND_RUN, [BASE]));
     for file in seeds::experiment_files() {
@@ -125,7 +148,9 @@ fn seeds() -> Vec<Vec<u8>> {
         let expressions = values.filter(|(key, _)| ["is", "when", "until", "goal"].contains(key));
         all.extend(expressions.filter_map(|(_, value)| Some(join(EXPRESSION, [value.get(1..value.len() - 1)?]))));
         // Each table on its own, so that a mutation is likely to hit it.
-        let tables = file.split("\n\n").filter(|table| table.starts_with('[') && !table.starts_with("[[fact]]"));
+        let tables = file
+            .split("\n\n")
+            .filter(|table| table.starts_with('[') && !table.starts_with("[[fact]]"));
         all.extend(tables.map(|table| join(FILE, [format!("[[topic]]\nname = 'orders'\n{table}")])));
         all.push(join(FILE, [file]));
     }
@@ -134,11 +159,22 @@ fn seeds() -> Vec<Vec<u8>> {
     RUN.with(|(experiment, _)| {
         let names = names(experiment);
         for function in vocabulary().functions {
-            let pairs = arguments.iter().flat_map(|a| arguments[1..].iter().map(move |b| format!("{a}, {b}")));
-            let calls = arguments.map(str::to_owned).into_iter().chain(pairs).map(|list| format!("{function}({list})"));
-            let call =
-                [function.clone()].into_iter().chain(calls).find(|call| expression::observation(call, &names).is_ok());
-            all.extend(call.into_iter().flat_map(|call| [EXPRESSION, OBSERVATION].map(|mode| join(mode, [&call]))));
+            let pairs = arguments
+                .iter()
+                .flat_map(|a| arguments[1..].iter().map(move |b| format!("{a}, {b}")));
+            let calls = arguments
+                .map(str::to_owned)
+                .into_iter()
+                .chain(pairs)
+                .map(|list| format!("{function}({list})"));
+            let call = [function.clone()]
+                .into_iter()
+                .chain(calls)
+                .find(|call| expression::observation(call, &names).is_ok());
+            all.extend(
+                call.into_iter()
+                    .flat_map(|call| [EXPRESSION, OBSERVATION].map(|mode| join(mode, [&call]))),
+            );
         }
     });
     all.sort();

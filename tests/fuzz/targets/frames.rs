@@ -96,7 +96,11 @@ fn check_tree(frame: &Bytes, (tree, error): &Reading) {
     for field in frame_fields(frame, tree) {
         assert!(field.start <= field.end && field.end <= frame.len() + 4, "{field:?}");
     }
-    assert!(error.as_ref().is_none_or(|error| error.at <= frame.len() && !error.to_string().is_empty()));
+    assert!(
+        error
+            .as_ref()
+            .is_none_or(|error| error.at <= frame.len() && !error.to_string().is_empty())
+    );
 }
 
 fn check_body(frame: &Bytes, at: usize, kind: Kind, version: i16, reading: &Reading) {
@@ -190,7 +194,11 @@ struct Client {
 
 impl Client {
     fn send(&mut self, server: &mut TestServer, connection: u8, frame: &[u8]) {
-        let open = self.connections.get(&connection).copied().filter(|conn| server.is_open(*conn));
+        let open = self
+            .connections
+            .get(&connection)
+            .copied()
+            .filter(|conn| server.is_open(*conn));
         let Some(conn) = open.or_else(|| server.connect(ListenerId((connection == 3).into()))) else { return };
         self.connections.insert(connection, conn);
         let Some(frame) = self.prepare(frame) else { return };
@@ -229,7 +237,12 @@ impl Client {
 
     fn receive(&mut self, server: &mut TestServer) {
         for (conn, frame) in server.responses.drain(..) {
-            let header = self.in_flight.entry(conn).or_default().pop_front().expect("a response follows a request");
+            let header = self
+                .in_flight
+                .entry(conn)
+                .or_default()
+                .pop_front()
+                .expect("a response follows a request");
             assert!(frame.starts_with(&header.correlation_id.to_be_bytes()), "{frame:?} is no response to {header:?}");
             let key = ApiKey(header.request_api_key);
             // UNSUPPORTED_VERSION from ApiVersions is always in version 0.
@@ -250,7 +263,10 @@ impl Client {
 fn seeds() -> Vec<Vec<u8>> {
     let is_small = |frame: &Vec<u8>| frame.len() < 1500;
     let mut all = Vec::new();
-    for entry in seeds::list("tests/fixtures/wire", ".gz").into_iter().flat_map(seeds::entries) {
+    for entry in seeds::list("tests/fixtures/wire", ".gz")
+        .into_iter()
+        .flat_map(seeds::entries)
+    {
         let Some(frame) = seeds::hex(&entry).filter(is_small) else { continue };
         if entry["request"] == true {
             all.extend([0, 3].map(|options| join(CONVERSATION, [[&[options][..], &frame].concat()])));
@@ -261,20 +277,39 @@ fn seeds() -> Vec<Vec<u8>> {
         }
     }
     let records = seeds::entries("tests/fixtures/wire/metadata_records.json");
-    all.extend(records.iter().filter_map(seeds::hex).map(|value| join(RECORD, [value])));
-    for entries in seeds::list("tests/fixtures/sessions", ".gz").into_iter().map(seeds::entries) {
+    all.extend(
+        records
+            .iter()
+            .filter_map(seeds::hex)
+            .map(|value| join(RECORD, [value])),
+    );
+    for entries in seeds::list("tests/fixtures/sessions", ".gz")
+        .into_iter()
+        .map(seeds::entries)
+    {
         for session in entries.split(|entry| entry["session"].is_string()) {
             // Clients repeat themselves, so only the first requests of each API are kept.
             let mut counts = BTreeMap::new();
             let requests = session
                 .iter()
                 .filter(|entry| entry["dir"] == "req" && entry["key"] != 18)
-                .filter(|entry| *counts.entry(entry["key"].as_u64()).and_modify(|count| *count += 1).or_insert(1) <= 2);
+                .filter(|entry| {
+                    *counts
+                        .entry(entry["key"].as_u64())
+                        .and_modify(|count| *count += 1)
+                        .or_insert(1)
+                        <= 2
+                });
             let requests = requests.filter_map(|entry| {
                 let connection = if entry["conn"].as_str()?.starts_with('c') { 3 } else { u8::from(entry["key"] == 1) };
                 Some([vec![connection | 4], seeds::hex(entry).filter(is_small)?].concat())
             });
-            all.extend(requests.collect::<Vec<_>>().chunks(REQUESTS_MAX).map(|chunk| join(CONVERSATION, chunk)));
+            all.extend(
+                requests
+                    .collect::<Vec<_>>()
+                    .chunks(REQUESTS_MAX)
+                    .map(|chunk| join(CONVERSATION, chunk)),
+            );
         }
     }
     all

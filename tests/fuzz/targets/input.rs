@@ -41,7 +41,10 @@ pub fn bit(byte: u8, index: u8) -> bool {
 
 /// Repairs the checksum of each whole batch, so that mutations reach the code behind the check.
 pub fn repair_checksums(mut bytes: &mut [u8]) {
-    while let Some(length) = bytes.get(8..).and_then(|rest| rest.first_chunk().copied()).map(u32::from_be_bytes)
+    while let Some(length) = bytes
+        .get(8..)
+        .and_then(|rest| rest.first_chunk().copied())
+        .map(u32::from_be_bytes)
         && let Some((batch, rest)) = bytes.split_at_mut_checked(LOG_OVERHEAD + length as usize)
     {
         match batch.get(16) {
@@ -75,5 +78,11 @@ pub fn with_extreme_integers(words: impl IntoIterator<Item = String>) -> Vec<Vec
     let ints = [i32::MAX, i32::MIN, -1].map(|number| number.to_be_bytes().to_vec());
     let others =
         [&b"\x7f\xff"[..], b"\xfe\xff\xff\xff\x0f", b"\xfe\xff\xff\xff\xff\xff\xff\xff\xff\x01"].map(Vec::from);
-    words.into_iter().map(String::into_bytes).chain(longs).chain(ints).chain(others).collect()
+    words
+        .into_iter()
+        .map(String::into_bytes)
+        .chain(longs)
+        .chain(ints)
+        .chain(others)
+        .collect()
 }

@@ -37,10 +37,19 @@ fn run(input: &[u8]) {
 
 fn seeds() -> Vec<Vec<u8>> {
     let directories = ["tests/java/fragments", "tests/java/programs/language"];
-    let files = directories.iter().flat_map(|directory| seeds::list(directory, ".java")).map(seeds::text);
+    let files = directories
+        .iter()
+        .flat_map(|directory| seeds::list(directory, ".java"))
+        .map(seeds::text);
     let mistakes = seeds::text("tests/java/mistakes.txt");
-    let mistakes = mistakes.split("\n\n").skip(1).map(|case| case.trim_start_matches("members: ").to_owned());
-    files.chain(mistakes).map(|listing| sampled(join(128, [listing]))).collect()
+    let mistakes = mistakes
+        .split("\n\n")
+        .skip(1)
+        .map(|case| case.trim_start_matches("members: ").to_owned());
+    files
+        .chain(mistakes)
+        .map(|listing| sampled(join(128, [listing])))
+        .collect()
 }
 
 fn dictionary() -> Vec<Vec<u8>> {

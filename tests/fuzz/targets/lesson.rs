@@ -13,8 +13,13 @@ const EVENTS_MAX: usize = 1500;
 
 /// An error points into the text.
 pub fn check_position(text: &str, error: &SyntaxError) {
-    let line = text.split('\n').nth(error.line as usize - 1).unwrap_or_else(|| panic!("no such line: {error}"));
-    let columns = if text.contains('\r') || error.line == 1 { text } else { line }.chars().count();
+    let line = text
+        .split('\n')
+        .nth(error.line as usize - 1)
+        .unwrap_or_else(|| panic!("no such line: {error}"));
+    let columns = if text.contains('\r') || error.line == 1 { text } else { line }
+        .chars()
+        .count();
     assert!((1..=columns + 1).contains(&(error.column as usize)), "no such column: {error}");
 }
 

@@ -54,9 +54,17 @@ fn run(input: &[u8]) {
 }
 
 fn programs(text: &str, runs: bool) {
-    let topics = text.split(SEPARATOR).take(1).flat_map(str::split_whitespace).map(|topic| (topic, 3));
+    let topics = text
+        .split(SEPARATOR)
+        .take(1)
+        .flat_map(str::split_whitespace)
+        .map(|topic| (topic, 3));
     let names = Names { topics: topics.collect(), asks: true, ..Names::default() };
-    for (head, source) in text.split(SEPARATOR).skip(1).filter_map(|client| client.split_once('\n')) {
+    for (head, source) in text
+        .split(SEPARATOR)
+        .skip(1)
+        .filter_map(|client| client.split_once('\n'))
+    {
         if let Some((_, kind)) = KINDS.iter().find(|(name, _)| head.starts_with(name))
             && let Err(error) = program::parse("client", *kind, source, &names)
         {
@@ -80,7 +88,11 @@ fn experiment_file(text: &str) -> String {
     for topic in text.split(SEPARATOR).take(1).flat_map(str::split_whitespace).take(4) {
         writeln!(file, "[[topic]]\nname = {}\npartitions = 3", quoted(topic)).unwrap();
     }
-    for (head, source) in text.split(SEPARATOR).skip(1).filter_map(|client| client.split_once('\n')) {
+    for (head, source) in text
+        .split(SEPARATOR)
+        .skip(1)
+        .filter_map(|client| client.split_once('\n'))
+    {
         let mut words = head.split(' ');
         let [kind, name] = [(); 2].map(|()| quoted(words.next().unwrap_or_default()));
         writeln!(file, "[[client]]\nkind = {kind}\nname = {name}\nprogram = {}", quoted(source)).unwrap();
@@ -93,21 +105,38 @@ fn experiment_file(text: &str) -> String {
 
 /// Whether the first events of the experiment are quick to simulate.
 pub fn is_small(experiment: &Experiment) -> bool {
-    let has_large_record = experiment.programs.iter().flat_map(|program| &program.steps).any(|step| {
-        let StatementKind::Send(send) = &step.what else { return false };
-        let data = [&send.key, &send.value].into_iter().chain(send.headers.iter().map(|(_, value)| value));
-        data.flatten().any(|datum| datum.size > Some(DATUM_BYTES_MAX))
-    });
-    !has_large_record && experiment.topics.iter().all(|topic| i64::from(topic.partitions) <= PARTITIONS_MAX)
+    let has_large_record = experiment
+        .programs
+        .iter()
+        .flat_map(|program| &program.steps)
+        .any(|step| {
+            let StatementKind::Send(send) = &step.what else { return false };
+            let data = [&send.key, &send.value]
+                .into_iter()
+                .chain(send.headers.iter().map(|(_, value)| value));
+            data.flatten().any(|datum| datum.size > Some(DATUM_BYTES_MAX))
+        });
+    !has_large_record
+        && experiment
+            .topics
+            .iter()
+            .all(|topic| i64::from(topic.partitions) <= PARTITIONS_MAX)
 }
 
 fn link(text: &str, runs: bool) {
-    let actions: Vec<String> = text.lines().filter(|line| !line.is_empty()).take(8).map(str::to_owned).collect();
+    let actions: Vec<String> = text
+        .lines()
+        .filter(|line| !line.is_empty())
+        .take(8)
+        .map(str::to_owned)
+        .collect();
     let lesson = PLAYGROUND.with(Lesson::clone);
     if runs {
         return lesson::play(lesson, &actions);
     }
-    let _ = Session::new(lesson, None, &BTreeMap::new()).unwrap().open_link(&actions);
+    let _ = Session::new(lesson, None, &BTreeMap::new())
+        .unwrap()
+        .open_link(&actions);
 }
 
 /// Parses a command, and starts the tool, which parses its options.
@@ -125,13 +154,25 @@ fn console(line: &str) {
 
 fn seeds() -> Vec<Vec<u8>> {
     let mut all = Vec::new();
-    for experiment in seeds::experiment_files().iter().map(|text| read("seed", "seed.toml", text).unwrap()) {
+    for experiment in seeds::experiment_files()
+        .iter()
+        .map(|text| read("seed", "seed.toml", text).unwrap())
+    {
         let topics: Vec<&str> = experiment.topics.iter().map(|topic| topic.name.as_str()).collect();
-        let clients =
-            experiment.clients.iter().filter(|client| client.name != steplog::experiment::ADMIN).map(|client| {
+        let clients = experiment
+            .clients
+            .iter()
+            .filter(|client| client.name != steplog::experiment::ADMIN)
+            .map(|client| {
                 let kind = KINDS.iter().find(|(_, kind)| *kind == client.kind).unwrap().0;
-                let config: String = client.config.iter().map(|(key, value)| format!(" {key}={value}")).collect();
-                let lines = experiment.program_of(&client.name).map_or(&[][..], |program| &program.lines);
+                let config: String = client
+                    .config
+                    .iter()
+                    .map(|(key, value)| format!(" {key}={value}"))
+                    .collect();
+                let lines = experiment
+                    .program_of(&client.name)
+                    .map_or(&[][..], |program| &program.lines);
                 format!("{kind} {}{config}\n{}", client.name, lines.join("\n"))
             });
         let parts: Vec<String> = [topics.join(" ")].into_iter().chain(clients).collect();

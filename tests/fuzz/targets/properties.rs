@@ -73,7 +73,9 @@ fn load(bytes: &[u8], starts: bool) {
 }
 
 fn seeds() -> Vec<Vec<u8>> {
-    let files = seeds::list("tests/fixtures/inputs", ".properties").into_iter().map(seeds::read);
+    let files = seeds::list("tests/fixtures/inputs", ".properties")
+        .into_iter()
+        .map(seeds::read);
     let cluster = "node.id=2\nprocess.roles=broker,controller\ncontroller.quorum.voters=1@[::1]:9093,2@localhost:9095\n\
                    listeners=A://:9092,\\\n  C://:9095\nadvertised.listeners=A://\\u0061:9092\nlog.dirs=a,b\n\
                    controller.listener.names=C\ninter.broker.listener.name=A\n\
@@ -83,15 +85,25 @@ fn seeds() -> Vec<Vec<u8>> {
     let lines = |key: &str, default: Option<&str>| {
         let is_number = default.is_none_or(|value| value.parse::<f64>().is_ok());
         let extremes = words("0 1 -1 2147483647 9223372036854775807").filter(|_| is_number);
-        extremes.chain(default.map(str::to_owned)).map(|value| format!("{key}={value}\n")).collect::<Vec<_>>()
+        extremes
+            .chain(default.map(str::to_owned))
+            .map(|value| format!("{key}={value}\n"))
+            .collect::<Vec<_>>()
     };
     let mut add = |mode, lines: Vec<String>| all.extend(lines.into_iter().map(|line| sampled(join(mode, [line]))));
     for key in BROKER_KEYS.keys().filter(|key| key.is_acted_on()) {
         add(FILE, lines(key.name, key.default));
     }
     let others = BROKER_KEYS.keys().filter(|key| !key.is_acted_on());
-    add(FILE, others.map(|key| format!("{}={}", key.name, key.default.unwrap_or("1"))).collect());
-    TOPIC_KEYS.keys().for_each(|key| add(KEYS, lines(key.name, key.default)));
+    add(
+        FILE,
+        others
+            .map(|key| format!("{}={}", key.name, key.default.unwrap_or("1")))
+            .collect(),
+    );
+    TOPIC_KEYS
+        .keys()
+        .for_each(|key| add(KEYS, lines(key.name, key.default)));
     for key in client_keys() {
         add(KEYS, lines(&format!("bootstrap.servers=localhost:9092\n{}", key.0), key.1.as_deref()));
     }
@@ -101,13 +113,25 @@ fn seeds() -> Vec<Vec<u8>> {
 /// With their defaults.
 fn client_keys() -> impl Iterator<Item = (String, Option<String>)> {
     let kinds = [SettingKind::Producer, SettingKind::Consumer, SettingKind::Admin];
-    kinds.into_iter().flat_map(setting_keys).map(|key| (key.key, key.default))
+    kinds
+        .into_iter()
+        .flat_map(setting_keys)
+        .map(|key| (key.key, key.default))
 }
 
 fn dictionary() -> Vec<Vec<u8>> {
-    let server_keys = BROKER_KEYS.keys().chain(TOPIC_KEYS.keys()).filter(|key| key.is_acted_on());
-    let keys = server_keys.map(|key| key.name.to_owned()).chain(client_keys().map(|(key, _)| key));
+    let server_keys = BROKER_KEYS
+        .keys()
+        .chain(TOPIC_KEYS.keys())
+        .filter(|key| key.is_acted_on());
+    let keys = server_keys
+        .map(|key| key.name.to_owned())
+        .chain(client_keys().map(|(key, _)| key));
     let values =
         words("true false compact PLAINTEXT:// CONTROLLER:// SSL 0.0.0.0 [::] \\u NaN 1e308 zstd LogAppendTime");
-    keys.map(|key| format!("\n{key}=")).chain(values).chain(extreme_numbers()).map(String::into_bytes).collect()
+    keys.map(|key| format!("\n{key}="))
+        .chain(values)
+        .chain(extreme_numbers())
+        .map(String::into_bytes)
+        .collect()
 }

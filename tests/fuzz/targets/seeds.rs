@@ -37,17 +37,30 @@ pub fn entries(path: impl AsRef<Path>) -> Vec<Value> {
 /// The bytes of an entry's field `hex`.
 pub fn hex(entry: &Value) -> Option<Vec<u8>> {
     let digits = entry["hex"].as_str()?;
-    Some((0..digits.len()).step_by(2).map(|at| u8::from_str_radix(&digits[at..at + 2], 16).unwrap()).collect())
+    Some(
+        (0..digits.len())
+            .step_by(2)
+            .map(|at| u8::from_str_radix(&digits[at..at + 2], 16).unwrap())
+            .collect(),
+    )
 }
 
 /// The recorded directories of partitions.
 pub fn partition_directories() -> Vec<PathBuf> {
-    let segments = list("tests/fixtures/segments", "").into_iter().filter(|path| path.is_dir());
+    let segments = list("tests/fixtures/segments", "")
+        .into_iter()
+        .filter(|path| path.is_dir());
     segments.chain(["tests/fixtures/transactions/t-0".into()]).collect()
 }
 
 /// The text of every experiment, and of those that test the Java generator.
 pub fn experiment_files() -> Vec<String> {
-    let experiments = list("book/experiments", "").into_iter().map(|path| path.join("experiment.toml"));
-    experiments.filter(|path| path.is_file()).chain(list("tests/java", ".toml")).map(text).collect()
+    let experiments = list("book/experiments", "")
+        .into_iter()
+        .map(|path| path.join("experiment.toml"));
+    experiments
+        .filter(|path| path.is_file())
+        .chain(list("tests/java", ".toml"))
+        .map(text)
+        .collect()
 }

@@ -31,7 +31,10 @@ const SERVER: u8 = 7;
 /// The input is a byte of options and files. A file is its name, a line break and its bytes.
 fn run(input: &[u8]) {
     let Some((&options, files)) = input.split_first() else { return };
-    let files: BTreeMap<&str, Bytes> = parts(files).take(FILES_MAX).filter_map(|part| file(part, options)).collect();
+    let files: BTreeMap<&str, Bytes> = parts(files)
+        .take(FILES_MAX)
+        .filter_map(|part| file(part, options))
+        .collect();
     if bit(options, SERVER) {
         return start_server(&files);
     }
@@ -56,7 +59,9 @@ fn file(part: &[u8], options: u8) -> Option<(&str, Bytes)> {
         let crc = steplog::checksum::crc32c(&bytes[6..]);
         bytes[2..6].copy_from_slice(&crc.to_be_bytes());
     }
-    name.split('/').all(|step| !["", ".", ".."].contains(&step)).then(|| (name, bytes.into()))
+    name.split('/')
+        .all(|step| !["", ".", ".."].contains(&step))
+        .then(|| (name, bytes.into()))
 }
 
 fn dump(disk: &mut MemoryDisk, files: &BTreeMap<&str, Bytes>, options: u8) {
@@ -70,7 +75,9 @@ fn dump(disk: &mut MemoryDisk, files: &BTreeMap<&str, Bytes>, options: u8) {
 /// The page's Files tab, which also opens a reader's own files.
 fn browse(files: &BTreeMap<&str, Bytes>) {
     let mut directory = Directory::default();
-    files.iter().for_each(|(name, bytes)| directory.add(name, bytes.clone(), bytes.len() as u64));
+    files
+        .iter()
+        .for_each(|(name, bytes)| directory.add(name, bytes.clone(), bytes.len() as u64));
     for (name, bytes) in files {
         for position in [0, bytes.len() / 2] {
             let _ = directory.page(name, position, NonZeroUsize::MIN);
@@ -124,8 +131,10 @@ fn recover(disk: &mut MemoryDisk, options: u8) -> Result<(), LogError> {
 
 fn check_batches(log: &Log, disk: &MemoryDisk) {
     let mut offset = log.log_start_offset();
-    while let Some(records) =
-        log.read(disk, offset, u64::MAX, i64::MAX, true).expect("a recovered log is readable").records
+    while let Some(records) = log
+        .read(disk, offset, u64::MAX, i64::MAX, true)
+        .expect("a recovered log is readable")
+        .records
     {
         for batch in Batches::new(records.to_bytes().unwrap()).map(Result::unwrap) {
             assert!(batch.is_crc_valid() && batch.last_offset() >= offset, "at offset {offset}: {batch:?}");
@@ -167,7 +176,9 @@ fn seeds() -> Vec<Vec<u8>> {
     let mut all = Vec::new();
     for directory in seeds::partition_directories() {
         let files = seeds::list(directory, "");
-        let files = files.iter().map(|path| part(&path.file_name().unwrap().to_string_lossy(), &seeds::read(path)));
+        let files = files
+            .iter()
+            .map(|path| part(&path.file_name().unwrap().to_string_lossy(), &seeds::read(path)));
         let files: Vec<Vec<u8>> = files.collect();
         all.extend([0, 1 << CLEAN_SHUTDOWN, 1 << COMPACTED, 1 << LATE_RECOVERY_POINT].map(|bits| join(bits, &files)));
     }

@@ -172,7 +172,8 @@ impl TestServer {
             self.events += 1;
             let now = Now { mono: self.now, wall_ms: WALL_MS + self.now.0 as i64 / 1000 };
             let mut effects = Vec::new();
-            self.server.handle(At { event: EventId { branch: 0, ordinal: self.events }, now }, input, &mut effects);
+            self.server
+                .handle(At { event: EventId { branch: 0, ordinal: self.events }, now }, input, &mut effects);
             inputs.extend(effects.into_iter().filter_map(|effect| self.apply(effect.kind)));
         }
         panic!("the server does not become idle");
@@ -190,7 +191,8 @@ impl TestServer {
             EffectKind::Send { conn, chunks } => {
                 let sent = self.connections.get_mut(&conn)?;
                 *sent += chunks.iter().map(Slice::size_in_bytes).sum::<u64>();
-                self.responses.push((conn, without_size(chunks).expect("a whole frame")));
+                self.responses
+                    .push((conn, without_size(chunks).expect("a whole frame")));
                 return Some(Input::Written { conn, up_to: *sent });
             }
             EffectKind::Flush { file, token } => {

@@ -18,7 +18,12 @@ fn written_records() -> Vec<String> {
 
 fn setting(broker: &Broker, resource: ConfigResource, key: &str) -> String {
     match administer(&broker.address, AdminCommand::DescribeConfigs { resource }) {
-        Reply::Configs(entries) => entries.into_iter().find(|entry| entry.name == key).unwrap().value.unwrap(),
+        Reply::Configs(entries) => entries
+            .into_iter()
+            .find(|entry| entry.name == key)
+            .unwrap()
+            .value
+            .unwrap(),
         other => panic!("{other:?}"),
     }
 }

@@ -13,7 +13,10 @@ const SETTINGS: [&str; 4] = [
 
 fn committed_offset(broker: &Broker, group: &str) -> String {
     let table = tool(broker, &format!("consumer-groups --describe --group {group}"));
-    let row = table.lines().find(|row| row.starts_with(group)).unwrap_or_else(|| panic!("{group}: {table}"));
+    let row = table
+        .lines()
+        .find(|row| row.starts_with(group))
+        .unwrap_or_else(|| panic!("{group}: {table}"));
     row.split_whitespace().nth(3).unwrap().to_owned()
 }
 
@@ -24,7 +27,9 @@ fn a_released_directory_keeps_its_groups_transactions_and_compacted_records() {
         let broker = start(&directory, &SETTINGS);
         let read = |topic, level| consume(&broker, &["-C", "-t", topic, "-X", &format!("isolation.level={level}")]);
 
-        let orders: Vec<_> = (0..6).map(|offset| format!("0 {offset} k{offset}  order-{offset}")).collect();
+        let orders: Vec<_> = (0..6)
+            .map(|offset| format!("0 {offset} k{offset}  order-{offset}"))
+            .collect();
         assert_eq!(read("orders", "read_committed"), orders, "{name}");
         assert_eq!(read("prices", "read_committed"), ["0 2 tea  3", "0 3 milk  4", "0 4 coffee  5", "0 5 tea  6"]);
         assert_eq!(read("payments", "read_uncommitted"), ["0 0 k  committed", "0 2 k  aborted", "0 4 k  open"]);

@@ -16,7 +16,10 @@ fn a_released_directory_delivers_only_the_unfinished_records_of_its_share_group(
         let directory = extract("0.2.0-be55118", name);
         let broker = start(&directory, &SETTINGS);
         let offsets = tool(&broker, "share-groups --describe --group workers");
-        let row: Vec<_> = offsets.split_whitespace().skip_while(|word| *word != "workers").collect();
+        let row: Vec<_> = offsets
+            .split_whitespace()
+            .skip_while(|word| *word != "workers")
+            .collect();
         assert_eq!(row, ["workers", "jobs", "0", "0", "3"], "{name}: the start offset and the lag");
         assert!(tool(&broker, "configs --describe --group workers").contains(" share.delivery.count.limit=9 "));
 

@@ -72,7 +72,14 @@ fn fixture(release: &str, name: &str) -> String {
 fn extract(release: &str, archive: &str) -> TempDir {
     let directory = tempfile::tempdir().unwrap();
     let archive = fixture(release, &format!("{archive}.tar.gz"));
-    assert!(Command::new("tar").args(["-xzf", &archive, "-C"]).arg(directory.path()).status().unwrap().success());
+    assert!(
+        Command::new("tar")
+            .args(["-xzf", &archive, "-C"])
+            .arg(directory.path())
+            .status()
+            .unwrap()
+            .success()
+    );
     directory
 }
 
@@ -84,7 +91,12 @@ fn start(directory: &TempDir, settings: &[&str]) -> Broker {
 
 /// What one of Kafka's tools prints.
 fn tool(broker: &Broker, command: &str) -> String {
-    let output = steplog(&command.split(' ').chain(["--bootstrap-server", &broker.address]).collect::<Vec<_>>());
+    let output = steplog(
+        &command
+            .split(' ')
+            .chain(["--bootstrap-server", &broker.address])
+            .collect::<Vec<_>>(),
+    );
     assert!(output.status.success(), "{command}: {output:?}");
     String::from_utf8(output.stdout).unwrap()
 }
@@ -92,10 +104,15 @@ fn tool(broker: &Broker, command: &str) -> String {
 /// What kcat consumes with these arguments: partition, offset, key, headers and value, sorted.
 fn consume(broker: &Broker, arguments: &[&str]) -> Vec<String> {
     let mut kcat = Command::new("timeout");
-    kcat.args(["60", "kcat", "-b", &broker.address, "-e", "-f", "%p %o %k %h %s\n"]).args(arguments);
+    kcat.args(["60", "kcat", "-b", &broker.address, "-e", "-f", "%p %o %k %h %s\n"])
+        .args(arguments);
     let output = kcat.output().unwrap();
     assert!(output.status.success(), "{output:?}");
-    let mut records: Vec<_> = String::from_utf8(output.stdout).unwrap().lines().map(str::to_owned).collect();
+    let mut records: Vec<_> = String::from_utf8(output.stdout)
+        .unwrap()
+        .lines()
+        .map(str::to_owned)
+        .collect();
     records.sort();
     records
 }
@@ -106,6 +123,10 @@ fn produce_in_transaction(broker: &Broker, topic: &str, partition: &str, value: 
     std::fs::write(&file, value).unwrap();
     let mut kcat = Command::new("timeout");
     kcat.args(["60", "kcat", "-b", &broker.address, "-P", "-t", topic, "-p", partition]);
-    let output = kcat.args(["-X", "transactional.id=billing"]).arg(file.path()).output().unwrap();
+    let output = kcat
+        .args(["-X", "transactional.id=billing"])
+        .arg(file.path())
+        .output()
+        .unwrap();
     assert!(output.status.success(), "{output:?}");
 }

@@ -32,16 +32,22 @@ const RELEASES: [(&str, usize); 6] =
     [("0.1.0", 58), ("0.2.0", 134), ("0.2.0-be55118", 157), ("0.3.0", 167), ("0.4.0", 167), ("0.5.0", 168)];
 
 fn released() -> impl Iterator<Item = Released> {
-    let files = RELEASES.into_iter().map(|(release, _)| std::fs::read(fixture(release, "command-lines.json")).unwrap());
+    let files = RELEASES
+        .into_iter()
+        .map(|(release, _)| std::fs::read(fixture(release, "command-lines.json")).unwrap());
     files.map(|file| serde_json::from_slice(&file).unwrap())
 }
 
 fn fields(value: &Value, path: &str) -> Vec<String> {
     match value {
-        Value::Object(object) => {
-            object.iter().flat_map(|(key, value)| fields(value, &format!("{path}.{key}"))).collect()
-        }
-        Value::Array(items) => items.iter().flat_map(|item| fields(item, &format!("{path}[]"))).collect(),
+        Value::Object(object) => object
+            .iter()
+            .flat_map(|(key, value)| fields(value, &format!("{path}.{key}")))
+            .collect(),
+        Value::Array(items) => items
+            .iter()
+            .flat_map(|item| fields(item, &format!("{path}[]")))
+            .collect(),
         Value::Bool(_) => vec![format!("{path}: boolean")],
         Value::Number(_) => vec![format!("{path}: number")],
         Value::String(_) => vec![format!("{path}: string")],
@@ -64,7 +70,9 @@ fn released_command_lines_keep_their_exit_codes_and_json_fields() {
     for command in released().flat_map(|released| released.commands) {
         let output = steplog(&command.arguments.split(' ').collect::<Vec<_>>());
         assert_eq!(output.status.code(), Some(command.exit), "{}: {}", command.arguments, stderr(&output));
-        let documents = serde_json::Deserializer::from_slice(&output.stdout).into_iter().map_while(Result::ok);
+        let documents = serde_json::Deserializer::from_slice(&output.stdout)
+            .into_iter()
+            .map_while(Result::ok);
         let printed = documents.flat_map(|document| fields(&document, "")).collect();
         let missing: Vec<_> = command.fields.difference(&printed).collect();
         assert!(missing.is_empty(), "{} no longer prints {missing:#?}", command.arguments);
@@ -84,7 +92,10 @@ fn released_commands_on_standard_input_keep_their_responses() {
 fn without_text(mut experiment: Experiment) -> Experiment {
     let empty = Text { en: String::new(), zh: String::new() };
     experiment.facts.iter_mut().for_each(|fact| fact.text = empty.clone());
-    experiment.left_out.iter_mut().for_each(|left_out| left_out.reason = empty.clone());
+    experiment
+        .left_out
+        .iter_mut()
+        .for_each(|left_out| left_out.reason = empty.clone());
     let opening = Opening { at: Duration::ZERO, question: empty.clone(), asks: Vec::new() };
     Experiment { title: empty.clone(), about: empty, opening, ..experiment }
 }
@@ -99,12 +110,20 @@ fn released_experiment_files_run_and_their_names_still_exist() {
 /// As `acks=all`.
 fn knob_values(name_or_path: &str) -> BTreeSet<String> {
     let knobs = experiment::find_lesson(name_or_path).unwrap().knobs;
-    knobs.iter().flat_map(|knob| knob.values.iter().map(|one| format!("{}={}", knob.name, one.value))).collect()
+    knobs
+        .iter()
+        .flat_map(|knob| knob.values.iter().map(|one| format!("{}={}", knob.name, one.value)))
+        .collect()
 }
 
 fn check_experiments(release: &str, count: usize) {
     let directory = extract(release, "experiments");
-    let folders: Vec<_> = directory.path().read_dir().unwrap().map(|entry| entry.unwrap().path()).collect();
+    let folders: Vec<_> = directory
+        .path()
+        .read_dir()
+        .unwrap()
+        .map(|entry| entry.unwrap().path())
+        .collect();
     assert_eq!(folders.len(), count);
     for folder in &folders {
         let path = folder.to_str().unwrap();
@@ -114,7 +133,10 @@ fn check_experiments(release: &str, count: usize) {
             assert!(today.fact(&fact.name).is_some(), "{} lost its fact {}", today.name, fact.name);
         }
         assert!(released.places.iter().all(|mode| today.places.contains(mode)), "{} lost a run mode", today.name);
-        let lost: Vec<_> = knob_values(path).difference(&knob_values(&today.name)).cloned().collect();
+        let lost: Vec<_> = knob_values(path)
+            .difference(&knob_values(&today.name))
+            .cloned()
+            .collect();
         assert!(lost.is_empty(), "{} lost {lost:?}", today.name);
         // A file that differs only in its text is run by the tests of today's experiments.
         if without_text(released.clone()) != without_text(today) {

@@ -21,11 +21,20 @@ impl Live {
     fn start(flags: &[&str]) -> Live {
         let mut lab = Lab::with_flags(&[&["--listen", "0", "--topic", "orders:1"], flags].concat());
         let ready = lab.stdout.next().unwrap().unwrap();
-        Live { lab, brokers: ready.strip_prefix("ready ").unwrap().split(',').map(str::to_owned).collect() }
+        Live {
+            lab,
+            brokers: ready
+                .strip_prefix("ready ")
+                .unwrap()
+                .split(',')
+                .map(str::to_owned)
+                .collect(),
+        }
     }
 
     fn post(&self, endpoint: &str, body: &str) -> (u16, String) {
-        self.lab.request(&format!("POST /api/live/{endpoint}"), &self.lab.run_headers(&self.lab.host), body)
+        self.lab
+            .request(&format!("POST /api/live/{endpoint}"), &self.lab.run_headers(&self.lab.host), body)
     }
 
     fn act(&self, action: Value) {
@@ -38,7 +47,10 @@ impl Live {
 
     fn recording(&self, from: usize) -> Vec<u8> {
         let (line, mut response) = (format!("POST /api/live/recording?from={from}"), Vec::new());
-        self.lab.send(&line, &self.lab.run_headers(&self.lab.host), "").read_to_end(&mut response).unwrap();
+        self.lab
+            .send(&line, &self.lab.run_headers(&self.lab.host), "")
+            .read_to_end(&mut response)
+            .unwrap();
         assert!(response.starts_with(b"HTTP/1.1 200"));
         response.split_off(response.windows(4).position(|bytes| bytes == b"\r\n\r\n").unwrap() + 4)
     }
@@ -47,7 +59,8 @@ impl Live {
         let file = self.lab.directory.path().join("input");
         std::fs::write(&file, input).unwrap();
         let mut kcat = Command::new("timeout");
-        kcat.args(["60", "kcat", "-E", "-b", &self.brokers.join(",")]).args(arguments.split(' '));
+        kcat.args(["60", "kcat", "-E", "-b", &self.brokers.join(",")])
+            .args(arguments.split(' '));
         let output = kcat.stdin(std::fs::File::open(file).unwrap()).output().unwrap();
         assert!(output.status.success(), "{}", stderr(&output));
         String::from_utf8(output.stdout).unwrap()
@@ -63,7 +76,9 @@ fn a_lost_response_duplicates_a_record_and_the_recording_replays_it() {
     live.kcat("-P -t orders -X client.id=writer", "one\n");
     assert_eq!(live.kcat("-C -t orders -e -X client.id=reader", ""), "one\none\n");
 
-    session.append_recording(&live.recording(session.recording().unwrap().bytes)).unwrap();
+    session
+        .append_recording(&live.recording(session.recording().unwrap().bytes))
+        .unwrap();
     let info = session.recording().unwrap().clone();
     assert_eq!((&info.addresses, info.faults[0].hits), (&live.brokers, 1));
     assert_eq!(json!(info.findings)[0]["kind"], "duplicate");
@@ -78,9 +93,17 @@ fn a_lost_response_duplicates_a_record_and_the_recording_replays_it() {
 fn the_endpoints_need_the_host_the_origin_and_the_token() {
     let live = Live::start(&[]);
     live.lab.assert_guarded("POST /api/live/recording?from=0", "");
-    live.lab.assert_guarded("POST /api/live/action", r#"{"inject":{"kind":"cut-after"}}"#);
+    live.lab
+        .assert_guarded("POST /api/live/action", r#"{"inject":{"kind":"cut-after"}}"#);
     assert_eq!(live.lab.get("/api/live/recording?from=0").0, 404);
-    assert_eq!(Session::of_recording(&live.recording(0)).unwrap().recording().unwrap().faults, []);
+    assert_eq!(
+        Session::of_recording(&live.recording(0))
+            .unwrap()
+            .recording()
+            .unwrap()
+            .faults,
+        []
+    );
 }
 
 #[test]
@@ -114,7 +137,9 @@ fn a_killed_broker_closes_its_port_until_it_restarts() {
     let mut live = Live::start(&[]);
     let topics = live.kcat("-L", "");
     assert!(
-        ["orders", "__consumer_offsets", "__transaction_state"].iter().all(|name| topics.contains(name)),
+        ["orders", "__consumer_offsets", "__transaction_state"]
+            .iter()
+            .all(|name| topics.contains(name)),
         "{topics}"
     );
     let mut socket = TcpStream::connect(&live.brokers[1]).unwrap();
@@ -145,7 +170,13 @@ fn a_paused_broker_stops_reading_its_sockets() {
     // ApiVersions, padded to 1 MiB.
     let mut request = vec![0, 16, 0, 0, 0, 18];
     request.resize(4 + (1 << 20), 0);
-    assert_eq!((0..100).try_for_each(|_| socket.write_all(&request)).unwrap_err().kind(), ErrorKind::WouldBlock);
+    assert_eq!(
+        (0..100)
+            .try_for_each(|_| socket.write_all(&request))
+            .unwrap_err()
+            .kind(),
+        ErrorKind::WouldBlock
+    );
 }
 
 #[test]

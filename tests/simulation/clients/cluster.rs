@@ -47,7 +47,10 @@ impl Node for Process {
 fn corrupted(input: Input) -> Input {
     let Input::Bytes { conn, bytes } = input else { return input };
     let mut bytes = bytes.to_vec();
-    if let Some(at) = bytes.windows(FRAGILE.len()).position(|window| window == FRAGILE.as_bytes()) {
+    if let Some(at) = bytes
+        .windows(FRAGILE.len())
+        .position(|window| window == FRAGILE.as_bytes())
+    {
         bytes[at] ^= 1;
     }
     Input::Bytes { conn, bytes: bytes.into() }
@@ -104,7 +107,9 @@ impl Cluster {
         };
         for id in 1..=nodes {
             let mut config = server_config(id, nodes);
-            config.features.insert("transaction.version".into(), transaction_version);
+            config
+                .features
+                .insert("transaction.version".into(), transaction_version);
             let server = Member::Server(Box::new(Server::new(config, MemoryDisk::new(), 0)));
             let broker = cluster.start(&format!("broker-{id}"), Process::Server(server));
             cluster.brokers.push(broker);
@@ -117,7 +122,9 @@ impl Cluster {
     }
 
     pub fn keys(&self, keys: Keys) -> BTreeMap<String, String> {
-        let servers: Vec<String> = (1..=self.brokers.len()).map(|id| format!("broker-{id}:9092")).collect();
+        let servers: Vec<String> = (1..=self.brokers.len())
+            .map(|id| format!("broker-{id}:9092"))
+            .collect();
         owned(&[&[("bootstrap.servers", servers.join(",").as_str())], keys].concat())
     }
 
@@ -187,7 +194,8 @@ impl Cluster {
 
     pub fn submit(&mut self, client: ProcessId, command: Command) -> CallId {
         self.next_call += 1;
-        self.world.command(self.world.now(), client, CallId(self.next_call), command, None);
+        self.world
+            .command(self.world.now(), client, CallId(self.next_call), command, None);
         CallId(self.next_call)
     }
 
@@ -200,7 +208,10 @@ impl Cluster {
                 Reply::Returned => continue,
                 Reply::Rebalance { event, partitions } if !self.manual_listeners.contains(&client) => {
                     let indexes: Vec<i32> = partitions.iter().map(|partition| partition.partition).collect();
-                    self.events.entry(client).or_default().push(format!("{event:?} {indexes:?}").to_lowercase());
+                    self.events
+                        .entry(client)
+                        .or_default()
+                        .push(format!("{event:?} {indexes:?}").to_lowercase());
                     self.submit(client, Command::ListenerReturned);
                     continue;
                 }
@@ -341,7 +352,9 @@ fn server_config(id: i32, nodes: i32) -> ServerConfig {
 }
 
 fn owned(keys: Keys) -> BTreeMap<String, String> {
-    keys.iter().map(|(key, value)| (key.to_string(), value.to_string())).collect()
+    keys.iter()
+        .map(|(key, value)| (key.to_string(), value.to_string()))
+        .collect()
 }
 
 pub fn t(partition: i32) -> TopicPartition {
@@ -379,5 +392,7 @@ pub fn failure(reply: Reply) -> Exception {
 pub fn recorded(pointer: &str) -> Value {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/client/groups-and-transactions.json.gz");
     let all: Value = serde_json::from_reader(flate2::read::GzDecoder::new(std::fs::File::open(path).unwrap())).unwrap();
-    all.pointer(pointer).unwrap_or_else(|| panic!("nothing is recorded at {pointer}")).clone()
+    all.pointer(pointer)
+        .unwrap_or_else(|| panic!("nothing is recorded at {pointer}"))
+        .clone()
 }

@@ -7,7 +7,10 @@ use super::cluster::*;
 
 fn recorded_events(pointer: &str, member: &str) -> Vec<String> {
     let events: Vec<String> = serde_json::from_value(recorded(pointer)).unwrap();
-    events.iter().filter_map(|event| Some(event.strip_prefix(member)?.trim().to_owned())).collect()
+    events
+        .iter()
+        .filter_map(|event| Some(event.strip_prefix(member)?.trim().to_owned()))
+        .collect()
 }
 
 #[test]
@@ -109,7 +112,14 @@ fn a_consumer_that_exceeds_max_poll_interval_loses_its_partitions() {
         cluster.keep_polling(a);
         cluster.settle();
         assert_eq!(cluster.events(a)[..2], ["assigned [0, 1, 2, 3]", "lost [0, 1, 2, 3]"]);
-        assert!(cluster.group().members.iter().map(|member| member.assignment.len()).eq([2, 2]));
+        assert!(
+            cluster
+                .group()
+                .members
+                .iter()
+                .map(|member| member.assignment.len())
+                .eq([2, 2])
+        );
     }
 }
 
@@ -176,7 +186,10 @@ fn a_pattern_follows_new_topics_new_partitions_and_deletions() {
         let assigned = |cluster: &mut Cluster| {
             cluster.settle();
             let Reply::Assignment(partitions) = cluster.call(consumer, Command::Assignment) else { panic!() };
-            partitions.into_iter().map(|partition| partition.topic).collect::<Vec<_>>()
+            partitions
+                .into_iter()
+                .map(|partition| partition.topic)
+                .collect::<Vec<_>>()
         };
         assert_eq!(assigned(&mut cluster), ["t"], "{key:?}");
         cluster.create_topic("t2", 1);

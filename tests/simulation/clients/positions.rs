@@ -57,7 +57,11 @@ fn offsets_for_times_finds_the_first_record_at_or_after_a_timestamp() {
     let at = |time| Command::OffsetsForTimes { timestamps: vec![(t(0), time)] };
     for (ago, found) in recorded("/offsets/offsetsForTimes").as_object().unwrap() {
         let seconds: i64 = ago.trim_end_matches("s ago").parse().unwrap();
-        let kafkas = found["offset"].as_i64().map(|offset| (t(0), offset)).into_iter().collect();
+        let kafkas = found["offset"]
+            .as_i64()
+            .map(|offset| (t(0), offset))
+            .into_iter()
+            .collect();
         assert_eq!(cluster.call(consumer, at(now_ms - 1000 * seconds)), Reply::Offsets(kafkas), "{ago}");
     }
     assert_eq!(cluster.fails(consumer, at(-1)).to_string(), recorded("/offsets/offsetsForTimes_negative"));
@@ -66,7 +70,9 @@ fn offsets_for_times_finds_the_first_record_at_or_after_a_timestamp() {
         Reply::Offsets(vec![(t(0), 0)])
     );
     assert_eq!(
-        cluster.fails(consumer, Command::Position { partition: t(0) }).to_string(),
+        cluster
+            .fails(consumer, Command::Position { partition: t(0) })
+            .to_string(),
         recorded("/offsets/position_unassigned")
     );
 }

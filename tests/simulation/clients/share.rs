@@ -42,7 +42,9 @@ impl Cluster {
     fn for_share_group(nodes: i32, settings: Keys) -> Cluster {
         let mut cluster = Cluster::with(nodes, nodes, 2);
         let settings = settings.iter().chain(&[("share.auto.offset.reset", "earliest")]);
-        let changes = settings.map(|(key, value)| (key.to_string(), Some(value.to_string()))).collect();
+        let changes = settings
+            .map(|(key, value)| (key.to_string(), Some(value.to_string())))
+            .collect();
         let resource = ConfigResource::Group("g".into());
         assert_eq!(cluster.admin(AdminCommand::AlterConfigs { resource, changes }), Reply::Done);
         cluster
@@ -62,7 +64,9 @@ impl Cluster {
     fn produce_batch(&mut self, count: usize) {
         let producer = self.producer(&[("linger.ms", "100")]);
         let calls: Vec<CallId> = (0..count).map(|_| self.submit(producer, send(0))).collect();
-        calls.into_iter().for_each(|call| assert!(matches!(self.wait(call), Reply::Acked(_))));
+        calls
+            .into_iter()
+            .for_each(|call| assert!(matches!(self.wait(call), Reply::Acked(_))));
     }
 
     /// A call's result as it is recorded.

@@ -30,7 +30,8 @@ impl Playground {
     }
 
     pub(super) fn interrupt(&mut self, terminal: usize) -> &mut Playground {
-        self.act(Control::Signal { terminal, signal: Signal::Interrupt }).wait(1_000)
+        self.act(Control::Signal { terminal, signal: Signal::Interrupt })
+            .wait(1_000)
     }
 }
 
@@ -49,7 +50,9 @@ fn the_quickstart_works_as_typed() {
     playground.type_in(0, "This is my first event");
     playground.type_in(0, "This is my second event");
     let before_consumer = playground.wait(500).us();
-    playground.wait(1).type_in(1, &format!("$ bin/kafka-console-consumer.sh --from-beginning {topic}"));
+    playground
+        .wait(1)
+        .type_in(1, &format!("$ bin/kafka-console-consumer.sh --from-beginning {topic}"));
     playground.type_in(0, "第三条");
     let events = playground.wait(1_000).output(1, 0);
     assert_eq!(events[events.len() - 3..], ["This is my first event", "This is my second event", "第三条"]);
@@ -122,7 +125,15 @@ fn a_long_dump_reaches_a_pipe_whole_or_fails() {
     let dump = "kafka-dump-log.sh --print-data-log --files /tmp/kafka-logs/long-0/*.log";
     let mut run = |line: &str| {
         playground.run(line);
-        playground.wait(2_000).0.terminal(0).unwrap().lines.pop().unwrap().text
+        playground
+            .wait(2_000)
+            .0
+            .terminal(0)
+            .unwrap()
+            .lines
+            .pop()
+            .unwrap()
+            .text
     };
     let produce = "kafka-console-producer.sh --bootstrap-server localhost:9092 --topic long";
     run(&format!("seq 1500 | {produce}"));

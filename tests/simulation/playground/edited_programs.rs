@@ -71,7 +71,9 @@ fn a_record_is_printed_exactly_if_it_counts_as_handled() {
     assert_eq!(serde_json::to_value(after_it.process("Billing")).unwrap()["willRestart"], true);
 
     let mut during_it = open(COMMIT_FIRST, "handled.count == 9");
-    during_it.act(Control::ProcessingTime { client: "Billing".into(), ms: 1_000 }).wait(1_900);
+    during_it
+        .act(Control::ProcessingTime { client: "Billing".into(), ms: 1_000 })
+        .wait(1_900);
     during_it.act(Control::Client { name: "Billing".into(), command: ClientCommand::Crash });
     assert_eq!(during_it.handled(), "v0");
     assert_eq!(during_it.printed("Billing"), ["orders-0@0 v0"]);
@@ -86,7 +88,11 @@ fn a_crash_keeps_committed_rows_and_rolls_the_open_transaction_back() {
         handle(record);
         db.commit();
     }"#;
-    let bills = open(body, "handled.count == 2").measures_at_end().tables.remove("bills").unwrap();
+    let bills = open(body, "handled.count == 2")
+        .measures_at_end()
+        .tables
+        .remove("bills")
+        .unwrap();
     let bills: Vec<_> = bills.iter().map(|(key, value)| format!("{key}={value}")).collect();
     assert_eq!(bills, ["v0=1", "v1=2", "v2=3"]);
 }
@@ -118,10 +124,15 @@ fn a_text_that_does_not_compile_changes_nothing() {
 #[test]
 fn a_program_with_declared_settings_takes_the_readers_setting_and_processing_time() {
     let mut playground = open(COMMIT_LAST, "handled.count == 9");
-    playground.act(Control::ProcessingTime { client: "Billing".into(), ms: 1_000 }).wait(1_500);
+    playground
+        .act(Control::ProcessingTime { client: "Billing".into(), ms: 1_000 })
+        .wait(1_500);
     assert_eq!(playground.processed("Billing"), 1);
     let (client, key, value) = ("Billing".into(), "max.poll.records".into(), "1".into());
-    playground.0.apply(UserAction::Reconfigure { client, key, value }).unwrap();
+    playground
+        .0
+        .apply(UserAction::Reconfigure { client, key, value })
+        .unwrap();
     assert_eq!(playground.handled(), "v0 v1 v2");
 }
 
@@ -130,7 +141,9 @@ fn a_new_group_is_shown_only_after_the_restart_that_joins_it() {
     let mut playground = open(COMMIT_LAST, "handled.count == 9");
     let group = |playground: &Playground| playground.client("Billing").group.unwrap();
     let target = Target::Client { name: "Billing".into() };
-    playground.wait(1_000).act(Control::Configure { target, key: "group.id".into(), value: "other".into() });
+    playground
+        .wait(1_000)
+        .act(Control::Configure { target, key: "group.id".into(), value: "other".into() });
     assert_eq!(group(playground.wait(500)), "my-group");
     playground.act(Control::Client { name: "Billing".into(), command: ClientCommand::Restart });
     assert_eq!(group(playground.wait(1_000)), "other");

@@ -22,7 +22,11 @@ pub(super) fn run(text: &str) -> (BTreeMap<String, Option<Value>>, Playground) {
     let lab = session.lab().unwrap();
     let programs = lab.programs();
     assert!(programs.ended() && programs.measures().failures.is_empty(), "{:?}\n{text}", programs.measures().failures);
-    let facts = lab.report(RunMode::Run, true).facts.into_iter().map(|fact| (fact.name, fact.value));
+    let facts = lab
+        .report(RunMode::Run, true)
+        .facts
+        .into_iter()
+        .map(|fact| (fact.name, fact.value));
     let mut playground = Playground::of(lesson);
     playground.go_to(session.position().unwrap().us);
     (facts.collect(), playground)
@@ -36,7 +40,13 @@ fn every_experiment_is_read_back_as_it_was_written() {
         let read = Experiment { name: experiment.name.clone(), ..read };
         if read != *experiment {
             let (read, written) = (format!("{read:#?}"), format!("{experiment:#?}"));
-            panic!("{}: {:?}", lesson.name, read.lines().zip(written.lines()).find(|(read, written)| read != written));
+            panic!(
+                "{}: {:?}",
+                lesson.name,
+                read.lines()
+                    .zip(written.lines())
+                    .find(|(read, written)| read != written)
+            );
         }
     }
 }
@@ -44,17 +54,39 @@ fn every_experiment_is_read_back_as_it_was_written() {
 #[test]
 fn an_exported_scenario_writes_the_same_records() {
     let mut playground = Playground::open("playground");
-    playground.wait(500).act(send("Producer", "orders", "early")).wait(2_500);
-    playground.act(Control::AddBroker).wait(1_000).act(create_topic("wide", 2, 4)).wait(500);
-    playground.act(add_producer("事务 1", &[("transactional.id", "x")])).act(add_consumer("c3", "wide", "g", &[]));
+    playground
+        .wait(500)
+        .act(send("Producer", "orders", "early"))
+        .wait(2_500);
+    playground
+        .act(Control::AddBroker)
+        .wait(1_000)
+        .act(create_topic("wide", 2, 4))
+        .wait(500);
+    playground
+        .act(add_producer("事务 1", &[("transactional.id", "x")]))
+        .act(add_consumer("c3", "wide", "g", &[]));
     for (value, end) in [("say \"\"\"{i}\" \\ \n 好", Commit), ("never", Abort)] {
-        playground.act(transaction("事务 1", Begin)).act(send("事务 1", "wide", value)).wait(1_000);
+        playground
+            .act(transaction("事务 1", Begin))
+            .act(send("事务 1", "wide", value))
+            .wait(1_000);
         playground.act(transaction("事务 1", end)).wait(200);
     }
-    playground.act(stream("Producer", "orders", 10)).wait(950).act(stream("Producer", "orders", 0));
-    playground.act(client("c1", Crash)).act(node(4, Kill)).wait(500).act(client("c1", Restart)).act(node(4, Start));
+    playground
+        .act(stream("Producer", "orders", 10))
+        .wait(950)
+        .act(stream("Producer", "orders", 0));
+    playground
+        .act(client("c1", Crash))
+        .act(node(4, Kill))
+        .wait(500)
+        .act(client("c1", Restart))
+        .act(node(4, Start));
     playground.act(node(3, Isolate)).wait(100).act(node(3, Reconnect));
-    playground.act(configure(Target::Brokers, "num.partitions", "2")).wait(500);
+    playground
+        .act(configure(Target::Brokers, "num.partitions", "2"))
+        .wait(500);
 
     let text = playground.0.export_toml().unwrap();
     let (facts, copy) = run(&text);
@@ -86,17 +118,32 @@ fn console_commands_become_statements_or_comments() {
     assert_eq!(copy.log("t"), [(Some("k".to_owned()), Some("docker ps".to_owned()))]);
     assert_eq!(facts["processed"], Some(Value::Int(1)));
     assert_eq!(copy.scene().nodes[0].status, steplog::view::Status::Paused);
-    assert!(text.lines().any(|line| line.starts_with('#') && line.ends_with("--describe")), "{text}");
+    assert!(
+        text.lines()
+            .any(|line| line.starts_with('#') && line.ends_with("--describe")),
+        "{text}"
+    );
 }
 
 #[test]
 fn an_endless_loop_continues_after_a_restart_however_it_is_spelled() {
-    let base = Playground::open("playground-single").act(create_topic("t", 1, 1)).wait(500).0.export_toml().unwrap();
+    let base = Playground::open("playground-single")
+        .act(create_topic("t", 1, 1))
+        .wait(500)
+        .0
+        .export_toml()
+        .unwrap();
     for head in ["repeat forever every 100 ms:", "repeat  forever every 100 ms："] {
         let program = format!("wait 1 s\n{head}\n  send(t, \"a + {{i}}\")\n  send(t, b, timestamp 5+{{i}})");
         let file = base.clone() + &crate::experiment_language::client("Own", "producer", &program);
         let mut playground = Playground::of(compile(&file));
-        let text = playground.wait(2_000).act(client("Own", Restart)).wait(500).0.export_toml().unwrap();
+        let text = playground
+            .wait(2_000)
+            .act(client("Own", Restart))
+            .wait(500)
+            .0
+            .export_toml()
+            .unwrap();
         compile(&text);
         assert!(text.contains("a + 2-{i}"), "{text}");
     }

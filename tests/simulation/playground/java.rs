@@ -54,10 +54,18 @@ impl Playground {
 
     /// Moves to a stop, and returns the thread that has made it.
     fn step_to(&mut self, query: Json) -> Option<Json> {
-        let stop = self.0.find_stop(&serde_json::from_value(query.clone()).unwrap()).unwrap()?;
+        let stop = self
+            .0
+            .find_stop(&serde_json::from_value(query.clone()).unwrap())
+            .unwrap()?;
         self.0.seek_event(stop.event).unwrap();
         let process = serde_json::to_value(self.process(query["program"].as_str().unwrap())).unwrap();
-        process["threads"].as_array().unwrap().iter().find(|thread| thread["isCurrent"] == true).cloned()
+        process["threads"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .find(|thread| thread["isCurrent"] == true)
+            .cloned()
     }
 }
 
@@ -69,7 +77,10 @@ fn a_producer_and_a_consumer_run_together_and_equal_values_stay_different_record
     assert_eq!(playground.printed("c"), ["t-0@0 same", "t-0@1 same", "t-0@2 same"]);
     assert_eq!(playground.process("p").state, JavaState::Exited { code: 0 });
     let Scene { clients, totals, .. } = playground.scene();
-    let cards: Vec<_> = clients.iter().map(|client| (client.name.as_str(), client.status)).collect();
+    let cards: Vec<_> = clients
+        .iter()
+        .map(|client| (client.name.as_str(), client.status))
+        .collect();
     assert_eq!(cards, [("c", Status::Running), ("p", Status::Closed)]);
     assert_eq!((totals.acknowledged, totals.received, totals.duplicates, totals.lost), (3, 3, 0, 0));
     playground.act(client("c", Close)).wait(2_000);
@@ -106,7 +117,11 @@ fn a_crash_loses_unsent_records_and_runs_no_hook() {
         own.send(new ProducerRecord<>("t", "v"));
         Thread.sleep(100_000);"#;
     let mut playground = Playground::open(SINGLE);
-    playground.act(java("p", text)).wait(1_000).act(client("p", Crash)).wait(70_000);
+    playground
+        .act(java("p", text))
+        .wait(1_000)
+        .act(client("p", Crash))
+        .wait(70_000);
     assert_eq!((playground.process("p").state, playground.printed("p").len()), (JavaState::Killed, 0));
     assert_eq!((playground.client("p").status, playground.values("t").len()), (Status::Crashed, 0));
     assert_eq!(playground.menu("p").commands, [Restart]);
@@ -119,9 +134,13 @@ fn stepping_visits_each_line_in_both_directions_with_its_variables() {
     playground.0.seek(0).unwrap();
     let line = |thread: &Json| thread["line"]["line"].as_u64().unwrap();
     let mut step = |is_backward: bool| playground.step_to(json!({ "program": "p", "isBackward": is_backward }));
-    let forward: Vec<u64> = std::iter::from_fn(|| step(false)).map(|thread| line(&thread)).collect();
+    let forward: Vec<u64> = std::iter::from_fn(|| step(false))
+        .map(|thread| line(&thread))
+        .collect();
     assert_eq!(forward, [1, 2, 3, 1, 2, 3, 1, 2, 3, 1]);
-    let backward: Vec<u64> = std::iter::from_fn(|| step(true)).map(|thread| line(&thread)).collect();
+    let backward: Vec<u64> = std::iter::from_fn(|| step(true))
+        .map(|thread| line(&thread))
+        .collect();
     assert!(backward.iter().rev().eq(&forward), "{backward:?}");
 
     let breakpoint = json!({ "program": "p", "isBackward": false, "breakpoints": [{ "source": 0, "line": 3 }] });
@@ -136,7 +155,12 @@ fn a_blocked_call_is_named_and_a_record_leads_to_its_line() {
     let mut playground = Playground::open(SINGLE);
     playground.act(java("p", PRODUCER)).wait(2_000);
     let steps = serde_json::to_value(playground.0.why(1).unwrap()).unwrap();
-    let send = steps.as_array().unwrap().iter().find(|step| step.get("javaLine").is_some()).unwrap();
+    let send = steps
+        .as_array()
+        .unwrap()
+        .iter()
+        .find(|step| step.get("javaLine").is_some())
+        .unwrap();
     assert_eq!(send["javaLine"], json!(["p", 2]));
     playground.0.seek(send["us"].as_i64().unwrap() + 2_000).unwrap();
     let wait = &serde_json::to_value(playground.process("p")).unwrap()["threads"][0]["wait"];
@@ -203,7 +227,12 @@ fn a_program_that_printed_nothing_says_what_it_did() {
     let mut playground = Playground::open(SINGLE);
     let mut summary = |text: &str| {
         let process = serde_json::to_value(playground.act(java("p", text)).wait(9_000).process("p")).unwrap();
-        process["summary"].as_array().unwrap().iter().map(|line| line["en"].clone()).collect::<Vec<_>>()
+        process["summary"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|line| line["en"].clone())
+            .collect::<Vec<_>>()
     };
     let create =
         r#"try (var own = Admin.create(props)) { own.createTopics(List.of(new NewTopic("t", 1, (short) 1))); }"#;
@@ -221,9 +250,20 @@ fn a_program_that_printed_nothing_says_what_it_did() {
 #[test]
 fn two_programs_with_the_same_client_id_show_their_own_partitions() {
     let mut playground = Playground::open(SINGLE);
-    playground.act(create_topic("t", 2, 1)).wait(1_000).act(consumer("a", "")).act(consumer("b", "")).wait(15_000);
-    let mut partitions =
-        ["a", "b"].map(|name| playground.client(name).assignment.iter().map(|of| of.partition).collect::<Vec<_>>());
+    playground
+        .act(create_topic("t", 2, 1))
+        .wait(1_000)
+        .act(consumer("a", ""))
+        .act(consumer("b", ""))
+        .wait(15_000);
+    let mut partitions = ["a", "b"].map(|name| {
+        playground
+            .client(name)
+            .assignment
+            .iter()
+            .map(|of| of.partition)
+            .collect::<Vec<_>>()
+    });
     partitions.sort();
     assert_eq!(partitions, [[0], [1]]);
 }
@@ -235,7 +275,12 @@ fn a_share_consumer_is_told_that_its_group_starts_after_the_existing_records() {
         share.subscribe(List.of("t"));
         while (true) share.poll(Duration.ofMillis(100)).forEach(record -> handle(record));"#;
     let mut playground = Playground::open(SINGLE);
-    let idle = playground.act(java("p", PRODUCER)).wait(2_000).act(java("s", text)).wait(15_000).idle("s");
+    let idle = playground
+        .act(java("p", PRODUCER))
+        .wait(2_000)
+        .act(java("s", text))
+        .wait(15_000)
+        .idle("s");
     assert!(idle.contains("share.auto.offset.reset"), "{idle}");
     playground.act(client("p", Restart)).wait(2_000);
     assert_eq!((playground.printed("s").len(), playground.idle("s").as_str()), (3, ""));
@@ -254,7 +299,10 @@ fn a_limit_stops_only_its_program() {
 #[test]
 fn what_cannot_run_is_refused() {
     let mut playground = Playground::open(SINGLE);
-    playground.act(add_producer("plain", &[])).act(java("p", "producer.flush(); Thread.sleep(9_000);")).wait(1_000);
+    playground
+        .act(add_producer("plain", &[]))
+        .act(java("p", "producer.flush(); Thread.sleep(9_000);"))
+        .wait(1_000);
     let configure =
         Control::Configure { target: Target::Client { name: "p".into() }, key: "acks".into(), value: "2".into() };
     for (control, words) in [
@@ -274,8 +322,16 @@ fn what_cannot_run_is_refused() {
 #[test]
 fn an_exported_file_has_each_start_as_a_client() {
     let mut playground = Playground::open(SINGLE);
-    playground.act(consumer("c", "")).wait(1_000).act(java("p", PRODUCER)).wait(1_000);
-    playground.act(client("p", Restart)).wait(6_000).act(client("c", Close)).wait(1_000);
+    playground
+        .act(consumer("c", ""))
+        .wait(1_000)
+        .act(java("p", PRODUCER))
+        .wait(1_000);
+    playground
+        .act(client("p", Restart))
+        .wait(6_000)
+        .act(client("c", Close))
+        .wait(1_000);
     let (facts, exported) = export::run(&playground.0.export_toml().unwrap());
     assert_eq!(facts["acknowledged"], Some(Value::Int(6)));
     assert_eq!((exported.printed("c"), exported.printed("p2")), (playground.printed("c"), playground.printed("p")));
@@ -296,7 +352,13 @@ fn an_editor_gets_corrections_completions_and_only_the_blocks_that_are_needed() 
     assert_eq!(serde_json::to_value(JavaCheck::of(sources)).unwrap()["canRun"], true);
 
     let completions = serde_json::to_value(JavaCompletions::at(vec![source("producer.")], 9)).unwrap();
-    assert!(completions.as_array().unwrap().iter().any(|completion| completion["label"] == "beginTransaction"));
+    assert!(
+        completions
+            .as_array()
+            .unwrap()
+            .iter()
+            .any(|completion| completion["label"] == "beginTransaction")
+    );
 }
 
 #[test]
@@ -317,7 +379,10 @@ fn a_link_and_an_exported_file_keep_the_supplied_names_and_the_arguments() {
         serde_json::from_value(serde_json::to_value(JavaCheck::of(vec![own])).unwrap()["sources"].take()).unwrap();
     let mut playground = Playground::open(SINGLE);
     assert_eq!(
-        playground.act(Control::RunJava { name: "p".into(), files }).wait(2_000).printed("p"),
+        playground
+            .act(Control::RunJava { name: "p".into(), files })
+            .wait(2_000)
+            .printed("p"),
         ["my-topic-0@0/~"]
     );
     playground.assert_link_replays(SINGLE);

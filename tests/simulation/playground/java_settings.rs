@@ -82,7 +82,11 @@ fn a_wrong_setting_is_refused_before_and_after_the_client_exists() {
             }
         }
     }
-    let conflict = playground.0.apply(setting("enable.idempotence", "true")).unwrap_err().to_string();
+    let conflict = playground
+        .0
+        .apply(setting("enable.idempotence", "true"))
+        .unwrap_err()
+        .to_string();
     assert!(conflict.contains("Must set acks to all"), "{conflict}");
     assert_eq!(offsets(&mut playground), ["0", "1"]);
 }

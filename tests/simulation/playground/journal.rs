@@ -6,8 +6,15 @@ use super::*;
 
 fn with_two_sends() -> Playground {
     let mut playground = Playground::open("playground-single");
-    playground.act(create_topic("t", 1, 1)).act(add_producer("p", &[])).wait(500);
-    playground.act(send("p", "t", "a")).wait(500).act(send("p", "t", "b")).wait(500);
+    playground
+        .act(create_topic("t", 1, 1))
+        .act(add_producer("p", &[]))
+        .wait(500);
+    playground
+        .act(send("p", "t", "a"))
+        .wait(500)
+        .act(send("p", "t", "b"))
+        .wait(500);
     playground
 }
 

@@ -74,7 +74,11 @@ impl Playground {
     }
 
     fn client(&self, name: &str) -> ClientView {
-        self.scene().clients.into_iter().find(|client| client.name == name).unwrap()
+        self.scene()
+            .clients
+            .into_iter()
+            .find(|client| client.name == name)
+            .unwrap()
     }
 
     fn processed(&self, name: &str) -> usize {
@@ -82,15 +86,32 @@ impl Playground {
     }
 
     fn menu(&self, name: &str) -> ClientControls {
-        self.0.controls().unwrap().clients.into_iter().find(|client| client.name == name).unwrap()
+        self.0
+            .controls()
+            .unwrap()
+            .clients
+            .into_iter()
+            .find(|client| client.name == name)
+            .unwrap()
     }
 
     /// The keys and values in a topic's partitions, on their leaders.
     fn log(&self, topic: &str) -> Vec<(Option<String>, Option<String>)> {
-        let partitions = self.scene().partitions.into_iter().filter(|partition| partition.topic == topic);
-        let leaders =
-            partitions.flat_map(|one| one.replicas.into_iter().find(|replica| Some(replica.node) == one.leader));
-        leaders.flat_map(|replica| replica.cells).flatten().map(|record| (record.key, record.value)).collect()
+        let partitions = self
+            .scene()
+            .partitions
+            .into_iter()
+            .filter(|partition| partition.topic == topic);
+        let leaders = partitions.flat_map(|one| {
+            one.replicas
+                .into_iter()
+                .find(|replica| Some(replica.node) == one.leader)
+        });
+        leaders
+            .flat_map(|replica| replica.cells)
+            .flatten()
+            .map(|record| (record.key, record.value))
+            .collect()
     }
 
     fn values(&self, topic: &str) -> Vec<String> {
@@ -117,7 +138,10 @@ impl Playground {
 }
 
 fn config(pairs: &[(&str, &str)]) -> BTreeMap<String, String> {
-    pairs.iter().map(|(key, value)| (key.to_string(), value.to_string())).collect()
+    pairs
+        .iter()
+        .map(|(key, value)| (key.to_string(), value.to_string()))
+        .collect()
 }
 
 fn node(node: i32, command: NodeCommand) -> Control {

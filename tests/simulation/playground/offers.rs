@@ -9,7 +9,9 @@ const COMMANDS: &str = include_str!("../../fixtures/shell/offers.txt");
 
 fn after(experiment: &str, command: &str) -> Playground {
     let mut playground = Playground::open(experiment);
-    playground.wait(1_000).run(&command.replace("BOOTSTRAP", "--bootstrap-server localhost:9092"));
+    playground
+        .wait(1_000)
+        .run(&command.replace("BOOTSTRAP", "--bootstrap-server localhost:9092"));
     playground
 }
 
@@ -17,8 +19,15 @@ fn after(experiment: &str, command: &str) -> Playground {
 fn failure(playground: &mut Playground, offer: &str) -> Option<String> {
     playground.run(offer);
     let terminal = playground.wait(3_000).0.terminal(0).unwrap();
-    let output = terminal.lines.into_iter().map(|line| line.text).collect::<Vec<_>>().join("\n");
-    let has_error = ["error:", "exception"].iter().any(|word| output.to_lowercase().contains(word));
+    let output = terminal
+        .lines
+        .into_iter()
+        .map(|line| line.text)
+        .collect::<Vec<_>>()
+        .join("\n");
+    let has_error = ["error:", "exception"]
+        .iter()
+        .any(|word| output.to_lowercase().contains(word));
     (has_error || !terminal.running && playground.type_in(0, "echo $?") != ["0"]).then_some(output)
 }
 
@@ -96,8 +105,20 @@ fn a_correction_changes_the_failed_command_and_not_an_earlier_copy_of_its_text()
 /// The first terminal's lines of one kind, as a Chinese page shows them.
 fn in_chinese(playground: &Playground, kind: &str) -> Vec<String> {
     let terminal = serde_json::to_value(playground.0.terminal(0).unwrap()).unwrap();
-    let lines = terminal["lines"].as_array().unwrap().iter().filter(|line| line["kind"] == kind);
-    lines.map(|line| line["message"]["zh"].as_str().or(line["text"].as_str()).unwrap().to_owned()).collect()
+    let lines = terminal["lines"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter(|line| line["kind"] == kind);
+    lines
+        .map(|line| {
+            line["message"]["zh"]
+                .as_str()
+                .or(line["text"].as_str())
+                .unwrap()
+                .to_owned()
+        })
+        .collect()
 }
 
 #[test]
@@ -117,7 +138,11 @@ fn a_tools_own_remark_is_translated_but_not_in_a_file() {
     assert!(errors.contains("not a recognized option") && errors.contains("已不再使用 ZooKeeper"), "{errors}");
 
     let playground = after("playground-single", "kafka-topics --zookeeper zk:2181 --list 2> errors; cat errors");
-    assert!(in_chinese(&playground, "stdout").concat().contains("Kafka 4 has no ZooKeeper"));
+    assert!(
+        in_chinese(&playground, "stdout")
+            .concat()
+            .contains("Kafka 4 has no ZooKeeper")
+    );
 }
 
 #[test]

@@ -52,6 +52,11 @@ fn the_tools_read_the_files_of_the_console_also_after_an_export() {
         assert_eq!(deleted.last().unwrap(), "partition: t-0\tlow_watermark: 1");
         let producer =
             format!("kafka-console-producer.sh {server} --topic t --command-config config/producer.properties");
-        assert!(playground.type_in(0, &producer).concat().contains("Invalid value none for configuration acks"));
+        assert!(
+            playground
+                .type_in(0, &producer)
+                .concat()
+                .contains("Invalid value none for configuration acks")
+        );
     }
 }

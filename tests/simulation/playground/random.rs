@@ -85,7 +85,11 @@ fn random_actions_replay_from_their_link_and_export_to_a_valid_file() {
                 }
                 _ => {}
             }
-            if playground.0.apply(UserAction::Control(random_control(&mut rng))).is_ok() {
+            if playground
+                .0
+                .apply(UserAction::Control(random_control(&mut rng)))
+                .is_ok()
+            {
                 taken += 1;
                 playground.wait(pick(&mut rng, &[0, 1, 100, 1_000]));
                 assert!(playground.scene().nodes.len() >= 3);

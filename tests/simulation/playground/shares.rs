@@ -40,7 +40,11 @@ fn with_one_record(scenario: &str, replication_factor: i16) -> Playground {
 
 impl Playground {
     fn share_states(&self, group: &str) -> Vec<(RecordState, i16)> {
-        let shares = self.scene().partitions.into_iter().flat_map(|partition| partition.shares);
+        let shares = self
+            .scene()
+            .partitions
+            .into_iter()
+            .flat_map(|partition| partition.shares);
         shares
             .filter(|share| share.group == group)
             .flat_map(|share| share.ranges)
@@ -59,9 +63,20 @@ impl Playground {
 #[test]
 fn two_groups_acknowledge_independently_also_in_a_link_and_an_export() {
     let mut playground = with_one_record("playground-single", 1);
-    playground.act(add_worker("w1", "g", Release, 100)).act(add_worker("w2", "h", Implicit, 100)).wait(8_000);
-    playground.act(acknowledge("w1", Accept)).wait(1_000).act(send("p", "t", "b")).wait(2_000);
-    assert!(playground.refusal(acknowledge("w2", Reject)).contains("add another share consumer"));
+    playground
+        .act(add_worker("w1", "g", Release, 100))
+        .act(add_worker("w2", "h", Implicit, 100))
+        .wait(8_000);
+    playground
+        .act(acknowledge("w1", Accept))
+        .wait(1_000)
+        .act(send("p", "t", "b"))
+        .wait(2_000);
+    assert!(
+        playground
+            .refusal(acknowledge("w2", Reject))
+            .contains("add another share consumer")
+    );
     assert_eq!(playground.errors(), [""; 0]);
     playground.assert_link_replays("playground-single");
     for run in [&playground, &export::run(&playground.0.export_toml().unwrap()).1] {
@@ -80,13 +95,21 @@ fn a_console_share_consumer_gets_the_record_of_a_crashed_worker() {
     assert_eq!(playground.cause_of_first_record(), (WhyKind::Killed, WhyReason::ShareSessionClosed));
     let card = playground.client("terminal-0");
     assert_eq!((card.group.as_deref(), card.received.total), (Some("g"), 1));
-    assert_eq!(export::run(&playground.0.export_toml().unwrap()).1.processed("console-consumer"), 1);
+    assert_eq!(
+        export::run(&playground.0.export_toml().unwrap())
+            .1
+            .processed("console-consumer"),
+        1
+    );
 }
 
 #[test]
 fn a_new_leader_has_no_locks() {
     let mut playground = with_one_record("playground", 3);
-    playground.act(add_worker("w1", "g", Accept, 60_000)).wait(8_000).act(add_worker("w2", "g", Accept, 0));
+    playground
+        .act(add_worker("w1", "g", Accept, 60_000))
+        .wait(8_000)
+        .act(add_worker("w2", "g", Accept, 0));
     let leader = playground.scene().partitions.last().unwrap().leader.unwrap();
     playground.act(node(leader, NodeCommand::Kill)).wait(20_000);
     assert_eq!(playground.share_states("g"), [(RecordState::Acknowledged, 1)]);
@@ -96,7 +119,10 @@ fn a_new_leader_has_no_locks() {
 #[test]
 fn a_long_run_forgets_the_states_of_old_records() {
     let mut playground = with_one_record("playground-single", 1);
-    playground.act(add_worker("w1", "g", Accept, 5)).act(add_worker("w2", "g", Reject, 5)).wait(8_000);
+    playground
+        .act(add_worker("w1", "g", Accept, 5))
+        .act(add_worker("w2", "g", Reject, 5))
+        .wait(8_000);
     playground.act(stream("p", "t", 100)).wait(10_000);
     assert!(playground.processed("w1").min(playground.processed("w2")) > 300);
     assert!(playground.share_states("g").len() < 500, "{}", playground.share_states("g").len());

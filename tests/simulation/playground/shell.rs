@@ -14,7 +14,12 @@ fn a_session_prints_what_bash_prints() {
         playground.act(line(0, text)).wait(1);
     }
     assert_eq!([playground.lines(0, Stderr), playground.lines(0, Hint)], [[""; 0]; 2]);
-    assert_eq!(playground.lines(0, Stdout), include_str!("../../fixtures/shell/bash.txt").lines().collect::<Vec<_>>());
+    assert_eq!(
+        playground.lines(0, Stdout),
+        include_str!("../../fixtures/shell/bash.txt")
+            .lines()
+            .collect::<Vec<_>>()
+    );
 }
 
 #[test]
@@ -91,7 +96,10 @@ fn a_filter_follows_a_consumer_until_it_is_interrupted() {
 #[test]
 fn a_line_waits_for_the_command_before_it() {
     let mut playground = Playground::open("playground-single");
-    playground.act(line(0, "sleep 0.5; echo first")).act(line(0, "echo second")).wait(400);
+    playground
+        .act(line(0, "sleep 0.5; echo first"))
+        .act(line(0, "echo second"))
+        .wait(400);
     assert_eq!(playground.lines(0, Stdout), [""; 0]);
     assert_eq!(playground.wait(200).lines(0, Stdout), ["first", "second"]);
 }

@@ -44,15 +44,26 @@ const ESCAPE_PIECES: &[&str] = &[
 const VARIABLES: &str = r"HOME=/opt/kafka; A=one; S=' a  b '; E=; G='{a,b} $A \t ~'; R=$'a\rb\tc'";
 
 fn word(rng: &mut Rng, pieces: &[&str], count_max: u64) -> String {
-    (0..=rng.below(count_max)).map(|_| pieces[rng.below(pieces.len() as u64) as usize]).collect()
+    (0..=rng.below(count_max))
+        .map(|_| pieces[rng.below(pieces.len() as u64) as usize])
+        .collect()
 }
 
 /// `None` if it fails.
 fn in_bash(directory: &Path, line: &str) -> Option<String> {
     let mut bash = Command::new("/bin/bash");
-    bash.env_clear().env("LC_ALL", "C.UTF-8").env("PATH", directory).current_dir(directory);
-    let output = bash.args(["--norc", "-e", "-c", &format!("{VARIABLES}\n{line}")]).output().unwrap();
-    output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into_owned())
+    bash.env_clear()
+        .env("LC_ALL", "C.UTF-8")
+        .env("PATH", directory)
+        .current_dir(directory);
+    let output = bash
+        .args(["--norc", "-e", "-c", &format!("{VARIABLES}\n{line}")])
+        .output()
+        .unwrap();
+    output
+        .status
+        .success()
+        .then(|| String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
 #[derive(Debug, PartialEq)]

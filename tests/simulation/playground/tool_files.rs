@@ -19,7 +19,11 @@ fn an_offsets_file_is_read_whole_or_refused() {
     let mut playground = with_topic();
     let mut reset = |csv: &str, groups: &str| {
         let tool = format!("kafka-consumer-groups {B} {groups} --reset-offsets --from-file f --dry-run --export");
-        playground.run(&format!("printf '{csv}' > f; {tool} | sort")).join(" ").trim().to_owned()
+        playground
+            .run(&format!("printf '{csv}' > f; {tool} | sort"))
+            .join(" ")
+            .trim()
+            .to_owned()
     };
     for csv in
         [r"t,0,1\r\nt,1,2\r\n", r"t,0,1\rt,1,2\r", r#""t","0","1",\n,,,\nt,1,2,"#, "g,t,0,1\nh,t,0,3\n\u{feff}g,t,1,2"]

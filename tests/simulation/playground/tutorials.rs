@@ -9,7 +9,11 @@ impl Playground {
     /// Runs the first command that the terminal offers, and returns it.
     #[track_caller]
     fn accept(&mut self) -> String {
-        let offer = self.lines(0, Offer).first().unwrap_or_else(|| panic!("{:?}", self.0.terminal(0))).clone();
+        let offer = self
+            .lines(0, Offer)
+            .first()
+            .unwrap_or_else(|| panic!("{:?}", self.0.terminal(0)))
+            .clone();
         self.run(&offer);
         offer
     }
@@ -19,14 +23,20 @@ impl Playground {
     }
 
     fn replicas(&self, partition: usize) -> Vec<i32> {
-        self.scene().partitions[partition].replicas.iter().map(|replica| replica.node).collect()
+        self.scene().partitions[partition]
+            .replicas
+            .iter()
+            .map(|replica| replica.node)
+            .collect()
     }
 }
 
 #[test]
 fn a_failed_command_is_offered_in_a_form_that_works() {
     let mut playground = Playground::open("playground");
-    playground.wait(1_000).run("echo security.protocol=SASL_SSL > secure.properties");
+    playground
+        .wait(1_000)
+        .run("echo security.protocol=SASL_SSL > secure.properties");
     for (printed, corrected) in [
         ("bin/kafka-topics.sh --list --zookeeper zk1:2181/kafka", "bin/kafka-topics.sh --list BOOTSTRAP"),
         (
@@ -139,7 +149,12 @@ fn a_correction_names_the_flag_that_it_leaves_out() {
     let mut playground = Playground::open("playground");
     playground.run("kafka-topics --zookeeper zk:2181 --describe --partitions 1");
     let hints = playground.lines(0, Hint);
-    assert!(hints.iter().any(|hint| hint.contains("`--partitions` cannot be used here")), "{hints:?}");
+    assert!(
+        hints
+            .iter()
+            .any(|hint| hint.contains("`--partitions` cannot be used here")),
+        "{hints:?}"
+    );
 }
 
 #[test]
@@ -197,7 +212,9 @@ fn a_path_of_another_machine_is_read_from_a_named_broker() {
     let dump = "kafka-run-class.bat kafka.tools.DumpLogSegments --print-data-log --files";
     for directory in ["E:/kafka_2.12-3.6.1/data/kafka/orders-1/", r"D:\logs\orders-1\", "/srv/kafka-logs-2/orders-1/"] {
         for extension in ["log", "index", "timeindex"] {
-            let output = playground.run(&format!("{dump} {directory}00000000000000000000.{extension}")).concat();
+            let output = playground
+                .run(&format!("{dump} {directory}00000000000000000000.{extension}"))
+                .concat();
             assert!(output.starts_with("Dumping"), "{output}");
             assert_eq!(output.contains("payload: apple"), extension == "log", "{output}");
             let read = format!("read `/tmp/kafka-logs/orders-1/00000000000000000000.{extension}` on broker 1");
@@ -218,11 +235,18 @@ fn kafkas_scripts_and_signals_stop_and_start_the_named_node() {
     playground.run("bin/kafka-server-stop.sh --node-id=2");
     assert_eq!(playground.wait(5_000).statuses(), [Running, ShutDown, Running]);
     playground.run("bin/kafka-server-start.sh -daemon config/server-2.properties");
-    assert_eq!(playground.wait(5_000).run("ps aux | grep server-3.properties | grep -o '10[0-9]*'"), ["1003"]);
+    assert_eq!(
+        playground
+            .wait(5_000)
+            .run("ps aux | grep server-3.properties | grep -o '10[0-9]*'"),
+        ["1003"]
+    );
     playground.run("kill -9 1003");
     assert_eq!(playground.statuses(), [Running, Running, Crashed]);
     playground.run("docker start app-kafka3-1; docker restart broker-1");
-    playground.wait(15_000).run("for n in 1 3 4; do kafka-server-start.sh server-$n.properties; done");
+    playground
+        .wait(15_000)
+        .run("for n in 1 3 4; do kafka-server-start.sh server-$n.properties; done");
     assert_eq!(playground.wait(5_000).statuses(), [Running; 4]);
     assert_eq!(playground.0.terminal(0).unwrap().lines.len(), 4);
     playground.assert_link_replays("playground");
@@ -232,7 +256,14 @@ fn kafkas_scripts_and_signals_stop_and_start_the_named_node() {
 fn replicas_move_to_a_new_broker() {
     let mut playground = Playground::open("playground");
     playground.wait(1_000).act(Control::AddBroker).wait(3_000);
-    let plans: Vec<_> = playground.0.controls().unwrap().nodes.into_iter().map(|node| node.reassignment).collect();
+    let plans: Vec<_> = playground
+        .0
+        .controls()
+        .unwrap()
+        .nodes
+        .into_iter()
+        .map(|node| node.reassignment)
+        .collect();
     assert_eq!(plans[..3], [None, None, None]);
     playground.act(line(0, plans[3].as_ref().unwrap()));
     let mut moves = (0..40).filter_map(|_| playground.wait(1).scene().partitions.remove(0).reassignment);
@@ -256,31 +287,54 @@ fn a_plan_for_a_topic_that_does_not_exist_offers_to_create_it() {
 fn a_performance_test_is_bounded_and_says_that_it_is_simulated() {
     let mut playground = Playground::open("playground-single");
     let produce = "kafka-producer-perf-test.sh --topic p --num-records 5000000 --record-size 10 --throughput -1 --producer-props bootstrap.servers=a:1";
-    assert!(playground.run(produce).last().unwrap().starts_with("2000 records sent"));
+    assert!(
+        playground
+            .run(produce)
+            .last()
+            .unwrap()
+            .starts_with("2000 records sent")
+    );
     assert!(playground.lines(0, Hint).concat().contains("Times are simulated"));
     playground.run("kafka-consumer-perf-test.sh --bootstrap-server a:1 --topic p --num-records 5000000");
-    assert!(playground.wait(5_000).lines(0, Stdout).last().unwrap().contains(", 2000, "));
+    assert!(
+        playground
+            .wait(5_000)
+            .lines(0, Stdout)
+            .last()
+            .unwrap()
+            .contains(", 2000, ")
+    );
 }
 
 #[test]
 fn a_reassignment_for_another_cluster_is_corrected_step_by_step() {
     let mut playground = Playground::open("playground");
     let tool = "kafka-reassign-partitions.sh --bootstrap-server localhost:9092";
-    playground.wait(1_000).run(r#"echo '{"version":1,"topics":[{"topic":"orders"}]}' > topics.json"#);
+    playground
+        .wait(1_000)
+        .run(r#"echo '{"version":1,"topics":[{"topic":"orders"}]}' > topics.json"#);
     playground
         .run(&format!("{tool} --generate --topics-to-move-json-file topics.json --broker-list 0,1,2 > plan.json"));
     assert!(playground.accept().ends_with("--broker-list 1,2,3 > plan.json"));
     let execute = format!("{tool} --execute --reassignment-json-file plan.json");
     playground.run(&execute);
     playground.accept();
-    assert!(playground.run(&execute).last().unwrap().starts_with("Successfully started partition reassignments"));
+    assert!(
+        playground
+            .run(&execute)
+            .last()
+            .unwrap()
+            .starts_with("Successfully started partition reassignments")
+    );
 }
 
 #[test]
 fn no_offer_deletes_what_the_reader_has_not_named() {
     let mut playground = Playground::open("playground");
     for arguments in ["--delete --topic <topic>", "--delete --topic order", "--delet --topic orders"] {
-        playground.wait(1_000).run(&format!("kafka-topics.sh --bootstrap-server localhost:9092 {arguments}"));
+        playground
+            .wait(1_000)
+            .run(&format!("kafka-topics.sh --bootstrap-server localhost:9092 {arguments}"));
         assert!(!playground.lines(0, Offer).concat().contains("orders"), "{arguments}");
         assert_eq!(playground.scene().partitions.len(), 2, "{arguments}");
     }
@@ -312,8 +366,20 @@ fn a_queue_tutorial_is_corrected_completed_and_exported() {
     playground.run(&format!("kafka-consumer-groups.sh {server} --describe --group workers"));
     assert!(playground.lines(0, Hint).concat().contains("this is a share group"));
     assert_eq!(playground.0.complete("kafka-share-groups --group ").unwrap(), ["workers"]);
-    assert_eq!(playground.0.complete("kafka-configs --entity-type groups --entity-name w").unwrap(), ["workers"]);
-    assert!(playground.0.complete("kafka-consumer-groups --group w").unwrap().is_empty());
+    assert_eq!(
+        playground
+            .0
+            .complete("kafka-configs --entity-type groups --entity-name w")
+            .unwrap(),
+        ["workers"]
+    );
+    assert!(
+        playground
+            .0
+            .complete("kafka-consumer-groups --group w")
+            .unwrap()
+            .is_empty()
+    );
 
     let text = playground.0.export_toml().unwrap();
     assert_eq!(super::export::run(&text).1.processed("console-consumer"), 2, "{text}");

@@ -20,7 +20,10 @@ impl Variant {
         println!("{failure}, eligible.leader.replicas.version {elr}, {name}");
         let compressed = include_bytes!("../../fixtures/controller/failures.json.gz");
         let all: Value = serde_json::from_reader(flate2::read::GzDecoder::new(&compressed[..])).expect("JSON");
-        let recorded = all.pointer(&format!("/{failure}/elr{elr}/{name}")).expect("a recorded variant").clone();
+        let recorded = all
+            .pointer(&format!("/{failure}/elr{elr}/{name}"))
+            .expect("a recorded variant")
+            .clone();
         let (min_isr, unclean) = (if name.contains("min1") { 1 } else { 2 }, name.ends_with("unclean"));
         let scenario = format!(
             r#"
@@ -69,8 +72,15 @@ config = {{ "min.insync.replicas" = {min_isr}, "unclean.leader.election.enable" 
         self.client(at, "admin", &format!("{step} = describe(t-0)"));
         let line = self.recorded[step].as_str().expect(step);
         let field = |name: &str| {
-            let value = line.split(' ').skip_while(|word| *word != name).nth(1).unwrap_or_default();
-            value.split(',').filter_map(|id| id.parse().ok()).collect::<Vec<i32>>()
+            let value = line
+                .split(' ')
+                .skip_while(|word| *word != name)
+                .nth(1)
+                .unwrap_or_default();
+            value
+                .split(',')
+                .filter_map(|id| id.parse().ok())
+                .collect::<Vec<i32>>()
         };
         let leader = match field("Leader:")[..] {
             [] => "-1",
@@ -79,21 +89,30 @@ config = {{ "min.insync.replicas" = {min_isr}, "unclean.leader.election.enable" 
         };
         self.facts.push((format!("{step}.leader"), leader.to_owned()));
         for (ours, theirs) in [("isr", "Isr:"), ("elr", "Elr:"), ("last_known_elr", "LastKnownElr:")] {
-            self.facts.push((format!("count({step}.{ours})"), field(theirs).len().to_string()));
+            self.facts
+                .push((format!("count({step}.{ours})"), field(theirs).len().to_string()));
         }
     }
 
     /// Expects Kafka's log end offsets, and three identical logs.
     fn logs(&mut self, at: u32, step: &str) {
-        let end =
-            |broker: &str| self.recorded[step][broker].as_str().expect(step).split([' ', ';']).nth(2).expect("an end");
-        self.facts.push(("held.log_end".to_owned(), format!("[{}]", ["b1", "b2", "b3"].map(end).join(", "))));
+        let end = |broker: &str| {
+            self.recorded[step][broker]
+                .as_str()
+                .expect(step)
+                .split([' ', ';'])
+                .nth(2)
+                .expect("an end")
+        };
+        self.facts
+            .push(("held.log_end".to_owned(), format!("[{}]", ["b1", "b2", "b3"].map(end).join(", "))));
         self.logs_agree(at);
     }
 
     fn logs_agree(&mut self, at: u32) {
         self.client(at, "admin", "held = logs(t-0)\nfinally = describe(t-0)");
-        self.facts.push(("count(distinct(held.digest))".to_owned(), "1".to_owned()));
+        self.facts
+            .push(("count(distinct(held.digest))".to_owned(), "1".to_owned()));
     }
 
     fn check(mut self) {

@@ -59,7 +59,10 @@ fn fault(kind: &str, node: i32, when: &str, end: &str) -> String {
 fn an_acceptance_and_delivery_counts_survive_the_loss_of_leader_and_coordinator() {
     let program = format!("poll until 3 records\n{ACCEPT_ONE}\nreach stored\nwait 15 s\n{DRAIN}");
     for (kind, nodes) in [("kill", &[LEADER][..]), ("shutdown", &[LEADER]), ("disk-lost", &[LEADER, COORDINATOR])] {
-        let faults: String = nodes.iter().map(|node| fault(kind, *node, "stored", "start_after = '12 s'")).collect();
+        let faults: String = nodes
+            .iter()
+            .map(|node| fault(kind, *node, "stored", "start_after = '12 s'"))
+            .collect();
         check(&scenario("[2, 3, 1]", &program, &faults), &REDELIVERED);
     }
 }

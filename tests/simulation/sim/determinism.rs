@@ -119,7 +119,12 @@ fn a_changed_note_an_instant_and_a_cause_each_change_the_hash() {
     let expected = hash_of(&events);
     let changed = |change: &dyn Fn(&mut Event)| {
         let mut events = events.clone();
-        let noted = |event: &Event| event.effects().iter().any(|it| matches!(it.kind, EffectKind::Note(_)));
+        let noted = |event: &Event| {
+            event
+                .effects()
+                .iter()
+                .any(|it| matches!(it.kind, EffectKind::Note(_)))
+        };
         let index = events.iter().position(noted).expect("a note");
         change(&mut events[index]);
         hash_of(&events)

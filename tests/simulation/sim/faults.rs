@@ -58,7 +58,11 @@ fn a_lost_frame_is_traced_to_its_fault_and_its_sender() {
     lab.send_at(30_000, b"swallowed");
     let mut store = Store::default();
     while lab.world.step_until(Instant(200_000), &mut store).is_some() {}
-    let lost = store.events().iter().find(|event| matches!(event.what, EventKind::Lost { .. })).expect("a loss");
+    let lost = store
+        .events()
+        .iter()
+        .find(|event| matches!(event.what, EventKind::Lost { .. }))
+        .expect("a loss");
     let chain = why(&store, lost.id, 100);
     let what = |id: EventId| &store.get(id).expect("recorded").what;
     assert_eq!(*what(chain[1].event), EventKind::Fault(Fault::Kill(lab.server)));

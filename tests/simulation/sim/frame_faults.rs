@@ -27,7 +27,9 @@ fn received_at(events: &[Event], lab: &Lab) -> Vec<u64> {
 }
 
 fn only_fault(events: &[Event]) -> &Event {
-    let mut faults = events.iter().filter(|event| matches!(event.what, EventKind::Fault(Fault::Frame { .. })));
+    let mut faults = events
+        .iter()
+        .filter(|event| matches!(event.what, EventKind::Fault(Fault::Frame { .. })));
     let fault = faults.next().expect("a fault");
     assert_eq!(faults.next(), None);
     fault
@@ -155,13 +157,21 @@ fn a_repeated_request_is_handled_twice_and_the_client_gets_one_response() {
 
     let frames = Frames::of(&events);
     let fault = only_fault(&events);
-    let copy = frames.by_write(fault.id.into()).expect("a frame of its own for the copy");
+    let copy = frames
+        .by_write(fault.id.into())
+        .expect("a frame of its own for the copy");
     assert!(matches!(copy.outcome, Outcome::Delivered { at: Instant(21_000), .. }), "{copy:?}");
-    let responses =
-        frames.all().iter().filter(|frame| frame.header.is_some_and(|header| header.answers == Some(copy.write)));
+    let responses = frames
+        .all()
+        .iter()
+        .filter(|frame| frame.header.is_some_and(|header| header.answers == Some(copy.write)));
     assert_eq!(responses.count(), 1, "the copy gets a response, which is the lost frame");
     let Some(Cause { event, .. }) = fault.cause else { panic!("{fault:?}") };
-    let original = frames.all().iter().find(|frame| frame.write.event == event).expect("the original frame");
+    let original = frames
+        .all()
+        .iter()
+        .find(|frame| frame.write.event == event)
+        .expect("the original frame");
     assert_eq!(
         (copy.size, copy.header, copy.from, copy.to),
         (original.size, original.header, original.from, original.to)
@@ -185,7 +195,9 @@ fn every_effect_of_a_frame_fault_is_traced_to_the_fault_and_the_sender() {
         let fault = only_fault(store.events());
         let leads_back = |event: &Event| {
             let chain = why(&store, event.id, 100);
-            chain.iter().any(|link| link.event == fault.id || link.also.contains(&fault.id))
+            chain
+                .iter()
+                .any(|link| link.event == fault.id || link.also.contains(&fault.id))
         };
         let consequences: Vec<&Event> = store
             .events()
@@ -214,7 +226,11 @@ fn a_fault_affects_a_frame_only_while_it_is_in_flight() {
     let mut lab = connected();
     lab.send_at(20 * MS, b"this");
     let events = lab.run_until(20 * MS + 500);
-    let sent = Frames::of(&events).all().last().and_then(|frame| WriteId::of(frame.write)).expect("a message");
+    let sent = Frames::of(&events)
+        .all()
+        .last()
+        .and_then(|frame| WriteId::of(frame.write))
+        .expect("a message");
     assert!(lab.world.is_in_flight(sent));
     let mut untouched = lab.clone();
     lab.world.fault(

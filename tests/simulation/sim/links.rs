@@ -26,7 +26,9 @@ fn a_connect_is_refused_after_a_round_trip_while_nobody_listens() {
     lab.send_at(10_000, b"x");
     let events = lab.run_until(50_000);
     assert_eq!(lab.client().closes, [(CloseReason::Refused, Instant(12_000))]);
-    let refused = events.iter().find(|event| matches!(event.what, EventKind::ConnectRefused { .. }));
+    let refused = events
+        .iter()
+        .find(|event| matches!(event.what, EventKind::ConnectRefused { .. }));
     assert_eq!(refused.map(|event| event.at), Some(Instant(11_000)));
 }
 
@@ -86,7 +88,13 @@ fn paused_reads_fill_the_window_then_the_send_buffer_and_then_the_sender_waits()
     // Three fill the receiver's window, two more the send buffer; two still wait.
     assert_eq!(calls.iter().filter(|call| lab.done_at(**call).is_some()).count(), 5);
     assert_eq!(lab.stored().len(), 0);
-    assert_eq!(before.iter().filter(|event| matches!(event.what, EventKind::Buffered { .. })).count(), 3);
+    assert_eq!(
+        before
+            .iter()
+            .filter(|event| matches!(event.what, EventKind::Buffered { .. }))
+            .count(),
+        3
+    );
     lab.run_until(200_000);
     assert_eq!(lab.done_at(resumed), Some(100_000));
     assert_eq!(lab.stored().len(), 7);

@@ -272,7 +272,12 @@ impl Lab {
     pub fn run_until(&mut self, at_us: u64) -> Vec<Event> {
         let mut events = Vec::new();
         while let Some(stepped) = self.world.step_until(Instant(at_us), &mut events) {
-            self.replies.extend(stepped.replies.into_iter().map(|(_, call, reply)| (stepped.at, call, reply)));
+            self.replies.extend(
+                stepped
+                    .replies
+                    .into_iter()
+                    .map(|(_, call, reply)| (stepped.at, call, reply)),
+            );
         }
         events
     }
@@ -293,12 +298,19 @@ impl Lab {
 
     /// The payloads that the server has handled, in order.
     pub fn stored(&self) -> Vec<String> {
-        self.server().disk.iter().map(|frame| String::from_utf8_lossy(&frame[12..]).into_owned()).collect()
+        self.server()
+            .disk
+            .iter()
+            .map(|frame| String::from_utf8_lossy(&frame[12..]).into_owned())
+            .collect()
     }
 
     /// The time at which the call succeeded.
     pub fn done_at(&self, call: CallId) -> Option<u64> {
-        self.replies.iter().find(|(_, of, reply)| *of == call && *reply == Reply::Done).map(|(at, ..)| at.0)
+        self.replies
+            .iter()
+            .find(|(_, of, reply)| *of == call && *reply == Reply::Done)
+            .map(|(at, ..)| at.0)
     }
 }
 

@@ -120,7 +120,9 @@ impl Cluster {
 
     fn spawn(&mut self, process: Process) -> ProcessId {
         let name = format!("process-{}", self.world.process_ids().count());
-        let process = self.world.add(ProcessSpec { host: "127.0.0.1".into(), ..ProcessSpec::named(&name) }, process);
+        let process = self
+            .world
+            .add(ProcessSpec { host: "127.0.0.1".into(), ..ProcessSpec::named(&name) }, process);
         self.fault(Fault::Start { process, boot: Duration::ZERO });
         process
     }
@@ -159,19 +161,27 @@ impl Cluster {
         let Program::Tool { kind, args, input } = parsed.program else { panic!("not a tool: {line}") };
         self.environment.seed += 1;
         let mut environment = self.environment.clone();
-        if let Some(lines) = input.as_ref().filter(|_| kind.files(&args).iter().any(|(_, path)| path == STDIN)) {
-            environment.text_files.insert(STDIN.to_owned(), lines.join("\n") + "\n");
+        if let Some(lines) = input
+            .as_ref()
+            .filter(|_| kind.files(&args).iter().any(|(_, path)| path == STDIN))
+        {
+            environment
+                .text_files
+                .insert(STDIN.to_owned(), lines.join("\n") + "\n");
         }
         let tool = self.spawn(Process::Tool(Tool::new(kind, &args, environment)));
         if let Some(lines) = input {
-            lines.into_iter().for_each(|line| self.input(tool, ConsoleInput::Line(line.into())));
+            lines
+                .into_iter()
+                .for_each(|line| self.input(tool, ConsoleInput::Line(line.into())));
             self.input(tool, ConsoleInput::EndOfInput);
         }
         tool
     }
 
     pub fn input(&mut self, tool: ProcessId, input: ConsoleInput) {
-        self.world.command(self.world.now(), tool, CallId(0), Command::Console(input), None);
+        self.world
+            .command(self.world.now(), tool, CallId(0), Command::Console(input), None);
     }
 
     pub fn prompt(&self, tool: ProcessId) -> &'static str {
@@ -221,12 +231,16 @@ impl Cluster {
         commands.extend((end == "commit").then_some(Command::Transaction(TransactionCommand::Commit)));
         commands.extend((end == "abort").then_some(Command::Transaction(TransactionCommand::Abort)));
         for (call, command) in (0..).zip(commands) {
-            self.world.command(self.world.now(), producer, CallId(call), command, None);
+            self.world
+                .command(self.world.now(), producer, CallId(call), command, None);
             self.sleep(1000);
         }
     }
 }
 
 fn keys(pairs: &[(&str, &str)]) -> BTreeMap<String, String> {
-    pairs.iter().map(|(key, value)| (key.to_string(), value.to_string())).collect()
+    pairs
+        .iter()
+        .map(|(key, value)| (key.to_string(), value.to_string()))
+        .collect()
 }

@@ -44,7 +44,9 @@ fn the_tools_follow_a_failover_and_a_preferred_election() {
     let offsets = cluster.run(&format!("kafka-get-offsets --topic single {B}"));
     assert_eq!(offsets.stdout, "single:1:0\n");
     assert!(
-        offsets.stderr.starts_with("Skip getting offsets for topic-partition single-0 due to error: "),
+        offsets
+            .stderr
+            .starts_with("Skip getting offsets for topic-partition single-0 due to error: "),
         "{offsets:?}"
     );
 
@@ -54,7 +56,12 @@ fn the_tools_follow_a_failover_and_a_preferred_election() {
         stdout(&mut cluster, "kafka-leader-election --election-type preferred --all-topic-partitions"),
         "Successfully completed leader election (PREFERRED) for partitions t-0\n"
     );
-    assert_eq!(stdout(&mut cluster, "kafka-metadata-quorum describe --replication").matches("Follower").count(), 2);
+    assert_eq!(
+        stdout(&mut cluster, "kafka-metadata-quorum describe --replication")
+            .matches("Follower")
+            .count(),
+        2
+    );
 }
 
 #[test]
@@ -98,7 +105,12 @@ fn a_consumer_prints_lines_as_they_are_typed_and_commits_on_interrupt() {
     assert_eq!(cluster.output(consumer).stdout, "你好\n");
     cluster.input(producer, ConsoleInput::Line("last".into()));
     assert_eq!(cluster.interrupt(producer).exit, Some(130));
-    assert!(cluster.interrupt(consumer).stderr.ends_with("Processed a total of 2 messages\n"));
+    assert!(
+        cluster
+            .interrupt(consumer)
+            .stderr
+            .ends_with("Processed a total of 2 messages\n")
+    );
     assert_eq!(
         stdout(&mut cluster, "kafka-consumer-groups --group g --reset-offsets --all-topics --to-current --export"),
         "t,0,3\n\n"
@@ -117,7 +129,12 @@ fn a_consumer_waits_for_stdout_and_does_not_commit_what_it_could_not_write() {
     cluster.input(consumer, ConsoleInput::OutputWritten);
     cluster.sleep(100);
     cluster.input(consumer, ConsoleInput::OutputClosed);
-    assert!(cluster.wait(consumer).stderr.contains("Unable to write to standard out, closing consumer.\n"));
+    assert!(
+        cluster
+            .wait(consumer)
+            .stderr
+            .contains("Unable to write to standard out, closing consumer.\n")
+    );
     cluster.environment.flow_control = false;
     assert_eq!(stdout(&mut cluster, "kafka-console-consumer --topic t --group g --timeout-ms 2000"), "b\nc\n");
 }
@@ -137,7 +154,12 @@ fn a_share_consumer_acknowledges_only_what_it_has_written() {
     cluster.input(consumer, ConsoleInput::OutputWritten);
     cluster.sleep(100);
     cluster.input(consumer, ConsoleInput::OutputClosed);
-    assert!(cluster.wait(consumer).stderr.ends_with("closing consumer.\nProcessed a total of 1 messages\n"));
+    assert!(
+        cluster
+            .wait(consumer)
+            .stderr
+            .ends_with("closing consumer.\nProcessed a total of 1 messages\n")
+    );
     cluster.environment.flow_control = false;
     assert_eq!(stdout(&mut cluster, &format!("{consume} --timeout-ms 4000")), "Delivery:2\tb\nDelivery:1\tc\n");
 }
@@ -175,7 +197,9 @@ fn exported_offsets_can_be_read_back() {
 #[test]
 fn a_time_from_a_log_line_resets_to_the_next_record() {
     let mut cluster = with_records("a");
-    let log = cluster.run(&format!("kafka-console-consumer --topic t --partition 0 --timeout-ms 10 {B}")).stderr;
+    let log = cluster
+        .run(&format!("kafka-console-consumer --topic t --partition 0 --timeout-ms 10 {B}"))
+        .stderr;
     let time = log[1..24].replace(' ', "T").replace(',', ".");
     stdout(&mut cluster, r"printf 'b\nc' | kafka-console-producer --topic t");
     let reset = format!("kafka-consumer-groups --group g --reset-offsets --topic t --export --to-datetime {time}");

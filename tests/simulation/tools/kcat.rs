@@ -24,7 +24,12 @@ fn typed_lines_reach_a_running_consumer() {
     assert_eq!(cluster.interrupt(producer).exit, Some(0));
     let output = cluster.interrupt(consumer);
     assert_eq!((output.stdout.as_str(), output.exit), ("typed\n", Some(0)));
-    assert!(output.stderr.ends_with("[0] at offset 0\n% Reached end of topic t [0] at offset 1\n"), "{output:?}");
+    assert!(
+        output
+            .stderr
+            .ends_with("[0] at offset 0\n% Reached end of topic t [0] at offset 1\n"),
+        "{output:?}"
+    );
 }
 
 #[test]
@@ -39,7 +44,12 @@ fn members_share_partitions_and_leave_on_interrupt() {
     cluster.sleep(1000);
     let outputs = [cluster.interrupt(first), cluster.interrupt(second)];
     assert!(outputs[0].stderr.contains("): revoked: t [0], t [1]\n"), "{outputs:?}");
-    assert!(outputs.iter().all(|output| output.stdout.len() == 2 && output.exit == Some(0)), "{outputs:?}");
+    assert!(
+        outputs
+            .iter()
+            .all(|output| output.stdout.len() == 2 && output.exit == Some(0)),
+        "{outputs:?}"
+    );
     let rest = cluster.run("kcat -b kafka -G g -X auto.offset.reset=earliest -e t");
     assert_eq!((rest.stdout.as_str(), rest.stderr.matches("Reached end").count()), ("", 2));
 }

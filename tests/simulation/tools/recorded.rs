@@ -42,14 +42,20 @@ fn path(name: &str) -> String {
 
 fn transcript(name: &str) -> Vec<(String, Output)> {
     let text = std::fs::read_to_string(path(name)).unwrap();
-    let entries = text.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
-    entries.map(|entry| (entry["line"].as_str().unwrap().to_owned(), serde_json::from_value(entry).unwrap())).collect()
+    let entries = text
+        .lines()
+        .map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
+    entries
+        .map(|entry| (entry["line"].as_str().unwrap().to_owned(), serde_json::from_value(entry).unwrap()))
+        .collect()
 }
 
 fn assert_matches_kafka(recording: &str, actual: &[(String, Output)]) {
     let masks = VARYING.map(|(pattern, replacement)| (Regex::new(pattern).unwrap(), replacement));
     let mask = |text: &str| {
-        masks.iter().fold(text.to_owned(), |text, (regex, with)| regex.replace_all(&text, *with).into_owned())
+        masks
+            .iter()
+            .fold(text.to_owned(), |text, (regex, with)| regex.replace_all(&text, *with).into_owned())
     };
     let one_sided = Regex::new(ONE_SIDED).unwrap();
     let one_sided_stdout = Regex::new(ONE_SIDED_STDOUT).unwrap();
@@ -65,7 +71,13 @@ fn assert_matches_kafka(recording: &str, actual: &[(String, Output)]) {
         }
     };
     let expected = transcript(&format!("tests/fixtures/tools/{recording}"));
-    assert!(expected.iter().map(|(line, _)| line).eq(actual.iter().map(|(line, _)| line)), "record the session again");
+    assert!(
+        expected
+            .iter()
+            .map(|(line, _)| line)
+            .eq(actual.iter().map(|(line, _)| line)),
+        "record the session again"
+    );
     let mut differences = String::new();
     for ((line, expected), (_, actual)) in expected.iter().zip(actual) {
         let (mut expected, actual) = (normalize(expected), normalize(actual));
@@ -87,14 +99,19 @@ fn assert_matches_kafka(recording: &str, actual: &[(String, Output)]) {
 
 fn replay(session: &str, mut cluster: Cluster) -> Vec<(String, Output)> {
     let (mut outputs, mut background) = (Vec::new(), Vec::new());
-    for line in std::fs::read_to_string(path(&format!("tests/fixtures/tools/{session}"))).unwrap().lines() {
+    for line in std::fs::read_to_string(path(&format!("tests/fixtures/tools/{session}")))
+        .unwrap()
+        .lines()
+    {
         match line.split_whitespace().collect::<Vec<_>>()[..] {
             [] | ["#", ..] => {}
             ["@sleep", ms] => cluster.sleep(ms.parse().unwrap()),
             ["@transaction", id, topic, end] => cluster.transaction(id, topic, end),
             ["@kill", node] => cluster.fault(Fault::Kill(cluster.brokers[node.parse::<usize>().unwrap() - 1])),
             ["@background", ..] => background.push(cluster.start(line.trim_start_matches("@background"))),
-            ["@interrupt"] => background.drain(..).for_each(|tool| assert_eq!(cluster.interrupt(tool).exit, Some(130))),
+            ["@interrupt"] => background
+                .drain(..)
+                .for_each(|tool| assert_eq!(cluster.interrupt(tool).exit, Some(130))),
             _ => outputs.push((line.to_owned(), cluster.run(line))),
         }
     }

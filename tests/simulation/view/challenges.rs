@@ -35,7 +35,9 @@ fn state_at(session: &mut Session, us: i64) -> ChallengeState {
 }
 
 fn solved_at(session: &mut Session, until_us: i64) -> Option<i64> {
-    (0..=until_us).step_by(INTERVAL_US as usize).find(|us| state_at(session, *us) == ChallengeState::Solved)
+    (0..=until_us)
+        .step_by(INTERVAL_US as usize)
+        .find(|us| state_at(session, *us) == ChallengeState::Solved)
 }
 
 /// Returns a time at which the challenge is still solved.
@@ -70,15 +72,24 @@ fn check_with_shortcuts(name: &str) {
         check_solution(name, &line.split(" | ").map(String::from).collect::<Vec<_>>());
     }
     let text = std::fs::read_to_string(format!("{directory}/shortcuts.txt")).unwrap();
-    let lines: Vec<Vec<&str>> =
-        text.lines().filter(|line| !line.starts_with('#')).map(|line| line.split(" | ").collect()).collect();
+    let lines: Vec<Vec<&str>> = text
+        .lines()
+        .filter(|line| !line.starts_with('#'))
+        .map(|line| line.split(" | ").collect())
+        .collect();
     let state = |word| match word {
         "open" => ChallengeState::Open,
         "failed" => ChallengeState::Failed,
         _ => panic!("{name}: `{word}` is neither open nor failed"),
     };
     assert!(!lines.is_empty());
-    check(name, &lines.iter().map(|line| (&line[1..], state(line[0]))).collect::<Vec<_>>());
+    check(
+        name,
+        &lines
+            .iter()
+            .map(|line| (&line[1..], state(line[0])))
+            .collect::<Vec<_>>(),
+    );
 }
 
 #[test]

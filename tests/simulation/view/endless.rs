@@ -122,8 +122,11 @@ fn a_scene_has_only_what_exists_at_its_position() {
     let after = scene(&session);
     assert_eq!((sizes(&after), after.totals.in_log, after.totals.duplicates), ((4, 3, 4), 6, 0));
     let lanes = session.timeline().unwrap().lanes;
-    let added: Vec<_> =
-        lanes.iter().filter(|lane| lane.added_us > 0).map(|lane| (&*lane.name, lane.added_us)).collect();
+    let added: Vec<_> = lanes
+        .iter()
+        .filter(|lane| lane.added_us > 0)
+        .map(|lane| (&*lane.name, lane.added_us))
+        .collect();
     assert_eq!(added, [("4", SECOND), ("late", SECOND)]);
     session.seek(SECOND - 1).unwrap();
     assert_eq!(sizes(&scene(&session)), (3, 2, 3));
@@ -155,8 +158,15 @@ fn rewinding_and_acting_in_the_past_give_what_a_run_from_the_start_gives() {
     node(&mut session, 1, "kill");
     run_for(&mut session, SECOND);
     let frames = session.sequence(0, false).unwrap().frames;
-    let frame = frames.into_iter().rfind(|frame| frame.api == "Produce").unwrap().name.unwrap();
-    session.apply(UserAction::FrameFault { frame, fault: FrameFaultKind::CutBefore, span_us: 0 }).unwrap();
+    let frame = frames
+        .into_iter()
+        .rfind(|frame| frame.api == "Produce")
+        .unwrap()
+        .name
+        .unwrap();
+    session
+        .apply(UserAction::FrameFault { frame, fault: FrameFaultKind::CutBefore, span_us: 0 })
+        .unwrap();
     run_to(&mut session, 12 * SECOND);
     let opened = replayed("playground", &session);
     assert_eq!((opened.hash(), scene(&opened)), (session.hash(), scene(&session)));
@@ -176,14 +186,19 @@ fn a_long_run_discards_old_events_and_keeps_its_totals() {
         run_to(session, us);
         (session.timeline().unwrap().rewind_from_us, session.sequence(0, false).unwrap().frames.len())
     };
-    let full = std::iter::repeat_with(|| advance(&mut session)).find(|(from, _)| *from > 0).unwrap();
+    let full = std::iter::repeat_with(|| advance(&mut session))
+        .find(|(from, _)| *from > 0)
+        .unwrap();
     let (middle, scene_in_middle) = (session.position().unwrap().us, scene(&session));
     let later = advance(&mut session);
     assert!(later.0 > full.0 && later.1 < full.1 * 11 / 10, "{full:?} {later:?}");
 
     let now = scene(&session);
     let (totals, seconds) = (now.totals, (us / SECOND) as usize);
-    let in_leaders = now.partitions.iter().flat_map(|of| of.replicas.iter().filter(|log| Some(log.node) == of.leader));
+    let in_leaders = now
+        .partitions
+        .iter()
+        .flat_map(|of| of.replicas.iter().filter(|log| Some(log.node) == of.leader));
     assert_eq!(totals.in_log as i64, in_leaders.map(|log| log.log_end).sum::<i64>());
     for count in [totals.sent, totals.acknowledged, totals.in_log, totals.received, totals.processed] {
         assert!((100 * seconds - 60..=100 * seconds + 1).contains(&count), "{totals:?}");
@@ -196,7 +211,10 @@ fn a_long_run_discards_old_events_and_keeps_its_totals() {
     let series = session.series(0, us, 6).unwrap();
     assert_eq!((series.us.len(), series.lag[0].group.as_str()), (6, "analytics"));
     assert!(
-        series.produced[2..].iter().chain(&series.consumed[2..]).all(|rate| (90.0..110.0).contains(rate)),
+        series.produced[2..]
+            .iter()
+            .chain(&series.consumed[2..])
+            .all(|rate| (90.0..110.0).contains(rate)),
         "{series:?}"
     );
 
@@ -295,9 +313,18 @@ fn compacted_offsets_are_marked_and_not_lost() {
         let totals = session.scene(&SceneOptions::new(columns, 6)).unwrap().totals;
         let mut options = SceneOptions::new(10_000, 6);
         options.around = Some(Around::new(0, 0));
-        let all = session.scene(&options).unwrap().partitions.remove(0).replicas.remove(0);
-        let (removed, kept): (Vec<_>, Vec<_>) =
-            all.cells.into_iter().map(Option::unwrap).partition(|cell| cell.mark == Some(RecordMark::Compacted));
+        let all = session
+            .scene(&options)
+            .unwrap()
+            .partitions
+            .remove(0)
+            .replicas
+            .remove(0);
+        let (removed, kept): (Vec<_>, Vec<_>) = all
+            .cells
+            .into_iter()
+            .map(Option::unwrap)
+            .partition(|cell| cell.mark == Some(RecordMark::Compacted));
         assert!(removed.len() > kept.len() && removed.iter().all(|cell| cell.value.is_none()));
         assert!(kept.iter().all(|cell| cell.value.is_some()));
         assert_eq!((totals.lost, totals.in_log, totals.acknowledged), (0, kept.len(), removed.len() + kept.len()));

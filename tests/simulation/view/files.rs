@@ -16,7 +16,12 @@ const ALL: NonZeroUsize = NonZeroUsize::MAX;
 
 fn fixture(name: &str) -> Directory {
     let mut directory = Directory::default();
-    for entry in Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/segments").join(name).read_dir().unwrap() {
+    for entry in Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("tests/fixtures/segments")
+        .join(name)
+        .read_dir()
+        .unwrap()
+    {
         let entry = entry.unwrap();
         let bytes = std::fs::read(entry.path()).unwrap();
         directory.add(entry.file_name().to_str().unwrap(), bytes.clone().into(), bytes.len() as u64);
@@ -32,7 +37,10 @@ fn single(name: &str, bytes: &[u8], size: usize) -> Directory {
 
 fn values(directory: &Directory, file: &str, field: &str) -> Vec<String> {
     let fields = directory.part(file, 0).unwrap().fields.into_iter();
-    fields.filter(|each| each.name == field).map(|each| each.value).collect()
+    fields
+        .filter(|each| each.name == field)
+        .map(|each| each.value)
+        .collect()
 }
 
 #[test]
@@ -59,7 +67,11 @@ fn pages_list_the_batches_that_kafkas_dump_log_prints() {
 fn a_lookup_starts_at_the_index_entry_that_kafka_wrote() {
     let directory = fixture("indexed");
     let links = directory.part(INDEX, 0).unwrap().links;
-    let entries: Vec<_> = links.iter().take(4).map(|link| (link.offset, link.position.unwrap())).collect();
+    let entries: Vec<_> = links
+        .iter()
+        .take(4)
+        .map(|link| (link.offset, link.position.unwrap()))
+        .collect();
     assert_eq!(entries, [(32, 4214), (64, 8438), (96, 12662), (127, 16781)]);
 
     let lookup = directory.find_offset(70).unwrap();
@@ -71,7 +83,10 @@ fn a_lookup_starts_at_the_index_entry_that_kafka_wrote() {
     let batches = directory.page(LOG, 0, ALL).unwrap().batches;
     for batch in &batches {
         assert_eq!(directory.find_offset(batch.base_offset).unwrap().found.position, batch.position);
-        let first = batches.iter().find(|other| other.max_timestamp >= batch.max_timestamp).unwrap();
+        let first = batches
+            .iter()
+            .find(|other| other.max_timestamp >= batch.max_timestamp)
+            .unwrap();
         assert_eq!(directory.find_timestamp(batch.max_timestamp).unwrap().found.position, first.position);
     }
 }
@@ -120,9 +135,20 @@ fn fields_stay_inside_the_bytes_of_any_damaged_file() {
                     assert!(part.fields.iter().all(|field| field.end <= part.bytes.len()), "{} at {at}", file.name);
                 }
                 if file.kind != FileKind::Other {
-                    let size = directory.page(LOG, at, ALL).unwrap().batches.iter().map(|batch| batch.size).sum();
+                    let size = directory
+                        .page(LOG, at, ALL)
+                        .unwrap()
+                        .batches
+                        .iter()
+                        .map(|batch| batch.size)
+                        .sum();
                     let lookups = [directory.find_offset(1), directory.find_timestamp(1)];
-                    assert!(lookups.into_iter().flatten().all(|lookup| lookup.found.position < size));
+                    assert!(
+                        lookups
+                            .into_iter()
+                            .flatten()
+                            .all(|lookup| lookup.found.position < size)
+                    );
                 }
             }
         }
@@ -143,9 +169,15 @@ fn the_storage_lessons_leave_the_same_files_as_on_apache_kafka() {
         for variant in &lesson.variants {
             let mut session = session(&lesson, variant);
             session.seek_event(u64::MAX).unwrap();
-            let directory = session.directory(1, &format!("{}-0", variant.experiment.topics[0].name)).unwrap();
+            let directory = session
+                .directory(1, &format!("{}-0", variant.experiment.topics[0].name))
+                .unwrap();
             let files = directory.files();
-            let of_kind = |kind| files.iter().filter(move |file| file.kind == kind && !file.is_temporary);
+            let of_kind = |kind| {
+                files
+                    .iter()
+                    .filter(move |file| file.kind == kind && !file.is_temporary)
+            };
             let batches =
                 || of_kind(FileKind::Log).flat_map(|file| directory.page(&file.name, 0, ALL).unwrap().batches);
             let links = |kind| of_kind(kind).flat_map(|file| directory.part(&file.name, 0).unwrap().links);
@@ -187,6 +219,8 @@ fn a_step_that_names_a_missing_field_or_two_things_is_reported() {
     let error = read("batch = 0, field = \"batch_length\"", "batch = 0, offset = 0").unwrap_err();
     assert!(error.to_string().contains("`files` shows one thing"), "{error}");
     let lesson = read("field = \"batch_length\"", "field = \"length_of_batch\"").unwrap();
-    let problems = Explanation::of(&lesson.variants[0], &SceneOptions::new(12, 8)).unwrap().problems;
+    let problems = Explanation::of(&lesson.variants[0], &SceneOptions::new(12, 8))
+        .unwrap()
+        .problems;
     assert_eq!(problems, ["step 2: `files`: there is no field `length_of_batch`"]);
 }

@@ -41,17 +41,32 @@ fn at_least_once_processes_two_records_again_after_the_restart() {
 fn a_script_processes_a_whole_poll_in_one_mark_and_stays_at_its_crash() {
     let mut session = open("read-committed-still-repeats");
     let crashed = scenes_at_visible(&mut session, MarkKind::Killed).remove(0);
-    let lines = session.lab().unwrap().experiment().program_of("Consumer").unwrap().lines.clone();
+    let lines = session
+        .lab()
+        .unwrap()
+        .experiment()
+        .program_of("Consumer")
+        .unwrap()
+        .lines
+        .clone();
     assert_eq!(lines[client(&crashed, "Consumer").line.unwrap() as usize], "crash");
     assert_eq!(texts(&session, MarkKind::Processed), ["refunds-0 @0–2", "refunds-0 @0–2"]);
     let scenes = scenes_at_visible(&mut session, MarkKind::Processed);
-    assert_eq!(scenes.iter().map(|scene| client(scene, "Consumer").restarts).collect::<Vec<_>>(), [0, 1]);
+    assert_eq!(
+        scenes
+            .iter()
+            .map(|scene| client(scene, "Consumer").restarts)
+            .collect::<Vec<_>>(),
+        [0, 1]
+    );
 }
 
 #[test]
 fn a_branch_keeps_what_was_processed_before_it_forked() {
     let mut session = open("read-committed-still-repeats");
-    session.seek(session.timeline().unwrap().outages[0].dead_us + 1_000_000).unwrap();
+    session
+        .seek(session.timeline().unwrap().outages[0].dead_us + 1_000_000)
+        .unwrap();
     apply(&mut session, reconfigure("Consumer", "fetch.max.bytes", "99999"));
     let scenes = scenes_at_visible(&mut session, MarkKind::Processed);
     assert_eq!(scenes.iter().map(|scene| scene.totals.processed).collect::<Vec<_>>(), [3, 6]);
@@ -60,8 +75,12 @@ fn a_branch_keeps_what_was_processed_before_it_forked() {
 #[test]
 fn a_rebalance_shows_target_assignments_and_only_the_heartbeats_that_matter() {
     let mut session = open("rebalance");
-    let groups = scenes_at_visible(&mut session, MarkKind::MemberAssigned).into_iter().flat_map(|scene| scene.groups);
-    let mut members = groups.filter(|group| group.protocol == "consumer").flat_map(|group| group.members);
+    let groups = scenes_at_visible(&mut session, MarkKind::MemberAssigned)
+        .into_iter()
+        .flat_map(|scene| scene.groups);
+    let mut members = groups
+        .filter(|group| group.protocol == "consumer")
+        .flat_map(|group| group.members);
     assert!(members.any(|member| (member.assignment.len(), member.target_assignment.len()) == (4, 2)));
     session.seek(i64::MAX).unwrap();
     let mut heartbeats = session.sequence(i64::MIN, false).unwrap().frames;

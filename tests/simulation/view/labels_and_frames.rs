@@ -70,8 +70,18 @@ fn a_step_has_the_fields_of_the_latest_matching_frame() {
         (r#"api = "Produce", client = "P", node = 1, fields = ["client_id"]"#, r#""P""#),
         (r#"api = "Metadata", client = "C", node = 1, fields = ["client_id"]"#, r#""C""#),
     ] {
-        let step = session::start(lesson(&with_frame(keys))).timeline().unwrap().steps.remove(1);
-        let values: Vec<_> = step.frame.expect(keys).fields.into_iter().map(|(_, value)| value).collect();
+        let step = session::start(lesson(&with_frame(keys)))
+            .timeline()
+            .unwrap()
+            .steps
+            .remove(1);
+        let values: Vec<_> = step
+            .frame
+            .expect(keys)
+            .fields
+            .into_iter()
+            .map(|(_, value)| value)
+            .collect();
         assert_eq!(values.join(" "), expected, "{keys}");
     }
 }
@@ -81,7 +91,11 @@ fn a_selected_background_request_is_drawn_with_its_response() {
     let mut session = session::start(lesson(&with_frame(r#"api = "FindCoordinator""#)));
     session.seek_step(1).unwrap();
     let frames = session.sequence(0, true).unwrap().frames;
-    let background: Vec<_> = frames.iter().filter(|of| of.background).map(|of| (&*of.api, of.kind)).collect();
+    let background: Vec<_> = frames
+        .iter()
+        .filter(|of| of.background)
+        .map(|of| (&*of.api, of.kind))
+        .collect();
     assert_eq!(background, [("FindCoordinator", FrameKind::Request), ("FindCoordinator", FrameKind::Response)]);
 }
 

@@ -12,9 +12,17 @@ fn options() -> SceneOptions {
 fn no_lesson_has_a_problem_in_any_combination_of_knobs() {
     let mut problems = Vec::new();
     for lesson in crate::all_lessons() {
-        for variant in lesson.variants.iter().filter(|variant| !variant.presentation.steps.is_empty()) {
+        for variant in lesson
+            .variants
+            .iter()
+            .filter(|variant| !variant.presentation.steps.is_empty())
+        {
             let found = Explanation::of(variant, &options()).unwrap().problems;
-            problems.extend(found.iter().map(|problem| format!("{} {:?}: {problem}", lesson.name, variant.choices)));
+            problems.extend(
+                found
+                    .iter()
+                    .map(|problem| format!("{} {:?}: {problem}", lesson.name, variant.choices)),
+            );
         }
     }
     assert!(problems.is_empty(), "{}", problems.join("\n"));
@@ -91,10 +99,18 @@ text = { en = "{values(ok)}", zh = "{values(ok)}" }
 "#,
     );
     assert_eq!(explanation.problems, [""; 0]);
-    let texts: Vec<_> = explanation.steps.iter().map(|(step, _)| (&*step.text.en, &*step.text.zh)).collect();
+    let texts: Vec<_> = explanation
+        .steps
+        .iter()
+        .map(|(step, _)| (&*step.text.en, &*step.text.zh))
+        .collect();
     let escaped = (r"a, \*\*b\*\*, c", r"a、\*\*b\*\*、c");
     assert_eq!(texts, [("none", "无"), escaped, ("v0, v1, v2, v3", "v0、v1、v2、v3"), ("a … v9", "a … v9")]);
-    let counters: Vec<_> = explanation.steps.iter().map(|(_, scene)| scene.counters[0].value.clone()).collect();
+    let counters: Vec<_> = explanation
+        .steps
+        .iter()
+        .map(|(_, scene)| scene.counters[0].value.clone())
+        .collect();
     assert_eq!(counters, [0, 3, 3, 13].map(|count| Some(ReadingValue::Number(count))));
     assert_eq!((explanation.steps[0].0.us, explanation.answer), (0, Some(1)));
 }

@@ -25,7 +25,11 @@ pub(crate) struct Link {
 
 fn released_links() -> Vec<Link> {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/release-0.1.0/links.jsonl");
-    std::fs::read_to_string(path).unwrap().lines().map(|line| serde_json::from_str(line).unwrap()).collect()
+    std::fs::read_to_string(path)
+        .unwrap()
+        .lines()
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect()
 }
 
 pub(crate) fn table(name: &str) -> String {
@@ -36,7 +40,10 @@ pub(crate) fn table(name: &str) -> String {
 /// Positions may move by microseconds between versions.
 fn without_positions(actions: &[String]) -> Vec<Vec<&str>> {
     let is_position = |part: &&str| part.split_once('_').is_some_and(|(us, _)| us.parse::<i64>().is_ok());
-    actions.iter().map(|action| action.split('.').filter(|part| !is_position(part)).collect()).collect()
+    actions
+        .iter()
+        .map(|action| action.split('.').filter(|part| !is_position(part)).collect())
+        .collect()
 }
 
 /// `open_link` returns the actions that it has applied, and the story of the whole run.
@@ -46,7 +53,9 @@ pub(crate) fn assert_released_results(open_link: impl Fn(&Link) -> (Vec<String>,
         let ((actions, story), expected) = (open_link(&link), &link.version_2);
         let mut records = BTreeMap::new();
         for record in &story.records {
-            *records.entry(format!("{:?}", record.state(u64::MAX).unwrap())).or_default() += 1;
+            *records
+                .entry(format!("{:?}", record.state(u64::MAX).unwrap()))
+                .or_default() += 1;
         }
         if (without_positions(&actions), &records) != (without_positions(expected), &link.records) {
             wrong.push(format!(
@@ -82,7 +91,10 @@ fn version_2_links_recorded_on_the_released_engine_need_no_table() {
 
 #[test]
 fn a_session_opens_both_versions_of_a_link_to_the_same_run() {
-    for link in released_links().iter().filter(|link| ["hello", "duplicate-refused"].contains(&link.lab.as_str())) {
+    for link in released_links()
+        .iter()
+        .filter(|link| ["hello", "duplicate-refused"].contains(&link.lab.as_str()))
+    {
         let [first, second] = [1, 2].map(|version| {
             let lesson = experiment::find_lesson(&link.lab).unwrap();
             let mut session = Session::new(lesson, Some(link.seed), &BTreeMap::new()).unwrap();
@@ -103,7 +115,9 @@ fn a_session_opens_both_versions_of_a_link_to_the_same_run() {
 fn a_session_opens_a_long_version_1_link_whole() {
     let link = released_links().into_iter().find(|link| link.lab == "hello").unwrap();
     let mut session = Session::new(experiment::find_lesson("hello").unwrap(), None, &BTreeMap::new()).unwrap();
-    let actions: Vec<_> = (0..150).map(|linger| format!("set.90.Hello.linger.ms={linger}")).collect();
+    let actions: Vec<_> = (0..150)
+        .map(|linger| format!("set.90.Hello.linger.ms={linger}"))
+        .collect();
     session.open_version_1_link(&table("hello"), &link.hash, &actions);
     assert_eq!(finish(&mut session).unapplied, [""; 0]);
     assert_eq!(session.link_actions().len(), actions.len());
@@ -128,8 +142,12 @@ fn applied(session: &mut Session, hash: &str, actions: &[&str]) -> usize {
 #[test]
 fn with_shifted_ordinals_the_table_places_the_first_action_and_no_later_one_is_guessed() {
     let mut changed = experiment::find("acks-0").unwrap();
-    changed.topics.push(steplog::experiment::Topic { name: "added".to_owned(), ..changed.topics[0].clone() });
-    changed.cluster.nodes[0].config.insert("broker.heartbeat.interval.ms".to_owned(), "333".to_owned());
+    changed
+        .topics
+        .push(steplog::experiment::Topic { name: "added".to_owned(), ..changed.topics[0].clone() });
+    changed.cluster.nodes[0]
+        .config
+        .insert("broker.heartbeat.interval.ms".to_owned(), "333".to_owned());
     let mut session = Session::new(changed.clone().into(), None, &BTreeMap::new()).unwrap();
     let actions = ["cut-before.0.788.787.4", "set.866.AcksLab.acks=1"];
     assert_eq!(applied(&mut session, "another hash", &actions), 0);

@@ -66,7 +66,12 @@ fn scenes_after(session: &mut Session, events: Vec<u64>) -> Vec<Scene> {
 
 /// The scene right after each visible mark of a kind.
 fn scenes_at_visible(session: &mut Session, kind: MarkKind) -> Vec<Scene> {
-    let marks = session.story().unwrap().marks.iter().filter(|mark| mark.kind == kind && !mark.background);
+    let marks = session
+        .story()
+        .unwrap()
+        .marks
+        .iter()
+        .filter(|mark| mark.kind == kind && !mark.background);
     let events = marks.map(|mark| mark.event).collect();
     scenes_after(session, events)
 }
@@ -74,13 +79,22 @@ fn scenes_at_visible(session: &mut Session, kind: MarkKind) -> Vec<Scene> {
 /// The texts of the visible marks of a kind, in the whole run.
 fn texts(session: &Session, kind: MarkKind) -> Vec<&str> {
     let story = session.story().unwrap();
-    let marks = story.marks.iter().filter(|mark| mark.kind == kind && !mark.background);
+    let marks = story
+        .marks
+        .iter()
+        .filter(|mark| mark.kind == kind && !mark.background);
     marks.map(|mark| story.strings[mark.b as usize].as_str()).collect()
 }
 
 /// The value of a numeric fact at the end of the run.
 fn fact(session: &Session, name: &str) -> i64 {
-    let fact = session.checks().unwrap().facts.into_iter().find(|fact| fact.name == name).unwrap();
+    let fact = session
+        .checks()
+        .unwrap()
+        .facts
+        .into_iter()
+        .find(|fact| fact.name == name)
+        .unwrap();
     let Some(FactValue::Number(number)) = fact.value else { panic!("{fact:?}") };
     number
 }
@@ -101,7 +115,10 @@ fn cells(replica: &ReplicaView) -> impl Iterator<Item = &RecordView> {
 }
 
 fn offsets<'a>(records: impl Iterator<Item = &'a RecordView>, mark: RecordMark) -> Vec<i64> {
-    records.filter(|record| record.mark == Some(mark)).filter_map(|record| record.offset).collect()
+    records
+        .filter(|record| record.mark == Some(mark))
+        .filter_map(|record| record.offset)
+        .collect()
 }
 
 /// The ids of a producer's acknowledged records that have this mark.

@@ -8,7 +8,10 @@ use steplog::view::{RecordMark, WhyKind};
 use super::{cells, final_scene, scene, session};
 
 fn lesson(name: &str, knobs: &[(&str, &str)]) -> Session {
-    let knobs = knobs.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
+    let knobs = knobs
+        .iter()
+        .map(|(name, value)| ((*name).to_owned(), (*value).to_owned()))
+        .collect();
     let mut session = Session::new(experiment::find_lesson(name).unwrap(), None, &knobs).unwrap();
     assert!(session.work(&mut || false).unwrap().done);
     session
@@ -22,7 +25,10 @@ fn actions(name: &str) -> Vec<Value> {
 /// The scenes on the way to every step, as the page gets them.
 fn shots(session: &mut Session) -> Vec<Value> {
     let steps = 0..session.timeline().unwrap().steps.len();
-    steps.flat_map(|step| session.shots(step).unwrap()).map(|shot| json!(shot.scene)).collect()
+    steps
+        .flat_map(|step| session.shots(step).unwrap())
+        .map(|shot| json!(shot.scene))
+        .collect()
 }
 
 #[test]
@@ -31,15 +37,29 @@ fn a_step_names_the_send_the_fault_or_the_member_that_it_begins_with() {
     let records = json!([{ "value": "d" }, { "value": "e" }, { "value": "f" }]);
     assert!(failover.contains(&json!({ "kind": "fault", "verb": "pause", "cards": ["2", "3"] })), "{failover:?}");
     assert!(failover.contains(&json!({ "kind": "fault", "verb": "kill", "cards": ["1"] })), "{failover:?}");
-    assert!(failover.iter().any(|action| action["kind"] == "send" && action["records"] == records), "{failover:?}");
-    assert_eq!(actions("consumer-groups").iter().filter(|action| action["kind"] == "join").count(), 2);
+    assert!(
+        failover
+            .iter()
+            .any(|action| action["kind"] == "send" && action["records"] == records),
+        "{failover:?}"
+    );
+    assert_eq!(
+        actions("consumer-groups")
+            .iter()
+            .filter(|action| action["kind"] == "join")
+            .count(),
+        2
+    );
     // It begins with the response to the retry.
     assert_eq!(actions("idempotent-producer")[3], Value::Null);
 }
 
 #[test]
 fn a_client_that_closes_before_its_restart_does_not_crash() {
-    let verbs: Vec<Value> = actions("consumer-offsets-partition").iter().map(|action| action["verb"].clone()).collect();
+    let verbs: Vec<Value> = actions("consumer-offsets-partition")
+        .iter()
+        .map(|action| action["verb"].clone())
+        .collect();
     assert!(verbs.contains(&json!("restart")) && !verbs.contains(&json!("kill")), "{verbs:?}");
 }
 
@@ -47,8 +67,13 @@ fn a_client_that_closes_before_its_restart_does_not_crash() {
 fn the_records_that_retention_deleted_unread_are_missed_and_have_a_cause() {
     let mut session = lesson("consumer-lag", &[("retention", "short")]);
     let scene = final_scene(&mut session);
-    let in_logs = scene.partitions.iter().flat_map(|partition| cells(&partition.replicas[0]));
-    let missed: Vec<_> = in_logs.filter(|record| record.mark == Some(RecordMark::Missed)).collect();
+    let in_logs = scene
+        .partitions
+        .iter()
+        .flat_map(|partition| cells(&partition.replicas[0]));
+    let missed: Vec<_> = in_logs
+        .filter(|record| record.mark == Some(RecordMark::Missed))
+        .collect();
     // Of twelve orders, Kafka's consumer got a0 to a5, and b0: tests/oracle/facts/consumer-lag+retention=short.json.
     let values: Vec<_> = missed.iter().map(|record| record.value.as_deref().unwrap()).collect();
     assert_eq!(values, ["b1", "b2", "b3", "b4", "b5"]);
@@ -120,7 +145,10 @@ fn a_position_is_the_offset_after_the_last_record_received() {
     for step in 1..session.timeline().unwrap().steps.len() {
         session.seek_step(step).unwrap();
         let scene = scene(&session);
-        let positions = scene.partitions.iter().map(|of| json!(of)["positions"][0]["offset"].as_u64().unwrap());
+        let positions = scene
+            .partitions
+            .iter()
+            .map(|of| json!(of)["positions"][0]["offset"].as_u64().unwrap());
         assert_eq!(positions.sum::<u64>(), scene.totals.received as u64, "step {step}");
     }
 }
@@ -129,7 +157,10 @@ fn a_position_is_the_offset_after_the_last_record_received() {
 fn the_peak_lag_is_never_below_the_lag() {
     let scenes = shots(&mut lesson("consumer-lag", &[("retention", "short")]));
     let peaks = scenes.iter().filter_map(|scene| {
-        let peak = scene["counters"].as_array()?.iter().find(|counter| counter["label"]["en"] == "peak lag")?;
+        let peak = scene["counters"]
+            .as_array()?
+            .iter()
+            .find(|counter| counter["label"]["en"] == "peak lag")?;
         Some((peak["value"].as_i64()?, scene["totals"]["lag"].as_i64()?))
     });
     let (peaks, lags): (Vec<_>, Vec<_>) = peaks.unzip();
@@ -151,13 +182,27 @@ fn the_broker_rejects_the_sequence_number_of_a_retry_that_it_has_written() {
 fn an_election_shows_a_candidate_and_then_a_leader_with_another_voters_vote() {
     let scenes = shots(&mut lesson("kraft-failover", &[]));
     let voters = |scene: &Value| scene["voters"].as_array().unwrap().clone();
-    assert!(scenes.iter().flat_map(voters).any(|voter| voter["role"] == "candidate" && voter["votes"] == 1));
+    assert!(
+        scenes
+            .iter()
+            .flat_map(voters)
+            .any(|voter| voter["role"] == "candidate" && voter["votes"] == 1)
+    );
     let last = voters(scenes.last().unwrap());
     let last_epoch = |voter: &Value| voter["log"].as_array().unwrap().last().and_then(Value::as_i64);
-    let leader = last.iter().filter(|voter| voter["role"] == "leader").max_by_key(|of| last_epoch(of)).unwrap();
+    let leader = last
+        .iter()
+        .filter(|voter| voter["role"] == "leader")
+        .max_by_key(|of| last_epoch(of))
+        .unwrap();
     let has_voted = |voter: &Value| voter["votedFor"] == leader["node"] && last_epoch(voter) == last_epoch(leader);
     assert!(last.iter().any(|voter| voter != leader && has_voted(voter)), "{last:?}");
-    assert!(voters(&scenes[0]).iter().all(|voter| last_epoch(voter) < last_epoch(leader)), "{last:?}");
+    assert!(
+        voters(&scenes[0])
+            .iter()
+            .all(|voter| last_epoch(voter) < last_epoch(leader)),
+        "{last:?}"
+    );
 }
 
 #[test]

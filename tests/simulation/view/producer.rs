@@ -78,7 +78,12 @@ fn the_fields_of_a_produce_frame_cover_its_bytes_down_to_the_record() {
     assert_eq!(field("crc").end - field("crc").start, 4);
     let value = field("value");
     assert_eq!(format!("\"{}\"", String::from_utf8_lossy(&inspected.bytes[value.start..value.end])), value.value);
-    assert!(inspected.fields.iter().all(|field| field.start <= field.end && field.end <= inspected.bytes.len()));
+    assert!(
+        inspected
+            .fields
+            .iter()
+            .all(|field| field.start <= field.end && field.end <= inspected.bytes.len())
+    );
 }
 
 #[test]
@@ -88,7 +93,10 @@ fn the_log_on_the_page_is_the_segment_on_the_disk() {
     assert_eq!(partition.leader, Some(1));
     let fields = session.segment(0).unwrap().fields;
     assert!(fields.iter().any(|field| field.name == "batch"));
-    let records = fields.iter().filter(|field| field.name.starts_with("record [")).count();
+    let records = fields
+        .iter()
+        .filter(|field| field.name.starts_with("record ["))
+        .count();
     assert_eq!(records as i64, partition.replicas[0].log_end);
 }
 
@@ -152,7 +160,10 @@ fn later_marks(session: &mut Session) -> Vec<(i64, MarkKind, Value)> {
     let marks = session.sequence(from_us, true).unwrap().marks;
     session.seek(from_us).unwrap();
     let content = |mark: &MarkView| json!([mark.lane, mark.detail, serde_json::to_value(mark).unwrap()["quantities"]]);
-    let action = marks.iter().find(|mark| mark.kind == MarkKind::Configured).map(|mark| mark.event);
+    let action = marks
+        .iter()
+        .find(|mark| mark.kind == MarkKind::Configured)
+        .map(|mark| mark.event);
     let marks = marks.iter().filter(|mark| Some(mark.event) != action);
     marks.map(|mark| (mark.us, mark.kind, content(mark))).collect()
 }
@@ -165,10 +176,18 @@ fn switching_to_acks_all_before_the_kill_loses_no_acknowledged_record() {
     assert_eq!((session.branches()[1].current, session.position().unwrap().us), (true, us));
     // An idempotent producer first requests a producer id, which delays its next record.
     let after = later_marks(&mut session);
-    let (old, new) = before.iter().zip(&after).find(|(old, new)| old != new).expect("they differ");
+    let (old, new) = before
+        .iter()
+        .zip(&after)
+        .find(|(old, new)| old != new)
+        .expect("they differ");
     assert!(old.1 == MarkKind::Ok && old.0 <= new.0, "{old:?} {new:?}");
     assert_eq!(final_scene(&mut session).totals.lost, 0);
-    let lost: Vec<_> = session.branches().into_iter().map(|branch| branch.outcome.unwrap().totals.lost).collect();
+    let lost: Vec<_> = session
+        .branches()
+        .into_iter()
+        .map(|branch| branch.outcome.unwrap().totals.lost)
+        .collect();
     assert!(lost[0] > 0 && lost[1] == 0, "{lost:?}");
 }
 

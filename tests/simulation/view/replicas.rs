@@ -9,7 +9,11 @@ use super::{acknowledged, at_end, cells, fact, open, open_experiment, reconfigur
 
 /// Of the first partition.
 fn replica(scene: &Scene, node: i32) -> &ReplicaView {
-    scene.partitions[0].replicas.iter().find(|replica| replica.node == node).unwrap()
+    scene.partitions[0]
+        .replicas
+        .iter()
+        .find(|replica| replica.node == node)
+        .unwrap()
 }
 
 #[test]
@@ -22,7 +26,10 @@ fn an_acks_1_record_is_lost_when_a_replica_without_it_is_elected() {
     assert_eq!((violation.kind, violation.b), (ViolationKind::AcknowledgedLost, lost));
 
     let records = &session.story().unwrap().records;
-    let record = records.iter().position(|record| record.ok.is_some_and(|(_, offset)| offset == violation.a)).unwrap();
+    let record = records
+        .iter()
+        .position(|record| record.ok.is_some_and(|(_, offset)| offset == violation.a))
+        .unwrap();
     assert!(acknowledged(&scene(&session), "AcksLab", Some(RecordMark::Lost)).contains(&record));
     let why: Vec<WhyKind> = session.why(record).unwrap().iter().map(|step| step.kind).collect();
     assert!(why.starts_with(&[WhyKind::Truncated, WhyKind::NewLeader]), "{why:?}");
@@ -60,8 +67,16 @@ fn elections_and_isr_changes_are_listed_once_and_in_order() {
     let decisions = &session.story().unwrap().decisions;
     assert_eq!((decisions[0].leader, &decisions[0].in_sync_replicas[..]), (1, &[1, 2, 3][..]));
     assert!(decisions[0].at < 0, "the first election is during the warm-up");
-    assert!(decisions.windows(2).all(|two| two[0].at <= two[1].at && two[0].event < two[1].event));
-    assert!(decisions.iter().any(|decision| decision.leader != 1 && !decision.in_sync_replicas.contains(&1)));
+    assert!(
+        decisions
+            .windows(2)
+            .all(|two| two[0].at <= two[1].at && two[0].event < two[1].event)
+    );
+    assert!(
+        decisions
+            .iter()
+            .any(|decision| decision.leader != 1 && !decision.in_sync_replicas.contains(&1))
+    );
     let mut last = decisions.last().unwrap().in_sync_replicas.clone();
     last.sort_unstable();
     assert_eq!(last, [1, 2, 3]);
@@ -97,7 +112,9 @@ fn a_reader_can_step_through_the_chapters_high_watermark() {
     for event in session.position().unwrap().event..last {
         session.seek_event(event).unwrap();
         let scene = scene(&session);
-        let ends = [1, 2, 3].map(|node| replica(&scene, node)).map(|log| (log.log_end, log.high_watermark));
+        let ends = [1, 2, 3]
+            .map(|node| replica(&scene, node))
+            .map(|log| (log.log_end, log.high_watermark));
         if seen.last() != Some(&ends) {
             seen.push(ends);
         }

@@ -10,7 +10,12 @@ use super::{at_end, cells, client, offsets, open, open_experiment, records, scen
 
 /// Moves to just after each mark of these kinds after t = 0.
 fn scenes_at(session: &mut Session, kinds: &[MarkKind]) -> Vec<Scene> {
-    let marks = session.story().unwrap().marks.iter().filter(|mark| kinds.contains(&mark.kind) && mark.at > 0);
+    let marks = session
+        .story()
+        .unwrap()
+        .marks
+        .iter()
+        .filter(|mark| kinds.contains(&mark.kind) && mark.at > 0);
     let events = marks.map(|mark| mark.event).collect();
     scenes_after(session, events)
 }
@@ -29,7 +34,11 @@ fn recorded(session: &Session, fact: &str) -> Value {
 fn names(experiment: &Experiment) -> Names<'_> {
     Names {
         clients: experiment.clients.iter().map(|client| client.name.as_str()).collect(),
-        topics: experiment.topics.iter().map(|topic| (topic.name.as_str(), topic.partitions)).collect(),
+        topics: experiment
+            .topics
+            .iter()
+            .map(|topic| (topic.name.as_str(), topic.partitions))
+            .collect(),
         nodes: experiment.cluster.nodes.iter().map(|node| node.id).collect(),
         ..Names::default()
     }
@@ -37,7 +46,10 @@ fn names(experiment: &Experiment) -> Names<'_> {
 
 fn evaluate(session: &Session, text: &str) -> Value {
     let expression = observation(text, &names(experiment_of(session))).unwrap().0;
-    session.evaluate(&expression).unwrap().unwrap_or_else(|| panic!("{text} has no value"))
+    session
+        .evaluate(&expression)
+        .unwrap()
+        .unwrap_or_else(|| panic!("{text} has no value"))
 }
 
 fn holds(session: &Session, text: &str) {
@@ -56,7 +68,9 @@ fn the_logs_at_the_end_give_the_recorded_facts_without_a_drain() {
     ] {
         let session = at_end(name);
         for fact in facts {
-            let value = session.evaluate(&experiment_of(&session).fact(fact).unwrap().is).unwrap();
+            let value = session
+                .evaluate(&experiment_of(&session).fact(fact).unwrap().is)
+                .unwrap();
             assert_eq!(value, Some(recorded(&session, fact)), "{name}: {fact}");
         }
         assert_eq!(scene(&session).totals.lost, 0, "{name}");
@@ -81,7 +95,11 @@ fn a_lost_disk_loses_acks_all_records_too() {
     options.topics = vec!["two".into()];
     let of_two = session.scene(&options).unwrap();
     assert_eq!(
-        of_two.nodes.iter().map(|node| node.recovered_from.is_some()).collect::<Vec<_>>(),
+        of_two
+            .nodes
+            .iter()
+            .map(|node| node.recovered_from.is_some())
+            .collect::<Vec<_>>(),
         [true, false, false, false]
     );
     assert_eq!((client(&of_two, "Shop").acknowledged.total, of_two.totals), (10, totals));
@@ -89,7 +107,11 @@ fn a_lost_disk_loses_acks_all_records_too() {
     let scene = scenes_at(&mut session, &[MarkKind::DiskLost]).remove(0);
     assert_eq!((scene.nodes[0].status, scene.totals.lost), (Status::DiskLost, 20));
     assert_eq!(
-        scene.partitions[0].replicas.iter().map(|replica| cells(replica).count()).collect::<Vec<_>>(),
+        scene.partitions[0]
+            .replicas
+            .iter()
+            .map(|replica| cells(replica).count())
+            .collect::<Vec<_>>(),
         [0, 10, 10]
     );
 }
@@ -123,7 +145,11 @@ fn a_crashed_leader_shows_its_lost_records_once_another_is_elected() {
 #[test]
 fn an_unacknowledged_record_of_the_old_leader_is_diverged_not_lost() {
     let mut experiment = steplog::native::experiment::find("leader-epoch-truncation").unwrap();
-    let hasty = experiment.clients.iter_mut().find(|client| client.name == "Hasty").unwrap();
+    let hasty = experiment
+        .clients
+        .iter_mut()
+        .find(|client| client.name == "Hasty")
+        .unwrap();
     hasty.config.insert("acks".into(), "all".into());
     experiment.faults.last_mut().unwrap().begins = When::At(Duration::from_ms(1500));
     let mut session = open_experiment(experiment);
@@ -142,7 +168,9 @@ fn acks_0_records_are_lost_only_once_their_request_is() {
     assert_eq!(killed.totals.lost, 0);
     session.seek(i64::MAX).unwrap();
     holds(&session, "count(lost) > 0 and lost == tail(before(ok, first(failed)), count(lost))");
-    let drained = parse("lost", &Names::default()).unwrap().value(session.lab().unwrap().programs().measures());
+    let drained = parse("lost", &Names::default())
+        .unwrap()
+        .value(session.lab().unwrap().programs().measures());
     assert_eq!(Some(evaluate(&session, "lost")), drained);
 }
 
@@ -183,13 +211,16 @@ fn a_lost_response_shows_until_the_retry_which_is_a_duplicate() {
 #[test]
 fn every_record_after_a_later_one_is_reordered() {
     let session = at_end("reorder");
-    let Some(Value::List(log)) =
-        parse("log", &Names::default()).unwrap().value(session.lab().unwrap().programs().measures())
+    let Some(Value::List(log)) = parse("log", &Names::default())
+        .unwrap()
+        .value(session.lab().unwrap().programs().measures())
     else {
         panic!("nothing was drained")
     };
-    let late: Vec<i64> =
-        (0..log.len()).filter(|n| log[..*n].iter().any(|id| *id > log[*n])).map(|n| n as i64).collect();
+    let late: Vec<i64> = (0..log.len())
+        .filter(|n| log[..*n].iter().any(|id| *id > log[*n]))
+        .map(|n| n as i64)
+        .collect();
     assert!(!late.is_empty());
     assert_eq!(offsets(cells(&scene(&session).partitions[0].replicas[0]), RecordMark::Reordered), late);
 }
@@ -248,7 +279,10 @@ fn a_member_loses_its_partitions_when_it_revokes_them() {
     let mut session = open("rebalance");
     let story = session.story().unwrap();
     let mut calls = story.marks.iter().filter(|mark| mark.kind == MarkKind::Called);
-    let revoked = calls.find(|mark| story.strings[mark.b as usize].starts_with("onPartitionsRevoked")).unwrap().event;
+    let revoked = calls
+        .find(|mark| story.strings[mark.b as usize].starts_with("onPartitionsRevoked"))
+        .unwrap()
+        .event;
     session.seek_event(revoked - 1).unwrap();
     holds(&session, "count(assigned(A)) == 4");
     // The eager protocol revokes all partitions before the coordinator has a new assignment.
@@ -264,7 +298,9 @@ fn a_raw_clients_records_have_cells() {
     let sequences = cells.iter().map(|cell| cell.batch.unwrap().sequence.into()).collect();
     assert_eq!(Value::List(sequences), recorded(&session, "sequences_in_the_log"));
     assert!(
-        cells.iter().all(|cell| cell.value.as_deref() == Some("raw0") && cell.record.is_none() && cell.mark.is_none())
+        cells
+            .iter()
+            .all(|cell| cell.value.as_deref() == Some("raw0") && cell.record.is_none() && cell.mark.is_none())
     );
 }
 
@@ -277,7 +313,9 @@ fn a_gap_in_a_compressed_batch_can_be_opened() {
     let scene = session.scene(&options).unwrap();
     let [partition] = &scene.partitions[..] else { panic!("only one topic is drawn") };
     assert!(partition.columns.len() <= 8 && partition.columns.windows(2).all(|pair| pair[0].to == pair[1].from));
-    let cell = cells(&partition.replicas[0]).find(|cell| cell.offset == Some(100)).unwrap();
+    let cell = cells(&partition.replicas[0])
+        .find(|cell| cell.offset == Some(100))
+        .unwrap();
     assert_eq!((cell.value.as_deref(), cell.batch.unwrap().codec), (Some("order-100 reader-2 borrow"), "zstd"));
 }
 

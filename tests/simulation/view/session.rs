@@ -95,7 +95,13 @@ fn reconfigure(key: &str, value: &str) -> UserAction {
 /// The Produce requests with this record, up to the end of the run.
 pub(super) fn produce_requests(session: &mut Session, value: &str) -> Vec<FrameView> {
     session.seek_event(u64::MAX).unwrap();
-    session.sequence(0, true).unwrap().frames.into_iter().filter(|frame| frame.records == [value]).collect()
+    session
+        .sequence(0, true)
+        .unwrap()
+        .frames
+        .into_iter()
+        .filter(|frame| frame.records == [value])
+        .collect()
 }
 
 pub(super) fn frame_fault(session: &mut Session, value: &str, fault: FrameFaultKind) -> UserAction {
@@ -144,7 +150,9 @@ fn a_knob_reruns_with_narration_and_keeps_the_previous_outcome() {
     assert_eq!(session.timeline().unwrap().steps[2].text.en, "0");
     let summary = |session: &Session| -> Vec<_> {
         let branches = session.branches().into_iter();
-        branches.map(|branch| (branch.current, branch.previous, branch.outcome.unwrap().totals.acknowledged)).collect()
+        branches
+            .map(|branch| (branch.current, branch.previous, branch.outcome.unwrap().totals.acknowledged))
+            .collect()
     };
     assert_eq!(summary(&session), [(false, true, 3), (true, false, 0)]);
     apply(&mut session, knob("1"));
@@ -203,8 +211,16 @@ fn a_refused_action_says_why_and_changes_nothing() {
 fn a_setting_that_keeps_the_cluster_from_starting_is_undone() {
     let mut session = start(lesson());
     apply(&mut session, knob("all"));
-    session.apply(setting(Target::Brokers, "controller.quorum.voters", "1@nowhere:1,7@nowhere:2")).unwrap();
-    assert!(session.work(&mut || false).unwrap_err().to_string().contains("did not warm up"));
+    session
+        .apply(setting(Target::Brokers, "controller.quorum.voters", "1@nowhere:1,7@nowhere:2"))
+        .unwrap();
+    assert!(
+        session
+            .work(&mut || false)
+            .unwrap_err()
+            .to_string()
+            .contains("did not warm up")
+    );
     assert!(finish(&mut session).done);
     assert_eq!((session.link_actions(), session.branches().len()), (vec!["knob.acks=all".to_owned()], 2));
 }
@@ -236,7 +252,9 @@ fn actions_give_the_trace_of_an_edited_experiment_and_survive_links_and_switches
     assert_eq!((opened.link_actions(), final_hash(&mut opened)), (link.clone(), hash));
 
     let mut experiment = lesson().variants.remove(0).experiment;
-    experiment.topics[0].config.insert("retention.ms".into(), "5000000".into());
+    experiment.topics[0]
+        .config
+        .insert("retention.ms".into(), "5000000".into());
     for node in &mut experiment.cluster.nodes {
         node.config.insert("num.partitions".into(), "2".into());
     }
@@ -281,7 +299,9 @@ fn only_twenty_branches_are_kept_including_the_first_and_the_newest_scripted_one
     let mut session = start(lesson());
     session.apply(knob("all")).unwrap();
     for linger in 0..30 {
-        session.apply(setting(producer(), "linger.ms", &linger.to_string())).unwrap();
+        session
+            .apply(setting(producer(), "linger.ms", &linger.to_string()))
+            .unwrap();
     }
     let ids: Vec<u32> = session.branches().iter().map(|branch| branch.id).collect();
     assert_eq!(ids, [0, 1].into_iter().chain(14..32).collect::<Vec<_>>());
@@ -308,8 +328,10 @@ fn a_topic_that_is_created_during_the_run_is_shown() {
     let mut session = start(experiment::find_lesson("replication-factor-too-high").unwrap());
     session.seek_event(u64::MAX).unwrap();
     let marks = session.sequence(0, true).unwrap().marks.into_iter();
-    let mut led: Vec<_> =
-        marks.filter(|mark| mark.kind == MarkKind::BecameLeader).filter_map(|mark| mark.partition).collect();
+    let mut led: Vec<_> = marks
+        .filter(|mark| mark.kind == MarkKind::BecameLeader)
+        .filter_map(|mark| mark.partition)
+        .collect();
     led.sort();
     assert_eq!(led, ["wide-0", "wide-1", "wide-2", "wide-3", "wide-4", "wide-5"]);
 }
@@ -333,8 +355,10 @@ fn every_value_that_completion_offers_is_valid_for_its_key() {
         for key in keys {
             for value in &key.values {
                 session.switch_to(0).unwrap();
-                let error =
-                    session.apply(setting(target.clone(), &key.key, value)).err().map(|error| error.to_string());
+                let error = session
+                    .apply(setting(target.clone(), &key.key, value))
+                    .err()
+                    .map(|error| error.to_string());
                 assert!(!error.as_ref().is_some_and(|error| error.contains("Invalid value")), "{error:?}");
             }
         }

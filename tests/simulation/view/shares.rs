@@ -63,7 +63,9 @@ fn open() -> Session {
 
 fn states(scene: &Scene) -> Vec<(RecordState, i16)> {
     let ranges = scene.partitions[0].shares[0].ranges.iter();
-    ranges.flat_map(|range| (range.from..range.to).map(|_| (range.state, range.delivery_count))).collect()
+    ranges
+        .flat_map(|range| (range.from..range.to).map(|_| (range.state, range.delivery_count)))
+        .collect()
 }
 
 #[test]
@@ -73,7 +75,14 @@ fn each_record_has_its_state_its_holder_and_its_delivery_count() {
     assert_eq!(session.timeline().unwrap().problems, [""; 0]);
     let first = scenes_at_visible(&mut session, MarkKind::Acquired).remove(0);
     assert_eq!(states(&first), [(Acquired, 1), (Available, 0), (Available, 0)]);
-    let acquired = session.story().unwrap().marks.iter().find(|mark| mark.kind == MarkKind::Acquired).unwrap().at;
+    let acquired = session
+        .story()
+        .unwrap()
+        .marks
+        .iter()
+        .find(|mark| mark.kind == MarkKind::Acquired)
+        .unwrap()
+        .at;
     let lock = first.partitions[0].shares[0].ranges[0].lock.as_ref().unwrap();
     assert_eq!((&*lock.holder, lock.until_us - acquired), ("Slow", 30_000_000));
 

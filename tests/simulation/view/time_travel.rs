@@ -54,7 +54,13 @@ fn a_step_goes_to_the_next_event_or_the_next_line() {
     session.step(StepKind::Event, true, false).unwrap();
     assert_eq!(session.position().unwrap().event, start + 1);
     session.step(StepKind::Line, true, false).unwrap();
-    let lines = session.story().unwrap().lines.values().flatten().map(|change| change.event);
+    let lines = session
+        .story()
+        .unwrap()
+        .lines
+        .values()
+        .flatten()
+        .map(|change| change.event);
     assert_eq!(Some(session.position().unwrap().event), lines.filter(|event| *event > start + 1).min());
 }
 

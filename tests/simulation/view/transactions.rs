@@ -12,40 +12,57 @@ fn a_log_shows_its_markers_aborted_records_and_last_stable_offset() {
     let mut session = open("transaction-visibility");
     assert_eq!(last_stable_offset(&scene(&session)), None);
     let scenes = scenes_at_visible(&mut session, MarkKind::Appended);
-    let written = scenes.iter().map(|scene| (last_stable_offset(scene).unwrap(), marked(scene, RecordMark::Open)));
+    let written = scenes
+        .iter()
+        .map(|scene| (last_stable_offset(scene).unwrap(), marked(scene, RecordMark::Open)));
     assert_eq!(written.collect::<Vec<_>>(), [(0, vec![0]), (0, vec![0, 1]), (3, vec![3])]);
     let end = final_scene(&mut session);
     assert_eq!((marked(&end, RecordMark::CommitMarker), marked(&end, RecordMark::AbortMarker)), (vec![2], vec![4]));
     assert_eq!((marked(&end, RecordMark::Aborted), marked(&end, RecordMark::Open)), (vec![3], vec![]));
     assert_eq!(last_stable_offset(&end), Some(5));
     let records = session.story().unwrap().records.iter();
-    assert_eq!(records.map(|record| record.landing(u64::MAX).unwrap().offset).collect::<Vec<_>>(), [0, 1, 3]);
+    assert_eq!(
+        records
+            .map(|record| record.landing(u64::MAX).unwrap().offset)
+            .collect::<Vec<_>>(),
+        [0, 1, 3]
+    );
 }
 
 #[test]
 fn why_names_the_marker_that_aborted_a_record() {
     let mut session = open("transaction-visibility");
     let end = final_scene(&mut session);
-    let causes = end.partitions[0].replicas[0].cells.iter().flatten().filter_map(|cell| {
-        let mut query = WhyQuery::default();
-        (query.record, query.partition, query.offset) = (cell.record, cell.partition.clone(), cell.offset);
-        let cause = session.explain(&query).unwrap().cause?;
-        Some((cell.offset, cause.reason, cause.fault.kind, cause.fault.a))
-    });
+    let causes = end.partitions[0].replicas[0]
+        .cells
+        .iter()
+        .flatten()
+        .filter_map(|cell| {
+            let mut query = WhyQuery::default();
+            (query.record, query.partition, query.offset) = (cell.record, cell.partition.clone(), cell.offset);
+            let cause = session.explain(&query).unwrap().cause?;
+            Some((cell.offset, cause.reason, cause.fault.kind, cause.fault.a))
+        });
     assert_eq!(causes.collect::<Vec<_>>(), [(Some(3), WhyReason::Aborted, WhyKind::AbortMarker, 4)]);
 }
 
 #[test]
 fn the_coordinator_prepares_before_the_markers_and_completes_after_them() {
     let mut session = open("two-phase-commit");
-    let transactions = scenes_at_visible(&mut session, MarkKind::Appended).pop().unwrap().transactions;
+    let transactions = scenes_at_visible(&mut session, MarkKind::Appended)
+        .pop()
+        .unwrap()
+        .transactions;
     let [transaction] = &transactions[..] else { panic!("{transactions:?}") };
     assert_eq!((transaction.id.as_str(), transaction.state, transaction.partitions.len()), ("bank", "Ongoing", 2));
     assert_eq!(final_scene(&mut session).transactions[0].state, "CompleteCommit");
     assert!(texts(&session, MarkKind::TransactionState).ends_with(&["bank: PrepareCommit", "bank: CompleteCommit"]));
     let (state, marker) = (MarkKind::TransactionState, MarkKind::CommitMarker);
     let marks = session.sequence(0, false).unwrap().marks;
-    let kinds = marks.iter().map(|mark| mark.kind).filter(|kind| [state, marker].contains(kind));
+    let kinds = marks
+        .iter()
+        .map(|mark| mark.kind)
+        .filter(|kind| [state, marker].contains(kind));
     assert!(kinds.collect::<Vec<_>>().ends_with(&[state, marker, marker, state]));
 }
 
@@ -55,14 +72,22 @@ fn an_offset_sent_to_a_transaction_is_pending_until_it_commits() {
     let mut scenes = scenes_at_visible(&mut session, MarkKind::OffsetPending);
     scenes.push(final_scene(&mut session));
     let offsets = scenes.iter().map(|scene| &scene.groups[0].offsets[0]);
-    let offsets: Vec<_> = offsets.map(|offset| (offset.committed, offset.pending, offset.lag)).collect();
+    let offsets: Vec<_> = offsets
+        .map(|offset| (offset.committed, offset.pending, offset.lag))
+        .collect();
     assert_eq!(offsets, [(None, Some(1), None), (Some(1), Some(2), Some(2)), (Some(1), None, Some(2))]);
 }
 
 #[test]
 fn a_restarted_producers_records_are_shown_at_their_acknowledged_offsets() {
     let session = open("external-database");
-    let acknowledged: Vec<_> = session.story().unwrap().records.iter().filter(|record| record.ok.is_some()).collect();
+    let acknowledged: Vec<_> = session
+        .story()
+        .unwrap()
+        .records
+        .iter()
+        .filter(|record| record.ok.is_some())
+        .collect();
     assert!(!acknowledged.is_empty());
     for record in acknowledged {
         assert_eq!(record.landing(u64::MAX).map(|landing| landing.offset), record.ok.map(|(_, offset)| offset));
@@ -73,7 +98,11 @@ fn a_restarted_producers_records_are_shown_at_their_acknowledged_offsets() {
 fn the_database_keeps_the_row_of_an_aborted_kafka_transaction() {
     let end = final_scene(&mut open("external-database"));
     let keys = |table: &str| -> Vec<&str> {
-        end.database.iter().filter(|row| row.table == table).map(|RowView { key, .. }| key.as_str()).collect()
+        end.database
+            .iter()
+            .filter(|row| row.table == table)
+            .map(|RowView { key, .. }| key.as_str())
+            .collect()
     };
     assert_eq!(keys("naive_orders"), ["k0", "k1", "k1", "k2"]);
     assert_eq!(keys("stored_orders"), ["k0", "k1", "k2"]);

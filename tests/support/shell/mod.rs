@@ -78,7 +78,10 @@ pub fn frame_from<M: Message>(client_id: &str, version: i16, correlation_id: i32
         ..Default::default()
     };
     let chunks = encode_request(&header, body).expect("a request");
-    chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory")).collect()
+    chunks
+        .iter()
+        .flat_map(|chunk| chunk.to_bytes().expect("in memory"))
+        .collect()
 }
 
 impl Shell {
@@ -236,7 +239,9 @@ impl<D: Disk> Shell<D> {
     pub fn request_at<A: Message>(&mut self, listener: ListenerId, version: i16, body: &impl Message) -> A {
         let conn = self.connect_to(listener);
         self.send(conn, frame(version, 1, body));
-        decode_response(&self.next_frame(conn).expect("a response"), version).expect("readable").1
+        decode_response(&self.next_frame(conn).expect("a response"), version)
+            .expect("readable")
+            .1
     }
 
     /// Registers and unfences another broker. Its session lasts nine seconds.

@@ -11,7 +11,9 @@ pub fn fixture(name: &str) -> Value {
     let bytes = std::fs::read(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
     let mut text = String::new();
     if name.ends_with(".gz") {
-        flate2::read::GzDecoder::new(bytes.as_slice()).read_to_string(&mut text).expect("gzip");
+        flate2::read::GzDecoder::new(bytes.as_slice())
+            .read_to_string(&mut text)
+            .expect("gzip");
     } else {
         text = String::from_utf8(bytes).expect("UTF-8");
     }
@@ -60,7 +62,9 @@ impl Differences {
         for entry in entries("not_yet") {
             for case in entry["cases"].as_array().expect("cases") {
                 let issue = entry["issue"].as_str().expect("an issue").to_string();
-                differences.not_yet.insert(case.as_str().expect("a case").to_string(), issue);
+                differences
+                    .not_yet
+                    .insert(case.as_str().expect("a case").to_string(), issue);
             }
         }
         differences
@@ -72,17 +76,20 @@ impl Differences {
         let equal = kafka == ours;
         match (self.deliberate.get(case), self.not_yet.get(case)) {
             (Some(_), Some(_)) => self.problems.push(format!("{case}: is in both lists")),
-            (Some(_), None) if equal => {
-                self.problems.push(format!("{case}: is listed as different, but matches Kafka"))
-            }
+            (Some(_), None) if equal => self
+                .problems
+                .push(format!("{case}: is listed as different, but matches Kafka")),
             (Some(listed), None) if listed != ours => {
-                self.problems.push(format!("{case}: is listed with\n  {listed}\nbut steplog returned\n  {ours}"));
+                self.problems
+                    .push(format!("{case}: is listed with\n  {listed}\nbut steplog returned\n  {ours}"));
             }
             (None, Some(issue)) if equal => {
-                self.problems.push(format!("{case}: is listed under issue {issue}, but passes: remove it"));
+                self.problems
+                    .push(format!("{case}: is listed under issue {issue}, but passes: remove it"));
             }
             (None, None) if !equal => {
-                self.problems.push(format!("{case}: Kafka returned\n  {kafka}\nbut steplog returned\n  {ours}"));
+                self.problems
+                    .push(format!("{case}: Kafka returned\n  {kafka}\nbut steplog returned\n  {ours}"));
             }
             _ => {}
         }
@@ -92,7 +99,8 @@ impl Differences {
     pub fn finish(mut self) {
         for listed in self.deliberate.keys().chain(self.not_yet.keys()) {
             if !self.seen.contains(listed) {
-                self.problems.push(format!("{listed}: is listed, but there is no such case"));
+                self.problems
+                    .push(format!("{listed}: is listed, but there is no such case"));
             }
         }
         assert!(

@@ -90,7 +90,8 @@ impl ConfigsHandler<'_> {
             None => send_response(self.connections, cx, call, &[]),
             Some(frame) => {
                 let cause = call.request.cause;
-                self.controller.forward(frame, ControllerCall::AlterConfigs(call), cause, cx.now());
+                self.controller
+                    .forward(frame, ControllerCall::AlterConfigs(call), cause, cx.now());
             }
         }
     }
@@ -103,7 +104,9 @@ pub(crate) fn configs_altered(
     response: &ControllerResponse,
 ) {
     let controller_results = if call.is_incremental {
-        response.read().map(|body: IncrementalAlterConfigsResponse| body.responses)
+        response
+            .read()
+            .map(|body: IncrementalAlterConfigsResponse| body.responses)
     } else {
         response.read().map(|body: AlterConfigsResponse| body.responses)
     };
@@ -147,7 +150,10 @@ fn preprocess(
     validate_only: bool,
 ) -> Option<Outcome> {
     let names = resource.configs.iter().map(|config| config.name.as_str());
-    let nulls = resource.configs.iter().filter(|config| config.config_operation != DELETE && config.value.is_none());
+    let nulls = resource
+        .configs
+        .iter()
+        .filter(|config| config.config_operation != DELETE && config.value.is_none());
     let checked = check_names(names, nulls.map(|config| config.name.as_str()));
     let checked = checked.and_then(|()| match resource.resource_type {
         BROKER_LOGGER_RESOURCE => {
@@ -256,8 +262,11 @@ fn check_each<R>(
     mut check: impl FnMut(&R) -> Option<Outcome>,
 ) -> Vec<ResourceResult> {
     let mut seen = BTreeSet::new();
-    let duplicates: BTreeSet<(i8, String)> =
-        resources.iter().map(|resource| owned(key(resource))).filter(|key| !seen.insert(key.clone())).collect();
+    let duplicates: BTreeSet<(i8, String)> = resources
+        .iter()
+        .map(|resource| owned(key(resource)))
+        .filter(|key| !seen.insert(key.clone()))
+        .collect();
     let mut results = Vec::new();
     resources.retain(|resource| {
         let key = owned(key(resource));
@@ -314,7 +323,11 @@ fn propose(proposed: &mut BTreeMap<String, String>, change: &IncrementalAlterabl
     if key.kind != Type::List {
         return config(format!("Config value {operation} is not allowed for config key: {name}"));
     }
-    let current = proposed.get(name).map(String::as_str).or(key.default).unwrap_or_default();
+    let current = proposed
+        .get(name)
+        .map(String::as_str)
+        .or(key.default)
+        .unwrap_or_default();
     proposed.insert(name.to_string(), changed_list(current, given, change.config_operation));
     Ok(())
 }

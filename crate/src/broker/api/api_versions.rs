@@ -47,9 +47,12 @@ fn api_versions(image: &MetadataImage, version: i16, listener: ListenerKind) -> 
         ..Default::default()
     });
     // Old clients cannot read a feature whose minimum is 0 (KAFKA-17492).
-    let readable = SUPPORTED_FEATURES.iter().filter(|feature| version > 3 || feature.min > 0);
-    let supported_features =
-        readable.filter(|feature| is_feature_served(feature.name)).map(|feature| SupportedFeatureKey {
+    let readable = SUPPORTED_FEATURES
+        .iter()
+        .filter(|feature| version > 3 || feature.min > 0);
+    let supported_features = readable
+        .filter(|feature| is_feature_served(feature.name))
+        .map(|feature| SupportedFeatureKey {
             name: feature.name.to_string(),
             min_version: feature.min,
             max_version: feature.max,
@@ -92,5 +95,7 @@ fn is_software_name(name: &str) -> bool {
     let ends = |end: Option<char>| end.is_some_and(|c| c.is_ascii_alphanumeric());
     ends(name.chars().next())
         && ends(name.chars().next_back())
-        && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '.')
+        && name
+            .chars()
+            .all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '.')
 }

@@ -56,7 +56,9 @@ impl Broker {
             _ => return None,
         };
         let (coordinators, mut host) = self.coordinators_with_host();
-        coordinators.groups.submit(cx, &mut host, Caller::Client(request), call);
+        coordinators
+            .groups
+            .submit(cx, &mut host, Caller::Client(request), call);
         Some(())
     }
 
@@ -69,7 +71,9 @@ impl Broker {
     ) -> Option<()> {
         let call = share_state_call(&self.metadata, frame)?;
         let (coordinators, mut host) = self.coordinators_with_host();
-        coordinators.shares.submit(cx, &mut host, Caller::Client(request), call);
+        coordinators
+            .shares
+            .submit(cx, &mut host, Caller::Client(request), call);
         Some(())
     }
 
@@ -98,7 +102,9 @@ impl Broker {
             ApiKey::LIST_TRANSACTIONS => transaction::list_transactions(runtime, cx.wall_ms(), &frame.read()?),
             _ => return None,
         };
-        coordinators.transactions.submit(cx, &mut host, Caller::Client(request), call);
+        coordinators
+            .transactions
+            .submit(cx, &mut host, Caller::Client(request), call);
         Some(())
     }
 }

@@ -42,7 +42,12 @@ impl Broker {
             if waiting.contains(&id) {
                 continue;
             }
-            match self.replicas.purgatory.take(id).and_then(|operation| self.try_complete(cx, operation)) {
+            match self
+                .replicas
+                .purgatory
+                .take(id)
+                .and_then(|operation| self.try_complete(cx, operation))
+            {
                 Some(operation) => {
                     self.replicas.purgatory.put_back(id, operation);
                     waiting.insert(id);
@@ -62,9 +67,10 @@ impl Broker {
             Delayed::Fetch(fetch) => self.fetch_handler().try_complete(cx, fetch).map(Delayed::Fetch),
             Delayed::ShareFetch(token) => self.share_handler().try_complete(cx, token).map(Delayed::ShareFetch),
             Delayed::Markers(markers) => self.marker_handler().try_complete(cx, markers).map(Delayed::Markers),
-            Delayed::DeleteRecords(delete) => {
-                self.delete_records_handler().try_complete(cx, delete).map(Delayed::DeleteRecords)
-            }
+            Delayed::DeleteRecords(delete) => self
+                .delete_records_handler()
+                .try_complete(cx, delete)
+                .map(Delayed::DeleteRecords),
         }
     }
 

@@ -60,8 +60,11 @@ impl DeleteRecordsHandler<'_> {
         let mut waiting = BTreeMap::new();
         for (topic_at, topic) in body.topics.iter().enumerate() {
             let mut partitions = Vec::with_capacity(topic.partitions.len());
-            let requested =
-                topic.partitions.iter().enumerate().map(|(at, requested)| ((requested.partition_index, at), requested));
+            let requested = topic
+                .partitions
+                .iter()
+                .enumerate()
+                .map(|(at, requested)| ((requested.partition_index, at), requested));
             let by_index: BTreeMap<(i32, usize), &DeleteRecordsPartition> = requested.collect();
             for (partition_at, requested) in by_index.into_values().enumerate() {
                 let (low_watermark, error) = match self.delete(cx, &topic.name, requested) {
@@ -92,7 +95,9 @@ impl DeleteRecordsHandler<'_> {
             deadline: cx.now() + timeout,
             conn: Some(request.conn),
         };
-        self.replicas.purgatory.add(wait, Delayed::DeleteRecords(DelayedDeleteRecords { request, response, waiting }));
+        self.replicas
+            .purgatory
+            .add(wait, Delayed::DeleteRecords(DelayedDeleteRecords { request, response, waiting }));
     }
 
     /// Responds if all partitions are done. Returns the operation if it must keep waiting.

@@ -64,7 +64,11 @@ pub(crate) fn handle_describe_cluster(
     body: &DescribeClusterRequest,
 ) -> DescribeClusterResponse {
     describe(body, request.api_version, BROKERS, &metadata.cluster_id, || {
-        let known = metadata.image.brokers.values().filter(|broker| !broker.fenced || body.include_fenced_brokers);
+        let known = metadata
+            .image
+            .brokers
+            .values()
+            .filter(|broker| !broker.fenced || body.include_fenced_brokers);
         let brokers = known.filter_map(|broker| {
             let address = metadata.endpoint(broker, request.listener)?;
             Some(DescribeClusterBroker {
@@ -78,7 +82,13 @@ pub(crate) fn handle_describe_cluster(
         });
         let brokers: Vec<DescribeClusterBroker> = brokers.collect();
         // As in Kafka, any live broker is reported as the controller, since all of them forward requests to it.
-        (brokers.iter().find(|broker| !broker.is_fenced).map_or(-1, |broker| broker.broker_id), brokers)
+        (
+            brokers
+                .iter()
+                .find(|broker| !broker.is_fenced)
+                .map_or(-1, |broker| broker.broker_id),
+            brokers,
+        )
     })
 }
 
@@ -92,11 +102,16 @@ pub(crate) fn describe_controllers(
     leader: Option<i32>,
 ) -> Option<bytes::Bytes> {
     // Controller listeners are numbered after the broker listeners.
-    let listener = usize::try_from(listener.0).ok()?.checked_sub(config.listeners.len())?;
+    let listener = usize::try_from(listener.0)
+        .ok()?
+        .checked_sub(config.listeners.len())?;
     let name = &config.controller_listeners.get(listener)?.name;
     let response = describe(&request.read()?, request.version(), CONTROLLERS, controller.cluster_id(), || {
         let controllers = controller.image().controllers.iter().filter_map(|(id, controller)| {
-            let at = controller.end_points.iter().find(|end_point| end_point.name == *name)?;
+            let at = controller
+                .end_points
+                .iter()
+                .find(|end_point| end_point.name == *name)?;
             Some(DescribeClusterBroker {
                 broker_id: *id,
                 host: at.host.clone(),
@@ -105,7 +120,12 @@ pub(crate) fn describe_controllers(
             })
         });
         let controllers: Vec<DescribeClusterBroker> = controllers.collect();
-        (leader.filter(|id| controllers.iter().any(|node| node.broker_id == *id)).unwrap_or(-1), controllers)
+        (
+            leader
+                .filter(|id| controllers.iter().any(|node| node.broker_id == *id))
+                .unwrap_or(-1),
+            controllers,
+        )
     });
     request.response(&response)
 }

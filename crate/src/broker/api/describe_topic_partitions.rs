@@ -24,9 +24,18 @@ pub(crate) fn handle_describe_topic_partitions(
     let start = body.cursor.as_ref().map_or("", |cursor| cursor.topic_name.as_str());
     let all = body.topics.is_empty();
     let names: BTreeSet<&str> = if all {
-        metadata.image.topics_by_name().map(|topic| topic.name.as_str()).filter(|name| *name >= start).collect()
+        metadata
+            .image
+            .topics_by_name()
+            .map(|topic| topic.name.as_str())
+            .filter(|name| *name >= start)
+            .collect()
     } else {
-        body.topics.iter().map(|topic| topic.name.as_str()).filter(|name| *name >= start).collect()
+        body.topics
+            .iter()
+            .map(|topic| topic.name.as_str())
+            .filter(|name| *name >= start)
+            .collect()
     };
     let is_valid = |cursor: &Cursor| cursor.partition_index >= 0 && (all || names.contains(start));
     if body.cursor.as_ref().is_none_or(is_valid) {
@@ -48,8 +57,12 @@ fn page_of(
     all: bool,
     listener: ListenerId,
 ) -> DescribeTopicPartitionsResponse {
-    let limit = metadata.config.get(broker_key!("max.request.partition.size.limit" as i32));
-    let mut left = usize::try_from(body.response_partition_limit.min(limit)).unwrap_or(0).max(1);
+    let limit = metadata
+        .config
+        .get(broker_key!("max.request.partition.size.limit" as i32));
+    let mut left = usize::try_from(body.response_partition_limit.min(limit))
+        .unwrap_or(0)
+        .max(1);
     let mut page = DescribeTopicPartitionsResponse::default();
     for name in names {
         if left == 0 {

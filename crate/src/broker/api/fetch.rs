@@ -94,11 +94,14 @@ pub(crate) struct FetchHandler<'a> {
 impl FetchHandler<'_> {
     pub fn handle(&mut self, cx: &mut Context<'_>, request: RequestId, mut body: FetchRequest) {
         let privileged = replica_id(&body) >= 0;
-        let begun = self.sessions.begin(request.api_version, &mut body, &self.metadata.image, privileged, cx.now());
+        let begun = self
+            .sessions
+            .begin(request.api_version, &mut body, &self.metadata.image, privileged, cx.now());
         let (context, requested) = match begun {
             Ok(begun) => begun,
             Err(error) => {
-                self.connections.respond(cx, request, &FetchResponse { error_code: error.0, ..Default::default() });
+                self.connections
+                    .respond(cx, request, &FetchResponse { error_code: error.0, ..Default::default() });
                 return;
             }
         };
@@ -165,7 +168,9 @@ impl FetchHandler<'_> {
             };
             let is_recreated = reader.request.api_version >= FIRST_BY_ID && key.0 != *topic_id;
             let one = if is_recreated {
-                self.replicas.partition(key).and(Err(ErrorCode::INCONSISTENT_TOPIC_ID))
+                self.replicas
+                    .partition(key)
+                    .and(Err(ErrorCode::INCONSISTENT_TOPIC_ID))
             } else {
                 self.read_one(cx, reader, key, fetch, left, read.bytes == 0)
             };
@@ -190,10 +195,16 @@ impl FetchHandler<'_> {
         } else if image.topic_by_id(requested.topic_id).is_some() {
             Some(&requested.topic_id)
         } else {
-            image.topic_ids.get(requested.resolved_name.as_deref().ok_or(ErrorCode::UNKNOWN_TOPIC_ID)?)
+            image.topic_ids.get(
+                requested
+                    .resolved_name
+                    .as_deref()
+                    .ok_or(ErrorCode::UNKNOWN_TOPIC_ID)?,
+            )
         };
         let key = id.map(|id| (*id, requested.fetch.partition));
-        key.filter(|key| image.partition(key.0, key.1).is_some()).ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
+        key.filter(|key| image.partition(key.0, key.1).is_some())
+            .ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
     }
 
     fn read_one(
@@ -224,8 +235,11 @@ impl FetchHandler<'_> {
         // the next fetch.
         let fits = min_one_batch || !read.first_entry_incomplete;
         if params.isolation == Isolation::TxnCommitted && fits && read.records.is_some() {
-            let aborted =
-                self.replicas.aborted_transactions(cx.disk, key, &read)?.into_iter().map(|txn| AbortedTransaction {
+            let aborted = self
+                .replicas
+                .aborted_transactions(cx.disk, key, &read)?
+                .into_iter()
+                .map(|txn| AbortedTransaction {
                     producer_id: txn.producer_id,
                     first_offset: txn.first_offset,
                     ..Default::default()
@@ -243,7 +257,8 @@ impl FetchHandler<'_> {
                 leader_end,
                 event: reader.request.cause,
             };
-            self.replicas.follower_fetched(cx, &self.metadata.image, key, reader.replica_id(), &fetch)?;
+            self.replicas
+                .follower_fetched(cx, &self.metadata.image, key, reader.replica_id(), &fetch)?;
         }
         Ok(ReadOne { data, bytes: if fits { read.size } else { 0 }, immediate: false, start: Some(read.fetch_offset) })
     }
@@ -292,7 +307,11 @@ impl FetchHandler<'_> {
         }
         let mut endpoints: Vec<NodeEndpoint> = Vec::new();
         for topic in &mut response.responses {
-            for data in topic.partitions.iter_mut().filter(|data| names_leader.contains(&data.error_code)) {
+            for data in topic
+                .partitions
+                .iter_mut()
+                .filter(|data| names_leader.contains(&data.error_code))
+            {
                 let Some(partition) = self.metadata.image.partition(topic.topic_id, data.partition_index) else {
                     continue;
                 };
@@ -322,8 +341,10 @@ impl FetchHandler<'_> {
         }
         let mut causes: Vec<EventId> = Vec::new();
         if replica_id(&fetch.body) < 0 {
-            let partitions =
-                fetch.positions.iter().filter_map(|position| self.replicas.partitions().get(&position.key));
+            let partitions = fetch
+                .positions
+                .iter()
+                .filter_map(|position| self.replicas.partitions().get(&position.key));
             causes.extend(partitions.flat_map(|partition| partition.raised_by()));
         }
         self.complete(&mut cx.because(causes), fetch);
@@ -446,7 +467,11 @@ fn diverging_epoch(partition: &Partition, requested: &FetchPartition) -> Result<
         return Ok(None);
     }
     let end = partition.log.log_end_offset();
-    let Some(epoch_end) = partition.log.leader_epochs().end_offset_for(requested.last_fetched_epoch, end) else {
+    let Some(epoch_end) = partition
+        .log
+        .leader_epochs()
+        .end_offset_for(requested.last_fetched_epoch, end)
+    else {
         return Err(ErrorCode::OFFSET_OUT_OF_RANGE);
     };
     if requested.fetch_offset < partition.log.log_start_offset() {

@@ -46,7 +46,9 @@ impl RequestedPartition {
 
     fn resolve_name(&mut self, image: &MetadataImage) {
         if self.resolved_name.is_none() {
-            self.resolved_name = image.topic_by_id(self.topic_id).map(|topic| topic.name.as_str().into());
+            self.resolved_name = image
+                .topic_by_id(self.topic_id)
+                .map(|topic| topic.name.as_str().into());
         }
     }
 }
@@ -103,7 +105,11 @@ impl FetchSession {
 
     fn update(&mut self, requested: Vec<RequestedPartition>, body: &FetchRequest) {
         for requested in requested {
-            match self.positions.get(&requested.key()).and_then(|position| self.partitions.get_mut(position)) {
+            match self
+                .positions
+                .get(&requested.key())
+                .and_then(|position| self.partitions.get_mut(position))
+            {
                 Some(cached) => cached.requested.fetch = requested.fetch,
                 None => self.add(CachedPartition { requested, high_watermark: -1, log_start_offset: -1 }),
             }
@@ -123,10 +129,17 @@ impl FetchSession {
 
     /// Whether the response must include this partition. Updates the cached offsets (`maybeUpdateResponseData`).
     fn must_respond(&mut self, key: &CachedKey, data: &PartitionData) -> bool {
-        let Some(cached) = self.positions.get(key).and_then(|position| self.partitions.get_mut(position)) else {
+        let Some(cached) = self
+            .positions
+            .get(key)
+            .and_then(|position| self.partitions.get_mut(position))
+        else {
             return false;
         };
-        let has_records = data.records.as_ref().is_some_and(|records| records.size_in_bytes() > 0);
+        let has_records = data
+            .records
+            .as_ref()
+            .is_some_and(|records| records.size_in_bytes() > 0);
         let failed = data.error_code != ErrorCode::NONE.0;
         let diverges = data.diverging_epoch.epoch >= 0;
         let moved = cached.high_watermark != data.high_watermark || cached.log_start_offset != data.log_start_offset;
@@ -167,7 +180,9 @@ impl FetchSessions {
     ) -> Result<(FetchContext, Vec<RequestedPartition>), ErrorCode> {
         let uses_topic_ids = version >= FIRST_BY_ID;
         let mut requested = take_requested(body);
-        requested.iter_mut().for_each(|requested| requested.resolve_name(image));
+        requested
+            .iter_mut()
+            .for_each(|requested| requested.resolve_name(image));
         let (session_id, epoch) = (body.session_id, body.session_epoch);
         if epoch == INITIAL_EPOCH || epoch == FINAL_EPOCH {
             // A full request closes the session that it names.
@@ -175,7 +190,10 @@ impl FetchSessions {
             let full = FetchContext::Full { privileged, uses_topic_ids };
             return Ok((if epoch == FINAL_EPOCH { FetchContext::Sessionless } else { full }, requested));
         }
-        let session = self.sessions.get_mut(&session_id).ok_or(ErrorCode::FETCH_SESSION_ID_NOT_FOUND)?;
+        let session = self
+            .sessions
+            .get_mut(&session_id)
+            .ok_or(ErrorCode::FETCH_SESSION_ID_NOT_FOUND)?;
         if session.epoch != epoch {
             return Err(ErrorCode::INVALID_FETCH_SESSION_EPOCH);
         }
@@ -190,8 +208,15 @@ impl FetchSessions {
         }
         session.touch(now);
         session.epoch = next_epoch(epoch);
-        session.partitions.values_mut().for_each(|cached| cached.requested.resolve_name(image));
-        let all = session.partitions.values().map(|cached| cached.requested.clone()).collect();
+        session
+            .partitions
+            .values_mut()
+            .for_each(|cached| cached.requested.resolve_name(image));
+        let all = session
+            .partitions
+            .values()
+            .map(|cached| cached.requested.clone())
+            .collect();
         Ok((FetchContext::Incremental { session_id, epoch: session.epoch }, all))
     }
 
@@ -244,7 +269,9 @@ impl FetchSessions {
                     return (session_id, ErrorCode::INVALID_FETCH_SESSION_EPOCH);
                 }
                 read.retain(|(at, data)| {
-                    requested.get(*at).is_some_and(|requested| session.must_respond(&requested.key(), data))
+                    requested
+                        .get(*at)
+                        .is_some_and(|requested| session.must_respond(&requested.key(), data))
                 });
                 (session_id, ErrorCode::NONE)
             }
@@ -320,8 +347,9 @@ mod tests {
     const HOUR: Duration = Duration(3_600_000_000);
 
     fn request(session_id: i32, session_epoch: i32, partitions: &[i32]) -> FetchRequest {
-        let partitions =
-            partitions.iter().map(|partition| FetchPartition { partition: *partition, ..Default::default() });
+        let partitions = partitions
+            .iter()
+            .map(|partition| FetchPartition { partition: *partition, ..Default::default() });
         let topic = FetchTopic { topic: "t".into(), partitions: partitions.collect(), ..Default::default() };
         FetchRequest { session_id, session_epoch, topics: vec![topic], ..Default::default() }
     }
@@ -331,7 +359,9 @@ mod tests {
         let (context, requested) = sessions
             .begin(12, &mut request(0, 0, partitions), &MetadataImage::default(), privileged, now)
             .expect("a context");
-        let mut read = (0..requested.len()).map(|at| (at, PartitionData::default())).collect();
+        let mut read = (0..requested.len())
+            .map(|at| (at, PartitionData::default()))
+            .collect();
         sessions.finish(context, &requested, &mut read, now).0
     }
 
@@ -365,7 +395,9 @@ mod tests {
         let mut sessions = FetchSessions::new(8, Rng::new(1));
         let id = open(&mut sessions, &[0, 1], false, Instant(0));
         let later = Instant(0) + HOUR;
-        sessions.begin(12, &mut request(id, 1, &[]), &MetadataImage::default(), false, later).expect("the session");
+        sessions
+            .begin(12, &mut request(id, 1, &[]), &MetadataImage::default(), false, later)
+            .expect("the session");
         sessions.shard -= 1;
         assert_eq!(open(&mut sessions, &[0, 1], false, later), 0);
         sessions.shard -= 1;
@@ -390,8 +422,9 @@ mod tests {
             ..Default::default()
         };
         body.forgotten_topics_data.push(forgotten);
-        let (context, requested) =
-            sessions.begin(12, &mut body, &MetadataImage::default(), false, Instant(0)).expect("a context");
+        let (context, requested) = sessions
+            .begin(12, &mut body, &MetadataImage::default(), false, Instant(0))
+            .expect("a context");
         assert_eq!((context, requested.len()), (FetchContext::Sessionless, 0));
         assert_eq!(
             sessions.begin(12, &mut request(id, 2, &[]), &MetadataImage::default(), false, Instant(0)),

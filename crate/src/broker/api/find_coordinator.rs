@@ -52,7 +52,9 @@ pub(crate) fn handle_find_coordinator(
         (response.node_id, response.host, response.port) = (one.node_id, one.host, one.port);
     } else {
         if is_malformed {
-            found.iter_mut().for_each(|one| one.error_message = Some(INVALID_REQUEST_TEXT.to_string()));
+            found
+                .iter_mut()
+                .for_each(|one| one.error_message = Some(INVALID_REQUEST_TEXT.to_string()));
         }
         response.coordinators = found;
     }
@@ -76,7 +78,11 @@ fn coordinator_address(
         controller.auto_create(topic.creatable(&metadata.config), request.cause);
     }
     let id = metadata.coordinator(topic, key)?;
-    let address = metadata.image.brokers.get(&id).and_then(|broker| metadata.endpoint(broker, request.listener));
+    let address = metadata
+        .image
+        .brokers
+        .get(&id)
+        .and_then(|broker| metadata.endpoint(broker, request.listener));
     Ok((id, address.ok_or(ErrorCode::COORDINATOR_NOT_AVAILABLE)?))
 }
 

@@ -144,10 +144,12 @@ fn partition_response(
 }
 
 fn duplicate_partitions(body: &ListOffsetsRequest) -> BTreeSet<(&str, i32)> {
-    let partitions = body
-        .topics
-        .iter()
-        .flat_map(|topic| topic.partitions.iter().map(|requested| (topic.name.as_str(), requested.partition_index)));
+    let partitions = body.topics.iter().flat_map(|topic| {
+        topic
+            .partitions
+            .iter()
+            .map(|requested| (topic.name.as_str(), requested.partition_index))
+    });
     let mut seen = BTreeSet::new();
     partitions.filter(|partition| !seen.insert(*partition)).collect()
 }

@@ -43,7 +43,10 @@ pub(crate) fn handle_metadata(
     };
     let requested: &[MetadataRequestTopic] = body.topics.as_deref().unwrap_or_default();
     let response = if all {
-        let topics = metadata.image.topics_by_name().map(|topic| topic_metadata(metadata, topic, request));
+        let topics = metadata
+            .image
+            .topics_by_name()
+            .map(|topic| topic_metadata(metadata, topic, request));
         metadata_response(metadata, topics.collect(), request.listener)
     } else if let Some(error) = invalid_topics(requested, version) {
         error
@@ -87,7 +90,11 @@ fn requested_topics(
     requested: &[MetadataRequestTopic],
     allow_auto_topic_creation: bool,
 ) -> Vec<MetadataResponseTopic> {
-    let by_id: BTreeSet<Uuid> = requested.iter().map(|topic| topic.topic_id).filter(|id| !id.is_zero()).collect();
+    let by_id: BTreeSet<Uuid> = requested
+        .iter()
+        .map(|topic| topic.topic_id)
+        .filter(|id| !id.is_zero())
+        .collect();
     if !by_id.is_empty() {
         // If any topic has an id, the names are ignored.
         return by_id
@@ -104,7 +111,10 @@ fn requested_topics(
             .collect();
     }
     let mut seen = BTreeSet::new();
-    let names = requested.iter().filter_map(|topic| topic.name.as_deref()).filter(|name| seen.insert(*name));
+    let names = requested
+        .iter()
+        .filter_map(|topic| topic.name.as_deref())
+        .filter(|name| seen.insert(*name));
     let (mut topics, mut missing) = (Vec::new(), Vec::new());
     for name in names {
         match metadata.image.topic(name) {
@@ -180,7 +190,11 @@ fn partition_metadata(
     // Version 0 omits unreachable replicas and reports them as REPLICA_NOT_AVAILABLE.
     let is_visible = |id: &i32| version > 0 || metadata.is_reachable(*id, listener);
     let visible = |ids: &[i32]| ids.iter().copied().filter(is_visible).collect::<Vec<_>>();
-    let leader = metadata.image.brokers.get(&partition.leader).filter(|broker| !broker.fenced);
+    let leader = metadata
+        .image
+        .brokers
+        .get(&partition.leader)
+        .filter(|broker| !broker.fenced);
     let (error, leader_id) = match leader {
         None => (ErrorCode::LEADER_NOT_AVAILABLE, -1),
         // Clients before version 6 do not know LISTENER_NOT_FOUND.
@@ -207,7 +221,10 @@ fn partition_metadata(
 
 fn with_authorized_operations(mut response: MetadataResponse, body: &MetadataRequest) -> MetadataResponse {
     if body.include_topic_authorized_operations {
-        let found = response.topics.iter_mut().filter(|topic| topic.error_code == ErrorCode::NONE.0);
+        let found = response
+            .topics
+            .iter_mut()
+            .filter(|topic| topic.error_code == ErrorCode::NONE.0);
         found.for_each(|topic| topic.topic_authorized_operations = ALL_TOPIC_OPERATIONS);
     }
     if body.include_cluster_authorized_operations {

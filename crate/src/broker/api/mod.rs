@@ -68,9 +68,12 @@ impl Broker {
             }};
         }
         match frame.api_key() {
-            ApiKey::PRODUCE => self.produce_handler().handle(cx, request, frame.client_id(), &frame.read()?),
+            ApiKey::PRODUCE => self
+                .produce_handler()
+                .handle(cx, request, frame.client_id(), &frame.read()?),
             ApiKey::WRITE_TXN_MARKERS => {
-                self.marker_handler().handle(cx, MarkerSource::Remote(request), &frame.read()?)
+                self.marker_handler()
+                    .handle(cx, MarkerSource::Remote(request), &frame.read()?)
             }
             ApiKey::FETCH => self.fetch_handler().handle(cx, request, frame.read()?),
             ApiKey::SHARE_FETCH => self.share_handler().handle_fetch(cx, request, &frame.read()?),

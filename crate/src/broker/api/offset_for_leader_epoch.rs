@@ -41,7 +41,11 @@ fn end_of_epoch(
     if let Err(error) = partition.check_leadership(requested.current_leader_epoch) {
         return EpochEndOffset { error_code: error.0, ..unknown };
     }
-    match partition.log.leader_epochs().end_offset_for(requested.leader_epoch, partition.log.log_end_offset()) {
+    match partition
+        .log
+        .leader_epochs()
+        .end_offset_for(requested.leader_epoch, partition.log.log_end_offset())
+    {
         Some(end) => EpochEndOffset { leader_epoch: end.epoch, end_offset: end.end_offset, ..unknown },
         None => unknown,
     }

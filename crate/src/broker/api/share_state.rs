@@ -90,7 +90,9 @@ fn parts(
     topics: &Topics,
     operations: Vec<StateOperation>,
 ) -> Vec<Part<ShareShard>> {
-    let ids = topics.iter().flat_map(|(topic_id, indexes)| indexes.iter().map(|index| (*topic_id, *index)));
+    let ids = topics
+        .iter()
+        .flat_map(|(topic_id, indexes)| indexes.iter().map(|index| (*topic_id, *index)));
     let parts = ids.zip(operations).map(|((topic_id, partition), operation)| {
         let key = SharePartitionKey { group: group_id.to_owned(), topic_id, partition };
         let shard =

@@ -56,7 +56,9 @@ impl MarkerHandler<'_> {
         for marker in &body.markers {
             for topic in &marker.topics {
                 for index in &topic.partition_indexes {
-                    let result = self.append(cx, marker, &topic.name, *index).unwrap_or_else(MarkerResult::Complete);
+                    let result = self
+                        .append(cx, marker, &topic.name, *index)
+                        .unwrap_or_else(MarkerResult::Complete);
                     if let MarkerResult::Replicating { key, .. } = result {
                         partitions.push(key);
                     }
@@ -66,12 +68,18 @@ impl MarkerHandler<'_> {
             }
         }
         if let Some(markers) = self.try_complete(cx, markers) {
-            let deadline = cx.now() + self.metadata.config.get(broker_key!("request.timeout.ms" as Duration));
+            let deadline = cx.now()
+                + self
+                    .metadata
+                    .config
+                    .get(broker_key!("request.timeout.ms" as Duration));
             let conn = match source {
                 MarkerSource::Remote(request) => Some(request.conn),
                 MarkerSource::Local => None,
             };
-            self.replicas.purgatory.add(Wait { partitions, deadline, conn }, Delayed::Markers(markers));
+            self.replicas
+                .purgatory
+                .add(Wait { partitions, deadline, conn }, Delayed::Markers(markers));
         }
     }
 
@@ -83,7 +91,9 @@ impl MarkerHandler<'_> {
         index: i32,
     ) -> Result<MarkerResult, ErrorCode> {
         let key = self.metadata.partition_key(topic, index)?;
-        self.replicas.partition(key).map_err(|_| ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?;
+        self.replicas
+            .partition(key)
+            .map_err(|_| ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?;
         let marker = TxnMarker {
             producer_id: marker.producer_id,
             producer_epoch: marker.producer_epoch,
@@ -98,7 +108,12 @@ impl MarkerHandler<'_> {
     /// Returns the operation if it must keep waiting.
     pub fn try_complete(&mut self, cx: &mut Context<'_>, mut markers: DelayedMarkers) -> Option<DelayedMarkers> {
         let mut is_waiting = false;
-        for result in markers.results.values_mut().flat_map(BTreeMap::values_mut).flat_map(BTreeMap::values_mut) {
+        for result in markers
+            .results
+            .values_mut()
+            .flat_map(BTreeMap::values_mut)
+            .flat_map(BTreeMap::values_mut)
+        {
             let MarkerResult::Replicating { key, end_offset } = *result else { continue };
             match self.replicas.replication_result(key, end_offset, &mut markers.causes) {
                 Some(error) => *result = MarkerResult::Complete(error),
@@ -114,15 +129,19 @@ impl MarkerHandler<'_> {
 
     /// Responds. Markers that are not replicated yet get REQUEST_TIMED_OUT.
     pub fn complete(&mut self, cx: &mut Context<'_>, markers: DelayedMarkers) {
-        let results = markers.results.into_iter().map(|(producer_id, topics)| WritableTxnMarkerResult {
-            producer_id,
-            topics: topics.into_iter().map(topic_result).collect(),
-            ..Default::default()
-        });
+        let results = markers
+            .results
+            .into_iter()
+            .map(|(producer_id, topics)| WritableTxnMarkerResult {
+                producer_id,
+                topics: topics.into_iter().map(topic_result).collect(),
+                ..Default::default()
+            });
         let response = WriteTxnMarkersResponse { markers: results.collect(), ..Default::default() };
         match markers.source {
             MarkerSource::Remote(request) => {
-                self.connections.respond(&mut cx.because(markers.causes), request, &response)
+                self.connections
+                    .respond(&mut cx.because(markers.causes), request, &response)
             }
             MarkerSource::Local => self.local_responses.push_back(response),
         }

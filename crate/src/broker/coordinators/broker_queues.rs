@@ -32,7 +32,10 @@ impl<T> BrokerQueues<T> {
     }
 
     fn start_batch(&mut self, takes: impl FnMut(&mut T) -> bool) -> Option<(i32, &[T])> {
-        let (&broker, queue) = self.queued.iter_mut().find(|(broker, _)| !self.in_flight.contains_key(broker))?;
+        let (&broker, queue) = self
+            .queued
+            .iter_mut()
+            .find(|(broker, _)| !self.in_flight.contains_key(broker))?;
         let batch = queue.extract_if(.., takes).collect();
         if queue.is_empty() {
             self.queued.remove(&broker);

@@ -45,7 +45,9 @@ impl InternalTopic {
 
     /// The partition that stores a group, a transactional id or a share partition.
     pub fn partition_for(self, key: &str, image: &MetadataImage, config: &ServerConfig) -> i32 {
-        let existing = image.topic(self.name()).and_then(|topic| i32::try_from(topic.partitions.len()).ok());
+        let existing = image
+            .topic(self.name())
+            .and_then(|topic| i32::try_from(topic.partitions.len()).ok());
         partition_for(key, existing.unwrap_or_else(|| self.configured_partitions(config)))
     }
 
@@ -81,7 +83,9 @@ impl InternalTopic {
             ..Default::default()
         };
         let fixed = fixed.iter().map(|(name, value)| entry(name, value.to_string()));
-        let configured = configured.iter().map(|(name, key)| entry(name, config.get(*key).to_string()));
+        let configured = configured
+            .iter()
+            .map(|(name, key)| entry(name, config.get(*key).to_string()));
         CreatableTopic {
             name: self.name().to_owned(),
             num_partitions: self.configured_partitions(config),

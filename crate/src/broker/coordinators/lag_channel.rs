@@ -53,11 +53,17 @@ impl Broker {
     fn local_latest_offset(&self, cx: &Context<'_>, key: &SharePartitionKey) -> Result<i64, ErrorCode> {
         let partition = self.replicas.led_partition((key.topic_id, key.partition))?;
         let latest = look_up(cx, partition, Isolation::HighWatermark, LATEST)?;
-        latest.map(|latest| latest.offset).ok_or(ErrorCode::OFFSET_NOT_AVAILABLE)
+        latest
+            .map(|latest| latest.offset)
+            .ok_or(ErrorCode::OFFSET_NOT_AVAILABLE)
     }
 
     pub(super) fn advance_lag_queries(&mut self, cx: &mut Context<'_>, peers: &mut Peers) -> bool {
-        let Some((broker, batch)) = self.coordinators.lag_queries.next_batch(|query| query.partition.clone()) else {
+        let Some((broker, batch)) = self
+            .coordinators
+            .lag_queries
+            .next_batch(|query| query.partition.clone())
+        else {
             return false;
         };
         let cx = &mut cx.because(batch.iter().map(|query| query.cause));
@@ -76,8 +82,13 @@ impl Broker {
     ) {
         for query in self.coordinators.lag_queries.finish(broker, response.is_some()) {
             let TopicPartition { topic: name, partition } = &query.partition;
-            let topics = response.iter().flat_map(|response| &response.topics).filter(|topic| topic.name == *name);
-            let latest = match topics.flat_map(|topic| &topic.partitions).find(|one| one.partition_index == *partition)
+            let topics = response
+                .iter()
+                .flat_map(|response| &response.topics)
+                .filter(|topic| topic.name == *name);
+            let latest = match topics
+                .flat_map(|topic| &topic.partitions)
+                .find(|one| one.partition_index == *partition)
             {
                 Some(latest) if latest.error_code == 0 => Ok(latest.offset),
                 Some(latest) => Err(ErrorCode(latest.error_code)),
@@ -88,7 +99,10 @@ impl Broker {
     }
 
     fn report_lag(&mut self, cx: &mut Context<'_>, query: LagQuery, latest_offset: Result<i64, ErrorCode>) {
-        let lag = query.summary.completed_offsets().map(|completed| Ok(latest_offset?.saturating_sub(completed)));
+        let lag = query
+            .summary
+            .completed_offsets()
+            .map(|completed| Ok(latest_offset?.saturating_sub(completed)));
         self.report_to_group(cx, query.part, Ok(query.summary), lag, query.cause);
     }
 

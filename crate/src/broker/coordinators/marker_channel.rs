@@ -38,7 +38,10 @@ impl Broker {
     fn route_marker(&mut self, cx: &mut Context<'_>, mut marker: Marker) {
         let mut by_leader = BTreeMap::<_, Vec<_>>::new();
         for partition in std::mem::take(&mut marker.partitions) {
-            by_leader.entry(self.metadata.leader(&partition.topic, partition.partition)).or_default().push(partition);
+            by_leader
+                .entry(self.metadata.leader(&partition.topic, partition.partition))
+                .or_default()
+                .push(partition);
         }
         for (leader, partitions) in by_leader {
             let mut marker = marker.clone();
@@ -72,7 +75,10 @@ impl Broker {
         for marker in self.coordinators.markers.finish(broker, response.is_some()) {
             let id = marker.producer.id;
             self.report_marker(cx, marker, |one| {
-                errors.get(&(id, &one.topic, one.partition)).copied().unwrap_or(ErrorCode::NETWORK_EXCEPTION)
+                errors
+                    .get(&(id, &one.topic, one.partition))
+                    .copied()
+                    .unwrap_or(ErrorCode::NETWORK_EXCEPTION)
             });
         }
     }
@@ -80,7 +86,9 @@ impl Broker {
     fn report_marker(&mut self, cx: &mut Context<'_>, marker: Marker, error_of: impl Fn(&TopicPartition) -> ErrorCode) {
         let (coordinators, mut host) = self.coordinators_with_host();
         let (shard, cause, task) = (marker.shard, marker.cause, marker.into_result(error_of));
-        coordinators.transactions.drive(cx, &mut host, |runtime, env| runtime.run(env, shard, cause, task));
+        coordinators
+            .transactions
+            .drive(cx, &mut host, |runtime, env| runtime.run(env, shard, cause, task));
     }
 }
 

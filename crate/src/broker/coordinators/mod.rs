@@ -103,7 +103,12 @@ impl Coordinators {
                 break;
             }
         }
-        let is_loading = self.groups.runtime.next_load().or(self.transactions.runtime.next_load()).is_some()
+        let is_loading = self
+            .groups
+            .runtime
+            .next_load()
+            .or(self.transactions.runtime.next_load())
+            .is_some()
             || self.shares.runtime.next_load().is_some();
         if is_loading && !std::mem::replace(&mut self.is_load_scheduled, true) {
             cx.out.emit(EffectKind::Slice(SliceToken::LOAD_COORDINATOR));
@@ -119,7 +124,10 @@ impl Coordinators {
 
     pub(super) fn on_producer_ids(&mut self, response: Option<AllocateProducerIdsResponse>) {
         let block = response.filter(|response| response.error_code == 0).map(|response| {
-            response.producer_id_start..response.producer_id_start.saturating_add(i64::from(response.producer_id_len))
+            response.producer_id_start
+                ..response
+                    .producer_id_start
+                    .saturating_add(i64::from(response.producer_id_len))
         });
         self.transactions.runtime.shared.producer_ids.on_allocated(block);
     }
@@ -143,7 +151,14 @@ impl Broker {
                 Channel::LatestOffsets(broker) => self.on_latest_offsets(cx, broker, decode(response)),
                 Channel::Quorum(_) | Channel::Controller(..) | Channel::Replicas(_) => {}
             }
-        } else if self.coordinators.transactions.runtime.shared.producer_ids.begin_allocation() {
+        } else if self
+            .coordinators
+            .transactions
+            .runtime
+            .shared
+            .producer_ids
+            .begin_allocation()
+        {
             let body = AllocateProducerIdsRequest {
                 broker_id: self.metadata.config.node_id,
                 broker_epoch: self.replicas.broker_epoch,
@@ -180,5 +195,7 @@ fn send<M: Message>(
 
 /// The response to a request made by [`send`].
 fn decode<M: Message>(frame: Option<bytes::Bytes>) -> Option<M> {
-    decode_response(&frame?, M::SCHEMA.last_version).ok().map(|(_, body)| body)
+    decode_response(&frame?, M::SCHEMA.last_version)
+        .ok()
+        .map(|(_, body)| body)
 }

@@ -111,7 +111,8 @@ impl Persister {
 
     fn retry_later(&mut self, pending: Pending, now: Instant) {
         let due = now + Duration::from_ms((pending.failures * BACKOFF_STEP_MS).min(BACKOFF_MAX_MS));
-        self.retries.insert(self.retries.partition_point(|(other, _)| *other <= due), (due, pending));
+        self.retries
+            .insert(self.retries.partition_point(|(other, _)| *other <= due), (due, pending));
     }
 
     pub(super) fn next_timeout(&self) -> Option<Instant> {
@@ -153,8 +154,9 @@ impl Broker {
             }
         } else if let Some(pending) = persister.unrouted.pop_front() {
             self.route_state_operation(&mut cx.because(pending.causes()), pending);
-        } else if let Some((broker, batch)) =
-            persister.remote.next_uniform_batch(|one| (one.key.group.clone(), discriminant(&one.operation)))
+        } else if let Some((broker, batch)) = persister
+            .remote
+            .next_uniform_batch(|one| (one.key.group.clone(), discriminant(&one.operation)))
         {
             let cx = &mut cx.because(batch.iter().flat_map(Pending::causes));
             if !state_requests::send_batch(cx, peers, &self.metadata, broker, batch) {
@@ -179,7 +181,8 @@ impl Broker {
             Ok(broker) => self.coordinators.persister.remote.push(broker, pending),
             Err(error) => {
                 if error == ErrorCode::UNKNOWN_TOPIC_OR_PARTITION {
-                    self.controller.auto_create(topic.creatable(&self.metadata.config), cx.event());
+                    self.controller
+                        .auto_create(topic.creatable(&self.metadata.config), cx.event());
                 }
                 self.finish_attempt(cx, pending, Err((ErrorCode::COORDINATOR_NOT_AVAILABLE, None)));
             }
@@ -188,10 +191,14 @@ impl Broker {
 
     pub(super) fn on_state_response(&mut self, cx: &mut Context<'_>, broker: i32, frame: Option<bytes::Bytes>) {
         let batch = self.coordinators.persister.remote.finish(broker, frame.is_some());
-        let mut results =
-            batch.first().map(|first| state_requests::results(&first.operation, frame)).unwrap_or_default();
+        let mut results = batch
+            .first()
+            .map(|first| state_requests::results(&first.operation, frame))
+            .unwrap_or_default();
         for pending in batch {
-            let index = results.iter().position(|(id, _)| *id == (pending.key.topic_id, pending.key.partition));
+            let index = results
+                .iter()
+                .position(|(id, _)| *id == (pending.key.topic_id, pending.key.partition));
             let found = index.and_then(|index| results.swap_remove_front(index));
             self.finish_attempt(
                 cx,
@@ -207,7 +214,11 @@ impl Broker {
             if is_retriable(*error) {
                 pending.failures += 1;
                 let deadline = *pending.first_failure.get_or_insert(cx.now()) + RETRY_PERIOD;
-                let exists = self.metadata.image.partition(pending.key.topic_id, pending.key.partition).is_some();
+                let exists = self
+                    .metadata
+                    .image
+                    .partition(pending.key.topic_id, pending.key.partition)
+                    .is_some();
                 if exists && (pending.failures < ATTEMPTS_MIN || cx.now() < deadline) {
                     return self.coordinators.persister.retry_later(pending, cx.now());
                 }
@@ -220,7 +231,10 @@ impl Broker {
         for ((waiter, cause), (key, result)) in pending.waiters.into_iter().zip(copies) {
             match waiter {
                 Waiter::Leader { token } => {
-                    self.coordinators.persister.completions.push_back(Completion { token, key, result, cause })
+                    self.coordinators
+                        .persister
+                        .completions
+                        .push_back(Completion { token, key, result, cause })
                 }
                 Waiter::Group(part) => self.report_with_lag(cx, part, &key, result, cause),
             }

@@ -128,7 +128,9 @@ impl<S: Shard> Service<S> {
                 }
                 Output::DeleteRecords { partition, before_offset } => {
                     // After a failure the records stay until the shard's next attempt.
-                    let _ = host.replicas.delete_records(cx, (self.topic_id, partition), before_offset);
+                    let _ = host
+                        .replicas
+                        .delete_records(cx, (self.topic_id, partition), before_offset);
                 }
                 Output::Response { token, result } => self.finish_part(cx, host, token, result),
                 Output::Note(note) => cx.out.note(note),
@@ -146,9 +148,15 @@ impl<S: Shard> Service<S> {
         batch: Bytes,
     ) -> Option<()> {
         let key = (self.topic_id, index);
-        host.replicas.led_partition(key).ok().filter(|partition| partition.log.log_end_offset() == base_offset)?;
+        host.replicas
+            .led_partition(key)
+            .ok()
+            .filter(|partition| partition.log.log_end_offset() == base_offset)?;
         let batch = Batch::new(batch).ok()?;
-        host.replicas.append(cx, &host.metadata.image, key, AppendOrigin::Coordinator, &batch).ok().map(drop)
+        host.replicas
+            .append(cx, &host.metadata.image, key, AppendOrigin::Coordinator, &batch)
+            .ok()
+            .map(drop)
     }
 
     fn finish_part(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>, token: RequestToken, result: PartResult<S>) {
@@ -171,7 +179,8 @@ impl<S: Shard> Service<S> {
             |version, correlation_id| (call.responder)(call.results, &host.metadata.image, version, correlation_id);
         match call.caller {
             Caller::Client(request) => {
-                host.connections.respond_frame(cx, request, encode(request.api_version, request.correlation_id));
+                host.connections
+                    .respond_frame(cx, request, encode(request.api_version, request.correlation_id));
             }
             Caller::Local { api_version } => self.local_responses.push_back(encode(api_version, 0)),
         }
@@ -220,8 +229,15 @@ impl<S: Shard> Service<S> {
         let (offset, end) = (offset.max(log.log_start_offset()), log.log_end_offset());
         let params =
             ReadParams { offset, max_bytes: LOAD_BYTES_PER_SLICE, isolation: Isolation::LogEnd, min_one_batch: true };
-        let replayed = match host.replicas.read(cx.disk, key, params).map_err(ErrorCode::name)?.records {
-            Some(records) => self.runtime.replay(index, records.to_bytes().map_err(|error| error.to_string())?)?,
+        let replayed = match host
+            .replicas
+            .read(cx.disk, key, params)
+            .map_err(ErrorCode::name)?
+            .records
+        {
+            Some(records) => self
+                .runtime
+                .replay(index, records.to_bytes().map_err(|error| error.to_string())?)?,
             None => end,
         };
         if replayed >= end {

@@ -76,11 +76,15 @@ impl Broker {
         now_ms: i64,
     ) -> Result<Option<(PartitionKey, VerificationGuard)>, ErrorCode> {
         self.coordinators.groups.runtime.shard(shard)?;
-        let key = self.metadata.partition_key(InternalTopic::ConsumerOffsets.name(), shard)?;
+        let key = self
+            .metadata
+            .partition_key(InternalTopic::ConsumerOffsets.name(), shard)?;
         if verify_only && !self.replicas.is_verification_enabled(&self.metadata.image) {
             return self.replicas.check_verification(key, id, epoch, None).map(|()| None);
         }
-        let guard = self.replicas.start_verification(key, id, epoch, NO_SEQUENCE, !verify_only, now_ms)?;
+        let guard = self
+            .replicas
+            .start_verification(key, id, epoch, NO_SEQUENCE, !verify_only, now_ms)?;
         Ok(guard.map(|guard| (key, guard)))
     }
 
@@ -100,7 +104,9 @@ impl Broker {
             Err(error) => call.rejected(client_error(error)),
         };
         let (coordinators, mut host) = self.coordinators_with_host();
-        coordinators.groups.submit(&mut cx.because([request.cause]), &mut host, Caller::Client(request), call);
+        coordinators
+            .groups
+            .submit(&mut cx.because([request.cause]), &mut host, Caller::Client(request), call);
     }
 
     pub(super) fn advance_verifications(&mut self, cx: &mut Context<'_>, peers: &mut Peers) -> bool {
@@ -117,8 +123,10 @@ impl Broker {
                 waiter: Waiter::Produce { id: request.id },
             };
             self.route_verification(cx, verification);
-        } else if let Some((broker, batch)) =
-            self.coordinators.verifications.next_batch(|one| one.transactional_id.clone())
+        } else if let Some((broker, batch)) = self
+            .coordinators
+            .verifications
+            .next_batch(|one| one.transactional_id.clone())
         {
             let cx = &mut cx.because(batch.iter().map(|one| one.cause));
             let body = AddPartitionsToTxnRequest {
@@ -146,7 +154,10 @@ impl Broker {
     }
 
     fn route_verification(&mut self, cx: &mut Context<'_>, verification: Verification) {
-        match self.metadata.coordinator(InternalTopic::TransactionState, &verification.transactional_id) {
+        match self
+            .metadata
+            .coordinator(InternalTopic::TransactionState, &verification.transactional_id)
+        {
             Ok(broker) => self.coordinators.verifications.push(broker, verification),
             Err(error) => self.resume(cx, verification, |_, _| error),
         }
@@ -169,7 +180,10 @@ impl Broker {
         }
         for verification in self.coordinators.verifications.finish(broker, response.is_some()) {
             self.resume(cx, verification, |id, one| {
-                errors.get(&(id, &one.topic, one.partition)).copied().unwrap_or(ErrorCode::NETWORK_EXCEPTION)
+                errors
+                    .get(&(id, &one.topic, one.partition))
+                    .copied()
+                    .unwrap_or(ErrorCode::NETWORK_EXCEPTION)
             });
         }
     }
@@ -182,13 +196,18 @@ impl Broker {
         error_of: impl Fn(&str, &TopicPartition) -> ErrorCode,
     ) {
         let Verification { transactional_id, producer, partitions, waiter, .. } = verification;
-        let results: Vec<_> = partitions.iter().map(|one| (one.clone(), error_of(&transactional_id, one))).collect();
+        let results: Vec<_> = partitions
+            .iter()
+            .map(|one| (one.clone(), error_of(&transactional_id, one)))
+            .collect();
         match waiter {
             Waiter::Produce { id } => self.produce_handler().complete_verification(cx, id, &results),
             Waiter::OffsetCommit { request, call, key, guard } => {
                 let verified = match results.iter().find(|(_, error)| error.is_error()) {
                     Some((_, error)) => Err(*error),
-                    None => self.replicas.check_verification(key, producer.id, producer.epoch, Some(guard)),
+                    None => self
+                        .replicas
+                        .check_verification(key, producer.id, producer.epoch, Some(guard)),
                 };
                 self.submit_offset_commit(cx, request, call, verified);
             }

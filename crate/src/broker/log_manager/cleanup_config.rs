@@ -39,7 +39,9 @@ pub(super) fn cleanup_config(configs: TopicConfigs<'_>, predates_cleanup: bool) 
     let has_limit = config.retention_ms.is_some() || config.retention_bytes.is_some();
     let is_suspended = (config.compact || (config.delete && has_limit))
         && predates_cleanup
-        && !configs.broker.get(broker_key!("steplog.cleanup.existing.topics" as bool));
+        && !configs
+            .broker
+            .get(broker_key!("steplog.cleanup.existing.topics" as bool));
     if is_suspended {
         (config.delete, config.compact) = (false, false);
     }

@@ -53,12 +53,17 @@ impl LogManager {
     pub fn rename_log(&mut self, cx: &mut Context<'_>, log: &Log, suffix: &str) -> Option<String> {
         let renamed = renamed_path(&mut self.rng, log.directory(), suffix)?;
         self.dirs.remove(log);
-        cx.disk.rename_deferred(log.directory(), &renamed).map_err(|error| self.dirs.failed(error)).ok()?;
+        cx.disk
+            .rename_deferred(log.directory(), &renamed)
+            .map_err(|error| self.dirs.failed(error))
+            .ok()?;
         Some(renamed)
     }
 
     pub fn delete_later(&mut self, image: &MetadataImage, now: Instant, directory: String, log: Option<Log>) {
-        let delay = image.broker_configs(&self.config).get(broker_key!("log.segment.delete.delay.ms" as Duration));
+        let delay = image
+            .broker_configs(&self.config)
+            .get(broker_key!("log.segment.delete.delay.ms" as Duration));
         self.deletions.0.insert((now + delay, directory), log);
     }
 
@@ -94,7 +99,11 @@ pub(super) fn vacate(cx: &mut Context<'_>, rng: &mut Rng, log_dir: &str, path: &
     if !cx.disk.exists(path) {
         return Ok(true);
     }
-    if cx.disk.list(log_dir).is_ok_and(|names| names.iter().all(|name| name != log_name(path))) {
+    if cx
+        .disk
+        .list(log_dir)
+        .is_ok_and(|names| names.iter().all(|name| name != log_name(path)))
+    {
         return Ok(false);
     }
     if let Some(directory) = renamed_path(rng, path, STRAY_SUFFIX) {

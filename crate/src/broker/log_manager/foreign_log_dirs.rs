@@ -15,7 +15,11 @@ pub(crate) fn check_log_dirs(
     config: &ServerConfig,
     found: &[(LogDir, Option<MetaProperties>)],
 ) -> Result<Result<(), String>, DiskError> {
-    let formatted = || found.iter().filter_map(|(log_dir, meta)| Some((log_dir, meta.as_ref()?)));
+    let formatted = || {
+        found
+            .iter()
+            .filter_map(|(log_dir, meta)| Some((log_dir, meta.as_ref()?)))
+    };
     let other = formatted().next();
     let cluster_id = config.cluster_id.as_ref().or(other.map(|(_, meta)| &meta.cluster_id));
     for (at, (log_dir, meta)) in found.iter().enumerate() {

@@ -36,7 +36,8 @@ impl StartError {
     pub fn exit_reason(self, config: &ServerConfig) -> ExitReason {
         let located = |path: &str, text: String| {
             let is_full_path = config.log_dirs.iter().any(|log_dir| {
-                path.strip_prefix(log_dir.as_str()).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+                path.strip_prefix(log_dir.as_str())
+                    .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
             });
             if is_full_path { text } else { in_metadata_dir(config, &text) }
         };
@@ -90,7 +91,11 @@ pub(crate) fn identify(
     let mut found: Vec<(LogDir, Option<MetaProperties>)> = Vec::new();
     let metadata = &config.metadata_log_dir;
     let has_separate_metadata_dir = !config.log_dirs.contains(metadata);
-    for path in config.log_dirs.iter().chain(has_separate_metadata_dir.then_some(metadata)) {
+    for path in config
+        .log_dirs
+        .iter()
+        .chain(has_separate_metadata_dir.then_some(metadata))
+    {
         let prefix = if path == metadata { String::new() } else { format!("{path}/") };
         let log_dir = LogDir { path: path.clone(), prefix, ..Default::default() };
         match MetaProperties::read(disk, &log_dir.prefix) {
@@ -105,8 +110,12 @@ pub(crate) fn identify(
         }
     }
     super::foreign_log_dirs::check_log_dirs(disk, config, &found)?.map_err(StartError::BadDirectory)?;
-    let known = found.iter().find_map(|(_, meta)| Some(meta.as_ref()?.cluster_id.clone()));
-    let cluster_id = known.or_else(|| config.cluster_id.clone()).unwrap_or_else(|| cluster_id(config, rng));
+    let known = found
+        .iter()
+        .find_map(|(_, meta)| Some(meta.as_ref()?.cluster_id.clone()));
+    let cluster_id = known
+        .or_else(|| config.cluster_id.clone())
+        .unwrap_or_else(|| cluster_id(config, rng));
     for (mut log_dir, meta) in found {
         log_dir.id = meta.and_then(|meta| meta.directory_id?.parse().ok());
         if log_dir.id.is_none() {
@@ -165,7 +174,10 @@ fn cluster_id(config: &ServerConfig, rng: &mut Rng) -> String {
     if config.given("controller.quorum.voters").is_none() {
         return random_uuid(rng).to_string();
     }
-    let voters = config.voters.iter().map(|(id, address)| format!("{id}@{}:{}", address.host, address.port));
+    let voters = config
+        .voters
+        .iter()
+        .map(|(id, address)| format!("{id}@{}:{}", address.host, address.port));
     random_uuid(&mut Rng::new(0).fork(&voters.collect::<Vec<_>>().join(","))).to_string()
 }
 

@@ -139,7 +139,9 @@ impl LogManager {
                 Err(error) => return Err(to_start_error(&opening.directory, error)),
             }
         }
-        std::mem::take(&mut self.loading.notes).into_values().for_each(|note| cx.out.note(note));
+        std::mem::take(&mut self.loading.notes)
+            .into_values()
+            .for_each(|note| cx.out.note(note));
         Ok(true)
     }
 
@@ -167,7 +169,11 @@ impl LogManager {
         let progress = |log: &Log| {
             (log.leader_epochs().latest().map(|latest| latest.epoch), log.log_end_offset(), log.log_start_offset())
         };
-        if self.loaded_logs.get(&key).is_some_and(|duplicate| progress(duplicate) > progress(&log)) {
+        if self
+            .loaded_logs
+            .get(&key)
+            .is_some_and(|duplicate| progress(duplicate) > progress(&log))
+        {
             return self.mark_stray(cx, log);
         }
         if let Some((topic, partition)) = parse_log_directory_name(log.name()) {
@@ -206,7 +212,10 @@ impl LogManager {
         let Some(log_dir) = self.dirs.of(directory) else { return Ok(None) };
         let topic = topic.to_string();
         let is_unflushed = !log_dir.clean_shutdown
-            && log_dir.recovery_points.get(&(topic.clone(), partition)).is_none_or(|point| *point == 0);
+            && log_dir
+                .recovery_points
+                .get(&(topic.clone(), partition))
+                .is_none_or(|point| *point == 0);
         if is_unflushed {
             flush_new_files(cx.disk, directory)?;
         }
@@ -231,7 +240,10 @@ impl LogManager {
             }
         };
         // A user's copy of a partition, under another name, must not take the original's place.
-        if topic_id.and_then(|id| image.topic_by_id(id)).is_some_and(|original| original.name != topic) {
+        if topic_id
+            .and_then(|id| image.topic_by_id(id))
+            .is_some_and(|original| original.name != topic)
+        {
             self.ignore(directory, &contents);
             return Ok(None);
         }
@@ -260,7 +272,8 @@ impl LogManager {
         // Drop the checkpoint entries of removed logs before a new log can reuse one of their names.
         let kept: BTreeSet<&str> = self.loaded_logs.values().map(Log::directory).collect();
         for dir_index in 0..self.dirs.all.len() {
-            self.dirs.keep(dir_index, |log_dir| log_dir.retain_checkpoints(cx.disk, &kept));
+            self.dirs
+                .keep(dir_index, |log_dir| log_dir.retain_checkpoints(cx.disk, &kept));
         }
     }
 }

@@ -141,8 +141,14 @@ pub(crate) struct LogDirs {
 impl LogDirs {
     /// The index of the log directory that contains `path`.
     pub fn index_of(&self, path: &str) -> Option<usize> {
-        let containing = self.all.iter().enumerate().filter(|(_, log_dir)| path.starts_with(&log_dir.prefix));
-        containing.max_by_key(|(_, log_dir)| log_dir.prefix.len()).map(|(dir_index, _)| dir_index)
+        let containing = self
+            .all
+            .iter()
+            .enumerate()
+            .filter(|(_, log_dir)| path.starts_with(&log_dir.prefix));
+        containing
+            .max_by_key(|(_, log_dir)| log_dir.prefix.len())
+            .map(|(dir_index, _)| dir_index)
     }
 
     pub fn of(&self, path: &str) -> Option<&LogDir> {
@@ -151,14 +157,20 @@ impl LogDirs {
 
     /// Adds a log to its directory's count.
     pub fn add(&mut self, log: &Log) {
-        if let Some(log_dir) = self.index_of(log.directory()).and_then(|dir_index| self.all.get_mut(dir_index)) {
+        if let Some(log_dir) = self
+            .index_of(log.directory())
+            .and_then(|dir_index| self.all.get_mut(dir_index))
+        {
             log_dir.logs += 1;
         }
     }
 
     /// Removes a log from its directory's count.
     pub fn remove(&mut self, log: &Log) {
-        if let Some(log_dir) = self.index_of(log.directory()).and_then(|dir_index| self.all.get_mut(dir_index)) {
+        if let Some(log_dir) = self
+            .index_of(log.directory())
+            .and_then(|dir_index| self.all.get_mut(dir_index))
+        {
             log_dir.logs = log_dir.logs.saturating_sub(1);
         }
     }

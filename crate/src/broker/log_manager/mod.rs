@@ -49,7 +49,9 @@ pub(crate) struct LogManager {
 
 /// Whether the metadata assigns a partition to a broker.
 pub(crate) fn is_replica(image: &MetadataImage, node_id: i32, (topic_id, index): PartitionKey) -> bool {
-    image.partition(topic_id, index).is_some_and(|partition| partition.replicas.contains(&node_id))
+    image
+        .partition(topic_id, index)
+        .is_some_and(|partition| partition.replicas.contains(&node_id))
 }
 
 impl LogManager {
@@ -105,7 +107,8 @@ impl LogManager {
             log_dir.lost.insert(key);
         }
         let log = created?;
-        cx.out.note(Note::LogCreated { partition: TopicPartition { topic: topic.to_string(), partition: key.1 } });
+        cx.out
+            .note(Note::LogCreated { partition: TopicPartition { topic: topic.to_string(), partition: key.1 } });
         self.dirs.add(&log);
         Ok(Some(log))
     }
@@ -121,7 +124,9 @@ impl LogManager {
 
     pub fn log_config(&self, image: &MetadataImage, topic: &TopicConfig) -> LogConfig {
         let unsigned = |value: i64| u64::try_from(value).unwrap_or(0);
-        let expiration = image.broker_configs(&self.config).get(broker_key!("producer.id.expiration.ms" as i64));
+        let expiration = image
+            .broker_configs(&self.config)
+            .get(broker_key!("producer.id.expiration.ms" as i64));
         LogConfig {
             segment_bytes: unsigned(topic.segment_bytes.into()),
             segment_ms: topic.segment_ms,
@@ -161,7 +166,9 @@ impl LogManager {
 
     /// Whether a directory is cordoned against new logs (`cordoned.log.dirs`, KIP-1066).
     pub fn is_cordoned(&self, image: &MetadataImage, log_dir: &LogDir) -> bool {
-        let cordoned = image.broker_configs(&self.config).get(broker_key!("cordoned.log.dirs" as Vec<String>));
+        let cordoned = image
+            .broker_configs(&self.config)
+            .get(broker_key!("cordoned.log.dirs" as Vec<String>));
         cordoned.iter().any(|path| *path == "*" || *path == log_dir.path)
     }
 
@@ -196,11 +203,13 @@ impl LogManager {
         if self.dirs.online().next().is_none() {
             return Err(ExitReason::StorageFailed(format!("{error}; no other log directory is left")));
         }
-        cx.out.note(Note::LogDirFailed { log_dir: path, error: error.to_string() });
+        cx.out
+            .note(Note::LogDirFailed { log_dir: path, error: error.to_string() });
         let log_dirs = &self.dirs;
         let is_in_dir = |log: &Log| log_dirs.index_of(log.directory()) == dir_index;
         self.loaded_logs.retain(|_, log| !is_in_dir(log));
-        self.deletions.forget(cx.disk, |directory| log_dirs.index_of(directory) == dir_index);
+        self.deletions
+            .forget(cx.disk, |directory| log_dirs.index_of(directory) == dir_index);
         Ok(dir_index)
     }
 
@@ -213,10 +222,15 @@ impl LogManager {
         broker_epoch: i64,
         previous_broker_epoch: i64,
     ) -> Result<(), String> {
-        self.dirs.all.iter_mut().for_each(|log_dir| log_dir.recovery_points = Checkpoint::new());
+        self.dirs
+            .all
+            .iter_mut()
+            .for_each(|log_dir| log_dir.recovery_points = Checkpoint::new());
         let mut failure = None;
         let partitions = partitions.map(|(high_watermark, log)| (Some(high_watermark), log));
-        let others = std::mem::take(&mut self.loaded_logs).into_values().map(|log| (None, log));
+        let others = std::mem::take(&mut self.loaded_logs)
+            .into_values()
+            .map(|log| (None, log));
         for (high_watermark, log) in partitions.chain(others) {
             let dir_index = self.dirs.index_of(log.directory());
             let Some(log_dir) = dir_index.and_then(|dir_index| self.dirs.all.get_mut(dir_index)) else { continue };
@@ -224,7 +238,9 @@ impl LogManager {
             let key = (topic.to_string(), partition);
             match log.close_deferred(cx.disk) {
                 Ok(end) => {
-                    log_dir.high_watermarks.extend(high_watermark.map(|offset| (key.clone(), offset)));
+                    log_dir
+                        .high_watermarks
+                        .extend(high_watermark.map(|offset| (key.clone(), offset)));
                     log_dir.recovery_points.insert(key, end);
                 }
                 Err(error) => {

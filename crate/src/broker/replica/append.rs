@@ -67,17 +67,23 @@ impl ReplicaManager {
         if needs_min_isr && !partition.has_enough_replicas() && self.config.rules.holds(Rule::ProduceNeedsMinIsr) {
             return Err(AppendFailure::NotEnoughReplicas);
         }
-        let log_origin = self.check_transaction(image, partition, origin, batch).map_err(AppendFailure::Transaction)?;
+        let log_origin = self
+            .check_transaction(image, partition, origin, batch)
+            .map_err(AppendFailure::Transaction)?;
         if matches!(origin, AppendOrigin::Client { .. }) && cx.disk.reason_to_reject_records().is_some() {
             self.logs.delete_due_by(cx, Instant(u64::MAX));
-            cx.disk.reason_to_reject_records().map_or(Ok(()), |reason| Err(AppendFailure::NoRoom(reason)))?;
+            cx.disk
+                .reason_to_reject_records()
+                .map_or(Ok(()), |reason| Err(AppendFailure::NoRoom(reason)))?;
         }
         let Some(partition) = self.partitions.get_mut(&key) else {
             return Err(AppendFailure::Unavailable(self.missing_log_error(key)));
         };
         let (leader_epoch, now_ms) = (partition.leader_epoch(), cx.wall_ms());
-        let appended =
-            partition.log.append_from(cx.disk, log_origin, batch, leader_epoch, now_ms).map_err(|error| {
+        let appended = partition
+            .log
+            .append_from(cx.disk, log_origin, batch, leader_epoch, now_ms)
+            .map_err(|error| {
                 if let AppendError::Storage(error) = &error {
                     self.logs.dirs.failed(error.clone());
                 }
@@ -88,7 +94,8 @@ impl ReplicaManager {
             partition.end_verification(batch);
             if let AppendOrigin::Marker(TxnMarker { producer_id, commit, .. }) = origin {
                 let end_offset = appended.last_offset + 1;
-                self.events.push_back(ReplicaEvent::MarkerAppended { key, producer_id, commit, end_offset });
+                self.events
+                    .push_back(ReplicaEvent::MarkerAppended { key, producer_id, commit, end_offset });
             }
             self.flush_if_due(cx, key, appended.first_offset);
             self.update_high_watermark(cx, image, key);
@@ -139,7 +146,9 @@ impl ReplicaManager {
 
     /// The same for acks=1, which waits only for `flush.messages`.
     pub fn flush_result(&self, key: PartitionKey, end_offset: i64) -> Option<ErrorCode> {
-        self.awaited_partition(key).err().or_else(|| (!self.awaits_flush(key, end_offset)).then_some(ErrorCode::NONE))
+        self.awaited_partition(key)
+            .err()
+            .or_else(|| (!self.awaits_flush(key, end_offset)).then_some(ErrorCode::NONE))
     }
 
     /// Advances the log start offset and deletes the segments before it. An earlier offset changes nothing.
@@ -148,10 +157,13 @@ impl ReplicaManager {
         if offset < 0 || offset > partition.high_watermark() {
             return Err(ErrorCode::OFFSET_OUT_OF_RANGE);
         }
-        let moved = partition.log.increment_log_start_offset(cx.disk, offset).and_then(|moved| {
-            partition.delete_segments_before_start(cx)?;
-            Ok(moved)
-        });
+        let moved = partition
+            .log
+            .increment_log_start_offset(cx.disk, offset)
+            .and_then(|moved| {
+                partition.delete_segments_before_start(cx)?;
+                Ok(moved)
+            });
         let moved = moved.map_err(|error| {
             self.logs.dirs.failed(error);
             ErrorCode::KAFKA_STORAGE_ERROR
@@ -172,10 +184,13 @@ impl ReplicaManager {
 
 fn note_append(cx: &mut Context<'_>, partition: &Partition, appended: &Appended) {
     if appended.duplicate {
-        return cx.out.note(Note::DuplicateBatch { partition: partition.name(), base_offset: appended.first_offset });
+        return cx
+            .out
+            .note(Note::DuplicateBatch { partition: partition.name(), base_offset: appended.first_offset });
     }
     if let Some(base_offset) = appended.rolled {
-        cx.out.note(Note::SegmentRolled { partition: partition.name(), base_offset });
+        cx.out
+            .note(Note::SegmentRolled { partition: partition.name(), base_offset });
     }
     cx.out.note(Note::Appended {
         partition: partition.name(),

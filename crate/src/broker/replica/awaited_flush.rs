@@ -23,7 +23,10 @@ pub(super) struct AwaitedFlush {
 impl ReplicaManager {
     /// Applies `flush.messages` after an append at `first_offset`. Appends during a flush share the next one.
     pub(super) fn flush_if_due(&mut self, cx: &mut Context<'_>, key: PartitionKey, first_offset: i64) {
-        let is_due = self.partitions.get(&key).is_some_and(|partition| partition.log.is_flush_due());
+        let is_due = self
+            .partitions
+            .get(&key)
+            .is_some_and(|partition| partition.log.is_flush_due());
         if is_due && !self.awaited_flushes.contains_key(&key) {
             self.await_flush(cx, key, first_offset);
         }
@@ -32,7 +35,8 @@ impl ReplicaManager {
     /// Does nothing if the log has flushed itself.
     pub(super) fn await_flush(&mut self, cx: &mut Context<'_>, key: PartitionKey, from: i64) {
         if let Some(partition) = self.partitions.get(&key).filter(|_| cx.disk.has_slow_flush()) {
-            self.awaited_flushes.insert(key, AwaitedFlush { from, up_to: partition.log.log_end_offset() });
+            self.awaited_flushes
+                .insert(key, AwaitedFlush { from, up_to: partition.log.log_end_offset() });
             self.flush_files(cx, key, partition.log.unflushed_files(), FlushPurpose::Awaited);
         }
     }
@@ -54,7 +58,11 @@ impl ReplicaManager {
         cx: &mut Context<'_>,
         key: PartitionKey,
     ) -> Result<(), DiskError> {
-        if let Some(partition) = self.partitions.get(&key).filter(|_| self.awaited_flushes.contains_key(&key)) {
+        if let Some(partition) = self
+            .partitions
+            .get(&key)
+            .filter(|_| self.awaited_flushes.contains_key(&key))
+        {
             cx.disk.finish_deferred(partition.log.directory())?;
             self.flush_checkpoints(cx);
         }
@@ -63,7 +71,9 @@ impl ReplicaManager {
 
     /// Whether an append that ended at `end_offset` may not be acknowledged yet.
     pub fn awaits_flush(&self, key: PartitionKey, end_offset: i64) -> bool {
-        self.awaited_flushes.get(&key).is_some_and(|flush| flush.from < end_offset)
+        self.awaited_flushes
+            .get(&key)
+            .is_some_and(|flush| flush.from < end_offset)
     }
 
     pub(super) fn is_waiting_for_flush(&self, fetcher: &Fetcher) -> bool {

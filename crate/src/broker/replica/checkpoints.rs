@@ -47,9 +47,14 @@ impl ReplicaManager {
         if self.checkpoints.high_watermarks_due.is_some() && self.checkpoints.logs_due.is_some() {
             return;
         }
-        let high_watermarks =
-            now + self.config.get(broker_key!("replica.high.watermark.checkpoint.interval.ms" as Duration));
-        let logs = now + self.config.get(broker_key!("log.flush.offset.checkpoint.interval.ms" as Duration));
+        let high_watermarks = now
+            + self
+                .config
+                .get(broker_key!("replica.high.watermark.checkpoint.interval.ms" as Duration));
+        let logs = now
+            + self
+                .config
+                .get(broker_key!("log.flush.offset.checkpoint.interval.ms" as Duration));
         self.checkpoints.high_watermarks_due.get_or_insert(high_watermarks);
         self.checkpoints.logs_due.get_or_insert(logs);
     }
@@ -115,7 +120,9 @@ impl ReplicaManager {
 
     pub(super) fn flush_checkpoints(&mut self, cx: &mut Context<'_>) {
         for dir_index in 0..self.logs.dirs.all.len() {
-            self.logs.dirs.keep(dir_index, |log_dir| log_dir.flush_checkpoints(cx.disk));
+            self.logs
+                .dirs
+                .keep(dir_index, |log_dir| log_dir.flush_checkpoints(cx.disk));
         }
     }
 
@@ -123,7 +130,9 @@ impl ReplicaManager {
     fn checkpoint_high_watermarks(&mut self, cx: &mut Context<'_>) {
         for dir_index in 0..self.logs.dirs.all.len() {
             let offsets = self.checkpoint_of(dir_index, |partition| Some(partition.high_watermark()));
-            self.logs.dirs.keep(dir_index, |log_dir| log_dir.write_high_watermarks(cx.disk, offsets));
+            self.logs
+                .dirs
+                .keep(dir_index, |log_dir| log_dir.write_high_watermarks(cx.disk, offsets));
         }
     }
 
@@ -132,7 +141,9 @@ impl ReplicaManager {
         for dir_index in 0..self.logs.dirs.all.len() {
             let points = self.checkpoint_of(dir_index, |partition| Some(partition.log.recovery_point()));
             let starts = self.log_start_checkpoint(dir_index);
-            self.logs.dirs.keep(dir_index, |log_dir| log_dir.write_log_checkpoints(cx.disk, points, starts));
+            self.logs
+                .dirs
+                .keep(dir_index, |log_dir| log_dir.write_log_checkpoints(cx.disk, points, starts));
         }
         self.checkpoint_cleaner(cx);
     }
@@ -141,7 +152,9 @@ impl ReplicaManager {
     pub(super) fn checkpoint_cleaner(&mut self, cx: &mut Context<'_>) {
         for dir_index in 0..self.logs.dirs.all.len() {
             let offsets = self.checkpoint_of(dir_index, |partition| partition.log.first_dirty_offset());
-            self.logs.dirs.keep(dir_index, |log_dir| log_dir.write_first_dirty_offsets(cx.disk, offsets));
+            self.logs
+                .dirs
+                .keep(dir_index, |log_dir| log_dir.write_first_dirty_offsets(cx.disk, offsets));
         }
     }
 

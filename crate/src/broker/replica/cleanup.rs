@@ -39,7 +39,14 @@ impl Periodic {
     /// The first run at or after an instant.
     pub fn run_at(&self, not_before: Instant) -> Instant {
         let interval = self.interval.0.max(1);
-        self.first + Duration(not_before.since(self.first).0.div_ceil(interval).saturating_mul(interval))
+        self.first
+            + Duration(
+                not_before
+                    .since(self.first)
+                    .0
+                    .div_ceil(interval)
+                    .saturating_mul(interval),
+            )
     }
 
     /// Requests the first future run at or after a wall-clock time, which is not computed if the next run is requested.
@@ -96,8 +103,10 @@ impl CleanupTasks {
         self.cleaner.interval = configs.get(broker_key!("log.cleaner.backoff.ms" as Duration));
         self.is_cleaner_enabled = configs.get(broker_key!("log.cleaner.enable" as bool))
             && configs.get(broker_key!("log.cleaner.threads" as i32)) > 0;
-        self.offset_map_bytes =
-            configs.get(broker_key!("log.cleaner.dedupe.buffer.size" as i64)).try_into().unwrap_or(0);
+        self.offset_map_bytes = configs
+            .get(broker_key!("log.cleaner.dedupe.buffer.size" as i64))
+            .try_into()
+            .unwrap_or(0);
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
@@ -106,9 +115,14 @@ impl CleanupTasks {
 
     /// Called when a partition's log, high watermark or configuration has changed.
     pub fn schedule(&mut self, now: Now, partition: &Partition) {
-        self.retention.request(now, || partition.log.retention_due_ms(partition.high_watermark()));
+        self.retention
+            .request(now, || partition.log.retention_due_ms(partition.high_watermark()));
         if self.is_cleaner_enabled && self.cleaning.is_none() && !partition.is_uncleanable {
-            self.cleaner.request(now, || partition.log.cleaning_due_ms(partition.last_stable_offset(), now.wall_ms));
+            self.cleaner.request(now, || {
+                partition
+                    .log
+                    .cleaning_due_ms(partition.last_stable_offset(), now.wall_ms)
+            });
         }
     }
 }
@@ -191,7 +205,9 @@ impl ReplicaManager {
 
     fn reschedule_cleanup(&mut self, cx: &Context<'_>) {
         self.cleanup.reschedule_at = cx.now() + RESCHEDULE_INTERVAL;
-        self.partitions.values().for_each(|partition| self.cleanup.schedule(cx.out.at().now, partition));
+        self.partitions
+            .values()
+            .for_each(|partition| self.cleanup.schedule(cx.out.at().now, partition));
     }
 
     fn apply_retention(&mut self, cx: &mut Context<'_>) {
@@ -203,7 +219,8 @@ impl ReplicaManager {
                 let Ok(Some(deleted)) = deleted.map_err(|error| self.logs.dirs.failed(error)) else { break };
                 left -= deleted.base_offsets.len();
                 if let Some(base_offset) = deleted.rolled {
-                    cx.out.note(Note::SegmentRolled { partition: partition.name(), base_offset });
+                    cx.out
+                        .note(Note::SegmentRolled { partition: partition.name(), base_offset });
                 }
                 cx.out.note(Note::SegmentsDeleted {
                     partition: partition.name(),
@@ -211,7 +228,8 @@ impl ReplicaManager {
                     base_offsets: deleted.base_offsets,
                     bytes: deleted.bytes,
                 });
-                cx.out.note(Note::LogStart { partition: partition.name(), offset: partition.log.log_start_offset() });
+                cx.out
+                    .note(Note::LogStart { partition: partition.name(), offset: partition.log.log_start_offset() });
                 self.logs.delete_files_later(cx.now(), &mut partition.log);
                 self.purgatory.touch(*key);
             }
@@ -223,7 +241,10 @@ impl ReplicaManager {
 
     fn clean_dirtiest_log(&mut self, cx: &mut Context<'_>) {
         let now_ms = cx.wall_ms();
-        let candidates = self.partitions.iter_mut().filter(|(_, partition)| !partition.is_uncleanable);
+        let candidates = self
+            .partitions
+            .iter_mut()
+            .filter(|(_, partition)| !partition.is_uncleanable);
         let dirtiest = candidates
             .filter_map(|(key, partition)| {
                 Some((partition.log.dirty_range(partition.last_stable_offset(), now_ms)?, *key, partition))
@@ -233,9 +254,12 @@ impl ReplicaManager {
         if let Some((range, _, partition)) = dirtiest {
             let DirtyRange { first_dirty_offset, end_offset, dirty_bytes, total_bytes } = range;
             let is_first_pass = partition.log.first_dirty_offset().is_none();
-            partition.log.start_cleaning(range, self.cleanup.offset_map_bytes, now_ms);
+            partition
+                .log
+                .start_cleaning(range, self.cleanup.offset_map_bytes, now_ms);
             let partition = partition.name();
-            cx.out.note(Note::CleaningStarted { partition, first_dirty_offset, end_offset, dirty_bytes, total_bytes });
+            cx.out
+                .note(Note::CleaningStarted { partition, first_dirty_offset, end_offset, dirty_bytes, total_bytes });
             cx.out.emit(EffectKind::Slice(SliceToken::CLEAN_LOG));
             // The entry tells recovery that gaps in this log are not damage, even if `cleanup.policy` changes.
             if is_first_pass {
@@ -276,7 +300,8 @@ impl ReplicaManager {
             Ok(CleaningStep::Idle) => {}
             Err(error) => {
                 partition.is_uncleanable = true;
-                cx.out.note(Note::CleaningFailed { partition: partition.name(), error: error.to_string() });
+                cx.out
+                    .note(Note::CleaningFailed { partition: partition.name(), error: error.to_string() });
                 if let LogError::Disk(error) = error {
                     self.logs.dirs.failed(error);
                 }
@@ -295,7 +320,8 @@ impl Partition {
         base_offsets.truncate(self.log.delete_segments_before_start(cx.disk)? as usize);
         if !base_offsets.is_empty() {
             let (reason, bytes) = (DeletionReason::LogStartOffset, size - self.log.size_in_bytes());
-            cx.out.note(Note::SegmentsDeleted { partition: self.name(), reason, base_offsets, bytes });
+            cx.out
+                .note(Note::SegmentsDeleted { partition: self.name(), reason, base_offsets, bytes });
         }
         Ok(())
     }

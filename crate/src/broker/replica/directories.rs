@@ -27,8 +27,10 @@ impl ReplicaManager {
     /// The replicas whose directory differs from the metadata, grouped by their actual directory. Includes replicas
     /// whose directory failed before it was reported; otherwise the controller would not elect another leader for them.
     fn unreported_assignments(&self, image: &MetadataImage) -> Vec<Directory> {
-        let hosted =
-            self.partitions.iter().map(|(key, partition)| (*key, self.logs.dirs.of(partition.log.directory())));
+        let hosted = self
+            .partitions
+            .iter()
+            .map(|(key, partition)| (*key, self.logs.dirs.of(partition.log.directory())));
         let log_dirs = self.logs.dirs.all.iter();
         let lost = log_dirs.flat_map(|log_dir| log_dir.lost.iter().map(move |key| (*key, Some(log_dir))));
         let mut directories: Vec<Directory> = Vec::new();
@@ -38,10 +40,13 @@ impl ReplicaManager {
             if registration.is_none_or(|known| known.directory(self.config.node_id) == Some(id)) {
                 continue;
             }
-            let at = directories.iter().position(|directory| directory.id == id).unwrap_or_else(|| {
-                directories.push(Directory { id, ..Default::default() });
-                directories.len() - 1
-            });
+            let at = directories
+                .iter()
+                .position(|directory| directory.id == id)
+                .unwrap_or_else(|| {
+                    directories.push(Directory { id, ..Default::default() });
+                    directories.len() - 1
+                });
             let topics = &mut directories[at].topics;
             let partition = AssignedPartition { partition_index, ..Default::default() };
             match topics.last_mut() {
@@ -55,8 +60,14 @@ impl ReplicaManager {
     /// Whether a change to a partition calls for [`Self::send_assignments`], which looks at all of them.
     pub fn needs_assignment(&self, image: &MetadataImage, key: PartitionKey) -> bool {
         let Some(partition) = self.partitions.get(&key) else { return self.logs.dirs.has_lost(key) };
-        let actual = self.logs.dirs.of(partition.log.directory()).and_then(|log_dir| log_dir.id);
-        let assigned = image.partition(key.0, key.1).and_then(|known| known.directory(self.config.node_id));
+        let actual = self
+            .logs
+            .dirs
+            .of(partition.log.directory())
+            .and_then(|log_dir| log_dir.id);
+        let assigned = image
+            .partition(key.0, key.1)
+            .and_then(|known| known.directory(self.config.node_id));
         self.assignments.retry.is_some() || actual != assigned
     }
 
@@ -77,7 +88,8 @@ impl ReplicaManager {
             ..Default::default()
         };
         let cause = cx.event();
-        self.controller_requests.push_back((ReplicaRequest::AssignReplicasToDirs(body), cause));
+        self.controller_requests
+            .push_back((ReplicaRequest::AssignReplicasToDirs(body), cause));
     }
 
     /// Schedules another check if the request failed, or if the metadata does not show all assignments yet.

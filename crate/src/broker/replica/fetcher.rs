@@ -81,7 +81,8 @@ impl Fetcher {
 
     pub fn add(&mut self, key: PartitionKey, leader_epoch: i32) {
         self.remove(key);
-        self.partitions.insert(key, PartitionFetchState { leader_epoch, delayed_until: None, in_session: None });
+        self.partitions
+            .insert(key, PartitionFetchState { leader_epoch, delayed_until: None, in_session: None });
         self.changed.insert(key);
         self.idle_until = None;
     }
@@ -101,14 +102,22 @@ impl Fetcher {
     /// The leader epoch with which a partition was fetched. `None` if the response is stale: the partition was since
     /// removed, added again or delayed, or its log end offset changed.
     pub fn requested_epoch(&self, key: PartitionKey, log_end_offset: i64) -> Option<i32> {
-        let followed = self.partitions.get(&key).filter(|followed| followed.delayed_until.is_none())?;
-        let in_session = followed.in_session.as_ref().filter(|in_session| in_session.fetch_offset == log_end_offset)?;
+        let followed = self
+            .partitions
+            .get(&key)
+            .filter(|followed| followed.delayed_until.is_none())?;
+        let in_session = followed
+            .in_session
+            .as_ref()
+            .filter(|in_session| in_session.fetch_offset == log_end_offset)?;
         Some(in_session.current_leader_epoch)
     }
 
     /// Whether the partition is still fetched in `leader_epoch`. If not, a ListOffsets response is stale.
     pub fn is_followed_in(&self, key: PartitionKey, leader_epoch: i32) -> bool {
-        self.partitions.get(&key).is_some_and(|followed| followed.leader_epoch == leader_epoch)
+        self.partitions
+            .get(&key)
+            .is_some_and(|followed| followed.leader_epoch == leader_epoch)
     }
 
     pub fn schedule(&mut self, key: PartitionKey, next: Next, now: Instant, backoff: Duration) {
@@ -169,7 +178,9 @@ impl Fetcher {
         let is_full = self.session_epoch == INITIAL_EPOCH;
         if is_full {
             self.forgotten.clear();
-            self.partitions.values_mut().for_each(|followed| followed.in_session = None);
+            self.partitions
+                .values_mut()
+                .for_each(|followed| followed.in_session = None);
             self.changed = self.partitions.keys().copied().collect();
         }
         let mut body =
@@ -190,7 +201,8 @@ impl Fetcher {
                 match body.topics.last_mut() {
                     Some(last) if last.topic_id == key.0 => last.partitions.push(wanted),
                     _ => {
-                        body.topics.push(FetchTopic { topic_id: key.0, partitions: vec![wanted], ..Default::default() })
+                        body.topics
+                            .push(FetchTopic { topic_id: key.0, partitions: vec![wanted], ..Default::default() })
                     }
                 }
             }
@@ -220,7 +232,9 @@ impl Fetcher {
     }
 
     pub fn take_in_flight(&mut self, number: u64) -> Option<LeaderRequest> {
-        self.in_flight.take_if(|(request, _)| *request == number).map(|(_, request)| request)
+        self.in_flight
+            .take_if(|(request, _)| *request == number)
+            .map(|(_, request)| request)
     }
 
     /// Updates the session id and epoch from a response. Returns false if the response has a top-level error.

@@ -31,7 +31,8 @@ impl ReplicaManager {
         let by_epoch = self.config.rules.holds(Rule::TruncationByLeaderEpoch);
         let Some(partition) = self.partitions.get(&key) else { return Ok(()) };
         let (leader, leader_epoch) = (partition.registration.leader, partition.leader_epoch());
-        cx.out.note(Note::BecameFollower { partition: partition.name(), leader, leader_epoch });
+        cx.out
+            .note(Note::BecameFollower { partition: partition.name(), leader, leader_epoch });
         if leader == NO_LEADER {
             return Ok(());
         }
@@ -52,7 +53,10 @@ impl ReplicaManager {
     /// Sends the next request to each leader that has none in flight. Returns whether any work was done.
     pub fn run_fetchers(&mut self, cx: &mut Context<'_>, metadata: &MetadataCache, peers: &mut Peers) -> bool {
         let now = cx.now();
-        let fetchers = self.fetchers.iter().filter(|(_, fetcher)| !self.is_waiting_for_flush(fetcher));
+        let fetchers = self
+            .fetchers
+            .iter()
+            .filter(|(_, fetcher)| !self.is_waiting_for_flush(fetcher));
         let due = fetchers.filter(|(_, fetcher)| fetcher.is_empty() || fetcher.can_send(now));
         let due: Vec<i32> = due.map(|(leader, _)| *leader).collect();
         let mut sent = false;
@@ -108,7 +112,10 @@ impl ReplicaManager {
 
     fn fetch_position(&self, key: PartitionKey, leader_epoch: i32) -> Option<FetchPartition> {
         let log = &self.partitions.get(&key)?.log;
-        let latest = log.leader_epochs().latest().filter(|_| self.config.rules.holds(Rule::TruncationByLeaderEpoch));
+        let latest = log
+            .leader_epochs()
+            .latest()
+            .filter(|_| self.config.rules.holds(Rule::TruncationByLeaderEpoch));
         Some(FetchPartition {
             partition: key.1,
             current_leader_epoch: leader_epoch,
@@ -130,7 +137,11 @@ impl ReplicaManager {
             timestamp,
             ..Default::default()
         };
-        let name = self.partitions.get(&key).map(|partition| partition.topic.clone()).unwrap_or_default();
+        let name = self
+            .partitions
+            .get(&key)
+            .map(|partition| partition.topic.clone())
+            .unwrap_or_default();
         ListOffsetsRequest {
             replica_id: self.config.node_id,
             topics: vec![ListOffsetsTopic { name, partitions: vec![partition], ..Default::default() }],
@@ -172,7 +183,10 @@ impl ReplicaManager {
         for topic in &response.responses {
             for data in &topic.partitions {
                 let key = (topic.topic_id, data.partition_index);
-                let end = self.partitions.get(&key).map(|partition| partition.log.log_end_offset());
+                let end = self
+                    .partitions
+                    .get(&key)
+                    .map(|partition| partition.log.log_end_offset());
                 if let Some(leader_epoch) = end.and_then(|end| fetcher.requested_epoch(key, end)) {
                     let next = self.process_partition_data(cx, key, leader_epoch, data);
                     fetcher.schedule(key, next, cx.now(), backoff);
@@ -201,8 +215,13 @@ impl ReplicaManager {
         // log may hold records that the leader does not have.
         let result = if diverging.epoch >= 0 && diverging.end_offset >= 0 {
             let leader_end = EpochEnd { epoch: diverging.epoch, end_offset: diverging.end_offset };
-            let common = self.partitions.get(&key).map(|partition| common_end(&partition.log, leader_end));
-            common.map_or(Ok(()), |offset| self.truncate(cx, key, offset)).map_err(ReplicationError::Log)
+            let common = self
+                .partitions
+                .get(&key)
+                .map(|partition| common_end(&partition.log, leader_end));
+            common
+                .map_or(Ok(()), |offset| self.truncate(cx, key, offset))
+                .map_err(ReplicationError::Log)
         } else {
             self.append_as_follower(cx, key, leader_epoch, data)
         };
@@ -234,10 +253,13 @@ impl ReplicaManager {
         let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
         let (first_offset, mut rolled) = (partition.log.log_end_offset(), None);
         if let Some(records) = data.records.as_ref().filter(|records| records.size_in_bytes() > 0) {
-            let result = partition.log.append_as_follower(cx.disk, &records.to_bytes()?, leader_epoch, now_ms)?;
+            let result = partition
+                .log
+                .append_as_follower(cx.disk, &records.to_bytes()?, leader_epoch, now_ms)?;
             rolled = result.rolled;
             if let Some(base_offset) = rolled {
-                cx.out.note(Note::SegmentRolled { partition: partition.name(), base_offset });
+                cx.out
+                    .note(Note::SegmentRolled { partition: partition.name(), base_offset });
             }
             for batch in &result.batches {
                 partition.end_verification(batch);
@@ -251,13 +273,18 @@ impl ReplicaManager {
             }
         }
         if partition.follow_high_watermark(data.high_watermark) {
-            cx.out.note(Note::HighWatermark { partition: partition.name(), offset: partition.high_watermark() });
+            cx.out
+                .note(Note::HighWatermark { partition: partition.name(), offset: partition.high_watermark() });
             // Consumers may have delayed fetches on a follower too (KIP-392).
             self.purgatory.touch(key);
         }
-        if partition.log.increment_log_start_offset(cx.disk, data.log_start_offset)? {
+        if partition
+            .log
+            .increment_log_start_offset(cx.disk, data.log_start_offset)?
+        {
             partition.delete_segments_before_start(cx)?;
-            cx.out.note(Note::LogStart { partition: partition.name(), offset: data.log_start_offset });
+            cx.out
+                .note(Note::LogStart { partition: partition.name(), offset: data.log_start_offset });
         }
         if let Some(base_offset) = rolled {
             self.flush_up_to(cx, key, base_offset);
@@ -272,7 +299,8 @@ impl ReplicaManager {
         let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
         let from = partition.log.log_end_offset();
         if partition.truncate_to(cx.disk, offset, now_ms)? {
-            cx.out.note(Note::Truncated { partition: partition.name(), from, log_end: offset });
+            cx.out
+                .note(Note::Truncated { partition: partition.name(), from, log_end: offset });
             self.checkpoint_after_truncation(cx, key);
             self.await_flush(cx, key, offset);
         }

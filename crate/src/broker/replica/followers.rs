@@ -65,7 +65,8 @@ impl ReplicaManager {
             (fetch.fetch_offset != before.log_end_offset, fetch.log_start_offset > before.log_start_offset);
         if moved {
             let log_end = fetch.fetch_offset;
-            cx.out.note(Note::FollowerFetched { partition: partition.name(), replica: id, log_end });
+            cx.out
+                .note(Note::FollowerFetched { partition: partition.name(), replica: id, log_end });
         }
         self.maybe_expand_isr(cx, image, key, id);
         if moved {

@@ -62,7 +62,8 @@ impl IsrChanges {
     fn schedule_lag_check(&mut self, now: Instant, lag_max: Duration) {
         let interval = (lag_max.0 / 2).max(1000);
         let passed = now.since(self.started).0 / interval;
-        self.next_check.get_or_insert(self.started + Duration((passed + 1) * interval));
+        self.next_check
+            .get_or_insert(self.started + Duration((passed + 1) * interval));
     }
 }
 
@@ -106,7 +107,10 @@ fn sorted(ids: impl Iterator<Item = i32>) -> Vec<i32> {
 impl ReplicaManager {
     pub fn maybe_expand_isr(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey, follower: i32) {
         let cluster = self.cluster(image, cx.now());
-        let expanded = self.partitions.get(&key).and_then(|partition| partition.expanded_isr(follower, &cluster));
+        let expanded = self
+            .partitions
+            .get(&key)
+            .and_then(|partition| partition.expanded_isr(follower, &cluster));
         if let Some(isr) = expanded {
             self.propose_isr_change(cx, key, isr, Some(follower));
         }
@@ -124,9 +128,13 @@ impl ReplicaManager {
         if self.isr_changes.next_check.is_some_and(|due| due <= now) {
             self.isr_changes.next_check = None;
             let cluster = self.cluster(image, now);
-            let followed = self.partitions.iter().filter(|(_, partition)| !partition.followers.is_empty());
-            let followed: Vec<(PartitionKey, Option<Vec<i32>>)> =
-                followed.map(|(key, partition)| (*key, partition.shrunk_isr(&cluster))).collect();
+            let followed = self
+                .partitions
+                .iter()
+                .filter(|(_, partition)| !partition.followers.is_empty());
+            let followed: Vec<(PartitionKey, Option<Vec<i32>>)> = followed
+                .map(|(key, partition)| (*key, partition.shrunk_isr(&cluster)))
+                .collect();
             if !followed.is_empty() {
                 self.watch_followers(now);
             }
@@ -164,7 +172,8 @@ impl ReplicaManager {
             None => self.broker_epoch,
         };
         let members =
-            isr.iter().map(|id| BrokerState { broker_id: *id, broker_epoch: epoch_of(*id), ..Default::default() });
+            isr.iter()
+                .map(|id| BrokerState { broker_id: *id, broker_epoch: epoch_of(*id), ..Default::default() });
         let data = AlterPartitionData {
             partition_index: key.1,
             leader_epoch: partition.leader_epoch(),
@@ -173,8 +182,11 @@ impl ReplicaManager {
             ..Default::default()
         };
         partition.isr_change = Some(IsrChange { number, joining });
-        changes.proposed.insert(key, Proposal { number, data, cause: cx.event(), sent: false });
-        cx.out.note(Note::IsrChangeAsked { partition: partition.name(), in_sync_replicas: isr });
+        changes
+            .proposed
+            .insert(key, Proposal { number, data, cause: cx.event(), sent: false });
+        cx.out
+            .note(Note::IsrChangeAsked { partition: partition.name(), in_sync_replicas: isr });
         self.send_isr_changes(cx);
     }
 
@@ -205,7 +217,8 @@ impl ReplicaManager {
             topics,
             ..Default::default()
         };
-        self.controller_requests.push_back((ReplicaRequest::AlterPartition(body), cause));
+        self.controller_requests
+            .push_back((ReplicaRequest::AlterPartition(body), cause));
     }
 
     /// `response` is `None` if it could not be decoded.
@@ -245,7 +258,11 @@ impl ReplicaManager {
         result: &AlteredPartition,
     ) {
         let Some(partition) = self.partitions.get_mut(&key) else { return };
-        if partition.isr_change.as_ref().is_none_or(|change| change.number != proposed.number) {
+        if partition
+            .isr_change
+            .as_ref()
+            .is_none_or(|change| change.number != proposed.number)
+        {
             // A metadata update has superseded this proposal.
             return;
         }

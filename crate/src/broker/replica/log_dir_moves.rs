@@ -24,7 +24,10 @@ impl ReplicaManager {
     pub fn move_log(&mut self, cx: &mut Context<'_>, key: PartitionKey, dir_index: usize) -> ErrorCode {
         let Some(partition) = self.partitions.get(&key) else { return self.missing_log_error(key) };
         let current = self.logs.dirs.index_of(partition.log.directory());
-        let future = self.future_logs.get(&key).map(|log| self.logs.dirs.index_of(log.directory()));
+        let future = self
+            .future_logs
+            .get(&key)
+            .map(|log| self.logs.dirs.index_of(log.directory()));
         if future.is_some_and(|future| future != Some(dir_index))
             && let Some(cancelled) = self.future_logs.remove(&key)
         {
@@ -36,7 +39,12 @@ impl ReplicaManager {
             return ErrorCode::NONE;
         }
         // If an offline directory came back, the partition could end up with two logs.
-        let Some(log_dir) = self.logs.dirs.all.get(dir_index).filter(|_| self.logs.dirs.offline().next().is_none())
+        let Some(log_dir) = self
+            .logs
+            .dirs
+            .all
+            .get(dir_index)
+            .filter(|_| self.logs.dirs.offline().next().is_none())
         else {
             return ErrorCode::KAFKA_STORAGE_ERROR;
         };

@@ -100,7 +100,9 @@ struct Settings {
 
 impl Settings {
     fn new(config: &ServerConfig) -> Settings {
-        let selector = config.get(broker_key!("replica.selector.class" as Option<String>)).unwrap_or_default();
+        let selector = config
+            .get(broker_key!("replica.selector.class" as Option<String>))
+            .unwrap_or_default();
         Settings {
             lag_max: config.get(broker_key!("replica.lag.time.max.ms" as Duration)),
             fetch_wait_max_ms: config.get(broker_key!("replica.fetch.wait.max.ms" as i32)),
@@ -166,12 +168,17 @@ impl ReplicaManager {
 
     /// This broker's replica of a partition, leader or follower.
     pub fn partition(&self, key: PartitionKey) -> Result<&Partition, ErrorCode> {
-        self.partitions.get(&key).map(Box::as_ref).ok_or_else(|| self.missing_log_error(key))
+        self.partitions
+            .get(&key)
+            .map(Box::as_ref)
+            .ok_or_else(|| self.missing_log_error(key))
     }
 
     /// A partition that this broker leads.
     pub fn led_partition(&self, key: PartitionKey) -> Result<&Partition, ErrorCode> {
-        Some(self.partition(key)?).filter(|partition| partition.is_leader()).ok_or(ErrorCode::NOT_LEADER_OR_FOLLOWER)
+        Some(self.partition(key)?)
+            .filter(|partition| partition.is_leader())
+            .ok_or(ErrorCode::NOT_LEADER_OR_FOLLOWER)
     }
 
     /// Like [`Self::led_partition`], for a delayed operation: a partition that has disappeared was deleted.
@@ -191,7 +198,9 @@ impl ReplicaManager {
     }
 
     pub fn partitions_of(&self, topic_id: Uuid) -> impl Iterator<Item = PartitionKey> {
-        self.partitions.range((topic_id, i32::MIN)..=(topic_id, i32::MAX)).map(|(key, _)| *key)
+        self.partitions
+            .range((topic_id, i32::MIN)..=(topic_id, i32::MAX))
+            .map(|(key, _)| *key)
     }
 
     pub fn next_event(&mut self) -> Option<ReplicaEvent> {
@@ -204,7 +213,10 @@ impl ReplicaManager {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        let fetchers = self.fetchers.values().filter(|fetcher| !self.is_waiting_for_flush(fetcher));
+        let fetchers = self
+            .fetchers
+            .values()
+            .filter(|fetcher| !self.is_waiting_for_flush(fetcher));
         earliest(&[
             self.purgatory.next_timeout(),
             self.isr_changes.next_timeout(),
@@ -238,7 +250,8 @@ impl ReplicaManager {
             && partition.raise_high_watermark(&cluster, limit)
         {
             let offset = partition.high_watermark();
-            cx.out.note(Note::HighWatermark { partition: partition.name(), offset });
+            cx.out
+                .note(Note::HighWatermark { partition: partition.name(), offset });
             self.cleanup.schedule(cx.out.at().now, partition);
             self.purgatory.touch(key);
             self.events.push_back(ReplicaEvent::HighWatermark { key, offset });

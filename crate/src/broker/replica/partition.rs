@@ -106,8 +106,11 @@ impl Partition {
 
     /// The first offset that a read_committed consumer may not see.
     pub fn last_stable_offset(&self) -> i64 {
-        let unstable =
-            self.log.producers().first_unstable_offset().filter(|_| self.rules.holds(Rule::LastStableOffset));
+        let unstable = self
+            .log
+            .producers()
+            .first_unstable_offset()
+            .filter(|_| self.rules.holds(Rule::LastStableOffset));
         unstable.map_or(self.high_watermark, |offset| offset.max(self.log.log_start_offset()).min(self.high_watermark))
     }
 
@@ -124,8 +127,10 @@ impl Partition {
         }
         // If another broker led in between, followers may have truncated their logs, so their state is reset. Kafka
         // keeps it.
-        let stayed_leader =
-            self.is_leader() && self.role_epoch.is_some_and(|epoch| registration.leader_epoch <= epoch + 1);
+        let stayed_leader = self.is_leader()
+            && self
+                .role_epoch
+                .is_some_and(|epoch| registration.leader_epoch <= epoch + 1);
         let new_epoch = self.role_epoch.is_none_or(|epoch| registration.leader_epoch > epoch);
         self.role_epoch = Some(registration.leader_epoch);
         // The record may only repeat an AlterPartition response, after which the leader may have proposed another
@@ -142,7 +147,9 @@ impl Partition {
         let PartitionRegistration { replicas, isr, .. } = &self.registration;
         self.followers.retain(|id, _| replicas.contains(id));
         for id in replicas.iter().filter(|id| **id != self.node_id) {
-            self.followers.entry(*id).or_insert_with(|| Follower::new(false, cluster.now));
+            self.followers
+                .entry(*id)
+                .or_insert_with(|| Follower::new(false, cluster.now));
         }
         if new_epoch {
             let end = self.log.log_end_offset();
@@ -223,7 +230,10 @@ impl Partition {
     pub fn low_watermark(&self, cluster: &Cluster<'_>) -> i64 {
         let is_alive = |id: &i32| cluster.image.brokers.get(id).is_some_and(|broker| !broker.fenced);
         let live = self.followers.iter().filter(|(id, _)| is_alive(id));
-        live.map(|(_, follower)| follower.log_start_offset).chain([self.log.log_start_offset()]).min().unwrap_or(0)
+        live.map(|(_, follower)| follower.log_start_offset)
+            .chain([self.log.log_start_offset()])
+            .min()
+            .unwrap_or(0)
     }
 
     /// Truncates the log to `offset`. If `offset` is above the log end offset, empties the log and restarts it there.

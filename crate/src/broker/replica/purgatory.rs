@@ -56,7 +56,10 @@ impl<T> Purgatory<T> {
 
     /// The operations that watch a partition, oldest first.
     pub fn watchers(&self, key: PartitionKey) -> Vec<DelayedId> {
-        self.watchers.range((key, DelayedId(0))..=(key, DelayedId(u64::MAX))).map(|(_, id)| *id).collect()
+        self.watchers
+            .range((key, DelayedId(0))..=(key, DelayedId(u64::MAX)))
+            .map(|(_, id)| *id)
+            .collect()
     }
 
     /// Takes an operation out to check it. Call [`Self::put_back`] or [`Self::remove`] afterwards.

@@ -54,7 +54,9 @@ impl ReplicaManager {
     pub fn read(&mut self, disk: &dyn Disk, key: PartitionKey, params: ReadParams) -> Result<Read, ErrorCode> {
         let partition = self.partition(key)?;
         let limit = partition.read_limit(params.isolation);
-        let read = partition.log.read(disk, params.offset, params.max_bytes, limit, params.min_one_batch);
+        let read = partition
+            .log
+            .read(disk, params.offset, params.max_bytes, limit, params.min_one_batch);
         read.map_err(|error| self.read_failed(error))
     }
 

@@ -54,7 +54,9 @@ impl Frame {
 fn recorded() -> Vec<Frame> {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/replication/truncation.jsonl.gz");
     let mut text = String::new();
-    flate2::read::GzDecoder::new(std::fs::File::open(path).expect(path)).read_to_string(&mut text).expect("text");
+    flate2::read::GzDecoder::new(std::fs::File::open(path).expect(path))
+        .read_to_string(&mut text)
+        .expect("text");
     let frame = |line: &str| {
         let line: serde_json::Value = serde_json::from_str(line).expect("JSON");
         let hex = line["hex"].as_str().expect("hex");
@@ -74,14 +76,28 @@ fn frames_of(follower: i32) -> Vec<Frame> {
     let frames = recorded();
     let client_id = format!("broker-{follower}-fetcher-0");
     let is_ours = |frame: &&Frame| {
-        frame.is_request && frame.bytes.windows(client_id.len()).any(|bytes| bytes == client_id.as_bytes())
+        frame.is_request
+            && frame
+                .bytes
+                .windows(client_id.len())
+                .any(|bytes| bytes == client_id.as_bytes())
     };
-    let conns: Vec<String> = frames.iter().filter(is_ours).map(|frame| frame.conn.clone()).collect();
-    frames.into_iter().filter(|frame| conns.contains(&frame.conn)).collect()
+    let conns: Vec<String> = frames
+        .iter()
+        .filter(is_ours)
+        .map(|frame| frame.conn.clone())
+        .collect();
+    frames
+        .into_iter()
+        .filter(|frame| conns.contains(&frame.conn))
+        .collect()
 }
 
 fn topic_id() -> Uuid {
-    let response = frames_of(1).into_iter().find(|frame| !frame.is_request).expect("an answer");
+    let response = frames_of(1)
+        .into_iter()
+        .find(|frame| !frame.is_request)
+        .expect("an answer");
     let (_, response) = decode_response::<FetchResponse>(&response.bytes, 18).expect("readable");
     response.responses[0].topic_id
 }
@@ -108,7 +124,9 @@ impl Node {
         let directory_id = Uuid([1; 16]);
         let identity = Identity { cluster_id: String::new(), directory_id, previous_broker_epoch: -1 };
         let mut log_dirs = LogDirs::default();
-        log_dirs.all.push(LogDir { id: Some(directory_id), ..Default::default() });
+        log_dirs
+            .all
+            .push(LogDir { id: Some(directory_id), ..Default::default() });
         let connections = Connections::new(i32::MAX, Duration::from_ms(600_000));
         let mut broker = Broker::new(Arc::new(config), Rng::new(1), identity, log_dirs, connections, Instant::ZERO);
         broker.lifecycle.is_publishing = true;
@@ -269,7 +287,10 @@ fn follow(node: &mut Node, follower: i32, mut before: impl FnMut(&mut Node, &Fra
                 node.respond(conn, &idle.expect("valid").expect("a frame"));
             }
             node.tick(frame.at);
-            let (conn, ours) = node.sent.pop_front().unwrap_or_else(|| panic!("nothing was asked at {:?}", frame.at));
+            let (conn, ours) = node
+                .sent
+                .pop_front()
+                .unwrap_or_else(|| panic!("nothing was asked at {:?}", frame.at));
             let (ours_without, theirs) = (without_correlation(&ours, 4), without_correlation(&frame.bytes, 4));
             assert_eq!(hex(&ours_without), hex(&theirs), "at {:?} on {}", frame.at, frame.conn);
             pending = Some((conn, std::array::from_fn(|i| ours[4 + i])));
@@ -317,8 +338,12 @@ fn a_restarted_leader_truncates_to_the_diverging_epoch() {
     let truncated = |note: &&Note| matches!(note, Note::Truncated { from: 16, log_end: 13, .. });
     assert_eq!(node.notes.iter().filter(truncated).count(), 1);
     let log = &node.broker.replicas.partitions[&node.key()].log;
-    let epochs: Vec<(i32, i64)> =
-        log.leader_epochs().entries().iter().map(|entry| (entry.epoch, entry.start_offset)).collect();
+    let epochs: Vec<(i32, i64)> = log
+        .leader_epochs()
+        .entries()
+        .iter()
+        .map(|entry| (entry.epoch, entry.start_offset))
+        .collect();
     assert_eq!((log.log_end_offset(), epochs), (16, vec![(0, 0), (1, 13)]));
 }
 
@@ -342,7 +367,9 @@ fn lead(node: &mut Node, name: &str, mut before: impl FnMut(&mut Node, &Frame)) 
         let known = conns.len() as u64;
         let conn = *conns.entry(frame.conn.clone()).or_insert_with(|| {
             node.run_event(|broker, _, cx| {
-                broker.connections.open(ConnId(known), ListenerId(0), String::new(), cx.event(), cx.now())
+                broker
+                    .connections
+                    .open(ConnId(known), ListenerId(0), String::new(), cx.event(), cx.now())
             });
             ConnId(known)
         });
@@ -364,9 +391,16 @@ fn lead(node: &mut Node, name: &str, mut before: impl FnMut(&mut Node, &Frame)) 
             });
         } else {
             let at = node.sent.iter().position(|(to, _)| *to == conn);
-            let (_, ours) = at.and_then(|at| node.sent.remove(at)).unwrap_or_else(|| panic!("no answer {frame:?}"));
+            let (_, ours) = at
+                .and_then(|at| node.sent.remove(at))
+                .unwrap_or_else(|| panic!("no answer {frame:?}"));
             assert_eq!(without_session(&ours), without_session(&frame.bytes), "at {:?}", frame.at);
-            let session = |bytes: &Bytes| decode_response::<FetchResponse>(bytes, 18).expect("readable").1.session_id;
+            let session = |bytes: &Bytes| {
+                decode_response::<FetchResponse>(bytes, 18)
+                    .expect("readable")
+                    .1
+                    .session_id
+            };
             sessions.entry(session(&frame.bytes)).or_insert((session(&ours), 0));
             compared += 1;
         }
@@ -376,8 +410,18 @@ fn lead(node: &mut Node, name: &str, mut before: impl FnMut(&mut Node, &Frame)) 
 
 /// The records in a Fetch response, if any.
 fn records_in(frame: &Frame) -> Option<Bytes> {
-    let (_, response) = decode_response::<FetchResponse>(&frame.bytes, 18).ok().filter(|_| !frame.is_request)?;
-    let records = response.responses.first()?.partitions.first()?.records.as_ref()?.to_bytes().ok()?;
+    let (_, response) = decode_response::<FetchResponse>(&frame.bytes, 18)
+        .ok()
+        .filter(|_| !frame.is_request)?;
+    let records = response
+        .responses
+        .first()?
+        .partitions
+        .first()?
+        .records
+        .as_ref()?
+        .to_bytes()
+        .ok()?;
     Some(records).filter(|records| !records.is_empty())
 }
 
@@ -406,7 +450,12 @@ fn a_new_leaders_responses_and_isr_change_match_kafkas() {
     node.append(0, 10, 0);
     node.append(10, 3, 0);
     let key = node.key();
-    node.broker.replicas.partitions.get_mut(&key).expect("held").follow_high_watermark(10);
+    node.broker
+        .replicas
+        .partitions
+        .get_mut(&key)
+        .expect("held")
+        .follow_high_watermark(10);
     let (mut leads, mut is_back) = (false, false);
     let compared = lead(&mut node, "b2", |node, frame| {
         if !leads && frame.at > Instant(LEADS_US) {
@@ -420,9 +469,14 @@ fn a_new_leaders_responses_and_isr_change_match_kafkas() {
         produce(node, frame);
     });
     assert!(compared > 15, "{compared}");
-    let expected = recorded().into_iter().find(|frame| frame.conn.starts_with('c')).expect("AlterPartition");
+    let expected = recorded()
+        .into_iter()
+        .find(|frame| frame.conn.starts_with('c'))
+        .expect("AlterPartition");
     // Skip AssignReplicasToDirs, which Kafka's broker had sent before the recording.
     let mut requests = std::iter::from_fn(|| node.broker.controller_channel().next_request(node.now));
-    let ours = requests.find(|request| request.frame[..2] == expected.bytes[..2]).expect("AlterPartition");
+    let ours = requests
+        .find(|request| request.frame[..2] == expected.bytes[..2])
+        .expect("AlterPartition");
     assert_eq!(hex(&without_correlation(&ours.frame, 4)), hex(&without_correlation(&expected.bytes, 4)));
 }

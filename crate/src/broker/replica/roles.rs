@@ -61,7 +61,8 @@ impl ReplicaManager {
                         in_sync_replicas: partition.registration.isr.clone(),
                     });
                     let (partition, leader_epoch) = (partition.name(), partition.leader_epoch());
-                    self.events.push_back(ReplicaEvent::Elected { key, partition, leader_epoch });
+                    self.events
+                        .push_back(ReplicaEvent::Elected { key, partition, leader_epoch });
                 }
 
                 let is_followed = !partition.followers.is_empty();
@@ -140,7 +141,11 @@ impl ReplicaManager {
 
     /// Deletes a replica that is no longer assigned to this broker.
     pub fn remove_partition(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey) {
-        self.logs.dirs.all.iter_mut().for_each(|log_dir| _ = log_dir.lost.remove(&key));
+        self.logs
+            .dirs
+            .all
+            .iter_mut()
+            .for_each(|log_dir| _ = log_dir.lost.remove(&key));
         if let Some(partition) = self.partitions.get(&key) {
             self.checkpoints.note_deletion(partition);
         }
@@ -152,12 +157,18 @@ impl ReplicaManager {
     /// Closes the partitions in a failed log directory and returns them.
     pub fn close_partitions_in(&mut self, cx: &mut Context<'_>, dir_index: usize) -> Vec<PartitionKey> {
         let is_in_dir = |partition: &Partition| self.logs.dirs.index_of(partition.log.directory()) == Some(dir_index);
-        let lost: Vec<PartitionKey> =
-            self.partitions.iter().filter(|(_, partition)| is_in_dir(partition)).map(|(key, _)| *key).collect();
+        let lost: Vec<PartitionKey> = self
+            .partitions
+            .iter()
+            .filter(|(_, partition)| is_in_dir(partition))
+            .map(|(key, _)| *key)
+            .collect();
         if let Some(log_dir) = self.logs.dirs.all.get_mut(dir_index) {
             log_dir.lost.extend(lost.iter().copied());
         }
-        lost.iter().filter_map(|key| self.detach(*key)).for_each(|log| log.close(cx.disk));
+        lost.iter()
+            .filter_map(|key| self.detach(*key))
+            .for_each(|log| log.close(cx.disk));
         lost
     }
 

@@ -107,8 +107,11 @@ impl ReplicaManager {
             }
             Err(_) => {}
         }
-        let mut pending =
-            self.storage.flushes.range((key, FlushToken(0))..=(key, FlushToken(u64::MAX))).map(|(_, purpose)| *purpose);
+        let mut pending = self
+            .storage
+            .flushes
+            .range((key, FlushToken(0))..=(key, FlushToken(u64::MAX)))
+            .map(|(_, purpose)| *purpose);
         match purpose {
             FlushPurpose::RecoveryPoint(up_to) => {
                 if !pending.any(|other| matches!(other, FlushPurpose::RecoveryPoint(offset) if offset <= up_to))
@@ -141,13 +144,20 @@ impl ReplicaManager {
             && log.recovery_point() < log.log_end_offset()
             && !std::mem::replace(is_flush_scheduled, true)
         {
-            let due = self.storage.flush_scheduler.run_at(now + Duration::from_ms(flush_ms.try_into().unwrap_or(0)));
+            let due = self
+                .storage
+                .flush_scheduler
+                .run_at(now + Duration::from_ms(flush_ms.try_into().unwrap_or(0)));
             self.storage.flush_timers.insert((due, key));
         }
     }
 
     pub(super) fn flush_due(&mut self, cx: &mut Context<'_>) {
-        while self.storage.flush_timers.first().is_some_and(|(due, _)| *due <= cx.now())
+        while self
+            .storage
+            .flush_timers
+            .first()
+            .is_some_and(|(due, _)| *due <= cx.now())
             && let Some((_, key)) = self.storage.flush_timers.pop_first()
         {
             let Some(partition) = self.partitions.get_mut(&key) else { continue };

@@ -54,11 +54,17 @@ impl Partition {
     }
 
     fn is_stale(&self, producer_id: i64, epoch: i16) -> bool {
-        self.log.producers().get(producer_id).is_some_and(|state| epoch < state.producer_epoch)
+        self.log
+            .producers()
+            .get(producer_id)
+            .is_some_and(|state| epoch < state.producer_epoch)
     }
 
     fn check_guard(&self, producer_id: i64, epoch: i16, guard: Option<VerificationGuard>) -> Result<(), ErrorCode> {
-        let is_valid = self.verifications.get(&producer_id).is_some_and(|state| Some(state.guard) == guard);
+        let is_valid = self
+            .verifications
+            .get(&producer_id)
+            .is_some_and(|state| Some(state.guard) == guard);
         if is_valid || self.has_open_transaction(producer_id, epoch) {
             Ok(())
         } else {
@@ -68,7 +74,11 @@ impl Partition {
 
     fn check_first_sequence(&self, producer_id: i64, sequence: i32) -> Result<(), ErrorCode> {
         let Some(verification) = self.verifications.get(&producer_id) else { return Ok(()) };
-        let has_batches = self.log.producers().get(producer_id).is_some_and(|state| !state.batches.is_empty());
+        let has_batches = self
+            .log
+            .producers()
+            .get(producer_id)
+            .is_some_and(|state| !state.batches.is_empty());
         let highest = if verification.supports_epoch_bump && !has_batches { 0 } else { verification.lowest_sequence };
         if sequence > highest { Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER) } else { Ok(()) }
     }
@@ -90,7 +100,9 @@ impl ReplicaManager {
     /// because the same request adds the partition to their transaction.
     pub fn is_verification_enabled(&self, image: &MetadataImage) -> bool {
         self.config.rules.holds(Rule::TransactionVerification)
-            && image.broker_configs(&self.config).get(broker_key!("transaction.partition.verification.enable" as bool))
+            && image
+                .broker_configs(&self.config)
+                .get(broker_key!("transaction.partition.verification.enable" as bool))
     }
 
     /// Takes the guard for a transactional write. `None` if the transaction is already open in this partition, so that
@@ -111,13 +123,16 @@ impl ReplicaManager {
         }
         let Some(partition) = self.partitions.get_mut(&key) else { return Err(self.missing_log_error(key)) };
         self.next_verification_guard += 1;
-        let state = partition.verifications.entry(producer_id).or_insert(VerificationState {
-            guard: VerificationGuard(self.next_verification_guard),
-            started_ms: now_ms,
-            producer_epoch,
-            lowest_sequence: sequence,
-            supports_epoch_bump,
-        });
+        let state = partition
+            .verifications
+            .entry(producer_id)
+            .or_insert(VerificationState {
+                guard: VerificationGuard(self.next_verification_guard),
+                started_ms: now_ms,
+                producer_epoch,
+                lowest_sequence: sequence,
+                supports_epoch_bump,
+            });
         if producer_epoch > state.producer_epoch
             || (producer_epoch == state.producer_epoch && sequence < state.lowest_sequence)
         {
@@ -155,7 +170,8 @@ impl ReplicaManager {
         let bytes =
             end_transaction_marker_batch(0, -1, cx.wall_ms(), marker.producer_id, marker.producer_epoch, record);
         let batch = Batch::new(bytes).map_err(|_| ErrorCode::CORRUPT_MESSAGE)?;
-        self.append(cx, image, key, AppendOrigin::Marker(marker), &batch).map_err(|error| error.error_code())
+        self.append(cx, image, key, AppendOrigin::Marker(marker), &batch)
+            .map_err(|error| error.error_code())
     }
 
     /// The transactional checks of an append. Returns the origin that selects the log's own checks.
@@ -170,7 +186,9 @@ impl ReplicaManager {
         let guard = match origin {
             AppendOrigin::Client { guard, .. } => guard,
             AppendOrigin::Coordinator => {
-                return self.check_producer_epoch(partition, producer_id, epoch).map(|()| Origin::Coordinator);
+                return self
+                    .check_producer_epoch(partition, producer_id, epoch)
+                    .map(|()| Origin::Coordinator);
             }
             AppendOrigin::Marker(marker) => return self.check_marker(partition, marker).map(|()| Origin::Coordinator),
         };
@@ -205,7 +223,11 @@ impl ReplicaManager {
         if bumps_epoch && partition.has_open_transaction(producer_id, producer_epoch) {
             return Err(ErrorCode::INVALID_PRODUCER_EPOCH);
         }
-        let last_epoch = partition.log.producers().get(producer_id).map_or(-1, |state| state.coordinator_epoch);
+        let last_epoch = partition
+            .log
+            .producers()
+            .get(producer_id)
+            .map_or(-1, |state| state.coordinator_epoch);
         if marker.coordinator_epoch < last_epoch { Err(ErrorCode::TRANSACTION_COORDINATOR_FENCED) } else { Ok(()) }
     }
 
@@ -218,7 +240,9 @@ impl ReplicaManager {
         for partition in self.partitions.values_mut() {
             let (now_ms, expiration_ms) = (cx.wall_ms(), partition.log.config().producer_id_expiration_ms);
             partition.log.producers_mut().remove_expired(now_ms, expiration_ms);
-            partition.verifications.retain(|_, state| now_ms.saturating_sub(state.started_ms) < expiration_ms);
+            partition
+                .verifications
+                .retain(|_, state| now_ms.saturating_sub(state.started_ms) < expiration_ms);
         }
     }
 }

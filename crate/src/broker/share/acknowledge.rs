@@ -25,11 +25,13 @@ pub(super) struct Acknowledger<'a> {
 pub(super) fn is_well_formed(batches: &[AcknowledgementBatch], is_renew_ack: bool) -> bool {
     let type_max = if is_renew_ack { AcknowledgeType::Renew } else { AcknowledgeType::Reject } as i8;
     let mut previous_last = -1;
-    batches.iter().all(|AcknowledgementBatch { first_offset, last_offset, acknowledge_types: types, .. }| {
-        (std::mem::replace(&mut previous_last, *last_offset)..=*last_offset).contains(first_offset)
-            && (types.len() == 1 || last_offset.checked_sub(*first_offset) == Some(types.len() as i64 - 1))
-            && types.iter().all(|code| (0..=type_max).contains(code))
-    })
+    batches
+        .iter()
+        .all(|AcknowledgementBatch { first_offset, last_offset, acknowledge_types: types, .. }| {
+            (std::mem::replace(&mut previous_last, *last_offset)..=*last_offset).contains(first_offset)
+                && (types.len() == 1 || last_offset.checked_sub(*first_offset) == Some(types.len() as i64 - 1))
+                && types.iter().all(|code| (0..=type_max).contains(code))
+        })
 }
 
 impl SharePartition {
@@ -66,7 +68,12 @@ impl SharePartition {
         let mut first = batch.first_offset;
         for run in batch.acknowledge_types.chunk_by(i8::eq) {
             let last = if is_per_offset { first + run.len() as i64 - 1 } else { batch.last_offset };
-            for range in self.ranges.at_or_after(first).iter().take_while(|range| range.first <= last) {
+            for range in self
+                .ranges
+                .at_or_after(first)
+                .iter()
+                .take_while(|range| range.first <= last)
+            {
                 check_holder(range, &by.lock.member)?;
             }
             let kind = TYPES.into_iter().find(|kind| run.first() == Some(&(*kind as i8)));
@@ -78,7 +85,8 @@ impl SharePartition {
                     Some(AcknowledgeType::Release) => range.released_state(by.config.delivery_count_limit),
                     Some(AcknowledgeType::Reject) | None => RecordState::Archived,
                     Some(AcknowledgeType::Renew) if by.config.is_renew_enabled => {
-                        self.name.transition(out, range, RecordState::Acquired, Some(by.lock.clone()), cause);
+                        self.name
+                            .transition(out, range, RecordState::Acquired, Some(by.lock.clone()), cause);
                         continue;
                     }
                     Some(AcknowledgeType::Renew) => {
@@ -95,7 +103,10 @@ impl SharePartition {
 
     fn check_in_flight(&self, batch: &AcknowledgementBatch) -> Result<(), ApiError> {
         let first = self.ranges.floor(batch.first_offset.max(self.ranges.start_offset));
-        let Some(last) = first.and(self.ranges.floor(batch.last_offset)).map(|range| range.last) else {
+        let Some(last) = first
+            .and(self.ranges.floor(batch.last_offset))
+            .map(|range| range.last)
+        else {
             return invalid_state("Batch record not found. The request batch offsets are not found in the cache.");
         };
         if batch.last_offset <= last {

@@ -61,7 +61,8 @@ impl SharePartition {
             for range in self.ranges.isolate(acquired.first_offset, acquired.last_offset) {
                 range.batch.is_split |= range.delivery_count >= throttle_threshold(config);
                 range.delivery_count = acquired.delivery_count;
-                self.name.transition(out, range, RecordState::Acquired, Some(lock.clone()), TransitionCause::Fetched);
+                self.name
+                    .transition(out, range, RecordState::Acquired, Some(lock.clone()), TransitionCause::Fetched);
             }
         }
         Ok((records, selected))
@@ -79,7 +80,11 @@ impl SharePartition {
         let mut selected = Vec::new();
         while limits.max_records > 0 && offset < end {
             let rest = self.ranges.at_or_after(offset);
-            let Some(batch) = rest.first().filter(|range| range.first <= offset).map(|range| range.batch) else {
+            let Some(batch) = rest
+                .first()
+                .filter(|range| range.first <= offset)
+                .map(|range| range.batch)
+            else {
                 let hole_end = rest.first().map_or(end, |range| range.first);
                 if self.add_batches(limits, offset, hole_end, reader) { continue } else { break }
             };
@@ -90,7 +95,9 @@ impl SharePartition {
             let readable = reader.read_through(last.last);
             available.retain(|range| range.first <= readable);
             // Records that keep failing are delivered apart from others, so that they do not exhaust those too.
-            let is_throttled = available.iter().any(|range| range.delivery_count >= throttle_threshold(config));
+            let is_throttled = available
+                .iter()
+                .any(|range| range.delivery_count >= throttle_threshold(config));
             if available.is_empty() || (is_throttled && !selected.is_empty()) {
                 break;
             }
@@ -105,7 +112,9 @@ impl SharePartition {
 
     /// Puts records of the hole `first..end` in flight, in whole log batches. Returns false if the read ends before it.
     fn add_batches(&mut self, limits: AcquireLimits, mut first: i64, end: i64, reader: &mut BatchReader<'_>) -> bool {
-        let last = reader.read_through(end.min(first.saturating_add(limits.max_records)) - 1).min(end - 1);
+        let last = reader
+            .read_through(end.min(first.saturating_add(limits.max_records)) - 1)
+            .min(end - 1);
         for base_offset in reader.base_offsets(first, last) {
             if !limits.is_record_limit && base_offset - first >= limits.batch_size.max(1) {
                 self.ranges.fill(first, base_offset - 1);
@@ -168,7 +177,10 @@ fn select_in_batch(
             break;
         }
         let (first_offset, last_offset) = (range.first, range.first + taken - 1);
-        match selected.last_mut().filter(|previous| count > 0 && previous.delivery_count == delivery_count) {
+        match selected
+            .last_mut()
+            .filter(|previous| count > 0 && previous.delivery_count == delivery_count)
+        {
             Some(previous) if previous.last_offset + 1 == first_offset => previous.last_offset = last_offset,
             _ => selected.push(AcquiredRecords { first_offset, last_offset, delivery_count, ..Default::default() }),
         }

@@ -32,7 +32,8 @@ pub(super) struct Fetch {
 impl Fetch {
     /// As in Kafka, an error does not end the wait.
     pub fn fail(&mut self, key: PartitionKey, error: ErrorCode) {
-        self.results.push((key, PartitionData { error_code: error.0, ..Default::default() }));
+        self.results
+            .push((key, PartitionData { error_code: error.0, ..Default::default() }));
     }
 }
 
@@ -61,7 +62,10 @@ impl ShareHandler<'_> {
             request.error = Some(ErrorCode::UNKNOWN_SERVER_ERROR);
             return;
         }
-        for key in existing.into_iter().filter(|_| body.max_records != 0 && body.max_bytes != 0) {
+        for key in existing
+            .into_iter()
+            .filter(|_| body.max_records != 0 && body.max_bytes != 0)
+        {
             match self.load(request.token, &(key, Arc::clone(&request.session.group)), request.id.cause) {
                 Ok(()) if body.max_bytes > 0 => fetch.partitions.push(key),
                 Ok(()) => fetch.fail(key, ErrorCode::UNKNOWN_SERVER_ERROR),
@@ -144,7 +148,13 @@ impl ShareHandler<'_> {
 
     fn finish_fetch(&mut self, cx: &mut Context<'_>, request: &mut ShareRequest, mut fetch: Fetch) {
         // A request on another connection may have overtaken this one. Its records would be locked but not read.
-        match self.shares.sessions.open.get(&request.session).map(|session| session.epoch) {
+        match self
+            .shares
+            .sessions
+            .open
+            .get(&request.session)
+            .map(|session| session.epoch)
+        {
             Some(epoch) if epoch == request.epoch => self.acquire_all(cx, request, &mut fetch),
             Some(INITIAL_EPOCH | FINAL_EPOCH) | None => return,
             Some(_) => {
@@ -165,7 +175,10 @@ impl ShareHandler<'_> {
     /// As in Kafka, the partitions that delivered records since their last read come last, in a pass of their own.
     fn acquire_all(&mut self, cx: &mut Context<'_>, request: &ShareRequest, fetch: &mut Fetch) {
         let (unmoved, moved): (Vec<_>, Vec<_>) = self.reads(request, fetch).into_iter().partition(|(key, read)| {
-            let partition = self.shares.partitions.get_mut(&(*key, Arc::clone(&request.session.group)));
+            let partition = self
+                .shares
+                .partitions
+                .get_mut(&(*key, Arc::clone(&request.session.group)));
             partition.and_then(|partition| partition.last_read_offset.replace(read.offset)) == Some(read.offset)
         });
         self.acquire_each(cx, request, fetch, &unmoved);
@@ -203,14 +216,20 @@ impl ShareHandler<'_> {
         limits: AcquireLimits,
     ) -> Result<PartitionData, LogError> {
         let mut data = PartitionData::default();
-        let partition = self.shares.partitions.get_mut(&(key, Arc::clone(&request.session.group)));
+        let partition = self
+            .shares
+            .partitions
+            .get_mut(&(key, Arc::clone(&request.session.group)));
         let Some((partition, replica)) = partition.zip(self.replicas.led_partition(key).ok()) else { return Ok(data) };
         let (lock, end) = (request.new_lock(cx.now()), replica.read_limit(read.isolation));
         let out = &mut cx.out;
         if read.offset < replica.log.log_start_offset() {
             partition.skip_to(out, replica.log.log_start_offset());
         } else if read.offset < end && limits.max_records > 0 {
-            match replica.log.batch_reader(&*cx.disk, read.offset, read.max_bytes, end)? {
+            match replica
+                .log
+                .batch_reader(&*cx.disk, read.offset, read.max_bytes, end)?
+            {
                 None => partition.skip_compacted(out, read.offset, end),
                 Some(reader) if reader.is_oversized() && !read.min_one_batch => {}
                 Some(mut reader) => {
@@ -223,7 +242,8 @@ impl ShareHandler<'_> {
         if partition.ranges.in_flight() >= request.config.max_record_locks {
             partition.advance_start_offset(out);
         }
-        self.shares.check_expiry_by(data.acquired_records.first().map(|_| lock.expiry));
+        self.shares
+            .check_expiry_by(data.acquired_records.first().map(|_| lock.expiry));
         Ok(data)
     }
 }

@@ -61,12 +61,19 @@ impl Shares {
     }
 
     fn keys_where(&self, matches: &dyn Fn(&SharePartition) -> bool) -> Vec<ShareKey> {
-        self.partitions.iter().filter(|(_, partition)| matches(partition)).map(|(key, _)| key.clone()).collect()
+        self.partitions
+            .iter()
+            .filter(|(_, partition)| matches(partition))
+            .map(|(key, _)| key.clone())
+            .collect()
     }
 
     /// Unloads a partition's state unless this broker has led it without interruption.
     pub fn on_partition_change(&mut self, replicas: &ReplicaManager, key: PartitionKey) {
-        let epoch = replicas.led_partition(key).ok().map(|partition| partition.leader_epoch());
+        let epoch = replicas
+            .led_partition(key)
+            .ok()
+            .map(|partition| partition.leader_epoch());
         let mut stale = Vec::new();
         let cached = self.partitions.range_mut((key, Arc::from(""))..);
         for (share_key, partition) in cached.take_while(|(other, _)| other.0 == key) {
@@ -125,15 +132,26 @@ impl ShareHandler<'_> {
         if self.shares.expiry_check.is_none_or(|due| due > now) {
             return;
         }
-        for key in self.shares.keys_where(&|partition| partition.next_expiry().is_some_and(|expiry| expiry <= now)) {
+        for key in self
+            .shares
+            .keys_where(&|partition| partition.next_expiry().is_some_and(|expiry| expiry <= now))
+        {
             self.release(cx, &key, TransitionCause::LockExpired, &|lock| lock.expiry <= now);
             self.replicas.purgatory.touch(key.0);
         }
-        self.shares.expiry_check = self.shares.partitions.values().filter_map(SharePartition::next_expiry).min();
+        self.shares.expiry_check = self
+            .shares
+            .partitions
+            .values()
+            .filter_map(SharePartition::next_expiry)
+            .min();
     }
 
     fn config(&self, group: &str) -> ShareConfig {
-        self.metadata.image.group_configs(group, &self.metadata.config).share()
+        self.metadata
+            .image
+            .group_configs(group, &self.metadata.config)
+            .share()
     }
 
     fn release(&mut self, cx: &mut Context<'_>, key: &ShareKey, cause: TransitionCause, which: &dyn Fn(&Lock) -> bool) {
@@ -156,7 +174,11 @@ impl ShareHandler<'_> {
     /// Closes the connection's sessions. The partitions of a group without sessions are unloaded, so that its next
     /// member sees offsets that were altered in between.
     fn on_disconnect(&mut self, cx: &mut Context<'_>, conn: ConnId) {
-        let waiting = self.shares.requests.iter_mut().find(|(_, request)| request.id.conn == conn);
+        let waiting = self
+            .shares
+            .requests
+            .iter_mut()
+            .find(|(_, request)| request.id.conn == conn);
         if let Some((&token, request)) = waiting {
             request.fetch = None;
             self.respond_if_complete(cx, token);
@@ -165,7 +187,10 @@ impl ShareHandler<'_> {
             self.close_session(cx, &session);
         }
         let groups = self.shares.sessions.remove_connection(conn);
-        for key in self.shares.keys_where(&|partition| groups.contains(&*partition.name.group)) {
+        for key in self
+            .shares
+            .keys_where(&|partition| groups.contains(&*partition.name.group))
+        {
             self.release(cx, &key, TransitionCause::SessionClosed, &|_| true);
             match self.shares.partitions.get_mut(&key) {
                 Some(partition) if !partition.operations.is_empty() => partition.is_unused = true,

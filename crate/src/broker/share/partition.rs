@@ -41,11 +41,16 @@ impl SharePartitionName {
             state,
             delivery_count: range.delivery_count,
             cause,
-            member_id: lock.as_ref().or(range.lock.as_ref()).map_or("", |lock| &lock.member).to_owned(),
+            member_id: lock
+                .as_ref()
+                .or(range.lock.as_ref())
+                .map_or("", |lock| &lock.member)
+                .to_owned(),
             lock: lock.as_ref().map(|lock| lock.expiry.since(at.now.mono)),
         };
         let causes = [range.changed_by.replace(at.event), range.pending.take().map(|change| change.event)];
-        out.because(causes.into_iter().flatten()).note(Note::ShareTransition(Box::new(note)));
+        out.because(causes.into_iter().flatten())
+            .note(Note::ShareTransition(Box::new(note)));
         (range.state, range.lock) = (state, lock);
     }
 }
@@ -92,7 +97,9 @@ impl SharePartition {
                 3 | 4 => RecordState::Archived,
                 _ => return None,
             };
-            self.ranges.all.push(Range { state, delivery_count, ..Range::new(first_offset, last_offset) });
+            self.ranges
+                .all
+                .push(Range { state, delivery_count, ..Range::new(first_offset, last_offset) });
         }
         (self.state_epoch, self.is_loaded) = (epoch, true);
         out.note(Note::SharePartitionLoaded {
@@ -110,7 +117,12 @@ impl SharePartition {
     }
 
     pub fn next_expiry(&self) -> Option<Instant> {
-        self.ranges.all.iter().filter_map(Range::active_lock).map(|lock| lock.expiry).min()
+        self.ranges
+            .all
+            .iter()
+            .filter_map(Range::active_lock)
+            .map(|lock| lock.expiry)
+            .min()
     }
 
     /// Releases the records whose lock matches, and returns the states to write.
@@ -123,7 +135,12 @@ impl SharePartition {
         matches: &dyn Fn(&Lock) -> bool,
     ) -> Vec<StateBatch> {
         let mut batches = Vec::new();
-        for range in self.ranges.all.iter_mut().filter(|range| range.active_lock().is_some_and(matches)) {
+        for range in self
+            .ranges
+            .all
+            .iter_mut()
+            .filter(|range| range.active_lock().is_some_and(matches))
+        {
             let state = range.released_state(delivery_count_limit);
             // Archiving always waits for its write. It moves the start offset, below which acknowledgements succeed.
             if cause == TransitionCause::LockExpired && state == RecordState::Available {
@@ -174,8 +191,14 @@ impl SharePartition {
     /// the next leader finds the same in its log.
     pub fn archive_gap(&mut self, out: &mut Outbox<'_>, first: i64, last: i64) {
         self.ranges.fill(first, last);
-        for range in self.ranges.isolate(first, last).iter_mut().filter(|range| range.is_available()) {
-            self.name.transition(out, range, RecordState::Archived, None, TransitionCause::Gap);
+        for range in self
+            .ranges
+            .isolate(first, last)
+            .iter_mut()
+            .filter(|range| range.is_available())
+        {
+            self.name
+                .transition(out, range, RecordState::Archived, None, TransitionCause::Gap);
         }
     }
 
@@ -191,8 +214,14 @@ impl SharePartition {
             return;
         }
         self.ranges.fill(start, offset - 1);
-        for range in self.ranges.isolate(start, offset - 1).iter_mut().filter(|range| !is_terminal(range.state)) {
-            self.name.transition(out, range, RecordState::Archived, None, TransitionCause::Gap);
+        for range in self
+            .ranges
+            .isolate(start, offset - 1)
+            .iter_mut()
+            .filter(|range| !is_terminal(range.state))
+        {
+            self.name
+                .transition(out, range, RecordState::Archived, None, TransitionCause::Gap);
         }
         self.ranges.remove_before(offset);
         let (group, partition) = (self.name.group.as_ref().to_owned(), self.name.partition.clone());

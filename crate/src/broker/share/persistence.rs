@@ -33,7 +33,8 @@ impl ShareHandler<'_> {
         let mut partition = SharePartition::new(name, leader_epoch);
         partition.operations.push(token);
         self.shares.partitions.insert(key.clone(), partition);
-        self.persister.submit(token, state_key(key), StateOperation::Read { leader_epoch }, cause);
+        self.persister
+            .submit(token, state_key(key), StateOperation::Read { leader_epoch }, cause);
         Ok(())
     }
 
@@ -41,7 +42,8 @@ impl ShareHandler<'_> {
     pub(super) fn write(&mut self, token: u64, key: &ShareKey, states: Vec<StateBatch>, cause: EventId) -> bool {
         let Some(partition) = self.shares.partitions.get_mut(key).filter(|_| !states.is_empty()) else { return false };
         partition.operations.push(token);
-        self.persister.submit(token, state_key(key), StateOperation::Write(partition.write_request(states)), cause);
+        self.persister
+            .submit(token, state_key(key), StateOperation::Write(partition.write_request(states)), cause);
         true
     }
 
@@ -63,7 +65,11 @@ impl ShareHandler<'_> {
         result: StateResult,
     ) -> Result<(), ApiError> {
         // The partition may have been unloaded since, and even loaded again.
-        let current = self.shares.partitions.get_mut(key).filter(|partition| partition.operations.contains(&token));
+        let current = self
+            .shares
+            .partitions
+            .get_mut(key)
+            .filter(|partition| partition.operations.contains(&token));
         let Some(partition) = current else { return result.map(drop) };
         partition.operations.retain(|other| *other != token);
         let (was_loaded, is_unused) = (partition.is_loaded, partition.is_unused && partition.operations.is_empty());
@@ -80,7 +86,11 @@ impl ShareHandler<'_> {
                 Err(error)
             }
         };
-        if is_unused || result.as_ref().is_err_and(|error| !was_loaded || FENCING_ERRORS.contains(&error.0)) {
+        if is_unused
+            || result
+                .as_ref()
+                .is_err_and(|error| !was_loaded || FENCING_ERRORS.contains(&error.0))
+        {
             self.shares.partitions.remove(key);
         }
         result
@@ -99,7 +109,12 @@ impl ShareHandler<'_> {
 
     /// Applies `share.auto.offset.reset`, without regard to the isolation level.
     fn reset_offset(&self, cx: &Context<'_>, (key, group): &ShareKey) -> Result<i64, ErrorCode> {
-        let timestamp = match self.metadata.image.group_configs(group, &self.metadata.config).share_offset_reset() {
+        let timestamp = match self
+            .metadata
+            .image
+            .group_configs(group, &self.metadata.config)
+            .share_offset_reset()
+        {
             ShareOffsetReset::Earliest => EARLIEST,
             ShareOffsetReset::Latest => LATEST,
             ShareOffsetReset::ByDuration { ms } => cx.wall_ms().saturating_sub(ms).max(0),

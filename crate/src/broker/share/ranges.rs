@@ -113,7 +113,11 @@ impl Ranges {
 
     /// The last range that starts at or before `offset`.
     pub fn floor(&self, offset: i64) -> Option<&Range> {
-        self.all.get(self.all.partition_point(|range| range.first <= offset).checked_sub(1)?)
+        self.all.get(
+            self.all
+                .partition_point(|range| range.first <= offset)
+                .checked_sub(1)?,
+        )
     }
 
     /// The first offset that is in no range, or whose state fails `is_skipped`.
@@ -134,7 +138,9 @@ impl Ranges {
             let index = self.index_of(first);
             match self.all.get(index) {
                 Some(range) if range.first <= first => first = range.last + 1,
-                next => self.all.insert(index, Range::new(first, next.map_or(last, |next| last.min(next.first - 1)))),
+                next => self
+                    .all
+                    .insert(index, Range::new(first, next.map_or(last, |next| last.min(next.first - 1)))),
             }
         }
     }

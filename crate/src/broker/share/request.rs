@@ -68,7 +68,9 @@ impl ShareHandler<'_> {
         let mut request = self.new_request(id, ApiKey::SHARE_FETCH, group, member, body.share_session_epoch);
         let mut partitions = body.topics.iter().flat_map(|topic| &topic.partitions);
         let acknowledges = partitions.any(|partition| !partition.acknowledgement_batches.is_empty());
-        request.error = request.error.or_else(|| self.update_session(&request, body, acknowledges).err());
+        request.error = request
+            .error
+            .or_else(|| self.update_session(&request, body, acknowledges).err());
         if request.error.is_none() && acknowledges {
             self.acknowledge_all(cx, &mut request, &body.topics, body.is_renew_ack);
         }
@@ -134,7 +136,10 @@ impl ShareHandler<'_> {
             FINAL_EPOCH => return sessions.advance(&request.session, FINAL_EPOCH).map(|_| ()),
             INITIAL_EPOCH if acknowledges => return Err(ErrorCode::INVALID_REQUEST),
             INITIAL_EPOCH => {
-                let limit = self.metadata.config.get(broker_key!("group.share.max.share.sessions" as i32));
+                let limit = self
+                    .metadata
+                    .config
+                    .get(broker_key!("group.share.max.share.sessions" as i32));
                 sessions.create(&request.session, request.id.conn, usize::try_from(limit).unwrap_or(0))?
             }
             epoch => sessions.advance(&request.session, epoch)?,
@@ -167,9 +172,12 @@ impl ShareHandler<'_> {
         }
         // Kafka lists the partitions without acknowledgements only beside one that has valid ones.
         if !is_any_attempted {
-            request.results.retain(|_, data| data.acknowledge_error_code != ErrorCode::NONE.0);
+            request
+                .results
+                .retain(|_, data| data.acknowledge_error_code != ErrorCode::NONE.0);
         }
-        self.shares.check_expiry_by(is_renew_ack.then(|| cx.now() + request.config.record_lock_duration));
+        self.shares
+            .check_expiry_by(is_renew_ack.then(|| cx.now() + request.config.record_lock_duration));
     }
 
     fn validate(&self, key: PartitionKey, batches: &[AcknowledgementBatch], is_renew_ack: bool) -> Option<ErrorCode> {

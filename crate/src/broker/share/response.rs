@@ -25,7 +25,12 @@ impl ShareHandler<'_> {
             return;
         }
         // The member may have opened another session while its last acknowledgements were stored.
-        let session = self.shares.sessions.open.get(&request.session).filter(|_| request.epoch == FINAL_EPOCH);
+        let session = self
+            .shares
+            .sessions
+            .open
+            .get(&request.session)
+            .filter(|_| request.epoch == FINAL_EPOCH);
         if session.is_some_and(|session| session.epoch == FINAL_EPOCH) {
             self.close_session(cx, &request.session);
         }

@@ -36,7 +36,11 @@ impl Session {
         let mut keys = BTreeSet::new();
         keys.extend(self.partitions.iter().copied());
         for topic in &body.topics {
-            for key in topic.partitions.iter().map(|partition| (topic.topic_id, partition.partition_index)) {
+            for key in topic
+                .partitions
+                .iter()
+                .map(|partition| (topic.topic_id, partition.partition_index))
+            {
                 if !keys.insert(key) {
                     continue;
                 }
@@ -47,7 +51,11 @@ impl Session {
                 self.unreported.extend((self.epoch != INITIAL_EPOCH).then_some(key));
             }
         }
-        for topic in body.forgotten_topics_data.iter().filter(|_| self.epoch != INITIAL_EPOCH) {
+        for topic in body
+            .forgotten_topics_data
+            .iter()
+            .filter(|_| self.epoch != INITIAL_EPOCH)
+        {
             for index in &topic.partitions {
                 keys.remove(&(topic.topic_id, *index));
                 self.unreported.remove(&(topic.topic_id, *index));
@@ -89,7 +97,10 @@ impl Sessions {
         if self.open.len() >= sessions_max {
             return Err(ErrorCode::SHARE_SESSION_LIMIT_REACHED);
         }
-        self.groups.entry(conn).or_default().insert(key.group.as_ref().to_owned());
+        self.groups
+            .entry(conn)
+            .or_default()
+            .insert(key.group.as_ref().to_owned());
         Ok(self.open.entry(key.clone()).or_insert(Session {
             conn,
             epoch: INITIAL_EPOCH,
@@ -109,7 +120,11 @@ impl Sessions {
     }
 
     pub fn opened_by(&self, conn: ConnId) -> Vec<SessionKey> {
-        self.open.iter().filter(|(_, session)| session.conn == conn).map(|(key, _)| key.clone()).collect()
+        self.open
+            .iter()
+            .filter(|(_, session)| session.conn == conn)
+            .map(|(key, _)| key.clone())
+            .collect()
     }
 
     /// Forgets a closed connection. Returns those of its groups that have no session left.

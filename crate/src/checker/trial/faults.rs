@@ -36,7 +36,11 @@ impl Trial {
         let name = self.name_of(point.owner).clone();
         let command = |command| Control::Client { name: name.clone(), command };
         let inject = |fault| Control::Java { name: name.clone(), fault };
-        let is_restarted = self.lab.experiment().java_program(&name).is_some_and(|it| !it.restart_after.is_empty());
+        let is_restarted = self
+            .lab
+            .experiment()
+            .java_program(&name)
+            .is_some_and(|it| !it.restart_after.is_empty());
         let recoveries: &[Recovery] = match point.fault {
             ExerciseFault::Shutdown => &[Recovery::Restart],
             ExerciseFault::Reject if is_restarted => &[Recovery::RestartIfUnfinished; 2],
@@ -44,7 +48,8 @@ impl Trial {
             ExerciseFault::Pause => &[Recovery::Resume],
             _ => &[],
         };
-        self.recoveries.extend(recoveries.iter().map(|recovery| (*recovery, point.clone())));
+        self.recoveries
+            .extend(recoveries.iter().map(|recovery| (*recovery, point.clone())));
         match point.fault {
             ExerciseFault::LostResponse
             | ExerciseFault::Slow
@@ -103,7 +108,10 @@ impl Trial {
 
     fn plan_outage(&mut self, at: Instant, point @ &Point { fault, .. }: &Point) {
         let Some((leader, replicas)) = self.leader_and_replicas(point) else { return };
-        for node in replicas.into_iter().filter(|node| *node == leader || fault == ExerciseFault::Expiry) {
+        for node in replicas
+            .into_iter()
+            .filter(|node| *node == leader || fault == ExerciseFault::Expiry)
+        {
             self.plan(at, Control::Node { node, command: NodeCommand::Kill });
             self.plan(at + fault.duration_max(), Control::Node { node, command: NodeCommand::Start });
         }
@@ -182,11 +190,21 @@ impl Trial {
     /// Whether it has handled every record but those that failed, and has not committed this one.
     fn has_put_aside(&self, point: &Point) -> bool {
         let is_handle = |step: &&Step| matches!(step.kind, StepKind::Handle { .. });
-        let Some(failed) = point.step.as_ref().filter(is_handle).and_then(|step| step.items.first()) else {
+        let Some(failed) = point
+            .step
+            .as_ref()
+            .filter(is_handle)
+            .and_then(|step| step.items.first())
+        else {
             return false;
         };
         let mut all = point.run.iter().filter(is_handle).flat_map(|step| &step.items);
-        let throws = || self.points.iter().filter(|it| it.fault == ExerciseFault::Throw).flat_map(|it| &it.step);
+        let throws = || {
+            self.points
+                .iter()
+                .filter(|it| it.fault == ExerciseFault::Throw)
+                .flat_map(|it| &it.step)
+        };
         all.all(|item| self.trace.handled.contains(item) || throws().any(|step| step.concerns(Some(item))))
             && !self.trace.history.is_committed(failed)
             && !self.trace.has_zombie(&self.lab)

@@ -99,7 +99,10 @@ impl Trial {
     /// `lab` is at t = 0. `timing` applies to the whole run.
     pub fn new(lab: Lab, exercise: Arc<Exercise>, timing: Option<JavaFault>) -> Trial {
         let mut trial = Trial {
-            awaits_exit: lab.experiment().java_program(&exercise.client).is_some_and(|program| !program.is_endless),
+            awaits_exit: lab
+                .experiment()
+                .java_program(&exercise.client)
+                .is_some_and(|program| !program.is_endless),
             points: Vec::new(),
             taken: Vec::new(),
             before_fault: None,
@@ -129,7 +132,11 @@ impl Trial {
     }
 
     fn client_named(&self, name: &str) -> Option<usize> {
-        self.lab.experiment().clients.iter().position(|client| client.name == name)
+        self.lab
+            .experiment()
+            .clients
+            .iter()
+            .position(|client| client.name == name)
     }
 
     pub fn now(&self) -> Instant {
@@ -140,7 +147,10 @@ impl Trial {
     pub fn ignores_handle(&self) -> bool {
         let program = self.lab.experiment().program_of(&self.exercise.client);
         program.is_some_and(|program| !program.kept.is_empty())
-            && !self.trace.owners().any(|owner| self.lab.programs().calls_handle(owner))
+            && !self
+                .trace
+                .owners()
+                .any(|owner| self.lab.programs().calls_handle(owner))
     }
 
     pub fn instances(&self) -> impl Iterator<Item = Lifecycle<'_>> {
@@ -149,7 +159,9 @@ impl Trial {
 
     /// Those that the instances of the program have created.
     pub fn clients(&self) -> impl Iterator<Item = usize> {
-        self.trace.owners().flat_map(|owner| self.lab.programs().clients_of(owner))
+        self.trace
+            .owners()
+            .flat_map(|owner| self.lab.programs().clients_of(owner))
     }
 
     pub fn consumers(&self) -> impl Iterator<Item = ConsumerState> {
@@ -177,7 +189,9 @@ impl Trial {
         let mut at = self.now() + LEAD;
         let programs = self.lab.programs();
         let handler = self.trace.owners().find(|owner| programs.calls_handle(*owner));
-        let mut processing = handler.and_then(|owner| programs.processing_time(owner)).unwrap_or_default();
+        let mut processing = handler
+            .and_then(|owner| programs.processing_time(owner))
+            .unwrap_or_default();
         if processing > BACKLOG_PROCESSING_MAX {
             processing = BACKLOG_PROCESSING_MAX;
             trial.plan(at, Control::ProcessingTime { client: exercise.client.clone(), ms: processing.as_ms() as u32 });
@@ -196,14 +210,19 @@ impl Trial {
     /// A name for a new client.
     fn unused_name(&self, stem: &str) -> String {
         let mut names = (2..).map(|number| format!("{stem}{number}"));
-        names.find(|name| self.client_named(name).is_none()).unwrap_or_default()
+        names
+            .find(|name| self.client_named(name).is_none())
+            .unwrap_or_default()
     }
 
     /// Executes one event, or else does what is due before the next.
     pub fn advance(&mut self) -> Status {
         let point_at = self.points.get(self.begun_points).map(Point::begins);
         let control_at = self.planned.first().map(|(at, _)| Instant(at.0 - 1));
-        let limit = [point_at, control_at].into_iter().flatten().fold(self.next_review, Instant::min);
+        let limit = [point_at, control_at]
+            .into_iter()
+            .flatten()
+            .fold(self.next_review, Instant::min);
         let mut events = Vec::new();
         if self.lab.step_until(limit, &mut events) {
             events.iter().for_each(|event| self.observe(event));
@@ -260,7 +279,8 @@ impl Trial {
         while self.planned.iter().any(|(other, _)| *other == at) {
             at.0 += 1;
         }
-        self.planned.insert(self.planned.partition_point(|(other, _)| *other < at), (at, control));
+        self.planned
+            .insert(self.planned.partition_point(|(other, _)| *other < at), (at, control));
     }
 
     fn observe(&mut self, event: &Event) {
@@ -292,10 +312,18 @@ impl Trial {
             Lifecycle { ending: Some(Ending::Stopped { .. }), .. } => programs.failure(owner),
             lifecycle => lifecycle.busy_notice.map(|_| message!("check-busy")),
         });
-        let long_faults = self.points.iter().filter(|point| point.duration_max() > Duration::ZERO).count() as u64;
-        if let Some(why) =
-            stopped.or_else(|| programs.failure_messages().last().filter(|_| programs.is_stopped()).cloned())
-        {
+        let long_faults = self
+            .points
+            .iter()
+            .filter(|point| point.duration_max() > Duration::ZERO)
+            .count() as u64;
+        if let Some(why) = stopped.or_else(|| {
+            programs
+                .failure_messages()
+                .last()
+                .filter(|_| programs.is_stopped())
+                .cloned()
+        }) {
             Status::Failed(Problem::Stopped(why))
         } else if let Some(value) = self.frame_faults.endless_retry() {
             Status::Failed(Problem::EndlessRetry(value.clone()))
@@ -308,7 +336,9 @@ impl Trial {
 
     fn unmet(&self) -> Option<Unmet> {
         let is_waived = |it: &Requirement| {
-            self.points[..self.begun_points].iter().any(|point| point.is_one_of(&it.without_faults))
+            self.points[..self.begun_points]
+                .iter()
+                .any(|point| point.is_one_of(&it.without_faults))
                 || (it.unless_error && self.instances().any(|instance| instance.last_error.is_some()))
         };
         first_unmet(self.exercise.requirements.iter().filter(|it| !is_waived(it)), &self.lab, &self.trace)
@@ -320,13 +350,20 @@ impl Trial {
 
     fn deadline(&self) -> Instant {
         let ends = self.points.iter().map(|point| point.at + point.duration_max());
-        ends.chain(self.lab.begun()).chain(self.backlog_ends).max().unwrap_or_default() + DURATION_MAX
+        ends.chain(self.lab.begun())
+            .chain(self.backlog_ends)
+            .max()
+            .unwrap_or_default()
+            + DURATION_MAX
     }
 
     /// A requirement that is not met may still become so, so a run fails only at its time limit.
     fn review(&self) -> Status {
         let is_over = self.reached >= self.deadline();
-        let is_recovering = self.recoveries.iter().any(|(it, _)| matches!(it, Recovery::Restart | Recovery::Resume));
+        let is_recovering = self
+            .recoveries
+            .iter()
+            .any(|(it, _)| matches!(it, Recovery::Restart | Recovery::Resume));
         let may_continue = self.awaits_exit && !self.has_exited() && !is_over;
         let is_idle = self.is_quiet() && !is_recovering && !may_continue && self.is_settled();
         if !is_idle && !is_over {
@@ -348,7 +385,8 @@ impl Trial {
 
     fn member_ids(&self, clients: &mut dyn Iterator<Item = usize>) -> Vec<String> {
         let open = clients.filter(|client| self.lab.programs().is_open(*client));
-        open.filter_map(|client| self.lab.consumer_state(client)?.member_id).collect()
+        open.filter_map(|client| self.lab.consumer_state(client)?.member_id)
+            .collect()
     }
 
     /// The other programs have ended, no group is rebalancing, and none waits for a member that has crashed.

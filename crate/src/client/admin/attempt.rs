@@ -98,7 +98,8 @@ impl<'a> Attempt<'a> {
         broker: Option<&ClusterNode>,
         request: impl Message + Clone + Send + Sync + 'static,
     ) -> Attempted<R> {
-        self.send_if_supported(broker, request)?.ok_or_else(|| unsupported(ApiKey(R::SCHEMA.kind.key()).name()).into())
+        self.send_if_supported(broker, request)?
+            .ok_or_else(|| unsupported(ApiKey(R::SCHEMA.kind.key()).name()).into())
     }
 
     /// `None` requests all topics.
@@ -134,7 +135,12 @@ impl<'a> Attempt<'a> {
         let mut leaders = BTreeMap::new();
         for topic in &metadata.topics {
             let name = topic.name.as_deref().unwrap_or_default();
-            leaders.extend(topic.partitions.iter().map(|entry| ((name, entry.partition_index), entry.leader_id)));
+            leaders.extend(
+                topic
+                    .partitions
+                    .iter()
+                    .map(|entry| ((name, entry.partition_index), entry.leader_id)),
+            );
         }
         let mut by_leader: BTreeMap<i32, Vec<TopicPartition>> = BTreeMap::new();
         for partition in partitions {
@@ -166,11 +172,19 @@ impl<'a> Attempt<'a> {
     }
 
     pub fn group_coordinator(&mut self, group: &str) -> Attempted<ClusterNode> {
-        Ok(self.coordinators(0, &[group.to_owned()])?.pop().ok_or(Failure::Retry)?.0)
+        Ok(self
+            .coordinators(0, &[group.to_owned()])?
+            .pop()
+            .ok_or(Failure::Retry)?
+            .0)
     }
 
     pub fn transaction_coordinator(&mut self, transactional_id: &str) -> Attempted<ClusterNode> {
-        Ok(self.coordinators(1, &[transactional_id.to_owned()])?.pop().ok_or(Failure::Retry)?.0)
+        Ok(self
+            .coordinators(1, &[transactional_id.to_owned()])?
+            .pop()
+            .ok_or(Failure::Retry)?
+            .0)
     }
 
     fn coordinators(&mut self, key_type: i8, keys: &[String]) -> Attempted<Vec<(ClusterNode, Vec<String>)>> {
@@ -183,7 +197,11 @@ impl<'a> Attempt<'a> {
         for found in response.coordinators {
             check(found.error_code, found.error_message.as_deref())?;
             let new = || (node(found.node_id, &found.host, found.port), Vec::new());
-            coordinators.entry(found.node_id).or_insert_with(new).1.push(found.key.clone());
+            coordinators
+                .entry(found.node_id)
+                .or_insert_with(new)
+                .1
+                .push(found.key.clone());
         }
         Ok(coordinators.into_values().collect())
     }
@@ -198,5 +216,9 @@ pub(super) fn node(id: i32, host: &str, port: i32) -> ClusterNode {
 }
 
 fn brokers(metadata: &MetadataResponse) -> BTreeMap<i32, ClusterNode> {
-    metadata.brokers.iter().map(|broker| (broker.node_id, node(broker.node_id, &broker.host, broker.port))).collect()
+    metadata
+        .brokers
+        .iter()
+        .map(|broker| (broker.node_id, node(broker.node_id, &broker.host, broker.port)))
+        .collect()
 }

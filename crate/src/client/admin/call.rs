@@ -163,7 +163,9 @@ impl Call {
             }
             Route::Coordinator(key) => {
                 self.policy = self.policy.with_lookup();
-                self.coordinator.get_or_insert_with(|| Coordinator::new(key.clone())).ready(network, outbox)
+                self.coordinator
+                    .get_or_insert_with(|| Coordinator::new(key.clone()))
+                    .ready(network, outbox)
             }
             Route::Resolved(broker) if contacted && network.is_disconnected(broker.id) => {
                 self.start_over(network, outbox.at);

@@ -53,9 +53,12 @@ pub(super) fn run(command: AdminCommand, attempt: &mut Attempt<'_>) -> Attempted
         AdminCommand::DeleteTopics { topics } => delete_topics(topics, attempt),
         AdminCommand::CreatePartitions { topic, total } => create_partitions(topic, total, None, false, attempt),
         AdminCommand::DescribeCluster => describe_cluster(attempt),
-        AdminCommand::DescribeConfigs { resource } => {
-            Ok(Reply::Configs(describe_configs(resource, attempt)?.into_iter().map(|config| config.entry).collect()))
-        }
+        AdminCommand::DescribeConfigs { resource } => Ok(Reply::Configs(
+            describe_configs(resource, attempt)?
+                .into_iter()
+                .map(|config| config.entry)
+                .collect(),
+        )),
         AdminCommand::AlterConfigs { resource, changes } => {
             alter_configs(resource, changes, Vec::new(), false, attempt)
         }
@@ -125,7 +128,12 @@ pub(super) fn create_topics(
     let build =
         move |_, timeout_ms| CreateTopicsRequest { validate_only, ..requests::create_topics(&topics, timeout_ms) };
     let response: CreateTopicsResponse = send(attempt, Route::AnyBroker, build)?;
-    controller_reply(response.topics.iter().map(|topic| (topic.error_code, topic.error_message.clone())))?;
+    controller_reply(
+        response
+            .topics
+            .iter()
+            .map(|topic| (topic.error_code, topic.error_message.clone())),
+    )?;
     Ok(response.topics)
 }
 
@@ -135,7 +143,12 @@ fn delete_topics(names: Vec<String>, attempt: &mut Attempt<'_>) -> Attempted<Rep
         false => requests::delete_topics(&names, timeout_ms),
     };
     let response: DeleteTopicsResponse = send(attempt, Route::AnyBroker, build)?;
-    controller_reply(response.responses.into_iter().map(|topic| (topic.error_code, topic.error_message)))
+    controller_reply(
+        response
+            .responses
+            .into_iter()
+            .map(|topic| (topic.error_code, topic.error_message)),
+    )
 }
 
 pub(super) fn create_partitions(
@@ -155,7 +168,12 @@ pub(super) fn create_partitions(
         ..Default::default()
     };
     let response: CreatePartitionsResponse = send(attempt, Route::AnyBroker, build)?;
-    controller_reply(response.results.into_iter().map(|topic| (topic.error_code, topic.error_message)))
+    controller_reply(
+        response
+            .results
+            .into_iter()
+            .map(|topic| (topic.error_code, topic.error_message)),
+    )
 }
 
 fn describe_cluster(attempt: &mut Attempt<'_>) -> Attempted<Reply> {
@@ -163,7 +181,11 @@ fn describe_cluster(attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     retry_if_possible(response.error_code)?;
     check_final(response.error_code, response.error_message.as_deref())?;
     Ok(Reply::Cluster(
-        response.brokers.iter().map(|broker| node(broker.broker_id, &broker.host, broker.port)).collect(),
+        response
+            .brokers
+            .iter()
+            .map(|broker| node(broker.broker_id, &broker.host, broker.port))
+            .collect(),
     ))
 }
 
@@ -202,21 +224,38 @@ pub(super) fn alter_configs(
 ) -> Attempted<Reply> {
     let (route, resource_type, name) = locate(resource);
     let response: IncrementalAlterConfigsResponse = send(attempt, route, move |_, _| {
-        let changes: Vec<_> = changes.iter().map(|(key, value)| (key.as_str(), value.as_deref())).collect();
+        let changes: Vec<_> = changes
+            .iter()
+            .map(|(key, value)| (key.as_str(), value.as_deref()))
+            .collect();
         let mut request = requests::alter_configs(resource_type, &name, &changes, None);
-        let configs = request.resources.iter_mut().flat_map(|resource| &mut resource.configs);
-        configs.zip(&operations).for_each(|(config, operation)| config.config_operation = *operation);
+        let configs = request
+            .resources
+            .iter_mut()
+            .flat_map(|resource| &mut resource.configs);
+        configs
+            .zip(&operations)
+            .for_each(|(config, operation)| config.config_operation = *operation);
         request.validate_only = validate_only;
         request
     })?;
-    controller_reply(response.responses.into_iter().map(|resource| (resource.error_code, resource.error_message)))
+    controller_reply(
+        response
+            .responses
+            .into_iter()
+            .map(|resource| (resource.error_code, resource.error_message)),
+    )
 }
 
 fn elect_leader(partition: TopicPartition, unclean: bool, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let build = move |_, timeout_ms| requests::elect_leaders(Some(slice::from_ref(&partition)), unclean, timeout_ms);
     let response: ElectLeadersResponse = send(attempt, Route::AnyBroker, build)?;
     // A partition-level result is final. Only a top-level error is retried.
-    match response.replica_election_results.first().and_then(|topic| topic.partition_result.first()) {
+    match response
+        .replica_election_results
+        .first()
+        .and_then(|topic| topic.partition_result.first())
+    {
         Some(result) => check_final(result.error_code, result.error_message.as_deref())?,
         None => check(response.error_code, None)?,
     }
@@ -234,7 +273,11 @@ fn delete_records(partition: TopicPartition, offset: i64, attempt: &mut Attempt<
 fn reassign(partition: TopicPartition, replicas: Vec<i32>, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let build = move |_, timeout_ms| requests::reassign(&[(&partition, Some(&replicas))], timeout_ms);
     let response: AlterPartitionReassignmentsResponse = send(attempt, Route::AnyBroker, build)?;
-    let result = response.responses.into_iter().next().and_then(|topic| topic.partitions.into_iter().next());
+    let result = response
+        .responses
+        .into_iter()
+        .next()
+        .and_then(|topic| topic.partitions.into_iter().next());
     let top_level = (response.error_code, response.error_message);
     controller_reply([result.map_or(top_level, |result| (result.error_code, result.error_message))])
 }
@@ -245,7 +288,10 @@ fn describe_topic(name: String, attempt: &mut Attempt<'_>) -> Attempted<Describe
 
 fn describe_partition(partition: TopicPartition, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let topic = first(describe_topic(partition.topic, attempt)?.topics)?;
-    let found = topic.partitions.into_iter().find(|found| found.partition_index == partition.partition);
+    let found = topic
+        .partitions
+        .into_iter()
+        .find(|found| found.partition_index == partition.partition);
     // A new topic may not have reached this broker yet.
     let found = found.ok_or(Failure::Retry)?;
     check(topic.error_code, None)?;

@@ -31,7 +31,9 @@ pub(super) fn describe_group(group: &str, attempt: &mut Attempt<'_>) -> Attempte
             return share::description(group, attempt).map(Reply::Group);
         }
     }
-    described.map(Reply::Group).map_err(|error| failure(error, not_found(error, group)))
+    described
+        .map(Reply::Group)
+        .map_err(|error| failure(error, not_found(error, group)))
 }
 
 pub(super) fn list_offsets(
@@ -71,8 +73,9 @@ pub(super) fn commit_offsets(
     offsets: &[(TopicPartition, OffsetAndMetadata)],
     attempt: &mut Attempt<'_>,
 ) -> Attempted<ExtendedReply> {
-    let response: OffsetCommitResponse =
-        commit(group, offsets, attempt)?.response().map_err(|error| failure(error, None))?;
+    let response: OffsetCommitResponse = commit(group, offsets, attempt)?
+        .response()
+        .map_err(|error| failure(error, None))?;
     let mut errors = Vec::new();
     for topic in &response.topics {
         for entry in &topic.partitions {
@@ -91,16 +94,20 @@ pub(super) fn alter_offsets(
     attempt: &mut Attempt<'_>,
 ) -> Attempted<Reply> {
     let done = commit(group, offsets, attempt)?;
-    group_offsets::commit_result(done).map(|()| Reply::Done).map_err(|error| {
-        let partitions = topics::display_all(offsets.iter().map(|(partition, _)| partition));
-        failure(error, Some(format!("Failed altering group offsets for the following partitions: {partitions}")))
-    })
+    group_offsets::commit_result(done)
+        .map(|()| Reply::Done)
+        .map_err(|error| {
+            let partitions = topics::display_all(offsets.iter().map(|(partition, _)| partition));
+            failure(error, Some(format!("Failed altering group offsets for the following partitions: {partitions}")))
+        })
 }
 
 pub(super) fn describe_transaction(id: &str, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let request = DescribeTransactionsRequest { transactional_ids: vec![id.to_owned()], ..Default::default() };
     let done = attempt.send_to(Route::Coordinator(CoordinatorKey::Transaction(id.to_owned())), request)?;
-    transaction(done).map(Reply::Transaction).map_err(|error| failure(error, not_found(error, id)))
+    transaction(done)
+        .map(Reply::Transaction)
+        .map_err(|error| failure(error, not_found(error, id)))
 }
 
 fn group_route(group: &str) -> Route {
@@ -125,11 +132,19 @@ fn first<T>(results: Vec<T>) -> Result<T, ErrorCode> {
 /// Only the message tells such a group from one that does not exist, for which no further request is needed.
 fn is_of_another_type(done: &Completion) -> bool {
     let groups = done.response::<DescribeGroupsResponse>().unwrap_or_default().groups;
-    groups.iter().filter_map(|group| group.error_message.as_ref()).any(|text| text.ends_with("is not a classic group."))
+    groups
+        .iter()
+        .filter_map(|group| group.error_message.as_ref())
+        .any(|text| text.ends_with("is not a classic group."))
 }
 
 pub(crate) fn assigned_partitions(assignment: Assignment) -> Vec<TopicPartition> {
-    topics::flatten(assignment.topic_partitions.into_iter().map(|topic| (topic.topic_name, topic.partitions)))
+    topics::flatten(
+        assignment
+            .topic_partitions
+            .into_iter()
+            .map(|topic| (topic.topic_name, topic.partitions)),
+    )
 }
 
 fn consumer_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {

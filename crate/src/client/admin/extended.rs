@@ -32,9 +32,11 @@ pub(super) fn run(command: ExtendedAdminCommand, attempt: &mut Attempt<'_>) -> A
         }
         ExtendedAdminCommand::ListGroups => ExtendedReply::Groups(list_groups(attempt)?),
         ExtendedAdminCommand::DeleteGroup { group } => return delete_group(group, attempt),
-        ExtendedAdminCommand::ListGroupOffsets { group } => {
-            ExtendedReply::Offsets(coordinated::list_offsets(&group, false, attempt)?.into_iter().collect())
-        }
+        ExtendedAdminCommand::ListGroupOffsets { group } => ExtendedReply::Offsets(
+            coordinated::list_offsets(&group, false, attempt)?
+                .into_iter()
+                .collect(),
+        ),
         ExtendedAdminCommand::AlterGroupOffsets { group, offsets } => {
             return coordinated::alter_offsets(&group, &offsets, attempt);
         }
@@ -56,13 +58,19 @@ pub(super) fn run(command: ExtendedAdminCommand, attempt: &mut Attempt<'_>) -> A
 }
 
 fn create_topic(topic: NewTopic, validate_only: bool, attempt: &mut Attempt<'_>) -> Attempted<ExtendedReply> {
-    let created = create_topics(vec![topic], validate_only, attempt)?.pop().ok_or(Failure::Retry)?;
-    let configs = created.configs.unwrap_or_default().into_iter().map(|config| DescribedConfig {
-        entry: ConfigEntry { name: config.name, value: config.value, is_sensitive: config.is_sensitive },
-        source: config.config_source,
-        config_type: 0,
-        is_read_only: config.read_only,
-    });
+    let created = create_topics(vec![topic], validate_only, attempt)?
+        .pop()
+        .ok_or(Failure::Retry)?;
+    let configs = created
+        .configs
+        .unwrap_or_default()
+        .into_iter()
+        .map(|config| DescribedConfig {
+            entry: ConfigEntry { name: config.name, value: config.value, is_sensitive: config.is_sensitive },
+            source: config.config_source,
+            config_type: 0,
+            is_read_only: config.read_only,
+        });
     Ok(ExtendedReply::CreatedTopic {
         id: created.topic_id,
         partitions: created.num_partitions,

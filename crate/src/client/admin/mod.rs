@@ -64,7 +64,11 @@ impl AdminClient {
         if self.closed {
             return None;
         }
-        self.calls.iter().map(Call::next_timeout).chain(self.network.next_timeout_ms().map(instant)).min()
+        self.calls
+            .iter()
+            .map(Call::next_timeout)
+            .chain(self.network.next_timeout_ms().map(instant))
+            .min()
     }
 
     /// Starts or continues a tool's call, and returns its result once it has one. Each call needs an `id` of its own.
@@ -98,7 +102,8 @@ impl AdminClient {
     }
 
     fn submit(&mut self, id: CallId, command: AdminCommand, timeout: Duration, at: At) {
-        self.calls.push(Call::new(id, Some(command), timeout, self.retry_backoff, at));
+        self.calls
+            .push(Call::new(id, Some(command), timeout, self.retry_backoff, at));
     }
 
     /// Runs the functions of the commands that are due, and replies to those that have a result.
@@ -124,7 +129,10 @@ impl AdminClient {
 
     fn on_lookup(&mut self, key: &CoordinatorKey, done: &Completion, outbox: &mut Outbox<'_>) {
         self.calls.retain_mut(|call| {
-            let coordinator = call.coordinator.as_mut().filter(|coordinator| coordinator.key == *key);
+            let coordinator = call
+                .coordinator
+                .as_mut()
+                .filter(|coordinator| coordinator.key == *key);
             let Some(coordinator) = coordinator else { return true };
             let Err(failure) = coordinator.on_lookup(done, &mut self.network, outbox) else { return true };
             outbox.reply(&[call.called_by], call.id, Reply::Failed(failure));

@@ -64,12 +64,16 @@ fn creatable(topic: &NewTopic) -> CreatableTopic {
 
 /// For version 6 and later.
 pub fn delete_topics(names: &[String], timeout_ms: i32) -> DeleteTopicsRequest {
-    let topics = names.iter().map(|name| DeleteTopicState { name: Some(name.clone()), ..Default::default() });
+    let topics = names
+        .iter()
+        .map(|name| DeleteTopicState { name: Some(name.clone()), ..Default::default() });
     DeleteTopicsRequest { topics: topics.collect(), timeout_ms, ..Default::default() }
 }
 
 pub fn describe_topic_partitions(names: &[String]) -> DescribeTopicPartitionsRequest {
-    let topics = names.iter().map(|name| TopicRequest { name: name.clone(), ..Default::default() });
+    let topics = names
+        .iter()
+        .map(|name| TopicRequest { name: name.clone(), ..Default::default() });
     DescribeTopicPartitionsRequest { topics: topics.collect(), ..Default::default() }
 }
 

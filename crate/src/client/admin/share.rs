@@ -51,7 +51,9 @@ pub(crate) fn list_offsets(
 pub(super) fn description(id: &str, attempt: &mut Attempt<'_>) -> Attempted<GroupDescription> {
     let coordinator = attempt.group_coordinator(id)?;
     let group = describe(attempt, &coordinator, id)?;
-    let offsets = list_offsets(attempt, &coordinator, id)?.into_iter().filter(|offset| offset.start_offset >= 0);
+    let offsets = list_offsets(attempt, &coordinator, id)?
+        .into_iter()
+        .filter(|offset| offset.start_offset >= 0);
     let members = group.members.into_iter().map(|member| MemberDescription {
         member_id: member.member_id,
         group_instance_id: None,
@@ -66,7 +68,9 @@ pub(super) fn description(id: &str, attempt: &mut Attempt<'_>) -> Attempted<Grou
         assignor: group.assignor_name,
         group_epoch: Some(group.group_epoch),
         members: members.collect(),
-        share_offsets: offsets.map(|offset| (offset.partition, offset.start_offset, offset.lag)).collect(),
+        share_offsets: offsets
+            .map(|offset| (offset.partition, offset.start_offset, offset.lag))
+            .collect(),
         ..Default::default()
     })
 }

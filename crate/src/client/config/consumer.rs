@@ -55,7 +55,10 @@ impl ConsumerConfig {
     /// All consumer config keys.
     pub fn known_keys() -> Vec<KnownKey> {
         let without_group = |key: KnownKey| KnownKey { acts: key.acts && !GROUP_KEYS.contains(&key.name), ..key };
-        ConsumerSettings::known_keys().into_iter().map(without_group).collect()
+        ConsumerSettings::known_keys()
+            .into_iter()
+            .map(without_group)
+            .collect()
     }
 }
 
@@ -118,7 +121,11 @@ fn read(given: &BTreeMap<String, String>, use_group: bool) -> Result<(ConsumerSe
     super::no_classes("consumer", &interceptors)?;
     let (no_effect, known) = keys.finish(&[no_effect::BOTH, no_effect::CONSUMER])?;
     config.no_effect = no_effect;
-    config.no_effect.extend(GROUP_KEYS.iter().filter(|key| group.is_none() && given.contains_key(**key)));
+    config.no_effect.extend(
+        GROUP_KEYS
+            .iter()
+            .filter(|key| group.is_none() && given.contains_key(**key)),
+    );
     config.no_effect.shared_sort();
     Ok((ConsumerSettings { consumer: config, group, reset_by_duration_ms }, known))
 }

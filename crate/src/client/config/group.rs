@@ -107,7 +107,10 @@ impl GroupConfig {
             auto_commit_interval_ms: keys.int("auto.commit.interval.ms", 5000, 0..=i32::MAX)?,
             exclude_internal_topics: keys.boolean("exclude.internal.topics", true)?,
         };
-        config.instance_id.iter().try_for_each(|id| check_instance_id(id, keys))?;
+        config
+            .instance_id
+            .iter()
+            .try_for_each(|id| check_instance_id(id, keys))?;
         check_protocol_keys(config.protocol, keys)?;
         if !keys.is_given("group.id") {
             if config.enable_auto_commit && keys.is_given("enable.auto.commit") {
@@ -127,7 +130,9 @@ impl GroupConfig {
         if config.heartbeat_interval_ms >= config.session_timeout_ms {
             return failed("IllegalArgumentException", "Heartbeat must be set lower than the session timeout");
         }
-        use_group.then(|| Ok(GroupConfig { assignors: assignors(&strategy)?, ..config })).transpose()
+        use_group
+            .then(|| Ok(GroupConfig { assignors: assignors(&strategy)?, ..config }))
+            .transpose()
     }
 }
 
@@ -160,7 +165,9 @@ fn check_protocol_keys(protocol: GroupProtocol, keys: &Reader<'_>) -> Result<(),
 
 fn assignors(strategy: &str) -> Result<Vec<Assignor>, ConfigError> {
     let mut assignors = Vec::new();
-    let classes = strategy.split(',').map(|class| class.trim().trim_start_matches("class "));
+    let classes = strategy
+        .split(',')
+        .map(|class| class.trim().trim_start_matches("class "));
     for class in classes.filter(|class| !class.is_empty()) {
         let Some(assignor) = Assignor::from_class(class) else {
             let why = "Use RangeAssignor, RoundRobinAssignor, StickyAssignor or CooperativeStickyAssignor, \

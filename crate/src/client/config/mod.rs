@@ -55,9 +55,12 @@ impl ConfigError {
 impl Argument for ConfigError {
     fn to_message(&self) -> Message {
         match self {
-            ConfigError::Thrown(thrown) => thrown.chain().skip(1).fold(Message::verbatim(thrown), |error, cause| {
-                message!("client-config-caused-by", error, cause = cause.to_string())
-            }),
+            ConfigError::Thrown(thrown) => thrown
+                .chain()
+                .skip(1)
+                .fold(Message::verbatim(thrown), |error, cause| {
+                    message!("client-config-caused-by", error, cause = cause.to_string())
+                }),
             ConfigError::UnknownKey { key, nearest: Some(nearest) } => {
                 message!("client-config-misspelt-key", key, nearest)
             }
@@ -165,7 +168,10 @@ fn bootstrap_servers(keys: &mut reader::Reader<'_>, client: &'static str) -> Res
         let after_protocol = url.rsplit_once("://").map_or(url, |(_, rest)| rest);
         let (host, port) = after_protocol.rsplit_once(':').ok_or_else(|| wrong("url"))?;
         let host = host.trim_start_matches('[').trim_end_matches(']');
-        let is_host = host.bytes().all(|b| b.is_ascii_alphanumeric() || b"-%._:".contains(&b)) && !host.is_empty();
+        let is_host = host
+            .bytes()
+            .all(|b| b.is_ascii_alphanumeric() || b"-%._:".contains(&b))
+            && !host.is_empty();
         if !is_host || port.is_empty() || !port.bytes().all(|b| b.is_ascii_digit()) {
             return Err(wrong("url"));
         }

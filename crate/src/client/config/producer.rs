@@ -146,7 +146,10 @@ fn read(given: &BTreeMap<String, String>) -> Result<(ProducerSettings, Vec<Known
         return Err(ConfigError::NotServed { key: "transaction.two.phase.commit.enable", value: "true".to_owned() });
     }
     super::no_classes("producer", &interceptors)?;
-    let least = config.linger_ms.saturating_add(config.connection.request_timeout_ms).min(i32::MAX.into());
+    let least = config
+        .linger_ms
+        .saturating_add(config.connection.request_timeout_ms)
+        .min(i32::MAX.into());
     if config.delivery_timeout_ms < least {
         if delivery_given {
             let message =

@@ -51,7 +51,10 @@ impl<'a> Reader<'a> {
     }
 
     pub fn string(&mut self, name: &'static str, default: &str) -> String {
-        self.take(name, Some(default.to_owned())).unwrap_or(default).trim().to_owned()
+        self.take(name, Some(default.to_owned()))
+            .unwrap_or(default)
+            .trim()
+            .to_owned()
     }
 
     pub fn one_of(&mut self, name: &'static str, default: &str, allowed: &[&str]) -> Result<String, ConfigError> {
@@ -102,7 +105,8 @@ impl<'a> Reader<'a> {
     pub fn finish(mut self, without_effect: &[&[NoEffect]]) -> Result<(Vec<&'static str>, Vec<KnownKey>), ConfigError> {
         let mut set = Vec::new();
         for key in without_effect.iter().copied().flatten() {
-            self.known.push(KnownKey { name: key.name, default: key.default.map(str::to_owned), acts: false });
+            self.known
+                .push(KnownKey { name: key.name, default: key.default.map(str::to_owned), acts: false });
             if let Some(value) = self.given.get(key.name) {
                 key.check.of(key.name, value)?;
                 set.push(key.name);
@@ -168,13 +172,18 @@ fn boolean(name: &str, value: &str) -> Result<bool, ConfigError> {
 }
 
 fn int(name: &str, value: &str, range: RangeInclusive<i32>) -> Result<i32, ConfigError> {
-    let number: i32 =
-        value.trim().parse().map_err(|_| ConfigError::invalid(name, value, "Not a number of type INT"))?;
+    let number: i32 = value
+        .trim()
+        .parse()
+        .map_err(|_| ConfigError::invalid(name, value, "Not a number of type INT"))?;
     within(name, value, number.into(), i64::from(*range.start())..=i64::from(*range.end())).map(|()| number)
 }
 
 fn long(name: &str, value: &str, range: RangeInclusive<i64>) -> Result<i64, ConfigError> {
-    let number = value.trim().parse().map_err(|_| ConfigError::invalid(name, value, "Not a number of type LONG"))?;
+    let number = value
+        .trim()
+        .parse()
+        .map_err(|_| ConfigError::invalid(name, value, "Not a number of type LONG"))?;
     within(name, value, number, range).map(|()| number)
 }
 

@@ -39,7 +39,10 @@ pub struct ShareConsumerSettings {
 impl ShareConsumerSettings {
     /// Reads Kafka's keys. `bootstrap.servers` and `group.id` have no default.
     pub fn parse(given: &BTreeMap<String, String>) -> Result<ShareConsumerSettings, ConfigError> {
-        let unsupported: Vec<&str> = UNSUPPORTED.into_iter().filter(|key| given.contains_key(*key)).collect();
+        let unsupported: Vec<&str> = UNSUPPORTED
+            .into_iter()
+            .filter(|key| given.contains_key(*key))
+            .collect();
         if !unsupported.is_empty() {
             let keys = unsupported.join(", ");
             return Err(ConfigError::config(format!("{keys} cannot be set when using a share group.")));
@@ -60,7 +63,9 @@ impl ShareConsumerSettings {
             let message = "You must provide a valid group.id in the consumer configuration.".to_owned();
             return Err(construction_error(Exception::new("InvalidGroupIdException", message)));
         };
-        consumer.no_effect.extend(UNUSED.into_iter().filter(|key| given.contains_key(*key)));
+        consumer
+            .no_effect
+            .extend(UNUSED.into_iter().filter(|key| given.contains_key(*key)));
         let group = GroupConfig { protocol: GroupProtocol::Share, enable_auto_commit: false, ..group };
         Ok(ShareConsumerSettings { consumer, group, is_explicit, is_record_limit })
     }

@@ -47,7 +47,8 @@ impl Consumer {
             Command::Seek { partition, to } => self.seek(&partition, to, outbox),
             Command::Position { partition } => {
                 let (deadline_ms, called_by) = (outbox.now_ms().saturating_add(timeout_ms), outbox.event());
-                self.position_calls.push(PositionCall { call, partition, timeout_ms, deadline_ms, called_by });
+                self.position_calls
+                    .push(PositionCall { call, partition, timeout_ms, deadline_ms, called_by });
                 Ok(None)
             }
             Command::CommitSync { offsets } => {
@@ -67,7 +68,8 @@ impl Consumer {
             Command::PartitionsFor { topic } => {
                 self.network.metadata.add(&topic, outbox.now_ms());
                 let deadline_ms = outbox.now_ms().saturating_add(timeout_ms);
-                self.partitions_for.push(PartitionsFor { call, topic, deadline_ms, called_by: outbox.event() });
+                self.partitions_for
+                    .push(PartitionsFor { call, topic, deadline_ms, called_by: outbox.event() });
                 Ok(None)
             }
             Command::Extended(command) => self.start_extended_call(call, command, timeout_ms, outbox),
@@ -102,7 +104,8 @@ impl Consumer {
         if self.group().is_some() && to == SubscribeTo::Topics(Vec::new()) {
             return self.unsubscribe(call, outbox);
         }
-        self.with_group(outbox, |group, cx| group.subscribe(to, listener, cx)).ok_or_else(no_group)??;
+        self.with_group(outbox, |group, cx| group.subscribe(to, listener, cx))
+            .ok_or_else(no_group)??;
         Ok(Some(Reply::Done))
     }
 
@@ -110,7 +113,8 @@ impl Consumer {
         if self.group().is_some() && partitions.is_empty() {
             return self.unsubscribe(call, outbox);
         }
-        self.with_group(outbox, |group, cx| group.before_manual_assignment(cx)).transpose()?;
+        self.with_group(outbox, |group, cx| group.before_manual_assignment(cx))
+            .transpose()?;
         self.set_assignment(partitions, outbox);
         Ok(Some(Reply::Done))
     }
@@ -136,7 +140,10 @@ impl Consumer {
 
     fn leave(&mut self, call: CallId, closes: bool, timeout_ms: i64, outbox: &mut Outbox<'_>) -> Started {
         self.check_idle()?;
-        if self.with_group(outbox, |group, cx| group.begin_leave(call, closes, timeout_ms, cx)).is_some() {
+        if self
+            .with_group(outbox, |group, cx| group.begin_leave(call, closes, timeout_ms, cx))
+            .is_some()
+        {
             return Ok(None);
         }
         self.finish_leave(call, closes, outbox);
@@ -167,7 +174,8 @@ impl Consumer {
         outbox: &mut Outbox<'_>,
     ) -> Started {
         let result = offsets.and_then(|offsets| {
-            self.with_group(outbox, |group, cx| group.commit(kind, offsets, timeout_ms, cx)).ok_or_else(no_group)
+            self.with_group(outbox, |group, cx| group.commit(kind, offsets, timeout_ms, cx))
+                .ok_or_else(no_group)
         });
         match kind {
             CommitKind::Async(_) => Ok(Some(result.map_or_else(Reply::Threw, |()| Reply::Returned))),
@@ -184,7 +192,8 @@ impl Consumer {
         outbox: &mut Outbox<'_>,
     ) -> Started {
         let call = CommittedCall { call, is_extended, timeout_ms };
-        self.with_group(outbox, |group, cx| group.committed(call, partitions, cx)).ok_or_else(no_group)?;
+        self.with_group(outbox, |group, cx| group.committed(call, partitions, cx))
+            .ok_or_else(no_group)?;
         Ok(None)
     }
 
@@ -239,13 +248,17 @@ impl Consumer {
         for (partition, _) in &timestamps {
             self.network.metadata.add(&partition.topic, outbox.now_ms());
         }
-        self.offsets_calls.push(OffsetsCall::new(call, timestamps, timeout_ms, outbox));
+        self.offsets_calls
+            .push(OffsetsCall::new(call, timestamps, timeout_ms, outbox));
         Ok(None)
     }
 }
 
 fn at(partitions: Vec<TopicPartition>, timestamp: i64) -> Vec<(TopicPartition, i64)> {
-    partitions.into_iter().map(|partition| (partition, timestamp)).collect()
+    partitions
+        .into_iter()
+        .map(|partition| (partition, timestamp))
+        .collect()
 }
 
 pub(super) fn millis(duration: Duration) -> i64 {

@@ -202,8 +202,11 @@ pub(super) fn read_records(
     config: &ConsumerConfig,
     visit: &mut dyn FnMut(ConsumerRecord),
 ) -> bool {
-    let limit =
-        decompressed_bytes_max(batch.size_in_bytes().max(config.max_partition_fetch_bytes.unsigned_abs().into()));
+    let limit = decompressed_bytes_max(
+        batch
+            .size_in_bytes()
+            .max(config.max_partition_fetch_bytes.unsigned_abs().into()),
+    );
     let bytes = match batch.decompressed_records(limit) {
         Ok(Cow::Borrowed(records)) => batch.bytes().slice_ref(records),
         Ok(Cow::Owned(records)) => records.into(),

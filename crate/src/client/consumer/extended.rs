@@ -29,7 +29,9 @@ impl Consumer {
                 Ok(None)
             }
             ExtendedCommand::SetPaused { partitions, paused } => {
-                let unassigned = partitions.iter().find(|partition| !self.subscription.set_paused(partition, paused));
+                let unassigned = partitions
+                    .iter()
+                    .find(|partition| !self.subscription.set_paused(partition, paused));
                 unassigned.map_or(Ok(Some(Reply::Done)), |partition| Err(no_assignment(partition)))
             }
             ExtendedCommand::Paused => Ok(Some(Reply::Assignment(self.subscription.paused()))),
@@ -50,12 +52,16 @@ impl Consumer {
             }
             ExtendedCommand::Committed { partitions } => self.committed(call, partitions, true, timeout_ms, outbox),
             ExtendedCommand::WatchCommits => {
-                self.with_group(outbox, |group, _| group.watch_commits(call)).ok_or_else(no_group)?;
+                self.with_group(outbox, |group, _| group.watch_commits(call))
+                    .ok_or_else(no_group)?;
                 Ok(None)
             }
             ExtendedCommand::OffsetsForTimes { timestamps } => {
                 self.offsets_for_times(call, timestamps, timeout_ms, outbox)?;
-                self.offsets_calls.iter_mut().filter(|query| query.call == call).for_each(|q| q.is_extended = true);
+                self.offsets_calls
+                    .iter_mut()
+                    .filter(|query| query.call == call)
+                    .for_each(|q| q.is_extended = true);
                 Ok(None)
             }
             ExtendedCommand::TopicMetadata { topic } => Ok(self.start_metadata_call(call, topic, timeout_ms, outbox)),
@@ -80,8 +86,14 @@ impl Consumer {
 
     /// An unknown end offset is requested for a later call.
     fn current_lag(&mut self, partition: TopicPartition, timeout_ms: i64, outbox: &Outbox<'_>) -> Started {
-        let end = self.subscription.get(&partition).ok_or_else(|| no_assignment(&partition))?.end_offset;
-        let lag = end.zip(self.subscription.position(&partition)).map(|(end, at)| end.saturating_sub(at.offset));
+        let end = self
+            .subscription
+            .get(&partition)
+            .ok_or_else(|| no_assignment(&partition))?
+            .end_offset;
+        let lag = end
+            .zip(self.subscription.position(&partition))
+            .map(|(end, at)| end.saturating_sub(at.offset));
         let wanted = vec![(partition, LATEST_TIMESTAMP)];
         if end.is_none() && self.offsets_calls.iter().all(|query| query.timestamps != wanted) {
             self.list_offsets(CallId::NONE, wanted, timeout_ms, outbox)?;
@@ -92,9 +104,21 @@ impl Consumer {
     /// Returns whether the call was blocked. A request that has been sent still takes effect.
     fn cancel(&mut self, call: CallId, outbox: &mut Outbox<'_>) -> bool {
         self.poll.take_if(|poll| poll.call == call).is_some()
-            || self.offsets_calls.extract_if(.., |waiting| waiting.call == call).next().is_some()
-            || self.position_calls.extract_if(.., |waiting| waiting.call == call).next().is_some()
-            || self.metadata_calls.extract_if(.., |waiting| waiting.call == call).next().is_some()
+            || self
+                .offsets_calls
+                .extract_if(.., |waiting| waiting.call == call)
+                .next()
+                .is_some()
+            || self
+                .position_calls
+                .extract_if(.., |waiting| waiting.call == call)
+                .next()
+                .is_some()
+            || self
+                .metadata_calls
+                .extract_if(.., |waiting| waiting.call == call)
+                .next()
+                .is_some()
             || self.with_group(outbox, |group, _| group.cancel(call)) == Some(true)
     }
 

@@ -26,12 +26,16 @@ pub(super) fn fetch_exception(error: ErrorCode, partition: &TopicPartition, offs
         ErrorCode::UNKNOWN_LEADER_EPOCH | ErrorCode::UNKNOWN_SERVER_ERROR => None,
         ErrorCode::TOPIC_AUTHORIZATION_FAILED => Some(topic_authorization(&partition.topic)),
         ErrorCode::CORRUPT_MESSAGE => {
-            let at = offset.map(|offset| format!(" offset {offset} for")).unwrap_or_default();
+            let at = offset
+                .map(|offset| format!(" offset {offset} for"))
+                .unwrap_or_default();
             let message = format!("Encountered corrupt message when fetching{at} topic-partition {name}");
             Some(Exception::new("KafkaException", message))
         }
         ErrorCode(code) => {
-            let at = offset.map(|offset| format!(" at offset {offset}")).unwrap_or_default();
+            let at = offset
+                .map(|offset| format!(" at offset {offset}"))
+                .unwrap_or_default();
             Some(illegal_state(format!("Unexpected error code {code} while fetching{at} from topic-partition {name}")))
         }
     }

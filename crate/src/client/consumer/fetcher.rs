@@ -38,8 +38,12 @@ pub(super) struct Collected {
 impl Consumer {
     /// Sends fetches for all fetchable partitions without buffered data. Returns true if a request was sent.
     pub(super) fn send_fetches(&mut self, outbox: &mut Outbox<'_>) -> bool {
-        let buffered: BTreeSet<&TopicPartition> =
-            self.buffer.iter().filter(|fetch| !fetch.is_consumed()).map(|fetch| &fetch.partition).collect();
+        let buffered: BTreeSet<&TopicPartition> = self
+            .buffer
+            .iter()
+            .filter(|fetch| !fetch.is_consumed())
+            .map(|fetch| &fetch.partition)
+            .collect();
         let now_ms = outbox.now_ms();
         let buffered_nodes: BTreeSet<i32> = buffered
             .iter()
@@ -61,7 +65,11 @@ impl Consumer {
             if busy {
                 continue;
             }
-            let leader_epoch = self.network.metadata.partition(partition).and_then(|known| known.leader_epoch);
+            let leader_epoch = self
+                .network
+                .metadata
+                .partition(partition)
+                .and_then(|known| known.leader_epoch);
             let requested = PartitionRequest {
                 topic_id: self.network.metadata.topic_id(&partition.topic),
                 fetch: FetchPartition {
@@ -91,7 +99,11 @@ impl Consumer {
         let metadata = &self.network.metadata;
         let leader = metadata.leader(partition)?;
         let named = self.subscription.read_replica(partition, now_ms);
-        Some(named.filter(|replica| metadata.nodes().contains_key(replica)).unwrap_or(leader))
+        Some(
+            named
+                .filter(|replica| metadata.nodes().contains_key(replica))
+                .unwrap_or(leader),
+        )
     }
 
     fn send_fetch(
@@ -100,7 +112,9 @@ impl Consumer {
         requested: Vec<(TopicPartition, PartitionRequest)>,
         outbox: &mut Outbox<'_>,
     ) -> bool {
-        let assigned = requested.iter().filter_map(|(partition, _)| self.subscription.get(partition));
+        let assigned = requested
+            .iter()
+            .filter_map(|(partition, _)| self.subscription.get(partition));
         let mut earlier: Vec<EventId> = assigned.map(|assigned| assigned.set_by).collect();
         earlier.push(self.network.metadata.changed_by);
         earlier.extend(self.poll.as_ref().map(|poll| poll.called_by));
@@ -138,7 +152,8 @@ impl Consumer {
                 _ => self.subscription.clear_read_replicas_on(done.node),
             };
         };
-        self.network.throttle(done.node, response.throttle_time_ms, outbox.now_ms());
+        self.network
+            .throttle(done.node, response.throttle_time_ms, outbox.now_ms());
         let error = ErrorCode(response.error_code);
         let Some(session) = self.sessions.get_mut(&done.node) else { return };
         let mut partitions = Vec::new();
@@ -148,8 +163,10 @@ impl Consumer {
             }
         }
         let named: Vec<Option<TopicPartition>> = partitions.iter().map(|(partition, _)| partition.clone()).collect();
-        let fetch_offsets: Vec<Option<i64>> =
-            named.iter().map(|partition| session.fetch_offset(partition.as_ref()?)).collect();
+        let fetch_offsets: Vec<Option<i64>> = named
+            .iter()
+            .map(|partition| session.fetch_offset(partition.as_ref()?))
+            .collect();
         if !session.handle_response(error, response.session_id, &named) {
             if error == ErrorCode::FETCH_SESSION_TOPIC_ID_ERROR {
                 self.network.metadata.request_update();
@@ -175,9 +192,13 @@ impl Consumer {
             fetch.end_offset = if is_committed { data.last_stable_offset } else { data.high_watermark };
             self.buffer.push_back(fetch);
         }
-        let nodes =
-            response.node_endpoints.into_iter().filter_map(|node| node_address(node.node_id, node.host, node.port));
-        self.network.metadata.update_leadership(new_leaders, nodes.collect(), outbox.event());
+        let nodes = response
+            .node_endpoints
+            .into_iter()
+            .filter_map(|node| node_address(node.node_id, node.host, node.port));
+        self.network
+            .metadata
+            .update_leadership(new_leaders, nodes.collect(), outbox.event());
     }
 
     /// Takes up to max.poll.records from the buffer. An error that follows some records is deferred to the next
@@ -186,7 +207,10 @@ impl Consumer {
         let mut collected = Collected::default();
         let max = usize::try_from(self.config.max_poll_records).unwrap_or(1);
         while collected.records.len() < max {
-            let next = self.buffer.iter().position(|fetch| !self.subscription.is_paused(&fetch.partition));
+            let next = self
+                .buffer
+                .iter()
+                .position(|fetch| !self.subscription.is_paused(&fetch.partition));
             let Some(mut fetch) = next.and_then(|index| self.buffer.remove(index)) else { break };
             match self.collect_from(&mut fetch, max - collected.records.len(), &mut collected, outbox) {
                 Ok(()) if fetch.is_consumed() => {
@@ -241,8 +265,11 @@ impl Consumer {
             fetch.initialized = true;
             self.subscription.set_end_offset(&fetch.partition, fetch.end_offset);
             if let Some(replica) = fetch.read_replica {
-                let until_ms = outbox.now_ms().saturating_add(self.config.connection.metadata_max_age_ms);
-                self.subscription.set_read_replica(&fetch.partition, replica, until_ms);
+                let until_ms = outbox
+                    .now_ms()
+                    .saturating_add(self.config.connection.metadata_max_age_ms);
+                self.subscription
+                    .set_read_replica(&fetch.partition, replica, until_ms);
             }
         }
         let mut records = fetch.take(max, &self.config, &mut collected.batches)?;
@@ -252,7 +279,8 @@ impl Consumer {
         collected.records.append(&mut records);
         if fetch.next_fetch_offset > position.offset {
             let position = Position { offset: fetch.next_fetch_offset, offset_epoch: fetch.last_epoch };
-            self.subscription.set(&fetch.partition, FetchState::Fetching(position), outbox.event());
+            self.subscription
+                .set(&fetch.partition, FetchState::Fetching(position), outbox.event());
             let note = Note::PositionSet { partition: fetch.partition.clone(), offset: position.offset };
             outbox.note(&fetch.causes, note);
             collected.advanced = true;
@@ -283,7 +311,8 @@ impl Consumer {
                     return Err(Exception::new("OffsetOutOfRangeException", message));
                 };
                 Logger::FETCH_COLLECTOR.info(outbox, format_args!("{message}, resetting offset"));
-                self.subscription.set(partition, FetchState::reset_to(timestamp), outbox.event());
+                self.subscription
+                    .set(partition, FetchState::reset_to(timestamp), outbox.event());
                 Ok(())
             }
             error => fetch_exception(error, partition, Some(fetch.next_fetch_offset)).map_or(Ok(()), Err),

@@ -203,7 +203,10 @@ impl Consumer {
         if self.closed {
             return None;
         }
-        let ends = self.offsets_calls.iter().map(|query| query.since_ms.saturating_add(query.timeout_ms));
+        let ends = self
+            .offsets_calls
+            .iter()
+            .map(|query| query.since_ms.saturating_add(query.timeout_ms));
         let partitions = self.partitions_for.iter().map(|call| call.deadline_ms);
         ends.chain(partitions).chain(self.network.next_timeout_ms()).min()
     }
@@ -217,7 +220,9 @@ impl Consumer {
 
     /// Whether Kafka's consumer would handle the input in the application's thread.
     pub fn handles_in_call(&self, input: &Input) -> bool {
-        self.group.as_ref().is_none_or(|parts| parts.config.protocol == GroupProtocol::Classic)
+        self.group
+            .as_ref()
+            .is_none_or(|parts| parts.config.protocol == GroupProtocol::Classic)
             && (matches!(input, Input::Command(..)) || self.is_in_call())
     }
 
@@ -258,12 +263,17 @@ impl Consumer {
 
     /// Returns an error of the group or of a topic's metadata, for the current call to throw.
     fn check_failures(&mut self, outbox: &mut Outbox<'_>) -> Result<(), Exception> {
-        if let Some(failure) =
-            self.failure.take().or_else(|| self.with_group(outbox, |group, _| group.failure.take())?)
+        if let Some(failure) = self
+            .failure
+            .take()
+            .or_else(|| self.with_group(outbox, |group, _| group.failure.take())?)
         {
             return Err(failure);
         }
-        self.topics().iter().find_map(|topic| self.network.metadata.exception(topic)).map_or(Ok(()), Err)
+        self.topics()
+            .iter()
+            .find_map(|topic| self.network.metadata.exception(topic))
+            .map_or(Ok(()), Err)
     }
 
     /// Continues the running `poll()`, if any. Returns whether something changed.

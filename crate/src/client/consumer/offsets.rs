@@ -115,13 +115,20 @@ impl Consumer {
         let mut topics: BTreeMap<String, Vec<ListOffsetsPartition>> = BTreeMap::new();
         for (partition, timestamp) in &partitions {
             earlier.extend(self.subscription.get(partition).map(|assigned| assigned.set_by));
-            let leader_epoch = self.network.metadata.partition(partition).and_then(|known| known.leader_epoch);
-            topics.entry(partition.topic.clone()).or_default().push(ListOffsetsPartition {
-                partition_index: partition.partition,
-                current_leader_epoch: leader_epoch.unwrap_or(-1),
-                timestamp: *timestamp,
-                ..Default::default()
-            });
+            let leader_epoch = self
+                .network
+                .metadata
+                .partition(partition)
+                .and_then(|known| known.leader_epoch);
+            topics
+                .entry(partition.topic.clone())
+                .or_default()
+                .push(ListOffsetsPartition {
+                    partition_index: partition.partition,
+                    current_leader_epoch: leader_epoch.unwrap_or(-1),
+                    timestamp: *timestamp,
+                    ..Default::default()
+                });
         }
         let committed = self.config.isolation_level == IsolationLevel::ReadCommitted;
         let timeout_ms = i32::try_from(self.config.connection.request_timeout_ms).unwrap_or(i32::MAX);
@@ -141,7 +148,9 @@ impl Consumer {
         for (partition, timestamp) in partitions {
             match &lookup {
                 Lookup::Reset => {
-                    let not_before_ms = outbox.now_ms().saturating_add(self.config.connection.request_timeout_ms);
+                    let not_before_ms = outbox
+                        .now_ms()
+                        .saturating_add(self.config.connection.request_timeout_ms);
                     let state = FetchState::AwaitReset { timestamp, not_before_ms, in_flight: is_sent };
                     let set_by = self.subscription.get(&partition).map(|assigned| assigned.set_by);
                     self.subscription.set(&partition, state, set_by.unwrap_or_default());
@@ -167,7 +176,8 @@ impl Consumer {
         if let Outcome::Response(frame) = &done.outcome {
             match wire::decode_response::<ListOffsetsResponse>(frame, done.version) {
                 Ok((_, response)) => {
-                    self.network.throttle(done.node, response.throttle_time_ms, outbox.now_ms());
+                    self.network
+                        .throttle(done.node, response.throttle_time_ms, outbox.now_ms());
                     for topic in response.topics {
                         for result in topic.partitions {
                             let at = TopicPartition { topic: topic.name.clone(), partition: result.partition_index };
@@ -221,7 +231,8 @@ impl Consumer {
                 );
                 if waits {
                     let position = Position { offset: found.offset, offset_epoch: found.leader_epoch };
-                    self.subscription.set(&partition, FetchState::Fetching(position), outbox.event());
+                    self.subscription
+                        .set(&partition, FetchState::Fetching(position), outbox.event());
                     let at = Position { offset_epoch: None, ..position }.describe(&partition, &self.network.metadata);
                     let name = topics::display(&partition);
                     Logger::SUBSCRIPTION
@@ -241,7 +252,9 @@ impl Consumer {
     }
 
     fn retry_lookup(&mut self, lookup: &Lookup, partition: &TopicPartition, timestamp: i64, outbox: &mut Outbox<'_>) {
-        let not_before_ms = outbox.now_ms().saturating_add(self.config.connection.retry_backoff_ms);
+        let not_before_ms = outbox
+            .now_ms()
+            .saturating_add(self.config.connection.retry_backoff_ms);
         self.network.metadata.request_update();
         match lookup {
             Lookup::Reset => {
@@ -272,7 +285,10 @@ impl Consumer {
                 timestamp: -1,
                 leader_epoch: None,
             });
-            let found = query.timestamps.iter().map(|(p, _)| Some((p.clone(), *query.found.get(p).or(none)?)));
+            let found = query
+                .timestamps
+                .iter()
+                .map(|(p, _)| Some((p.clone(), *query.found.get(p).or(none)?)));
             if let Some(found) = found.collect::<Option<Vec<_>>>() {
                 let reply = if query.is_extended {
                     ExtendedReply::Timestamps(found).into()

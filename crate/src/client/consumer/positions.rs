@@ -23,7 +23,9 @@ impl Consumer {
     /// Requests the missing positions. Returns whether a ListOffsets request was sent, or what the caller throws.
     pub(super) fn update_positions(&mut self, outbox: &mut Outbox<'_>) -> Result<bool, Exception> {
         self.check_failures(outbox)?;
-        let has_group = self.with_group(outbox, |group, cx| group.initialize_positions(cx)).is_some();
+        let has_group = self
+            .with_group(outbox, |group, cx| group.initialize_positions(cx))
+            .is_some();
         let missing = self.subscription.in_state(if has_group {
             FetchState::NoCommittedOffset
         } else {
@@ -31,8 +33,12 @@ impl Consumer {
         });
         let timestamp = self.reset_timestamp(outbox);
         for partition in &missing {
-            let set_by = self.subscription.get(partition).map_or(outbox.event(), |assigned| assigned.set_by);
-            self.subscription.set(partition, timestamp.map_or(FetchState::Initializing, FetchState::reset_to), set_by);
+            let set_by = self
+                .subscription
+                .get(partition)
+                .map_or(outbox.event(), |assigned| assigned.set_by);
+            self.subscription
+                .set(partition, timestamp.map_or(FetchState::Initializing, FetchState::reset_to), set_by);
         }
         if timestamp.is_none() && !missing.is_empty() {
             let message =

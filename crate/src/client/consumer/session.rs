@@ -47,13 +47,18 @@ impl FetchSession {
         let mut send = requested.clone();
         self.topic_names.clear();
         for (partition, requested) in &requested {
-            self.topic_names.entry(requested.topic_id).or_insert_with(|| partition.topic.clone());
+            self.topic_names
+                .entry(requested.topic_id)
+                .or_insert_with(|| partition.topic.clone());
         }
         let requested: BTreeMap<TopicPartition, PartitionRequest> = requested.into_iter().collect();
         if !self.is_full() {
             for (partition, old) in &self.partitions {
                 // A recreated topic has a new id, so the old partition must be removed from the session.
-                if requested.get(partition).is_none_or(|new| new.topic_id != old.topic_id) {
+                if requested
+                    .get(partition)
+                    .is_none_or(|new| new.topic_id != old.topic_id)
+                {
                     forgotten.push(ForgottenTopic {
                         topic: partition.topic.clone(),
                         topic_id: old.topic_id,
@@ -76,7 +81,9 @@ impl FetchSession {
     }
 
     pub fn fetch_offset(&self, partition: &TopicPartition) -> Option<i64> {
-        self.partitions.get(partition).map(|requested| requested.fetch.fetch_offset)
+        self.partitions
+            .get(partition)
+            .map(|requested| requested.fetch.fetch_offset)
     }
 
     /// Updates the session from a response. Returns false if the response must be discarded, in which case the next
@@ -150,7 +157,11 @@ mod tests {
     }
 
     fn sent(next: &NextFetch) -> Vec<i32> {
-        next.topics.iter().flat_map(|topic| &topic.partitions).map(|p| p.partition).collect()
+        next.topics
+            .iter()
+            .flat_map(|topic| &topic.partitions)
+            .map(|p| p.partition)
+            .collect()
     }
 
     #[test]
@@ -165,7 +176,14 @@ mod tests {
         assert!(session.handle_response(ErrorCode::NONE, 99, &[]));
         let third = session.next(vec![requested(1, 0)]);
         assert_eq!((third.session_epoch, sent(&third)), (2, vec![]));
-        assert_eq!(third.forgotten.iter().map(|f| f.partitions.clone()).collect::<Vec<_>>(), vec![vec![0]]);
+        assert_eq!(
+            third
+                .forgotten
+                .iter()
+                .map(|f| f.partitions.clone())
+                .collect::<Vec<_>>(),
+            vec![vec![0]]
+        );
     }
 
     #[test]

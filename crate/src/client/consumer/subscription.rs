@@ -23,7 +23,9 @@ impl Position {
             Some(number) => format!("Optional[{number}]"),
             None => "Optional.empty".to_owned(),
         };
-        let leader = metadata.leader(partition).and_then(|id| Some((id, metadata.nodes().get(&id)?)));
+        let leader = metadata
+            .leader(partition)
+            .and_then(|id| Some((id, metadata.nodes().get(&id)?)));
         let leader = match leader {
             Some((id, Address { host, port })) => {
                 format!("Optional[{host}:{port} (id: {id} rack: null isFenced: false)]")
@@ -95,11 +97,16 @@ impl Subscription {
         for partition in partitions {
             let kept = old.remove(&partition);
             let fresh = Assigned { state: FetchState::Initializing, set_by: event, end_offset: None };
-            if self.assigned.insert(partition.clone(), kept.unwrap_or(fresh)).is_none() {
+            if self
+                .assigned
+                .insert(partition.clone(), kept.unwrap_or(fresh))
+                .is_none()
+            {
                 self.order.push(partition);
             }
         }
-        self.read_replicas.retain(|partition, _| self.assigned.contains_key(partition));
+        self.read_replicas
+            .retain(|partition, _| self.assigned.contains_key(partition));
         self.paused.retain(|partition| self.assigned.contains_key(partition));
     }
 
@@ -123,7 +130,10 @@ impl Subscription {
     }
 
     pub fn read_replica(&self, partition: &TopicPartition, now_ms: i64) -> Option<i32> {
-        self.read_replicas.get(partition).filter(|(_, until_ms)| now_ms <= *until_ms).map(|(replica, _)| *replica)
+        self.read_replicas
+            .get(partition)
+            .filter(|(_, until_ms)| now_ms <= *until_ms)
+            .map(|(replica, _)| *replica)
     }
 
     pub fn set_read_replica(&mut self, partition: &TopicPartition, replica: i32, until_ms: i64) {
@@ -145,7 +155,10 @@ impl Subscription {
     }
 
     pub fn topics(&self) -> BTreeSet<String> {
-        self.assigned.keys().map(|partition| partition.topic.clone()).collect()
+        self.assigned
+            .keys()
+            .map(|partition| partition.topic.clone())
+            .collect()
     }
 
     pub fn in_order(&self) -> &[TopicPartition] {
@@ -189,7 +202,11 @@ impl Subscription {
 
     /// The assigned partitions that are not in the sorted list `others`.
     pub fn partitions_except(&self, others: &[TopicPartition]) -> Vec<TopicPartition> {
-        self.assigned.keys().filter(|partition| others.binary_search(partition).is_err()).cloned().collect()
+        self.assigned
+            .keys()
+            .filter(|partition| others.binary_search(partition).is_err())
+            .cloned()
+            .collect()
     }
 
     /// What a commit without arguments commits.

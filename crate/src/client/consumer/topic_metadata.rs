@@ -29,7 +29,10 @@ impl Consumer {
         timeout_ms: i64,
         outbox: &Outbox<'_>,
     ) -> Option<Reply> {
-        if topic.as_ref().is_some_and(|topic| self.network.metadata.partition_count(topic).is_some()) {
+        if topic
+            .as_ref()
+            .is_some_and(|topic| self.network.metadata.partition_count(topic).is_some())
+        {
             return Some(ExtendedReply::Metadata(self.network.metadata.describe()).into());
         }
         let (deadline_ms, called_by) = (outbox.now_ms().saturating_add(timeout_ms), outbox.event());
@@ -71,12 +74,19 @@ impl Consumer {
     }
 
     pub(super) fn on_metadata_response(&mut self, call: CallId, done: &Completion, outbox: &mut Outbox<'_>) {
-        let Some(waiting) = self.metadata_calls.extract_if(.., |waiting| waiting.call == call).next() else { return };
+        let Some(waiting) = self
+            .metadata_calls
+            .extract_if(.., |waiting| waiting.call == call)
+            .next()
+        else {
+            return;
+        };
         match result(done) {
             Some(reply) => outbox.reply(&[waiting.called_by, done.sent_by], call, reply),
             None => {
                 let not_before_ms = self.network.retry_at_ms(outbox);
-                self.metadata_calls.push(MetadataCall { in_flight: false, not_before_ms, ..waiting });
+                self.metadata_calls
+                    .push(MetadataCall { in_flight: false, not_before_ms, ..waiting });
             }
         }
     }

@@ -50,7 +50,10 @@ impl Network {
         let connection = self.connections.get_mut(&node)?;
         let conn = connection.conn()?;
         if error == ErrorCode::UNSUPPORTED_VERSION && requested > 0 {
-            let named = response.api_keys.iter().find(|api| api.api_key == ApiKey::API_VERSIONS.0);
+            let named = response
+                .api_keys
+                .iter()
+                .find(|api| api.api_key == ApiKey::API_VERSIONS.0);
             let version = named.map_or(0, |api| api.max_version.clamp(0, requested - 1));
             let cause = connection.changed_by;
             self.ask_api_versions(node, version, cause, outbox);
@@ -60,11 +63,19 @@ impl Network {
             self.close_connection(node, false, done, outbox);
             return Some(());
         }
-        let feature = response.finalized_features.iter().find(|feature| feature.name == "transaction.version");
+        let feature = response
+            .finalized_features
+            .iter()
+            .find(|feature| feature.name == "transaction.version");
         let level = feature.map_or(0, |feature| feature.max_version_level);
-        self.transaction_version = self.transaction_version.max((response.finalized_features_epoch, level));
-        connection.versions =
-            response.api_keys.iter().map(|api| (api.api_key, api.min_version, api.max_version)).collect();
+        self.transaction_version = self
+            .transaction_version
+            .max((response.finalized_features_epoch, level));
+        connection.versions = response
+            .api_keys
+            .iter()
+            .map(|api| (api.api_key, api.min_version, api.max_version))
+            .collect();
         connection.changed_by = outbox.event();
         connection.ready(conn, &self.settings.backoffs, &mut self.rng);
         Some(())
@@ -74,8 +85,11 @@ impl Network {
     pub(super) fn version_for<M: Message>(&self, node: i32) -> Result<i16, UnsupportedVersion> {
         let connection = self.connections.get(&node).ok_or(UnsupportedVersion)?;
         let key = M::SCHEMA.kind.key();
-        let (_, lowest, highest) =
-            connection.versions.iter().find(|(api, _, _)| *api == key).ok_or(UnsupportedVersion)?;
+        let (_, lowest, highest) = connection
+            .versions
+            .iter()
+            .find(|(api, _, _)| *api == key)
+            .ok_or(UnsupportedVersion)?;
         let version = M::SCHEMA.last_version.min(*highest);
         if version < M::SCHEMA.first_version.max(*lowest) { Err(UnsupportedVersion) } else { Ok(version) }
     }

@@ -150,12 +150,16 @@ impl Network {
     }
 
     fn can_send(&self, node: i32, now_ms: i64) -> bool {
-        self.connections.get(&node).is_some_and(|c| c.is_ready(now_ms) && c.can_send_more(self.settings.max_in_flight))
+        self.connections
+            .get(&node)
+            .is_some_and(|c| c.is_ready(now_ms) && c.can_send_more(self.settings.max_in_flight))
     }
 
     /// Whether the node is disconnected and still in its reconnect backoff.
     pub fn is_unavailable(&self, node: i32, now_ms: i64) -> bool {
-        self.connections.get(&node).is_some_and(|c| c.is_disconnected() && !c.can_connect(now_ms))
+        self.connections
+            .get(&node)
+            .is_some_and(|c| c.is_disconnected() && !c.can_connect(now_ms))
     }
 
     pub fn is_disconnected(&self, node: i32) -> bool {
@@ -188,7 +192,11 @@ impl Network {
         if connection.conn().is_some() && connection.throttled_until_ms > now_ms {
             return Some(connection.throttled_until_ms);
         }
-        connection.is_disconnected().then(|| connection.last_attempt_ms.saturating_add(connection.reconnect_backoff_ms))
+        connection.is_disconnected().then(|| {
+            connection
+                .last_attempt_ms
+                .saturating_add(connection.reconnect_backoff_ms)
+        })
     }
 
     fn can_connect(&self, node: i32, now_ms: i64) -> bool {
@@ -196,7 +204,15 @@ impl Network {
     }
 
     fn connect(&mut self, node: i32, outbox: &mut Outbox<'_>) {
-        let Some(address) = self.metadata.nodes().get(&node).or(self.coordinators.get(&node)).cloned() else { return };
+        let Some(address) = self
+            .metadata
+            .nodes()
+            .get(&node)
+            .or(self.coordinators.get(&node))
+            .cloned()
+        else {
+            return;
+        };
         let now_ms = outbox.now_ms();
         let (backoffs, rng) = (self.settings.backoffs, &mut self.rng);
         let connection = self
@@ -243,7 +259,8 @@ impl Network {
     /// Completes a request that could not be sent, in the next `poll`.
     pub fn fail_unsupported(&mut self, node: i32, request: Request, outbox: &Outbox<'_>) {
         let sent_by = outbox.event();
-        self.failed.push(Completion { request, node, version: -1, outcome: Outcome::Unsupported, sent_by });
+        self.failed
+            .push(Completion { request, node, version: -1, outcome: Outcome::Unsupported, sent_by });
     }
 
     /// Closes a connection. Its requests complete in the next `poll`.
@@ -331,17 +348,27 @@ impl Network {
     /// Handles the inputs that arrived during a suspension, if that has ended.
     pub fn handle_unread(&mut self, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
         if !self.is_suspended {
-            std::mem::take(&mut self.unread).into_iter().for_each(|input| self.handle(input, done, outbox));
+            std::mem::take(&mut self.unread)
+                .into_iter()
+                .for_each(|input| self.handle(input, done, outbox));
         }
     }
 
     fn written(&mut self, conn: ConnId, up_to: u64, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
         let Some((node, connection)) = Self::of_conn(&self.by_conn, &mut self.connections, conn) else { return };
         connection.last_used_ms = outbox.now_ms();
-        for request in connection.in_flight.iter_mut().filter(|request| request.ends_at <= up_to) {
+        for request in connection
+            .in_flight
+            .iter_mut()
+            .filter(|request| request.ends_at <= up_to)
+        {
             request.written = true;
         }
-        while let Some(at) = connection.in_flight.iter().position(|r| r.written && !r.expects_response) {
+        while let Some(at) = connection
+            .in_flight
+            .iter()
+            .position(|r| r.written && !r.expects_response)
+        {
             if let Some(request) = connection.in_flight.remove(at) {
                 complete(node, request, Outcome::Written, done);
             }
@@ -484,7 +511,10 @@ impl Network {
         let before = done.len();
         done.append(&mut self.failed);
         let max_idle_ms = self.settings.max_idle_ms;
-        let late = self.connections.iter().filter(|(_, c)| c.next_timeout_ms(max_idle_ms).is_some_and(|t| t <= now_ms));
+        let late = self
+            .connections
+            .iter()
+            .filter(|(_, c)| c.next_timeout_ms(max_idle_ms).is_some_and(|t| t <= now_ms));
         for node in late.map(|(node, _)| *node).collect::<Vec<_>>() {
             self.close_connection(node, true, done, outbox);
             acted = true;
@@ -525,16 +555,26 @@ impl Network {
         if self.is_suspended {
             return self.wakeup_ms;
         }
-        let connections = self.connections.values().filter_map(|c| c.next_timeout_ms(self.settings.max_idle_ms));
+        let connections = self
+            .connections
+            .values()
+            .filter_map(|c| c.next_timeout_ms(self.settings.max_idle_ms));
         let update = match (self.update_in_flight, self.update_retry_ms) {
             (true, _) => None,
             (false, Some(again)) => Some(again),
             (false, None) => Some(self.metadata.next_update_ms()),
         };
         let rebootstrap = self.update_attempt_since_ms.filter(|_| self.settings.rebootstraps);
-        let rebootstrap =
-            rebootstrap.map(|since| since.saturating_add(self.settings.rebootstrap_trigger_ms).saturating_add(1));
-        connections.chain(update).chain(rebootstrap).chain(self.wakeup_ms).min()
+        let rebootstrap = rebootstrap.map(|since| {
+            since
+                .saturating_add(self.settings.rebootstrap_trigger_ms)
+                .saturating_add(1)
+        });
+        connections
+            .chain(update)
+            .chain(rebootstrap)
+            .chain(self.wakeup_ms)
+            .min()
     }
 }
 

@@ -73,8 +73,11 @@ impl Network {
         if self.can_send(node, now_ms) {
             return self.send_metadata_request(node, outbox) || acted;
         }
-        let connecting =
-            |node: &i32| self.connections.get(node).is_some_and(|c| matches!(c.state, State::Connecting(_)));
+        let connecting = |node: &i32| {
+            self.connections
+                .get(node)
+                .is_some_and(|c| matches!(c.state, State::Connecting(_)))
+        };
         if !self.metadata.nodes().keys().any(connecting) && self.can_connect(node, now_ms) {
             self.connect(node, outbox);
             acted = true;
@@ -129,13 +132,19 @@ impl Network {
                 }
             }
         }
-        let node = least.map(|(_, node)| node).or(connecting).or(connectable.map(|(_, node)| node));
+        let node = least
+            .map(|(_, node)| node)
+            .or(connecting)
+            .or(connectable.map(|(_, node)| node));
         LeastLoaded { node, any_ready }
     }
 }
 
 pub(super) fn log_topic_errors(response: &MetadataResponse, correlation_id: i32, outbox: &mut Outbox<'_>) {
-    let failed = response.topics.iter().filter(|topic| ErrorCode(topic.error_code).is_error());
+    let failed = response
+        .topics
+        .iter()
+        .filter(|topic| ErrorCode(topic.error_code).is_error());
     let errors: Vec<String> = failed
         .map(|topic| format!("{}={}", topic.name.as_deref().unwrap_or_default(), ErrorCode(topic.error_code).name()))
         .collect();

@@ -164,7 +164,10 @@ impl Accumulator {
                     return Appended::In { batch: id, partition: at, is_new: false };
                 }
             }
-            let headers = record.headers.iter().map(|(key, value)| (key.as_bytes(), value.as_deref()));
+            let headers = record
+                .headers
+                .iter()
+                .map(|(key, value)| (key.as_bytes(), value.as_deref()));
             let one = one_record_size_upper_bound(record.key.as_deref(), record.value.as_deref(), headers) as u64;
             let size = self.settings.batch_size.max(one);
             if buffer.is_none() {
@@ -194,16 +197,22 @@ impl Accumulator {
         let id = self.next_batch;
         self.next_batch += 1;
         let limit = usize::try_from(size).unwrap_or(usize::MAX);
-        let ratio = self.topics.get(&at.topic).map_or(CompressionRatio::ONE, |topic| topic.estimated_ratio);
-        let builder =
-            BatchBuilder::new().compressed(self.settings.compression, ratio).transactional(self.transactional);
-        self.batches.insert(id, ProducerBatch::new(id, at, limit, builder, now_ms, event));
+        let ratio = self
+            .topics
+            .get(&at.topic)
+            .map_or(CompressionRatio::ONE, |topic| topic.estimated_ratio);
+        let builder = BatchBuilder::new()
+            .compressed(self.settings.compression, ratio)
+            .transactional(self.transactional);
+        self.batches
+            .insert(id, ProducerBatch::new(id, at, limit, builder, now_ms, event));
         id
     }
 
     fn all_batches_full(&mut self, at: &TopicPartition) -> bool {
         let last = self.queue(at).back().copied();
-        last.and_then(|id| self.batches.get(&id)).is_none_or(ProducerBatch::is_full)
+        last.and_then(|id| self.batches.get(&id))
+            .is_none_or(ProducerBatch::is_full)
     }
 
     fn partition_changed(&mut self, partition: Option<i32>, at: &TopicPartition, known: &TopicMetadata) -> bool {
@@ -220,7 +229,9 @@ impl Accumulator {
     fn produced(&mut self, at: &TopicPartition, bytes: u64, enable_switch: bool, known: &TopicMetadata) -> bool {
         let batch_size = self.settings.batch_size;
         let topic = self.topics.entry(at.topic.clone()).or_default();
-        topic.sticky.produced(bytes, batch_size, enable_switch, known, &mut self.rng)
+        topic
+            .sticky
+            .produced(bytes, batch_size, enable_switch, known, &mut self.rng)
     }
 
     /// Finds the nodes that lead a partition with a sendable batch. `urgent` overrides linger.ms.
@@ -270,7 +281,10 @@ impl Accumulator {
     /// Records whether a node with ready batches could be drained, for partitioner.availability.timeout.ms.
     pub fn update_node_latency(&mut self, node: i32, now_ms: i64, can_drain: bool) {
         if self.settings.availability_timeout_ms > 0 {
-            let latency = self.latencies.entry(node).or_insert(NodeLatency { ready_ms: now_ms, drained_ms: now_ms });
+            let latency = self
+                .latencies
+                .entry(node)
+                .or_insert(NodeLatency { ready_ms: now_ms, drained_ms: now_ms });
             latency.ready_ms = now_ms;
             if can_drain {
                 latency.drained_ms = now_ms;
@@ -292,12 +306,21 @@ impl Accumulator {
             .topics()
             .iter()
             .flat_map(|(topic, known)| {
-                known.partitions.iter().map(move |(index, partition)| (topic, *index, partition))
+                known
+                    .partitions
+                    .iter()
+                    .map(move |(index, partition)| (topic, *index, partition))
             })
             .filter(|(_, _, partition)| partition.leader == Some(node))
             .map(|(topic, index, _)| TopicPartition { topic: topic.clone(), partition: index })
             .collect();
-        let start = self.drain_index.get(&node).copied().unwrap_or(0).checked_rem(of_node.len()).unwrap_or(0);
+        let start = self
+            .drain_index
+            .get(&node)
+            .copied()
+            .unwrap_or(0)
+            .checked_rem(of_node.len())
+            .unwrap_or(0);
         let mut drained = Vec::new();
         let mut size = 0;
         for step in 0..of_node.len() {
@@ -307,8 +330,10 @@ impl Accumulator {
             if self.muted.contains(partition) {
                 continue;
             }
-            let queue =
-                self.topics.get_mut(&partition.topic).and_then(|topic| topic.partitions.get_mut(&partition.partition));
+            let queue = self
+                .topics
+                .get_mut(&partition.topic)
+                .and_then(|topic| topic.partitions.get_mut(&partition.partition));
             let Some(queue) = queue else { continue };
             let Some(batch) = queue.front().and_then(|id| self.batches.get_mut(id)) else { continue };
             batch.update_leader_epoch(metadata.partition(partition).and_then(|known| known.leader_epoch));
@@ -395,7 +420,9 @@ impl Accumulator {
         let batch = Batch::new(bytes);
         let batch = batch.as_ref().ok();
         let decompressed = batch.and_then(|batch| batch.decompressed_records(usize::MAX).ok());
-        let records = batch.zip(decompressed.as_deref()).map(|(batch, decompressed)| batch.records_in(decompressed));
+        let records = batch
+            .zip(decompressed.as_deref())
+            .map(|(batch, decompressed)| batch.records_in(decompressed));
         for (record, waiter) in records.into_iter().flatten().zip(waiters) {
             // Unreachable: this producer encoded the batch.
             let Ok(record) = record else { break };
@@ -411,7 +438,10 @@ impl Accumulator {
             if last.is_some_and(|last| last.try_append(&record, waiter, created_ms)) {
                 continue;
             }
-            let headers = record.headers.iter().map(|(key, value)| (key.as_bytes(), value.as_deref()));
+            let headers = record
+                .headers
+                .iter()
+                .map(|(key, value)| (key.as_bytes(), value.as_deref()));
             let one = one_record_size_upper_bound(record.key.as_deref(), record.value.as_deref(), headers) as u64;
             let part = self.new_batch(partition.clone(), target.max(one), created_ms, event);
             if let Some(batch) = self.batches.get_mut(&part) {
@@ -442,7 +472,11 @@ impl Accumulator {
     /// Dequeues the batches that have exceeded delivery.timeout.ms.
     pub fn take_expired(&mut self, now_ms: i64) -> Vec<BatchId> {
         let mut expired = Vec::new();
-        for queue in self.topics.values_mut().flat_map(|topic| topic.partitions.values_mut()) {
+        for queue in self
+            .topics
+            .values_mut()
+            .flat_map(|topic| topic.partitions.values_mut())
+        {
             while let Some(batch) = queue.front().and_then(|id| self.batches.get_mut(id)) {
                 if !batch.has_reached_delivery_timeout(self.settings.delivery_timeout_ms, now_ms) {
                     break;
@@ -458,16 +492,25 @@ impl Accumulator {
     pub fn next_expiry_ms(&self) -> Option<i64> {
         let queues = self.topics.values().flat_map(|topic| topic.partitions.values());
         let fronts = queues.filter_map(|queue| self.batches.get(queue.front()?));
-        fronts.map(|batch| batch.created_ms.saturating_add(self.settings.delivery_timeout_ms)).min()
+        fronts
+            .map(|batch| batch.created_ms.saturating_add(self.settings.delivery_timeout_ms))
+            .min()
     }
 
     pub fn has_undrained(&self) -> bool {
-        self.topics.values().flat_map(|topic| topic.partitions.values()).any(|queue| !queue.is_empty())
+        self.topics
+            .values()
+            .flat_map(|topic| topic.partitions.values())
+            .any(|queue| !queue.is_empty())
     }
 
     /// Batches whose callbacks have not fired.
     pub fn incomplete(&self) -> Vec<BatchId> {
-        self.batches.values().filter(|batch| !batch.done).map(|batch| batch.id).collect()
+        self.batches
+            .values()
+            .filter(|batch| !batch.done)
+            .map(|batch| batch.id)
+            .collect()
     }
 
     /// Removes a batch from its queue, if it is queued.

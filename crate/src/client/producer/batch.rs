@@ -102,14 +102,19 @@ impl ProducerBatch {
     pub fn try_append(&mut self, record: &ProducerRecord, waiter: Waiter, now_ms: i64) -> bool {
         let Content::Open(builder) = &mut self.content else { return false };
         let (key, value) = (record.key.as_deref(), record.value.as_deref());
-        let headers = record.headers.iter().map(|(key, value)| (key.as_bytes(), value.as_deref()));
+        let headers = record
+            .headers
+            .iter()
+            .map(|(key, value)| (key.as_bytes(), value.as_deref()));
         let fits = builder.has_room_for(self.write_limit, waiter.timestamp, key, value, headers.clone());
         if self.closed_for_appends || builder.is_full(self.write_limit) || !fits {
             self.closed_for_appends = true;
             return false;
         }
         builder.append(waiter.timestamp, key, value, headers.clone());
-        self.max_record_size = self.max_record_size.max(one_record_size_upper_bound(key, value, headers));
+        self.max_record_size = self
+            .max_record_size
+            .max(one_record_size_upper_bound(key, value, headers));
         self.waiters.push(waiter);
         self.last_append_ms = now_ms;
         true

@@ -43,7 +43,9 @@ impl PartitionResponse {
 impl Producer {
     /// Handles a completed request.
     pub(super) fn completed(&mut self, done: Completion, outbox: &mut Outbox<'_>) {
-        let retry_at_ms = outbox.now_ms().saturating_add(self.config.connection.retry_backoff_ms);
+        let retry_at_ms = outbox
+            .now_ms()
+            .saturating_add(self.config.connection.retry_backoff_ms);
         match (done.request, done.outcome) {
             (Request::Produce(ids), outcome) => {
                 self.on_produce_completion(done.node, done.version, ids, outcome, done.sent_by, outbox);
@@ -68,7 +70,9 @@ impl Producer {
         sent_by: EventId,
         outbox: &mut Outbox<'_>,
     ) {
-        let retry_at_ms = outbox.now_ms().saturating_add(self.config.connection.retry_backoff_ms);
+        let retry_at_ms = outbox
+            .now_ms()
+            .saturating_add(self.config.connection.retry_backoff_ms);
         let error = ErrorCode(response.error_code);
         let Some(idempotence) = &mut self.idempotence else { return };
         match error {
@@ -130,12 +134,18 @@ impl Producer {
         sent_by: EventId,
         outbox: &mut Outbox<'_>,
     ) {
-        self.network.throttle(node, response.throttle_time_ms, outbox.now_ms());
+        self.network
+            .throttle(node, response.throttle_time_ms, outbox.now_ms());
         let mut new_leaders = Vec::new();
         for topic in response.responses {
             let name = match topic.topic_id.is_zero() {
                 true => topic.name,
-                false => self.network.metadata.topic_name(topic.topic_id).unwrap_or_default().to_owned(),
+                false => self
+                    .network
+                    .metadata
+                    .topic_name(topic.topic_id)
+                    .unwrap_or_default()
+                    .to_owned(),
             };
             for partition in topic.partition_responses {
                 let at = TopicPartition { topic: name.clone(), partition: partition.index };
@@ -151,9 +161,13 @@ impl Producer {
         for id in ids {
             self.complete_batch(id, PartitionResponse::of(ErrorCode::UNKNOWN_TOPIC_ID, None), sent_by, outbox);
         }
-        let nodes =
-            response.node_endpoints.into_iter().filter_map(|node| node_address(node.node_id, node.host, node.port));
-        self.network.metadata.update_leadership(new_leaders, nodes.collect(), outbox.event());
+        let nodes = response
+            .node_endpoints
+            .into_iter()
+            .filter_map(|node| node_address(node.node_id, node.host, node.port));
+        self.network
+            .metadata
+            .update_leadership(new_leaders, nodes.collect(), outbox.event());
     }
 
     /// Completes, retries, splits or fails a batch (Sender.completeBatch).
@@ -254,7 +268,12 @@ impl Producer {
         let parts = self.accumulator.split(id, self.idempotence.as_mut(), outbox.event());
         for part in &parts {
             outbox.note(&[cause], Note::BatchCreated { batch: *part, partition: partition.clone() });
-            for waiter in self.accumulator.batch(*part).map(|batch| batch.waiters.clone()).unwrap_or_default() {
+            for waiter in self
+                .accumulator
+                .batch(*part)
+                .map(|batch| batch.waiters.clone())
+                .unwrap_or_default()
+            {
                 outbox.note(&[waiter.sent_by], Note::RecordBatched { call: waiter.call, batch: *part });
             }
         }
@@ -361,7 +380,8 @@ impl Producer {
         let last_call = batch.waiters.last().map(|waiter| waiter.call);
         for (index, waiter) in (0..).zip(&batch.waiters) {
             let exception = of_record(index);
-            self.plugins.on_acknowledgement(&without_offset(&partition), Some(&exception), waiter.call, outbox);
+            self.plugins
+                .on_acknowledgement(&without_offset(&partition), Some(&exception), waiter.call, outbox);
             if self.prepared.is_some() {
                 let is_last = last_call == Some(waiter.call);
                 outbox.reply(
@@ -421,6 +441,8 @@ fn partition_response(partition: PartitionProduceResponse) -> PartitionResponse 
         base_offset: partition.base_offset,
         log_append_time_ms: partition.log_append_time_ms,
         log_start_offset: partition.log_start_offset,
-        record_errors: record_errors.map(|error| (error.batch_index, error.batch_index_error_message)).collect(),
+        record_errors: record_errors
+            .map(|error| (error.batch_index, error.batch_index_error_message))
+            .collect(),
     }
 }

@@ -114,11 +114,16 @@ impl Idempotence {
     }
 
     fn has_in_flight(&self, partition: &TopicPartition) -> bool {
-        self.partitions.get(partition).is_some_and(|entry| !entry.in_flight.is_empty())
+        self.partitions
+            .get(partition)
+            .is_some_and(|entry| !entry.in_flight.is_empty())
     }
 
     fn is_stale(&self, partition: &TopicPartition) -> bool {
-        self.partitions.get(partition).map_or(ProducerIdAndEpoch::NONE, |entry| entry.id) != self.id
+        self.partitions
+            .get(partition)
+            .map_or(ProducerIdAndEpoch::NONE, |entry| entry.id)
+            != self.id
     }
 
     /// Whether the first batch of a queue must not be drained yet
@@ -134,7 +139,10 @@ impl Idempotence {
                 || self.unresolved.contains_key(partition);
         }
         // A retry waits until all lower sequences have completed, so retries are sent one at a time and in order.
-        let first = self.partitions.get(partition).and_then(|entry| entry.in_flight.keys().next());
+        let first = self
+            .partitions
+            .get(partition)
+            .and_then(|entry| entry.in_flight.keys().next());
         first.is_some_and(|(_, sequence)| *sequence != batch.producer.base_sequence)
     }
 
@@ -214,7 +222,12 @@ impl Idempotence {
     /// Resolves partitions with nothing left in flight. If the last assigned sequence was acknowledged, sequences
     /// continue. Otherwise there may be a gap, and the epoch must be bumped.
     pub fn resolve(&mut self) {
-        let resolvable: Vec<_> = self.unresolved.keys().filter(|p| !self.has_in_flight(p)).cloned().collect();
+        let resolvable: Vec<_> = self
+            .unresolved
+            .keys()
+            .filter(|p| !self.has_in_flight(p))
+            .cloned()
+            .collect();
         for partition in resolvable {
             let entry = self.entry(&partition);
             if entry.next_sequence.wrapping_sub(entry.last_acked_sequence) != 1 {
@@ -296,7 +309,10 @@ impl Idempotence {
     }
 
     fn is_next_sequence(&self, partition: &TopicPartition, sequence: i32) -> bool {
-        let last = self.partitions.get(partition).map_or(-1, |entry| entry.last_acked_sequence);
+        let last = self
+            .partitions
+            .get(partition)
+            .map_or(-1, |entry| entry.last_acked_sequence);
         sequence.wrapping_sub(last) == 1
     }
 }

@@ -109,14 +109,18 @@ impl Driven for Producer {
             Command::Shutdown => self.close(call, Duration::from_ms(u64::MAX / 2000), outbox),
             Command::Transaction(command) => {
                 let max_block_ms = self.config.max_block_ms;
-                if let Err(failure) = self.transactions().and_then(|t| t.call(call, command, max_block_ms, outbox)) {
+                if let Err(failure) = self
+                    .transactions()
+                    .and_then(|t| t.call(call, command, max_block_ms, outbox))
+                {
                     outbox.reply(&[], call, Reply::Failed(failure));
                 }
             }
             Command::Extended(ExtendedCommand::SendOffsets { offsets, group }) => {
                 let max_block_ms = self.config.max_block_ms;
-                let result =
-                    self.transactions().and_then(|t| t.send_offsets(call, offsets, group, max_block_ms, outbox));
+                let result = self
+                    .transactions()
+                    .and_then(|t| t.send_offsets(call, offsets, group, max_block_ms, outbox));
                 if let Err(failure) = result {
                     outbox.reply(&[], call, Reply::Failed(failure));
                 }
@@ -192,7 +196,10 @@ impl Producer {
         if self.closed {
             return None;
         }
-        let blocked = self.blocked.iter().map(|call| call.since_ms.saturating_add(self.config.max_block_ms));
+        let blocked = self
+            .blocked
+            .iter()
+            .map(|call| call.since_ms.saturating_add(self.config.max_block_ms));
         let closing = self.closing.iter().map(|closing| closing.deadline_ms);
         earliest(&[self.network.next_timeout_ms(), self.sender_wakeup_ms, blocked.min(), closing.min()])
     }

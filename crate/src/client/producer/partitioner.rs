@@ -75,12 +75,22 @@ impl StickyPartitioner {
     fn next(&self, topic: &TopicMetadata, rng: &mut Rng) -> i32 {
         if let Some(load) = &self.load {
             let random = rng.below(load.last().map_or(0, |(sum, _)| *sum));
-            return load.iter().find(|(sum, _)| random < *sum).map_or(0, |(_, partition)| *partition);
+            return load
+                .iter()
+                .find(|(sum, _)| random < *sum)
+                .map_or(0, |(_, partition)| *partition);
         }
-        let available: Vec<i32> =
-            topic.partitions.iter().filter(|(_, p)| p.leader.is_some()).map(|(index, _)| *index).collect();
+        let available: Vec<i32> = topic
+            .partitions
+            .iter()
+            .filter(|(_, p)| p.leader.is_some())
+            .map(|(index, _)| *index)
+            .collect();
         let choice = if available.is_empty() { topic.partitions.keys().copied().collect() } else { available };
-        choice.get(rng.below(choice.len() as u64) as usize).copied().unwrap_or(0)
+        choice
+            .get(rng.below(choice.len() as u64) as usize)
+            .copied()
+            .unwrap_or(0)
     }
 
     /// Counts bytes appended to the current partition. Switches after `batch_size` bytes if `enable_switch` is set (the

@@ -24,7 +24,9 @@ impl Partitioner for RoundRobinPartitioner {
         let next = super::partitioner::to_positive(*counter);
         *counter = counter.wrapping_add(1);
         let available = i32::try_from(partitions.available.len()).unwrap_or(i32::MAX);
-        let at = next.checked_rem(available).and_then(|at| partitions.available.get(usize::try_from(at).ok()?));
+        let at = next
+            .checked_rem(available)
+            .and_then(|at| partitions.available.get(usize::try_from(at).ok()?));
         at.copied().unwrap_or_else(|| next % partitions.count.max(1))
     }
 
@@ -38,7 +40,11 @@ impl Partitioner for RoundRobinPartitioner {
 pub(super) fn available(metadata: &Metadata, topic: &str) -> Vec<i32> {
     let known: usize = metadata.topics().values().map(|topic| topic.partitions.len()).sum();
     let mask = java_hash::mask(known);
-    let partitions = metadata.topics().get(topic).into_iter().flat_map(|topic| &topic.partitions);
+    let partitions = metadata
+        .topics()
+        .get(topic)
+        .into_iter()
+        .flat_map(|topic| &topic.partitions);
     let available: BTreeSet<(u32, i32)> = partitions
         .filter(|(_, known)| known.leader.is_some())
         .map(|(partition, _)| (bucket(topic, *partition, mask), *partition))

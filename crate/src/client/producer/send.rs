@@ -86,13 +86,20 @@ impl Producer {
         let now_ms = outbox.now_ms();
         let mut blocked = self.blocked_call(call, what, outbox);
         let topic = blocked.what.topic().to_owned();
-        if let Some(exception) = self.network.metadata.exception(&topic).filter(|e| e.class == "InvalidTopicException")
+        if let Some(exception) = self
+            .network
+            .metadata
+            .exception(&topic)
+            .filter(|e| e.class == "InvalidTopicException")
         {
             // Here Kafka's message is only the topic name; elsewhere it is a list of topics.
             return self.fail_call(&blocked, Exception { message: topic, ..exception }, outbox);
         }
         self.network.metadata.add(&topic, now_ms);
-        let prepared = self.prepared.as_mut().filter(|_| matches!(blocked.what, Blocked::Send(_)));
+        let prepared = self
+            .prepared
+            .as_mut()
+            .filter(|_| matches!(blocked.what, Blocked::Send(_)));
         let waited_ms = prepared.and_then(|prepared| prepared.remove(&topic));
         blocked.since_ms -= waited_ms.unwrap_or(0);
         let is_prepared = waited_ms.is_some() && self.network.metadata.partition_count(&topic).is_some();
@@ -131,7 +138,12 @@ impl Producer {
         };
         // Scripts keep the exception without a cause, which their traces contain.
         let is_extended = matches!(what, Blocked::TopicMetadata { .. } | Blocked::PrepareSend { .. });
-        let cause = self.network.metadata.error(topic).filter(|_| is_extended).map(exceptions::exception);
+        let cause = self
+            .network
+            .metadata
+            .error(topic)
+            .filter(|_| is_extended)
+            .map(exceptions::exception);
         Exception { cause: cause.map(Box::new), ..exceptions::timeout(message) }
     }
 
@@ -156,7 +168,8 @@ impl Producer {
                 transactions.on_record_rejected(&exception, outbox);
             }
         }
-        self.plugins.on_acknowledgement(&metadata, Some(&exception), blocked.call, outbox);
+        self.plugins
+            .on_acknowledgement(&metadata, Some(&exception), blocked.call, outbox);
         let last = if use_callback { Reply::Returned } else { Reply::Threw(exception) };
         outbox.reply(&earlier, blocked.call, last);
     }
@@ -221,7 +234,9 @@ impl Producer {
             }
             Blocked::TopicMetadata { .. } => self.reply_with_metadata(&blocked, None, outbox),
             Blocked::PrepareSend { topic, known_version, .. } => {
-                self.prepared.get_or_insert_default().insert(topic.clone(), outbox.now_ms() - blocked.since_ms);
+                self.prepared
+                    .get_or_insert_default()
+                    .insert(topic.clone(), outbox.now_ms() - blocked.since_ms);
                 self.reply_with_metadata(&blocked, *known_version, outbox);
             }
             Blocked::Send(record) => match self.choose_partition(record) {
@@ -266,7 +281,10 @@ impl Producer {
     }
 
     fn too_large(&self, record: &ProducerRecord) -> Option<Exception> {
-        let headers = record.headers.iter().map(|(key, value)| (key.as_bytes(), value.as_deref()));
+        let headers = record
+            .headers
+            .iter()
+            .map(|(key, value)| (key.as_bytes(), value.as_deref()));
         let size = one_record_size_upper_bound(record.key.as_deref(), record.value.as_deref(), headers) as u64;
         let max_request_size = self.config.max_request_size;
         let limit = if size > u64::try_from(max_request_size).unwrap_or(0) {
@@ -289,10 +307,16 @@ impl Producer {
             return self.fail_call(&blocked, failure, outbox);
         }
         let topics = self.network.metadata.topics();
-        let known = topics.get(&record.topic).cloned().unwrap_or_else(TopicMetadata::unknown);
+        let known = topics
+            .get(&record.topic)
+            .cloned()
+            .unwrap_or_else(TopicMetadata::unknown);
         let timestamp = record.timestamp.unwrap_or(outbox.at.now.wall_ms);
         let waiter = Waiter { call: blocked.call, timestamp, sent_by: blocked.called_by };
-        match self.accumulator.append(record, blocked.partition, &known, waiter, granted, outbox.now_ms()) {
+        match self
+            .accumulator
+            .append(record, blocked.partition, &known, waiter, granted, outbox.now_ms())
+        {
             Appended::In { batch, partition, is_new } => {
                 let earlier = [blocked.called_by];
                 if let Some(transactions) = &mut self.transactions {
@@ -319,7 +343,9 @@ impl Producer {
     }
 
     pub(super) fn waits_for_memory(&self) -> bool {
-        self.blocked.iter().any(|blocked| matches!(blocked.waiting, Waiting::Memory { .. }))
+        self.blocked
+            .iter()
+            .any(|blocked| matches!(blocked.waiting, Waiting::Memory { .. }))
     }
 }
 

@@ -27,7 +27,9 @@ impl Producer {
         self.sender_wakeup_ms = None;
         if self.network.is_suspended {
             // Their callers still time out.
-            self.transactions.iter_mut().for_each(|transactions| transactions.reply(&mut self.network, outbox));
+            self.transactions
+                .iter_mut()
+                .for_each(|transactions| transactions.reply(&mut self.network, outbox));
             return false;
         }
         if self.transactions.is_some() {
@@ -141,7 +143,9 @@ impl Producer {
             }
             let max_size = u64::try_from(self.config.max_request_size).unwrap_or(0);
             let metadata = &self.network.metadata;
-            let batches = self.accumulator.drain(metadata, node, max_size, self.idempotence.as_mut(), now_ms);
+            let batches = self
+                .accumulator
+                .drain(metadata, node, max_size, self.idempotence.as_mut(), now_ms);
             if !batches.is_empty() {
                 drained.push((node, batches));
             }
@@ -168,8 +172,13 @@ impl Producer {
     }
 
     fn next_expiry_ms(&self) -> Option<i64> {
-        let in_flight = self.in_flight.values().filter_map(|ids| self.accumulator.batch(*ids.first()?));
-        let in_flight = in_flight.map(|batch| batch.created_ms.saturating_add(self.config.delivery_timeout_ms)).min();
+        let in_flight = self
+            .in_flight
+            .values()
+            .filter_map(|ids| self.accumulator.batch(*ids.first()?));
+        let in_flight = in_flight
+            .map(|batch| batch.created_ms.saturating_add(self.config.delivery_timeout_ms))
+            .min();
         earliest(&[in_flight, self.accumulator.next_expiry_ms()])
     }
 
@@ -189,7 +198,11 @@ impl Producer {
         self.in_flight.retain(|_, ids| !ids.is_empty());
         let queued = self.accumulator.take_expired(now_ms);
         let acted = !queued.is_empty() || !sent.is_empty();
-        for (id, is_queued) in queued.into_iter().map(|id| (id, true)).chain(sent.into_iter().map(|id| (id, false))) {
+        for (id, is_queued) in queued
+            .into_iter()
+            .map(|id| (id, true))
+            .chain(sent.into_iter().map(|id| (id, false)))
+        {
             let Some(batch) = self.accumulator.batch(id) else { continue };
             let age_ms = now_ms - batch.created_ms;
             let records = batch.record_count();

@@ -46,7 +46,10 @@ impl Producer {
     }
 
     fn stalled_call(&self, now_ms: i64) -> Option<Stall<'_>> {
-        let call = self.blocked.front().filter(|call| now_ms - call.since_ms >= STALL_MS_MIN)?;
+        let call = self
+            .blocked
+            .front()
+            .filter(|call| now_ms - call.since_ms >= STALL_MS_MIN)?;
         let (topic, metadata, limit_ms) = (call.what.topic(), &self.network.metadata, self.config.max_block_ms);
         Some(match (&call.waiting, call.what.partition().zip(metadata.partition_count(topic))) {
             (Waiting::Memory { .. }, _) => Stall::FullBuffer { limit_ms },
@@ -65,7 +68,9 @@ impl Producer {
             Some(Stall::Linger { limit_ms: self.config.linger_ms })
         } else {
             let count = self.network.metadata.partition_count(&batch.partition.topic);
-            let last_partition = count.map(|count| count - 1).filter(|last| *last < batch.partition.partition);
+            let last_partition = count
+                .map(|count| count - 1)
+                .filter(|last| *last < batch.partition.partition);
             Some(Stall::Unacknowledged {
                 partition: &batch.partition,
                 last_partition,

@@ -129,7 +129,8 @@ impl Raw {
             }
         };
         let deadline_ms = outbox.now_ms().saturating_add(self.request_timeout_ms);
-        self.calls.push_back(Call { call, what, called_by: outbox.event(), deadline_ms, pending_id: None });
+        self.calls
+            .push_back(Call { call, what, called_by: outbox.event(), deadline_ms, pending_id: None });
     }
 
     /// Times out the active call, connects, or sends the next request.
@@ -221,7 +222,10 @@ impl Raw {
         self.received.push(bytes);
         while let Ok(Some(frame)) = self.received.next_frame() {
             let id = frame.first_chunk().map(|id| i32::from_be_bytes(*id));
-            let Some(first) = self.calls.front().filter(|first| first.pending_id.is_some() && first.pending_id == id)
+            let Some(first) = self
+                .calls
+                .front()
+                .filter(|first| first.pending_id.is_some() && first.pending_id == id)
             else {
                 continue;
             };

@@ -40,11 +40,17 @@ const LENGTH: std::ops::Range<usize> = 8..12;
 const CRC: std::ops::Range<usize> = 17..21;
 
 pub(super) fn version(produce: &RawProduce) -> i16 {
-    produce.get(RawField::Version).and_then(|version| i16::try_from(version).ok()).unwrap_or(DEFAULT_VERSION)
+    produce
+        .get(RawField::Version)
+        .and_then(|version| i16::try_from(version).ok())
+        .unwrap_or(DEFAULT_VERSION)
 }
 
 pub(super) fn acks(produce: &RawProduce) -> i16 {
-    produce.get(RawField::Acks).and_then(|acks| i16::try_from(acks).ok()).unwrap_or(-1)
+    produce
+        .get(RawField::Acks)
+        .and_then(|acks| i16::try_from(acks).ok())
+        .unwrap_or(-1)
 }
 
 /// Encodes the request as a size-prefixed frame.
@@ -54,7 +60,9 @@ pub(super) fn frame(produce: &RawProduce, client_id: &str, correlation_id: i32, 
     // request without reading the body.
     let written = version.clamp(FIRST_VERSION, LAST_VERSION);
     let header = RequestHeader::new(ApiKey::PRODUCE.0, written, correlation_id, client_id.to_owned());
-    let index = produce.get(RawField::Partition).and_then(|index| i32::try_from(index).ok());
+    let index = produce
+        .get(RawField::Partition)
+        .and_then(|index| i32::try_from(index).ok());
     let records = records(produce, wall_ms).map(Slice::Bytes);
     let data =
         PartitionProduceData { index: index.unwrap_or(produce.partition.partition), records, ..Default::default() };
@@ -97,7 +105,9 @@ fn batch(produce: &RawProduce, wall_ms: i64) -> Vec<u8> {
     let ahead = get(RawField::AheadMs).unwrap_or(0);
     let timestamp = get(RawField::Timestamp).unwrap_or_else(|| wall_ms.saturating_add(ahead));
     let key = (get(RawField::Key) != Some(1)).then_some(&b"k"[..]);
-    let size = get(RawField::Size).and_then(|size| usize::try_from(size).ok()).unwrap_or(0);
+    let size = get(RawField::Size)
+        .and_then(|size| usize::try_from(size).ok())
+        .unwrap_or(0);
     let mut builder = BatchBuilder::new();
     for n in 0..get(RawField::Count).unwrap_or(1) {
         let mut value = format!("raw{n}").into_bytes();
@@ -108,8 +118,11 @@ fn batch(produce: &RawProduce, wall_ms: i64) -> Vec<u8> {
     }
     let mut batch = builder.build(ProducerIdentity::NONE).to_vec();
     // If a producer id is given, the epoch and the sequence default to 0.
-    let begins =
-        |field| get(RawField::Pid).filter(|_| matches!(field, RawField::Epoch | RawField::Sequence)).map(|_| 0);
+    let begins = |field| {
+        get(RawField::Pid)
+            .filter(|_| matches!(field, RawField::Epoch | RawField::Sequence))
+            .map(|_| 0)
+    };
     for (field, at, width) in HEADER {
         if let Some(value) = get(field).or_else(|| begins(field)) {
             put(&mut batch, at, width, value);

@@ -20,11 +20,18 @@ pub(super) fn picture(scene: &Scene, cells: CellText, language: Language) -> Str
     let mut lines = Vec::new();
     let nodes = scene.nodes.iter().map(|node| {
         let controller = if node.active_controller { " (active controller)" } else { "" };
-        let recovered = node.recovered_from.map_or(String::new(), |status| format!(" (was {})", status.name()));
+        let recovered = node
+            .recovered_from
+            .map_or(String::new(), |status| format!(" (was {})", status.name()));
         format!("{} {}{recovered}{controller}", node.id, node.status.name())
     });
     lines.push(format!("nodes: {}", join(nodes, ", ")));
-    lines.extend(scene.cut_links.iter().map(|(one, other)| format!("cut link: {one} - {other}")));
+    lines.extend(
+        scene
+            .cut_links
+            .iter()
+            .map(|(one, other)| format!("cut link: {one} - {other}")),
+    );
     lines.extend(scene.partitions.iter().flat_map(|view| partition(view, cells)));
     lines.extend(scene.clients.iter().flat_map(|view| client(view, cells)));
     lines.extend(scene.groups.iter().map(group));
@@ -42,7 +49,10 @@ pub(super) fn picture(scene: &Scene, cells: CellText, language: Language) -> Str
             lines.push(format!("{name}: {}", join(readings.iter().map(|of| reading(of, language)), ", ")));
         }
     }
-    lines.iter().map(|line| format!("    {}\n", line.trim_end())).collect()
+    lines
+        .iter()
+        .map(|line| format!("    {}\n", line.trim_end()))
+        .collect()
 }
 
 fn partition(view: &PartitionView, cells: CellText) -> Vec<String> {
@@ -58,10 +68,19 @@ fn partition(view: &PartitionView, cells: CellText) -> Vec<String> {
     let ruler = view.columns.iter().map(|column| offsets(column.from, column.to));
     let mut table = vec![("offset".to_string(), ruler.collect::<Vec<_>>(), String::new())];
     for replica in &view.replicas {
-        let row = view.columns.iter().enumerate().map(|(index, column)| cell(replica, index, column, cells));
+        let row = view
+            .columns
+            .iter()
+            .enumerate()
+            .map(|(index, column)| cell(replica, index, column, cells));
         table.push((format!("broker {}", replica.node), row.collect(), format!("HW {}", replica.high_watermark)));
     }
-    let width = |index: usize| table.iter().filter_map(|(_, row, _)| Some(row.get(index)?.width())).max();
+    let width = |index: usize| {
+        table
+            .iter()
+            .filter_map(|(_, row, _)| Some(row.get(index)?.width()))
+            .max()
+    };
     let rows = table.iter().map(|(name, row, end)| {
         let padded = row
             .iter()
@@ -69,7 +88,10 @@ fn partition(view: &PartitionView, cells: CellText) -> Vec<String> {
             .map(|(index, text)| text.clone() + &" ".repeat(width(index).unwrap_or(0) - text.width() + 2));
         format!("  {name:<10}{}{end}", padded.collect::<String>())
     });
-    std::iter::once(heading).chain(rows).chain(view.shares.iter().flat_map(share)).collect()
+    std::iter::once(heading)
+        .chain(rows)
+        .chain(view.shares.iter().flat_map(share))
+        .collect()
 }
 
 fn share(view: &ShareView) -> Vec<String> {
@@ -129,7 +151,11 @@ fn marked(text: String, mark: Option<RecordMark>) -> String {
 fn client(view: &ClientView, cells: CellText) -> Vec<String> {
     let mut state = vec![view.status.name().to_string()];
     state.extend((view.restarts > 0).then(|| format!("restarts {}", view.restarts)));
-    state.extend(view.line.filter(|_| view.status != Status::Closed).map(|line| format!("line {}", line + 1)));
+    state.extend(
+        view.line
+            .filter(|_| view.status != Status::Closed)
+            .map(|line| format!("line {}", line + 1)),
+    );
     state.extend((!view.assignment.is_empty()).then(|| format!("assigned {}", partitions(&view.assignment))));
     state.extend(view.error.map(str::to_string));
     state.extend(view.network.map(|frame| {
@@ -143,10 +169,21 @@ fn client(view: &ClientView, cells: CellText) -> Vec<String> {
         ("failed", &view.failed),
         ("received", &view.received),
     ];
-    let lists = lists.into_iter().chain(view.processed.as_ref().map(|list| ("processed", list)));
+    let lists = lists
+        .into_iter()
+        .chain(view.processed.as_ref().map(|list| ("processed", list)));
     let mut lines = vec![format!("{}: {}", view.name, state.join(", "))];
-    lines.extend(lists.filter(|(_, of)| of.total > 0).map(|(name, of)| format!("  {name}: {}", list(of, cells))));
-    let busy = view.threads.iter().map(|thread| &thread.records).zip(1..).filter(|(of, _)| of.total > 0);
+    lines.extend(
+        lists
+            .filter(|(_, of)| of.total > 0)
+            .map(|(name, of)| format!("  {name}: {}", list(of, cells))),
+    );
+    let busy = view
+        .threads
+        .iter()
+        .map(|thread| &thread.records)
+        .zip(1..)
+        .filter(|(of, _)| of.total > 0);
     lines.extend(busy.map(|(of, number)| format!("  thread {number}: {}", list(of, cells))));
     lines.extend(
         (!view.uncommitted_rows.is_empty()).then(|| format!("  uncommitted: {}", rows(&view.uncommitted_rows))),
@@ -168,13 +205,21 @@ fn group(view: &GroupView) -> String {
     } else {
         ("group", "generation", "committed")
     };
-    let members =
-        view.members.iter().map(|member| format!("; {} has {}", member.client_id, partitions(&member.assignment)));
-    let offsets = view.offsets.iter().filter(|offset| offset.committed.or(offset.pending).is_some()).map(|offset| {
-        let numbers = [(committed, offset.committed), ("pending", offset.pending), ("lag", offset.lag)];
-        let numbers = numbers.into_iter().filter_map(|(name, number)| Some(format!("{name} {}", number?)));
-        format!("; {} {}", partitions(std::slice::from_ref(&offset.partition)), join(numbers, ", "))
-    });
+    let members = view
+        .members
+        .iter()
+        .map(|member| format!("; {} has {}", member.client_id, partitions(&member.assignment)));
+    let offsets = view
+        .offsets
+        .iter()
+        .filter(|offset| offset.committed.or(offset.pending).is_some())
+        .map(|offset| {
+            let numbers = [(committed, offset.committed), ("pending", offset.pending), ("lag", offset.lag)];
+            let numbers = numbers
+                .into_iter()
+                .filter_map(|(name, number)| Some(format!("{name} {}", number?)));
+            format!("; {} {}", partitions(std::slice::from_ref(&offset.partition)), join(numbers, ", "))
+        });
     format!("{kind} {}: {}, {epoch} {}{}", view.id, view.state, view.generation, join(members.chain(offsets), ""))
 }
 
@@ -187,7 +232,8 @@ fn partitions(partitions: &[TopicPartition]) -> String {
 
 fn rows(rows: &[RowView]) -> String {
     join(
-        rows.iter().map(|row| format!("{}({}, {})", row.table, row.key, row.value.as_deref().unwrap_or("deleted"))),
+        rows.iter()
+            .map(|row| format!("{}({}, {})", row.table, row.key, row.value.as_deref().unwrap_or("deleted"))),
         " ",
     )
 }
@@ -195,9 +241,11 @@ fn rows(rows: &[RowView]) -> String {
 fn reading(reading: &Reading, language: Language) -> String {
     let value = match &reading.value {
         Some(ReadingValue::Number(number)) => format!("{number} {}", reading.unit).trim_end().to_string(),
-        Some(ReadingValue::Text(text)) => {
-            reading.labeled.as_ref().map_or(text.as_str(), |labeled| language.of(labeled)).to_owned()
-        }
+        Some(ReadingValue::Text(text)) => reading
+            .labeled
+            .as_ref()
+            .map_or(text.as_str(), |labeled| language.of(labeled))
+            .to_owned(),
         None => "–".to_string(),
     };
     format!("{} = {value}{}", language.of(&reading.label), if reading.alarm { " (!)" } else { "" })

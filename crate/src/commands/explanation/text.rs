@@ -15,7 +15,10 @@ const LIST_ITEMS: usize = 10;
 pub(crate) fn explain(name: &str, variants: &[Variant], language: Language) -> Output {
     let (mut stdout, mut problems) = (String::new(), Vec::new());
     for variant in variants {
-        let choices = variant.choices.iter().map(|(name, value)| format!(" --knob {name}={value}"));
+        let choices = variant
+            .choices
+            .iter()
+            .map(|(name, value)| format!(" --knob {name}={value}"));
         let heading = format!("{name}{}", choices.collect::<String>());
         stdout += &format!("== {heading}: {}\n\n", language.of(&variant.experiment.title));
         let found = match Explanation::with_seed(variant, None, &SceneOptions::new(COLUMNS, LIST_ITEMS)) {
@@ -25,7 +28,11 @@ pub(crate) fn explain(name: &str, variants: &[Variant], language: Language) -> O
             }
             Err(error) => vec![error.to_message()],
         };
-        problems.extend(found.iter().map(|problem| Message::verbatim(&heading).with_detail(problem)));
+        problems.extend(
+            found
+                .iter()
+                .map(|problem| Message::verbatim(&heading).with_detail(problem)),
+        );
     }
     let stdout = escape_controls(&stdout);
     if problems.is_empty() {
@@ -52,7 +59,10 @@ fn steps(variant: &Variant, explanation: &Explanation, language: Language) -> St
         }
         if let Some(question) = &step.question {
             let choices: Vec<&str> = question.choices.iter().map(|choice| language.of(choice)).collect();
-            let answer = explanation.answer.and_then(|answer| choices.get(answer)).unwrap_or(&"?");
+            let answer = explanation
+                .answer
+                .and_then(|answer| choices.get(answer))
+                .unwrap_or(&"?");
             text += &format!("  {} [{}] Answer: {answer}\n", language.of(&question.text), choices.join(" | "));
         }
         text += &format!("\n{}\n", draw(scene));

@@ -52,7 +52,11 @@ fn without_markup(text: &str) -> String {
     let mut characters = text.chars().peekable();
     while let Some(c) = characters.next() {
         match c {
-            '\\' => plain.push(characters.next_if(|next| matches!(next, '\\' | '*' | '`')).unwrap_or(c)),
+            '\\' => plain.push(
+                characters
+                    .next_if(|next| matches!(next, '\\' | '*' | '`'))
+                    .unwrap_or(c),
+            ),
             '*' if characters.next_if_eq(&'*').is_some() => {}
             '`' => {}
             _ => plain.push(c),

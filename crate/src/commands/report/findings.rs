@@ -43,15 +43,24 @@ impl<'a> Run<'a> {
     ) -> Run<'a> {
         let experiment = &variant.experiment;
         let mut report = variant.report(report, measures);
-        let failures = measures.failures.iter().zip(failure_messages).map(|(failure, reason)| {
-            let place = at_line(experiment, &failure.client, failure.line);
-            message!("report-client-failed", client = failure.client, place, reason)
-        });
+        let failures = measures
+            .failures
+            .iter()
+            .zip(failure_messages)
+            .map(|(failure, reason)| {
+                let place = at_line(experiment, &failure.client, failure.line);
+                message!("report-client-failed", client = failure.client, place, reason)
+            });
         let (mut errors, mut warnings): (Vec<Message>, Vec<Message>) = (failures.collect(), Vec::new());
-        let late_starts = unfinished.iter().filter_map(|unfinished| starts_at_latest(experiment, &unfinished.client));
+        let late_starts = unfinished
+            .iter()
+            .filter_map(|unfinished| starts_at_latest(experiment, &unfinished.client));
         let endless = unfinished.iter().map(|unfinished| &unfinished.client);
-        let endless =
-            endless.filter(|client| experiment.java_program(client).is_some_and(|java| java.stop_at.is_none()));
+        let endless = endless.filter(|client| {
+            experiment
+                .java_program(client)
+                .is_some_and(|java| java.stop_at.is_none())
+        });
         let unfinished = unfinished.iter().map(|Unfinished { client, line }| {
             message!("report-client-unfinished", client, place = at_line(experiment, client, Some(*line)))
         });
@@ -67,8 +76,11 @@ impl<'a> Run<'a> {
             }
         }
         if ending != Ending::Stopped {
-            let missed =
-                experiment.faults.iter().enumerate().filter(|(index, _)| !measures.fault_at.contains_key(index));
+            let missed = experiment
+                .faults
+                .iter()
+                .enumerate()
+                .filter(|(index, _)| !measures.fault_at.contains_key(index));
             let why = |fault| why_not_begun(fault, report.elapsed);
             warnings.extend(
                 missed.map(|(index, fault)| message!("report-fault-missed", number = index + 1, why = why(fault))),
@@ -120,12 +132,20 @@ fn at_line(experiment: &Experiment, client: &str, line: Option<u32>) -> Message 
 /// A share consumer whose group skips the existing records, because no program changes that default.
 fn starts_at_latest(experiment: &Experiment, client: &str) -> Option<Message> {
     const KEY: &str = "share.auto.offset.reset";
-    let client = experiment.client(client).filter(|client| client.kind == ClientKind::ShareConsumer)?;
+    let client = experiment
+        .client(client)
+        .filter(|client| client.kind == ClientKind::ShareConsumer)?;
     let group = client.config.get("group.id")?;
-    let is_set = experiment.programs.iter().flat_map(|program| &program.steps).any(|step| match &step.what {
-        StatementKind::Admin(AdminCommand::AlterConfigs { changes, .. }) => changes.iter().any(|(key, _)| key == KEY),
-        _ => false,
-    });
+    let is_set = experiment
+        .programs
+        .iter()
+        .flat_map(|program| &program.steps)
+        .any(|step| match &step.what {
+            StatementKind::Admin(AdminCommand::AlterConfigs { changes, .. }) => {
+                changes.iter().any(|(key, _)| key == KEY)
+            }
+            _ => false,
+        });
     (!is_set).then(|| message!("report-starts-at-latest", client = client.name, group))
 }
 
@@ -137,7 +157,12 @@ fn missing_flush(program: &Program, measures: &Measures) -> Option<Message> {
         return None;
     }
     let client = program.used_producer().unwrap_or(&program.client);
-    let sends = || measures.sends.iter().filter(|sent| *sent.client == *client || *sent.client == *program.client);
+    let sends = || {
+        measures
+            .sends
+            .iter()
+            .filter(|sent| *sent.client == *client || *sent.client == *program.client)
+    };
     let pending = sends().filter(|sent| sent.outcome.is_none()).count();
     (pending > 0).then(|| message!("report-missing-flush", client = program.client, pending, total = sends().count()))
 }
@@ -149,8 +174,12 @@ fn early_drain(program: &Program, measures: &Measures) -> Option<Message> {
     before_waiting.find_map(|step| {
         let StatementKind::Drain { topic } = &step.what else { return None };
         let Value::List(lost) = Expr::Ids(Ids::Lost).value(measures)? else { return None };
-        let mut lost = lost.into_iter().filter_map(|id| measures.sends.get(usize::try_from(id).ok()?));
-        let sender = &lost.find(|sent| *sent.topic == **topic && *sent.client != *program.client)?.client;
+        let mut lost = lost
+            .into_iter()
+            .filter_map(|id| measures.sends.get(usize::try_from(id).ok()?));
+        let sender = &lost
+            .find(|sent| *sent.topic == **topic && *sent.client != *program.client)?
+            .client;
         Some(message!("report-early-drain", client = program.client, topic, sender))
     })
 }

@@ -73,7 +73,10 @@ pub(super) fn json(run: &Run<'_>) -> String {
 }
 
 fn fact(judged: &Judged) -> JsonFact<'_> {
-    let list_or_text = judged.value.as_ref().filter(|value| !matches!(value, Value::Int(_) | Value::Bool(_)));
+    let list_or_text = judged
+        .value
+        .as_ref()
+        .filter(|value| !matches!(value, Value::Int(_) | Value::Bool(_)));
     JsonFact {
         name: &judged.name,
         kind: judged.kind.name(),

@@ -113,9 +113,17 @@ pub(crate) fn render(variant: &Variant, options: &RunOptions, results: RunResult
         }
     };
     let line = |message: &Message| format!("steplog: {}", message.text(options.language));
-    let warnings = run.warnings.iter().map(|warning| line(&message!("report-warning", warning))).collect();
+    let warnings = run
+        .warnings
+        .iter()
+        .map(|warning| line(&message!("report-warning", warning)))
+        .collect();
     let sections = [remarks.to_vec(), warnings, run.errors.iter().map(line).collect()];
-    let stderr = escape_controls(&sections.map(|lines| text::lines(lines, options.full, options.language)).concat());
+    let stderr = escape_controls(
+        &sections
+            .map(|lines| text::lines(lines, options.full, options.language))
+            .concat(),
+    );
     Output { stdout, stderr, status: if run.report.ok { ExitStatus::Success } else { ExitStatus::Failed } }
 }
 

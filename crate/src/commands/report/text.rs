@@ -27,7 +27,11 @@ pub fn text(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
         false => format!("{}: {}\n", report.experiment, experiment.title.en),
     };
     if !variant.choices.is_empty() {
-        let choices: Vec<String> = variant.choices.iter().map(|(name, value)| format!("{name}={value}")).collect();
+        let choices: Vec<String> = variant
+            .choices
+            .iter()
+            .map(|(name, value)| format!("{name}={value}"))
+            .collect();
         text += &format!("knobs {}\n", choices.join(", "));
     }
     let mode = match report.place {
@@ -51,16 +55,37 @@ pub fn text(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
     let sections = [
         (
             "fact descriptions",
-            described.map(|fact| printable(&format!("{}: {}", fact.name, fact.text.en), full)).collect(),
+            described
+                .map(|fact| printable(&format!("{}: {}", fact.name, fact.text.en), full))
+                .collect(),
         ),
-        ("differences", experiment.facts.iter().zip(&report.facts).filter_map(difference).collect()),
+        (
+            "differences",
+            experiment
+                .facts
+                .iter()
+                .zip(&report.facts)
+                .filter_map(difference)
+                .collect(),
+        ),
         ("program output", measures.printed.iter().map(|line| printable(line, full)).collect()),
         ("failed sends", exceptions(measures, full)),
-        ("fetched batches", file_text(batches.map(|batch| batch.bytes.as_ref())).lines().map(str::to_string).collect()),
+        (
+            "fetched batches",
+            file_text(batches.map(|batch| batch.bytes.as_ref()))
+                .lines()
+                .map(str::to_string)
+                .collect(),
+        ),
         ("counters", conclusion.counters.iter().map(|line| printable(line, full)).collect()),
         (
             "last step",
-            conclusion.last_step.iter().flat_map(|text| text.lines()).map(|line| printable(line, true)).collect(),
+            conclusion
+                .last_step
+                .iter()
+                .flat_map(|text| text.lines())
+                .map(|line| printable(line, true))
+                .collect(),
         ),
         ("about", about.map(|line| printable(line, true)).collect()),
     ];
@@ -69,7 +94,10 @@ pub fn text(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
         if !section.is_empty() {
             text += &format!(
                 "\n{heading}\n{}",
-                lines(section, full, Language::English).lines().map(|line| format!("  {line}\n")).collect::<String>()
+                lines(section, full, Language::English)
+                    .lines()
+                    .map(|line| format!("  {line}\n"))
+                    .collect::<String>()
             );
         }
     }
@@ -111,7 +139,9 @@ fn facts(run: &Run<'_>, full: bool) -> String {
         let row = [
             printable(&fact.name, full),
             fact.kind.name().to_string(),
-            fact.value.as_ref().map_or_else(|| "–".to_string(), |value| show(value) + unit),
+            fact.value
+                .as_ref()
+                .map_or_else(|| "–".to_string(), |value| show(value) + unit),
             match &fact.expected {
                 _ if !applies => String::new(),
                 Expected::Value(value) => show(value) + unit,
@@ -119,7 +149,10 @@ fn facts(run: &Run<'_>, full: bool) -> String {
                 range => format!("{range}{unit}"),
             },
             holds.to_string(),
-            fact.book.as_ref().filter(|_| applies).map_or_else(String::new, &mut show),
+            fact.book
+                .as_ref()
+                .filter(|_| applies)
+                .map_or_else(String::new, &mut show),
         ];
         table.add_row(&row[..columns]);
     }
@@ -148,7 +181,10 @@ fn list<T>(items: &[T], show: impl Fn(&T) -> String, full: bool) -> String {
 /// One line, of bounded length unless it is `full`.
 fn printable(text: &str, full: bool) -> String {
     let mut characters = text.chars();
-    let line: String = characters.by_ref().take(if full { usize::MAX } else { CHARACTERS_MAX }).collect();
+    let line: String = characters
+        .by_ref()
+        .take(if full { usize::MAX } else { CHARACTERS_MAX })
+        .collect();
     escape_controls(&line).replace('\n', "\\n") + if characters.next().is_some() { "…" } else { "" }
 }
 
@@ -162,7 +198,11 @@ fn first_difference(fact: &Judged) -> Option<String> {
     let (Some(false), Expected::Value(expected)) = (fact.holds, &fact.expected) else { return None };
     let (found, expected) = (items(fact.value.as_ref()?)?, items(expected)?);
     let index = (0..found.len().max(expected.len())).find(|index| found.get(*index) != expected.get(*index))?;
-    let item = |items: &[Value]| items.get(index).map_or_else(|| "nothing".to_string(), |item| literal(item, false));
+    let item = |items: &[Value]| {
+        items
+            .get(index)
+            .map_or_else(|| "nothing".to_string(), |item| literal(item, false))
+    };
     Some(format!("{}: at index {index}, found {}, expected {}", fact.name, item(&found), item(&expected)))
 }
 
@@ -180,7 +220,10 @@ fn failed_comparison(condition: &Expr, fact: &Judged, measures: &Measures, full:
 /// Whether a fact reads this topic's batches.
 fn has_batch_fact(experiment: &Experiment, topic: &str) -> bool {
     let names = |of: &Option<String>| of.as_deref().is_none_or(|named| named == topic);
-    experiment.facts.iter().any(|fact| matches!(&fact.is, Expr::Batch(_, of) if names(of)))
+    experiment
+        .facts
+        .iter()
+        .any(|fact| matches!(&fact.is, Expr::Batch(_, of) if names(of)))
 }
 
 /// Each distinct exception with the ids of its sends, in the order of the first of them.
@@ -206,7 +249,9 @@ fn summary(run: &Run<'_>) -> String {
     let checked = report.facts.iter().filter(|fact| fact.holds.is_some()).count();
     let held = report.facts.iter().filter(|fact| fact.holds == Some(true)).count();
     let structural = report.facts.iter().filter(|fact| fact.kind == FactKind::Structural);
-    let skipped = structural.filter(|fact| variant.unjudged.contains(&fact.name)).count();
+    let skipped = structural
+        .filter(|fact| variant.unjudged.contains(&fact.name))
+        .count();
     let facts = match (run.ending, checked, skipped) {
         (Ending::TimedOut(_), ..) => "FAILED: cut off at the time limit, so no fact was checked".to_string(),
         (Ending::Stopped, ..) => "stopped by --until, so no fact was checked".to_string(),

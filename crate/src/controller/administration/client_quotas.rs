@@ -58,13 +58,19 @@ fn invalid(text: impl Into<String>) -> ApiError {
 }
 
 fn entity_of(alteration: &QuotaAlteration) -> QuotaEntityKey {
-    alteration.entity.iter().map(|part| (part.entity_type.clone(), part.entity_name.clone())).collect()
+    alteration
+        .entity
+        .iter()
+        .map(|part| (part.entity_type.clone(), part.entity_name.clone()))
+        .collect()
 }
 
 /// Formats an entity like Java's `ClientQuotaEntity.toString`.
 fn format_entity(entity: &QuotaEntityKey) -> String {
-    let parts: Vec<String> =
-        entity.iter().map(|(kind, name)| format!("{kind}={}", name.as_deref().unwrap_or("null"))).collect();
+    let parts: Vec<String> = entity
+        .iter()
+        .map(|(kind, name)| format!("{kind}={}", name.as_deref().unwrap_or("null")))
+        .collect();
     format!("ClientQuotaEntity(entries={{{}}})", parts.join(", "))
 }
 

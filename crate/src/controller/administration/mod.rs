@@ -51,7 +51,8 @@ impl Controller {
             };
         };
         let (event, broker_epoch) = (BrokerEvent::Leaving(broker_id), broker.broker_epoch);
-        self.replication().update_partitions(event, &|_, _, partition| is_eligible(partition, broker_id), records);
+        self.replication()
+            .update_partitions(event, &|_, _, partition| is_eligible(partition, broker_id), records);
         records.push(UnregisterBrokerRecord { broker_id, broker_epoch, ..Default::default() }.into());
         UnregisterBrokerResponse::default()
     }

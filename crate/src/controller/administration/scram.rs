@@ -158,6 +158,8 @@ mod tests {
 
     fn hex(text: &str) -> Bytes {
         let pairs = (0..text.len()).step_by(2);
-        pairs.map(|at| u8::from_str_radix(&text[at..at + 2], 16).expect("hex")).collect()
+        pairs
+            .map(|at| u8::from_str_radix(&text[at..at + 2], 16).expect("hex"))
+            .collect()
     }
 }

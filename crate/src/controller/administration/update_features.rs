@@ -90,13 +90,22 @@ impl Controller {
         let given = |(kind, _): &(i8, String), configs: &BTreeMap<String, String>| {
             *kind == BROKER_RESOURCE && configs.contains_key(MIN_INSYNC_REPLICAS)
         };
-        let given = self.image.configs.iter().filter(|(resource, configs)| given(resource, configs));
+        let given = self
+            .image
+            .configs
+            .iter()
+            .filter(|(resource, configs)| given(resource, configs));
         let given: Vec<&str> = given.map(|((_, resource), _)| resource.as_str()).collect();
         if !given.contains(&"") {
             let value = self.config.get(broker_key!("min.insync.replicas" as i32));
             records.push(set("", Some(value.to_string())).into());
         }
-        records.extend(given.iter().filter(|broker| !broker.is_empty()).map(|broker| set(broker, None).into()));
+        records.extend(
+            given
+                .iter()
+                .filter(|broker| !broker.is_empty())
+                .map(|broker| set(broker, None).into()),
+        );
     }
 
     fn check_update(&self, name: &str, level: i16, upgrade_type: i8) -> Result<(), String> {
@@ -135,7 +144,10 @@ impl Controller {
 }
 
 fn check_metadata_downgrade(current: i16, level: i16, upgrade_type: i8) -> Result<(), String> {
-    if !CHANGED_METADATA.iter().any(|changed| (level + 1..=current).contains(changed)) {
+    if !CHANGED_METADATA
+        .iter()
+        .any(|changed| (level + 1..=current).contains(changed))
+    {
         return Ok(());
     }
     let why = if upgrade_type == UNSAFE_DOWNGRADE {

@@ -56,15 +56,18 @@ impl GroupShard {
             };
         };
         let is_stable = group.state == GroupState::Stable;
-        let members = group.members.iter().map(|(id, member)| classic::DescribedGroupMember {
-            member_id: id.clone(),
-            group_instance_id: member.instance_id.clone(),
-            client_id: member.client_id.clone(),
-            client_host: member.client_host.clone(),
-            member_metadata: if is_stable { member.subscription(&group.protocol_name) } else { Bytes::new() },
-            member_assignment: member.assignment.clone(),
-            ..Default::default()
-        });
+        let members = group
+            .members
+            .iter()
+            .map(|(id, member)| classic::DescribedGroupMember {
+                member_id: id.clone(),
+                group_instance_id: member.instance_id.clone(),
+                client_id: member.client_id.clone(),
+                client_host: member.client_host.clone(),
+                member_metadata: if is_stable { member.subscription(&group.protocol_name) } else { Bytes::new() },
+                member_assignment: member.assignment.clone(),
+                ..Default::default()
+            });
         classic::DescribedGroup {
             group_id,
             group_state: group.state.to_string(),

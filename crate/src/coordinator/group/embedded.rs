@@ -38,7 +38,10 @@ pub fn common_protocols<'a>(lists: impl Iterator<Item = &'a [ClassicProtocol]>) 
         }
         count += 1;
     }
-    streaks.into_iter().filter_map(|(name, streak)| (streak == count).then_some(name)).collect()
+    streaks
+        .into_iter()
+        .filter_map(|(name, streak)| (streak == count).then_some(name))
+        .collect()
 }
 
 /// Reads the payload as version 0, because some clients declare a version whose fields they do not write.
@@ -52,14 +55,20 @@ pub fn subscribed_topics(subscription: &Bytes) -> Option<Vec<String>> {
 pub fn assigned_partitions(assignment: &Bytes) -> Vec<TopicPartition> {
     let assignment: ConsumerProtocolAssignment = decode_versioned(assignment).unwrap_or_default();
     let partitions = assignment.assigned_partitions.iter().flat_map(|topic| {
-        topic.partitions.iter().map(|&partition| TopicPartition { topic: topic.topic.clone(), partition })
+        topic
+            .partitions
+            .iter()
+            .map(|&partition| TopicPartition { topic: topic.topic.clone(), partition })
     });
     partitions.collect()
 }
 
 /// Empty if the topic does not exist.
 pub fn partition_ids(image: &MetadataImage, topic: &str, partitions: &[i32]) -> Vec<PartitionId> {
-    image.topic(topic).map(|topic| partitions.iter().map(|&index| (topic.id, index)).collect()).unwrap_or_default()
+    image
+        .topic(topic)
+        .map(|topic| partitions.iter().map(|&index| (topic.id, index)).collect())
+        .unwrap_or_default()
 }
 
 /// Encodes an assignment in the version of the member's subscription.

@@ -29,7 +29,9 @@ pub fn upgrade(cx: &Context<'_>, classic: &ClassicGroup) -> Result<ModernGroup, 
     group.epoch = classic.generation.max(INITIAL_EPOCH);
     group.assignment_epoch = group.epoch;
     for (id, member) in &classic.members {
-        group.members.insert(id.clone(), Arc::new(upgrade_member(cx.image, classic, member).map_err(refusal)?));
+        group
+            .members
+            .insert(id.clone(), Arc::new(upgrade_member(cx.image, classic, member).map_err(refusal)?));
     }
     group.metadata_hash = group.hash_topics(cx.image);
     Ok(group)
@@ -55,11 +57,17 @@ fn upgrade_member(
     let mut member = Member::default();
     member.set_classic_metadata(classic.clone(), subscription);
     for topic in &assignment.assigned_partitions {
-        member.target.extend(embedded::partition_ids(image, &topic.topic, &topic.partitions));
+        member
+            .target
+            .extend(embedded::partition_ids(image, &topic.topic, &topic.partitions));
     }
     member.current.epoch = group.generation;
     member.current.previous_epoch = group.generation;
-    member.current.assigned = member.target.iter().map(|partition| (*partition, group.generation)).collect();
+    member.current.assigned = member
+        .target
+        .iter()
+        .map(|partition| (*partition, group.generation))
+        .collect();
     Ok(member)
 }
 

@@ -26,10 +26,14 @@ pub(crate) struct GroupSettings {
 impl GroupSettings {
     pub fn new(config: &ServerConfig) -> GroupSettings {
         let size = |value: i32| usize::try_from(value).unwrap_or(0);
-        let policy = config.get(broker_key!("group.consumer.migration.policy" as String)).to_ascii_lowercase();
+        let policy = config
+            .get(broker_key!("group.consumer.migration.policy" as String))
+            .to_ascii_lowercase();
         let assignors = config.get(broker_key!("group.consumer.assignors" as Vec<String>));
         GroupSettings {
-            initial_rebalance_delay_ms: config.get(broker_key!("group.initial.rebalance.delay.ms" as i32)).max(0),
+            initial_rebalance_delay_ms: config
+                .get(broker_key!("group.initial.rebalance.delay.ms" as i32))
+                .max(0),
             classic_session_timeouts_ms: config.get(broker_key!("group.min.session.timeout.ms" as i32))
                 ..=config.get(broker_key!("group.max.session.timeout.ms" as i32)),
             classic_size_max: size(config.get(broker_key!("group.max.size" as i32))),

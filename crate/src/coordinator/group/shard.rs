@@ -316,7 +316,11 @@ impl GroupShard {
     }
 
     fn sync(&mut self, cx: &mut Context<'_>, token: RequestToken, request: SyncGroupRequest) -> Result<(), ErrorCode> {
-        match self.groups.get_mut(&request.group_id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)? {
+        match self
+            .groups
+            .get_mut(&request.group_id)
+            .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?
+        {
             Group::Classic(group) => group.sync(cx, token, &request),
             Group::Share(_) => Err(ErrorCode::UNKNOWN_MEMBER_ID),
             Group::Consumer(group) => {
@@ -329,7 +333,11 @@ impl GroupShard {
 
     fn heartbeat(&mut self, cx: &mut Context<'_>, request: &HeartbeatRequest) -> Result<HeartbeatResponse, ErrorCode> {
         let identity = Identity::new(&request.member_id, &request.group_instance_id);
-        match self.groups.get_mut(&request.group_id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)? {
+        match self
+            .groups
+            .get_mut(&request.group_id)
+            .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?
+        {
             Group::Classic(group) => group.heartbeat(cx, identity, request.generation_id)?,
             Group::Consumer(group) => Arc::make_mut(group).classic_heartbeat(cx, identity, request.generation_id)?,
             Group::Share(_) => return Err(ErrorCode::UNKNOWN_MEMBER_ID),
@@ -338,19 +346,26 @@ impl GroupShard {
     }
 
     fn leave(&mut self, cx: &mut Context<'_>, request: LeaveGroupRequest) -> Result<LeaveGroupResponse, ErrorCode> {
-        let leaving: Vec<Identity<'_>> =
-            request.members.iter().map(|member| Identity::new(&member.member_id, &member.group_instance_id)).collect();
+        let leaving: Vec<Identity<'_>> = request
+            .members
+            .iter()
+            .map(|member| Identity::new(&member.member_id, &member.group_instance_id))
+            .collect();
         let errors = match self.groups.get_mut(&request.group_id) {
             Some(Group::Classic(group)) => group.leave(cx, &leaving),
             Some(Group::Consumer(group)) => group.draft().classic_leave(self, cx, &leaving)?,
             Some(Group::Share(_)) | None => vec![ErrorCode::UNKNOWN_MEMBER_ID; leaving.len()],
         };
-        let members = request.members.into_iter().zip(errors).map(|(member, error)| MemberResponse {
-            member_id: member.member_id,
-            group_instance_id: member.group_instance_id,
-            error_code: error.0,
-            ..Default::default()
-        });
+        let members = request
+            .members
+            .into_iter()
+            .zip(errors)
+            .map(|(member, error)| MemberResponse {
+                member_id: member.member_id,
+                group_instance_id: member.group_instance_id,
+                error_code: error.0,
+                ..Default::default()
+            });
         Ok(LeaveGroupResponse { members: members.collect(), ..Default::default() })
     }
 }

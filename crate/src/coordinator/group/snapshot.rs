@@ -44,7 +44,10 @@ pub struct MemberSnapshot {
 
 impl GroupShard {
     pub fn snapshots(&self, image: &MetadataImage) -> Vec<GroupSnapshot> {
-        self.groups.iter().map(|(id, group)| self.snapshot(image, id, group)).collect()
+        self.groups
+            .iter()
+            .map(|(id, group)| self.snapshot(image, id, group))
+            .collect()
     }
 
     fn snapshot(&self, image: &MetadataImage, group_id: &str, group: &Group) -> GroupSnapshot {
@@ -56,8 +59,18 @@ impl GroupShard {
         };
         let (mut offsets, mut pending_offsets) = (Vec::new(), Vec::new());
         for (partition, entry) in self.offsets.of_group(group_id) {
-            offsets.extend(entry.committed.iter().map(|stored| (partition.clone(), stored.value.offset)));
-            pending_offsets.extend(entry.pending.values().map(|stored| (partition.clone(), stored.value.offset)));
+            offsets.extend(
+                entry
+                    .committed
+                    .iter()
+                    .map(|stored| (partition.clone(), stored.value.offset)),
+            );
+            pending_offsets.extend(
+                entry
+                    .pending
+                    .values()
+                    .map(|stored| (partition.clone(), stored.value.offset)),
+            );
         }
         GroupSnapshot {
             group_id: group_id.to_string(),

@@ -37,7 +37,11 @@ pub(crate) fn validate(request: &GroupRequest, settings: &GroupSettings) -> Resu
     };
     match &request.operation {
         _ if group_id.is_empty() => Err((ErrorCode::INVALID_GROUP_ID, None)),
-        Operation::Join(join) if !settings.classic_session_timeouts_ms.contains(&join.session_timeout_ms) => {
+        Operation::Join(join)
+            if !settings
+                .classic_session_timeouts_ms
+                .contains(&join.session_timeout_ms) =>
+        {
             Err((ErrorCode::INVALID_SESSION_TIMEOUT, None))
         }
         _ => Ok(()),
@@ -67,7 +71,9 @@ fn heartbeat_problem(request: &ConsumerGroupHeartbeatRequest, api_version: i16) 
         (epoch == STATIC_LEAVE_EPOCH && request.instance_id.is_none(), "InstanceId can't be null."),
         (epoch < STATIC_LEAVE_EPOCH, "MemberEpoch is invalid."),
     ];
-    checks.into_iter().find_map(|(fails, problem)| fails.then_some(problem))
+    checks
+        .into_iter()
+        .find_map(|(fails, problem)| fails.then_some(problem))
 }
 
 fn validate_share_heartbeat(request: &ShareGroupHeartbeatRequest) -> Result<(), ApiError> {

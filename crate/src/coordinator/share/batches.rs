@@ -47,7 +47,9 @@ fn next_range(heads: [Option<&StateBatch>; 2], from: i64) -> Option<StateBatch> 
     let first_offset = heads().map(|batch| batch.first_offset).min()?.max(from);
     let has_begun = |batch: &StateBatch| batch.first_offset <= first_offset;
     let ends = heads().map(|batch| if has_begun(batch) { batch.last_offset } else { batch.first_offset - 1 });
-    let winner = heads().filter(|batch| has_begun(batch)).max_by_key(|batch| priority(batch))?;
+    let winner = heads()
+        .filter(|batch| has_begun(batch))
+        .max_by_key(|batch| priority(batch))?;
     Some(StateBatch { first_offset, last_offset: ends.min()?, unknown_tags: Default::default(), ..*winner })
 }
 

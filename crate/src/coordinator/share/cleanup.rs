@@ -22,7 +22,8 @@ pub(crate) enum Task {
 impl ShareShard {
     pub(super) fn start_cleanup(&mut self, cx: &mut Context<'_>) {
         let topics = self.partitions.keys().map(|key| key.topic_id);
-        self.watched_topics.extend(topics.filter(|id| cx.image.topic_by_id(*id).is_some()));
+        self.watched_topics
+            .extend(topics.filter(|id| cx.image.topic_by_id(*id).is_some()));
         cx.schedule(Task::Prune, cx.config.get(PRUNE_INTERVAL));
         cx.schedule(Task::SnapshotColdPartitions, cx.config.get(COLD_INTERVAL));
     }
@@ -43,7 +44,8 @@ impl ShareShard {
 
     fn prune(&mut self, cx: &mut Context<'_>) {
         // Finds the topics that were deleted while the shard was not loaded, or could not append.
-        self.watched_topics.extend(self.partitions.keys().map(|key| key.topic_id));
+        self.watched_topics
+            .extend(self.partitions.keys().map(|key| key.topic_id));
         self.delete_state_of_deleted_topics(cx);
         let oldest_snapshot = self.partitions.values().map(|stored| stored.snapshot_offset).min();
         // A record is redundant only once the snapshot that replaces it is committed.
@@ -52,7 +54,11 @@ impl ShareShard {
 
     fn snapshot_cold_partitions(&mut self, cx: &mut Context<'_>) {
         // Only a cold snapshot has two different timestamps. If all have, the shard is idle.
-        if self.partitions.values().all(|stored| stored.current.create_timestamp != stored.current.write_timestamp) {
+        if self
+            .partitions
+            .values()
+            .all(|stored| stored.current.create_timestamp != stored.current.write_timestamp)
+        {
             return;
         }
         let now_ms = cx.now.wall_ms;
@@ -69,7 +75,10 @@ impl ShareShard {
         self.watched_topics.retain(exists);
         if !deleted.is_empty() {
             self.append_for_each(cx, &|key, _| {
-                deleted.binary_search(&key.topic_id).ok().map(|_| ShareValue::Tombstone)
+                deleted
+                    .binary_search(&key.topic_id)
+                    .ok()
+                    .map(|_| ShareValue::Tombstone)
             });
         }
     }

@@ -82,7 +82,9 @@ impl Default for ShareState {
 impl ShareState {
     /// The partition's latest offset minus this number is the lag. `None` until the group has a start offset.
     pub fn completed_offsets(&self) -> Option<i64> {
-        (self.start_offset != NO_START_OFFSET && self.delivery_complete_count != NO_COUNT)
-            .then(|| self.start_offset.saturating_add(i64::from(self.delivery_complete_count)))
+        (self.start_offset != NO_START_OFFSET && self.delivery_complete_count != NO_COUNT).then(|| {
+            self.start_offset
+                .saturating_add(i64::from(self.delivery_complete_count))
+        })
     }
 }

@@ -69,8 +69,9 @@ impl Shard for ShareShard {
     }
 
     fn on_loaded(&mut self, cx: &mut Context<'_>) {
-        self.updates_per_snapshot =
-            cx.config.get(broker_key!("share.coordinator.snapshot.update.records.per.snapshot" as i32));
+        self.updates_per_snapshot = cx
+            .config
+            .get(broker_key!("share.coordinator.snapshot.update.records.per.snapshot" as i32));
         self.start_cleanup(cx);
     }
 
@@ -90,9 +91,9 @@ impl Shard for ShareShard {
                 self.watched_topics.insert(key.topic_id);
                 initial_snapshot(stored, state_epoch, start_offset, cx.now.wall_ms).map(ShareValue::Snapshot)
             }
-            StateOperation::Read { leader_epoch } => {
-                stored.and_then(|stored| stored.new_leader(leader_epoch)).and_then(store)
-            }
+            StateOperation::Read { leader_epoch } => stored
+                .and_then(|stored| stored.new_leader(leader_epoch))
+                .and_then(store),
             StateOperation::Write(write) => stored.map(|stored| stored.write(&write)).and_then(store),
             StateOperation::Delete => stored.map(|_| ShareValue::Tombstone),
             StateOperation::ReadSummary => None,

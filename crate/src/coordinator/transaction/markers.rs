@@ -31,7 +31,10 @@ pub(crate) struct Marker {
 impl Marker {
     /// The task that reports the result of each partition to the shard.
     pub fn into_result(self, error_of: impl Fn(&TopicPartition) -> ErrorCode) -> Task {
-        let results = self.partitions.into_iter().map(|partition| (error_of(&partition), partition));
+        let results = self
+            .partitions
+            .into_iter()
+            .map(|partition| (error_of(&partition), partition));
         Task::MarkerResults(self.completion, results.collect())
     }
 }
@@ -67,7 +70,10 @@ impl TransactionShard {
                 completion,
             };
             cx.shared.markers.push_back(marker);
-        } else if self.store(cx, &completion.transactional_id, metadata.complete(cx.now.wall_ms)).is_ok() {
+        } else if self
+            .store(cx, &completion.transactional_id, metadata.complete(cx.now.wall_ms))
+            .is_ok()
+        {
             self.completions.remove(&completion);
         } else {
             cx.schedule(Task::SendMarkers(completion, partitions), RETRY_BACKOFF);

@@ -24,7 +24,10 @@ pub(crate) struct TransactionRecord {
 impl CoordinatorRecord for TransactionRecord {
     fn encode(&self) -> Result<(Bytes, Option<Bytes>), WireError> {
         let key = TransactionLogKey { transactional_id: self.transactional_id.clone(), ..Default::default() };
-        let value = self.metadata.as_ref().map(|metadata| to_value(metadata, self.is_flexible));
+        let value = self
+            .metadata
+            .as_ref()
+            .map(|metadata| to_value(metadata, self.is_flexible));
         let value = value.map(|value| encode_versioned(&value, i16::from(self.is_flexible)));
         Ok((encode_key(&key, RECORD_TYPE)?, value.transpose()?))
     }
@@ -65,7 +68,10 @@ fn to_value(metadata: &TransactionMetadata, is_flexible: bool) -> TransactionLog
 /// `None` for a state such as Dead, which Kafka keeps in memory only.
 fn from_value(value: TransactionLogValue) -> Option<TransactionMetadata> {
     let partitions = value.transaction_partitions.iter().flatten().flat_map(|entry| {
-        entry.partition_ids.iter().map(|&partition| TopicPartition { topic: entry.topic.clone(), partition })
+        entry
+            .partition_ids
+            .iter()
+            .map(|&partition| TopicPartition { topic: entry.topic.clone(), partition })
     });
     Some(TransactionMetadata {
         producer: Producer { id: value.producer_id, epoch: value.producer_epoch },
@@ -73,7 +79,9 @@ fn from_value(value: TransactionLogValue) -> Option<TransactionMetadata> {
         next_producer_id: value.next_producer_id,
         last_producer_epoch: NO_PRODUCER_EPOCH,
         timeout_ms: value.transaction_timeout_ms,
-        state: State::ALL.into_iter().find(|state| *state as i8 == value.transaction_status)?,
+        state: State::ALL
+            .into_iter()
+            .find(|state| *state as i8 == value.transaction_status)?,
         partitions: partitions.collect(),
         start_ms: value.transaction_start_timestamp_ms,
         last_update_ms: value.transaction_last_update_timestamp_ms,

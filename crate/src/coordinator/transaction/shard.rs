@@ -116,17 +116,27 @@ impl Shard for TransactionShard {
 
 impl TransactionShard {
     pub fn snapshots(&self) -> impl Iterator<Item = TransactionSnapshot> {
-        self.transactions.iter().map(|(id, metadata)| TransactionSnapshot::new(id, metadata))
+        self.transactions
+            .iter()
+            .map(|(id, metadata)| TransactionSnapshot::new(id, metadata))
     }
 
     fn execute(&mut self, cx: &mut Cx<'_>, id: &str, operation: Operation) -> Result<TransactionResponse, ErrorCode> {
         let now_ms = cx.now.wall_ms;
-        let current = self.transactions.get(id).ok_or(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
+        let current = self
+            .transactions
+            .get(id)
+            .ok_or(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
         // With fencing switched off, a producer of any epoch counts as the current one.
-        let unfenced = current.ok().filter(|_| !cx.config.rules.holds(Rule::ProducerFencing)).map(|one| one.producer);
+        let unfenced = current
+            .ok()
+            .filter(|_| !cx.config.rules.holds(Rule::ProducerFencing))
+            .map(|one| one.producer);
         let (response, next) = match operation {
             Operation::Init { timeout_ms, expected } => {
-                return self.init(cx, id, timeout_ms, expected).map(TransactionResponse::Producer);
+                return self
+                    .init(cx, id, timeout_ms, expected)
+                    .map(TransactionResponse::Producer);
             }
             Operation::AddPartitions { producer, partitions, client_version } => {
                 let current = current?;
@@ -139,7 +149,9 @@ impl TransactionShard {
             Operation::Verify { producer, partitions } => {
                 let current = current?;
                 current.check_writer(unfenced.unwrap_or(producer))?;
-                let missing = partitions.into_iter().filter(|partition| !current.partitions.contains(partition));
+                let missing = partitions
+                    .into_iter()
+                    .filter(|partition| !current.partitions.contains(partition));
                 (TransactionResponse::Missing(missing.collect()), None)
             }
             Operation::End { producer, commit, client_version } => {
@@ -188,7 +200,10 @@ impl TransactionShard {
     }
 
     fn fence(&mut self, cx: &mut Cx<'_>, id: &str) -> Result<(), ErrorCode> {
-        let current = self.transactions.get(id).ok_or(ErrorCode::INVALID_PRODUCER_ID_MAPPING)?;
+        let current = self
+            .transactions
+            .get(id)
+            .ok_or(ErrorCode::INVALID_PRODUCER_ID_MAPPING)?;
         let next = current.fence(cluster_version(cx), cx.now.wall_ms, &mut || cx.shared.producer_ids.generate())?;
         self.store(cx, id, next)
     }

@@ -24,7 +24,12 @@ impl Experiment {
         text.clone_into(&mut files[0].text);
         // Any member outside a class makes it a fragment.
         files[0].supplied.push("static {}".to_owned());
-        let declares = |name: &str| outline.items.iter().any(|item| item.name == name && item.is_declaration());
+        let declares = |name: &str| {
+            outline
+                .items
+                .iter()
+                .any(|item| item.name == name && item.is_declaration())
+        };
         for (name, member) in [("handle", HANDLE), ("db", DATABASE)] {
             if !declares(name) && others.iter().any(|other| Outline::of_text(&other.text).has(&[name])) {
                 files[0].supplied.push(format!("public {member}"));
@@ -32,7 +37,11 @@ impl Experiment {
         }
         // The check reports a syntax error.
         let Ok(Some(class)) = with_library(|library| library.read(files).ok()?.fragment_class()) else { return };
-        let package = outline.package.as_ref().map(|name| format!("{name}.")).unwrap_or_default();
+        let package = outline
+            .package
+            .as_ref()
+            .map(|name| format!("{name}."))
+            .unwrap_or_default();
         let setup = files[0].setup.clone();
         let setup = Outline::of_text(&setup);
         let is_erased = |name: &str| !declares(name) && (NAMES.contains(&name) || setup.declares(name));

@@ -47,7 +47,10 @@ impl Experiment {
             let names = Message::list(clients().map(|client| Message::verbatim(&client.name)).collect());
             return Err(message!("listing-unknown-client", names));
         };
-        let mut java = self.java_program(name).cloned().unwrap_or_else(|| JavaProgram::new(Vec::new()));
+        let mut java = self
+            .java_program(name)
+            .cloned()
+            .unwrap_or_else(|| JavaProgram::new(Vec::new()));
         let (mut files, config) = (files.clone(), self.java_config(name));
         if let (Some(own), Some(old)) = (files.first_mut(), java.files.first())
             && own.arguments.is_empty()
@@ -61,19 +64,30 @@ impl Experiment {
         }
         // Only fixed keys reach a program without the supplied `props`. As in a fragment, its own values win.
         if !code.customs.takes_config {
-            java.fixed.extend(config.into_iter().filter(|(key, _)| !code.own_keys.contains(key)));
-            for own in self.clients.iter_mut().filter(|it| it.name == *name || Some(&it.name) == java.producer.as_ref())
+            java.fixed
+                .extend(config.into_iter().filter(|(key, _)| !code.own_keys.contains(key)));
+            for own in self
+                .clients
+                .iter_mut()
+                .filter(|it| it.name == *name || Some(&it.name) == java.producer.as_ref())
             {
                 own.config.retain(|key, _| java.fixed.contains_key(key));
             }
         }
         if code.kind.is_consumer() && !java.is_endless {
-            java.stop_at.get_or_insert(Duration(java.start_at.0.saturating_add(CONSUMER_RUN.0)));
+            java.stop_at
+                .get_or_insert(Duration(java.start_at.0.saturating_add(CONSUMER_RUN.0)));
         }
-        let mut kept = Vec::from_iter(self.results_of(name).iter().filter(|it| it.1 == QueryKind::Records).cloned());
+        let mut kept = Vec::from_iter(
+            self.results_of(name)
+                .iter()
+                .filter(|it| it.1 == QueryKind::Records)
+                .cloned(),
+        );
         kept.extend(kept.is_empty().then(|| (HANDLED.to_owned(), QueryKind::Records)));
         self.programs.retain(|program| program.client != *name);
-        self.programs.push(Program { kept, ..JavaProgram { files, ..java }.into_program(name) });
+        self.programs
+            .push(Program { kept, ..JavaProgram { files, ..java }.into_program(name) });
         Ok(())
     }
 }

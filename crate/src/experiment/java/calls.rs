@@ -20,8 +20,20 @@ pub(super) fn resolved_calls(usage: &Usage) -> Vec<ResolvedCall> {
         it.kind == ReferenceKind::Call && it.owner.starts_with("org.apache.kafka.") || it.calls("put setProperty")
     };
     let call = |it: &Reference| ResolvedCall {
-        name: it.owner.rsplit('.').next().filter(|_| it.is_constructor()).unwrap_or(&it.name).to_owned(),
+        name: it
+            .owner
+            .rsplit('.')
+            .next()
+            .filter(|_| it.is_constructor())
+            .unwrap_or(&it.name)
+            .to_owned(),
         arguments: it.inputs.iter().map(|input| usage.flow.constants(*input)).collect(),
     };
-    usage.references.iter().filter(is_wanted).take(CALLS_MAX).map(call).collect()
+    usage
+        .references
+        .iter()
+        .filter(is_wanted)
+        .take(CALLS_MAX)
+        .map(call)
+        .collect()
 }

@@ -86,16 +86,25 @@ impl Compilation {
         let usage = &analysis.usage;
         let mut customs = analysis.customs(&listings, &input.config, &input.topics, Runtime::Interpreter);
         let lines = Message::list(outline.ellipses.iter().map(Message::verbatim).collect());
-        customs.notes.extend((!outline.ellipses.is_empty()).then(|| message!("fragment-ellipsis", lines)));
-        customs.notes.extend(outline.is_cut_off().then(|| message!("fragment-cut-off")));
+        customs
+            .notes
+            .extend((!outline.ellipses.is_empty()).then(|| message!("fragment-ellipsis", lines)));
+        customs
+            .notes
+            .extend(outline.is_cut_off().then(|| message!("fragment-cut-off")));
         let mut mistakes = Vec::new();
         let settings = listed_settings(source, &usage.references, &mut mistakes);
         let creates = |kind: &ClientKind| {
             customs.clients.contains(kind)
-                || usage.references.iter().any(|it| it.is_constructor() && client_kind(&it.owner) == Some(*kind))
+                || usage
+                    .references
+                    .iter()
+                    .any(|it| it.is_constructor() && client_kind(&it.owner) == Some(*kind))
         };
-        let setters =
-            usage.references.iter().filter(|it| it.calls("put putIfAbsent setProperty of entry singletonMap"));
+        let setters = usage
+            .references
+            .iter()
+            .filter(|it| it.calls("put putIfAbsent setProperty of entry singletonMap"));
         let constants = setters.flat_map(|it| &it.arguments);
         Ok(Arc::new(Compilation {
             can_run: analysis.can_run(),
@@ -144,8 +153,13 @@ fn counted_polls(outline: &Outline<'_>, references: &[Reference]) -> Vec<u32> {
         let is_caller = |it: &Reference| !it.is_to_library && Some(&*it.name) == outline.function_at(poll.at);
         poll.is_in_open_loop || references.iter().filter(|it| it.is_in_open_loop).any(is_caller)
     };
-    let polls = references.iter().filter(|it| it.source == 0 && it.calls("poll") && client_kind(&it.owner).is_some());
-    polls.filter(|poll| !is_repeated(poll)).map(|poll| poll.at.line).collect()
+    let polls = references
+        .iter()
+        .filter(|it| it.source == 0 && it.calls("poll") && client_kind(&it.owner).is_some());
+    polls
+        .filter(|poll| !is_repeated(poll))
+        .map(|poll| poll.at.line)
+        .collect()
 }
 
 /// Any method of the program's own may lead to a send.
@@ -167,7 +181,10 @@ fn no_main() -> Vec<CompileError> {
 /// The first file is the program. The customary `props` have `config`.
 pub(crate) fn compile(files: &[Source], config: &Config) -> Compiled {
     let cached = CACHE.with_borrow(|cache| {
-        cache.iter().find(|(of, _)| of.files == files && of.config == *config).map(|(_, compiled)| compiled.clone())
+        cache
+            .iter()
+            .find(|(of, _)| of.files == files && of.config == *config)
+            .map(|(_, compiled)| compiled.clone())
     });
     if let Some(compiled) = cached {
         return compiled;
@@ -190,7 +207,11 @@ pub(crate) fn jvm_files(files: &[Source], config: &Config, mut topics: BTreeSet<
         let listings = library.read(files)?;
         let analysis = Analysis::of(&listings);
         topics.extend(named_topics(&analysis.usage.references));
-        listings.whole_files(&analysis.customs(&listings, config, &ReadableTopics::Only(topics), Runtime::Jvm).contexts)
+        listings.whole_files(
+            &analysis
+                .customs(&listings, config, &ReadableTopics::Only(topics), Runtime::Jvm)
+                .contexts,
+        )
     });
     files.ok().and_then(Result::ok).unwrap_or_default()
 }
@@ -218,7 +239,10 @@ pub(crate) fn library_classes() -> Result<BTreeMap<String, BTreeSet<String>>, Me
     with_library(|library| {
         let mut packages: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
         for (package, class) in library.public_classes() {
-            packages.entry(package.to_owned()).or_default().insert(class.to_owned());
+            packages
+                .entry(package.to_owned())
+                .or_default()
+                .insert(class.to_owned());
         }
         packages
     })

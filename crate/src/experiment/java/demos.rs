@@ -27,14 +27,17 @@ pub(super) fn demos(outline: &Outline<'_>, usage: &Usage) -> Vec<Demo> {
     let mut demos = Vec::new();
     for class in &usage.classes {
         let name = class.name.rsplit('.').next().unwrap_or_default();
-        let plugin = PLUGINS.iter().find(|(interface, ..)| class.string_supertypes.iter().any(|it| it == interface));
+        let plugin = PLUGINS
+            .iter()
+            .find(|(interface, ..)| class.string_supertypes.iter().any(|it| it == interface));
         if let Some((_, variable, key)) = plugin.filter(|_| outline.classes().any(|top| top == name)) {
             let code = STATEMENTS.replace("// PLUGIN", &format!("{variable}.put(\"{key}\", {name}.class.getName());"));
             demos.push(Demo { label: message!("fragment-demo-plugin", name), code });
         }
     }
-    for item in
-        outline.top_level().filter(|it| it.kind == ItemKind::Method && !outline.parts[outline.part_at(it.at)].is_setup)
+    for item in outline
+        .top_level()
+        .filter(|it| it.kind == ItemKind::Method && !outline.parts[outline.part_at(it.at)].is_setup)
     {
         let name = item.name;
         if outline.has(&["void", name, "(", ")"]) && usage.references.iter().all(|it| it.declared_at != Some(item.at)) {

@@ -20,7 +20,10 @@ pub(crate) fn prepare_library() -> Result<bool, Message> {
         return Ok(true);
     }
     let begin = || Some((LibraryBuilder::default(), crate::java_library::files()?.into_iter()));
-    let (mut builder, mut files) = PREPARATION.take().or_else(begin).ok_or_else(|| message!("file-java-no-library"))?;
+    let (mut builder, mut files) = PREPARATION
+        .take()
+        .or_else(begin)
+        .ok_or_else(|| message!("file-java-no-library"))?;
     let Some((name, text)) = files.next() else {
         let library = builder.build()?;
         return Ok(LIBRARY.with(|cell| cell.set(library).is_ok()));
@@ -32,5 +35,7 @@ pub(crate) fn prepare_library() -> Result<bool, Message> {
 
 pub(super) fn with_library<T>(read: impl FnOnce(&Library) -> T) -> Result<T, Message> {
     while !prepare_library()? {}
-    LIBRARY.with(|cell| cell.get().map(read)).ok_or_else(|| message!("file-java-no-library"))
+    LIBRARY
+        .with(|cell| cell.get().map(read))
+        .ok_or_else(|| message!("file-java-no-library"))
 }

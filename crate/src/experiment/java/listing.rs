@@ -70,11 +70,15 @@ impl JavaCheck {
                 if result.errors.is_empty() { compile(&check.sources, &Config::new()) } else { Err(result.errors) };
         }
         let declares_props = |source: &Source| {
-            Outline::of_text(&source.text).items.iter().any(|it| it.name == "props" && it.is_variable())
+            Outline::of_text(&source.text)
+                .items
+                .iter()
+                .any(|it| it.name == "props" && it.is_variable())
         };
-        let hides_props =
-            compiled.as_ref().is_ok_and(|done| done.customs.names.contains(&"props") && done.kind != ClientKind::Admin)
-                && all.iter().skip(1).take(earlier.unwrap_or(0)).any(declares_props);
+        let hides_props = compiled
+            .as_ref()
+            .is_ok_and(|done| done.customs.names.contains(&"props") && done.kind != ClientKind::Admin)
+            && all.iter().skip(1).take(earlier.unwrap_or(0)).any(declares_props);
         match compiled {
             Ok(done) => JavaCheck {
                 can_run: done.can_run,
@@ -100,8 +104,14 @@ impl JavaCheck {
             },
             Err(errors) => {
                 let is_parsed = with_library(|library| library.read(&check.sources).is_ok()).unwrap_or(true);
-                let is_excerpt = check.sources.first().is_some_and(|own| Outline::of_text(&own.text).lacks_imports());
-                let causes = errors.iter().map(|error| cause_of(error, is_parsed, is_excerpt)).collect();
+                let is_excerpt = check
+                    .sources
+                    .first()
+                    .is_some_and(|own| Outline::of_text(&own.text).lacks_imports());
+                let causes = errors
+                    .iter()
+                    .map(|error| cause_of(error, is_parsed, is_excerpt))
+                    .collect();
                 JavaCheck { errors, causes, ..check }
             }
         }
@@ -110,7 +120,9 @@ impl JavaCheck {
 
 /// A page's set-up blocks are among the sources too, so their classes can be found there.
 pub(crate) fn needed(all: &mut [Source]) -> Vec<Source> {
-    all.iter_mut().filter(|source| is_only_classes(&source.setup)).for_each(|source| source.setup.clear());
+    all.iter_mut()
+        .filter(|source| is_only_classes(&source.setup))
+        .for_each(|source| source.setup.clear());
     all.split_first()
         .map_or_else(|| vec![Source::default()], |(own, others)| OtherListings::new(others).with_dependencies(own))
 }

@@ -64,8 +64,13 @@ impl Experiment {
 
     /// The customary `props` of a client's Java program: its settings, and those of the producer that it uses.
     pub(crate) fn java_config(&self, client: &str) -> BTreeMap<String, String> {
-        let producer = self.java_program(client).and_then(|program| program.producer.as_deref());
-        let clients = producer.into_iter().chain([client]).filter_map(|name| self.client(name));
+        let producer = self
+            .java_program(client)
+            .and_then(|program| program.producer.as_deref());
+        let clients = producer
+            .into_iter()
+            .chain([client])
+            .filter_map(|name| self.client(name));
         clients.flat_map(|client| client.config.clone()).collect()
     }
 
@@ -85,7 +90,11 @@ impl Experiment {
         let mut topics = BTreeSet::from_iter(self.topics.iter().map(|topic| topic.name.clone()));
         for program in &self.programs {
             topics.extend(program.written_topics().map(str::to_owned));
-            topics.extend(self.compiled(&program.client).iter().flat_map(|it| it.named_topics.clone()));
+            topics.extend(
+                self.compiled(&program.client)
+                    .iter()
+                    .flat_map(|it| it.named_topics.clone()),
+            );
         }
         topics
     }
@@ -103,13 +112,16 @@ impl Experiment {
     pub(crate) fn java_creating_mut(&mut self, client: &str) -> Option<&mut JavaProgram> {
         self.programs.iter_mut().find_map(|program| {
             let is_own = program.client == client;
-            program.java_mut().filter(|java| is_own || java.producer.as_deref() == Some(client))
+            program
+                .java_mut()
+                .filter(|java| is_own || java.producer.as_deref() == Some(client))
         })
     }
 
     /// A client's `config`, with the fixed settings of its Java program.
     pub(crate) fn declared_config(&self, client: &Client) -> BTreeMap<String, String> {
-        self.java_program(&client.name).map_or_else(|| client.config.clone(), |java| java.with_fixed(&client.config))
+        self.java_program(&client.name)
+            .map_or_else(|| client.config.clone(), |java| java.with_fixed(&client.config))
     }
 
     /// Replaces the text of a client's Java program.
@@ -122,7 +134,10 @@ impl Experiment {
         text.clone_into(&mut java.files[0].text);
         if !compile(&java.files, &config)?.customs.takes_config {
             let is_own = |known: &&mut Client| known.name == client || Some(&known.name) == java.producer.as_ref();
-            self.clients.iter_mut().filter(is_own).for_each(|known| known.config.clear());
+            self.clients
+                .iter_mut()
+                .filter(is_own)
+                .for_each(|known| known.config.clear());
         }
         *program = Program { kept: std::mem::take(&mut program.kept), ..java.into_program(client) };
         Ok(())

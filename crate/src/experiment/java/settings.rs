@@ -34,7 +34,12 @@ impl ClientKeys {
     }
 
     pub fn find(&self, kind: ClientKind, key: &str) -> Option<&KnownKey> {
-        self.0.iter().find(|(of, _)| *of == kind)?.1.iter().find(|known| known.name == key)
+        self.0
+            .iter()
+            .find(|(of, _)| *of == kind)?
+            .1
+            .iter()
+            .find(|known| known.name == key)
     }
 
     fn all(&self) -> impl Iterator<Item = &KnownKey> {
@@ -77,21 +82,30 @@ impl ClientKeys {
                 .filter(|it| !it.is_empty())
                 .map_or_else(|| message!("fragment-no-default"), Message::verbatim)
         };
-        let defaults =
-            Vec::from_iter(self.0.iter().filter_map(|(kind, _)| Some((kind.name(), text(self.find(*kind, key)?)))));
+        let defaults = Vec::from_iter(
+            self.0
+                .iter()
+                .filter_map(|(kind, _)| Some((kind.name(), text(self.find(*kind, key)?)))),
+        );
         match defaults.first() {
             None => message!("fragment-unknown-key").suggesting(key, self.nearest(key)),
             Some((_, first)) if defaults.iter().all(|(_, other)| other == first) => first.clone(),
-            Some(_) => {
-                Message::list(defaults.iter().map(|(kind, text)| Message::verbatim(kind).with_detail(text)).collect())
-            }
+            Some(_) => Message::list(
+                defaults
+                    .iter()
+                    .map(|(kind, text)| Message::verbatim(kind).with_detail(text))
+                    .collect(),
+            ),
         }
     }
 }
 
 /// The constant key that a call puts in a map.
 pub(super) fn set_key(call: &Reference) -> Option<&str> {
-    call.arguments.first().filter(|_| call.calls("put setProperty") && call.owner.starts_with("java.util."))?.as_deref()
+    call.arguments
+        .first()
+        .filter(|_| call.calls("put setProperty") && call.owner.starts_with("java.util."))?
+        .as_deref()
 }
 
 /// Empty if the listing has something else to show: it prints, or works with a client. `mistakes` gets invalid values.
@@ -101,12 +115,18 @@ pub(super) fn listed_settings(
     mistakes: &mut Vec<Message>,
 ) -> Vec<ListedSetting> {
     let last_line = source.last_line();
-    let own = references.iter().filter(|it| it.source == 0 && it.at.line <= last_line);
+    let own = references
+        .iter()
+        .filter(|it| it.source == 0 && it.at.line <= last_line);
     let works = |it: &Reference| {
         let is_preparation = it.is_constructor() || it.calls("create subscribe assign initTransactions close");
         it.owner == "java.io.PrintStream" || (client_kind(&it.owner).is_some() && !is_preparation)
     };
-    let calls = Vec::from_iter(own.clone().filter_map(|call| Some((set_key(call)?, call))).take(SHOWN_MAX));
+    let calls = Vec::from_iter(
+        own.clone()
+            .filter_map(|call| Some((set_key(call)?, call)))
+            .take(SHOWN_MAX),
+    );
     if calls.is_empty() || own.clone().any(works) {
         return Vec::new();
     }
@@ -114,15 +134,28 @@ pub(super) fn listed_settings(
     // A map without any client's key may be a topic's configuration, or data.
     let is_for_client = |call: &Reference| {
         call.receiver.as_deref() == Some("props")
-            || calls.iter().any(|(key, other)| other.receiver == call.receiver && keys.is_known(key))
+            || calls
+                .iter()
+                .any(|(key, other)| other.receiver == call.receiver && keys.is_known(key))
     };
-    let first = calls.iter().find(|(_, call)| is_for_client(call)).map(|(_, call)| &call.receiver);
+    let first = calls
+        .iter()
+        .find(|(_, call)| is_for_client(call))
+        .map(|(_, call)| &call.receiver);
     let of_first = calls.iter().filter(|(_, call)| Some(&call.receiver) == first);
-    mistakes.extend(keys.rejection(
-        of_first.filter_map(|(key, call)| Some((key.to_string(), call.arguments.last()?.clone()?))).collect(),
-    ));
+    mistakes.extend(
+        keys.rejection(
+            of_first
+                .filter_map(|(key, call)| Some((key.to_string(), call.arguments.last()?.clone()?)))
+                .collect(),
+        ),
+    );
     let setting = |(key, call): &(&str, &Reference)| {
-        let value = call.arguments.last()?.as_deref().or_else(|| last_argument(&source.text, call.at))?;
+        let value = call
+            .arguments
+            .last()?
+            .as_deref()
+            .or_else(|| last_argument(&source.text, call.at))?;
         // Kafka's logs hide these too.
         let value = if key.ends_with("password") || key.ends_with("jaas.config") { "[hidden]" } else { value };
         Some(ListedSetting {
@@ -132,5 +165,9 @@ pub(super) fn listed_settings(
             is_known: keys.is_known(key),
         })
     };
-    calls.iter().filter(|(_, call)| is_for_client(call)).filter_map(setting).collect()
+    calls
+        .iter()
+        .filter(|(_, call)| is_for_client(call))
+        .filter_map(setting)
+        .collect()
 }

@@ -32,15 +32,20 @@ impl<'a> Reader<'a> {
             }
             cluster.features = self.features(&section.config("features"));
             let rules: Vec<(&str, Rule)> = Rule::ALL.iter().map(|text| (text.name, text.rule)).collect();
-            cluster.rules_off =
-                section.given("rules_off", |section, key| section.words(key, &rules)).unwrap_or_default();
+            cluster.rules_off = section
+                .given("rules_off", |section, key| section.words(key, &rules))
+                .unwrap_or_default();
             section.finish();
         }
         if cluster.nodes.is_empty() {
             let (roles, config) = (ROLES.map(|(_, role)| role).into(), without_positions(&shared.value));
             cluster.nodes.push(ServerNode { id: 1, roles, config });
             settings.nodes.push(shared);
-        } else if !cluster.nodes.iter().any(|node| node.roles.contains(&Role::Controller)) {
+        } else if !cluster
+            .nodes
+            .iter()
+            .any(|node| node.roles.contains(&Role::Controller))
+        {
             self.source.report_at(shared.byte, message!("file-no-controller"));
         }
         cluster
@@ -54,14 +59,18 @@ impl<'a> Reader<'a> {
         settings: &mut Settings,
     ) {
         let next = nodes.iter().map(|node| node.id.saturating_add(1)).max().unwrap_or(1);
-        let mut id = section.given("id", |section, key| section.int(key, None)).map_or(next, |id| id.value);
+        let mut id = section
+            .given("id", |section, key| section.int(key, None))
+            .map_or(next, |id| id.value);
         if id < 0 || nodes.iter().any(|node| node.id == id) {
-            self.source.report_at(section.byte_of("id"), message!("file-invalid-node-id"));
+            self.source
+                .report_at(section.byte_of("id"), message!("file-invalid-node-id"));
             id = next;
         }
         let mut roles = section.given("roles", |section, key| section.words(key, &ROLES));
         if roles.take_if(|roles| roles.is_empty()).is_some() {
-            self.source.report_at(section.byte_of("roles"), message!("file-no-roles"));
+            self.source
+                .report_at(section.byte_of("roles"), message!("file-no-roles"));
         }
         let roles = roles.unwrap_or_else(|| ROLES.map(|(_, role)| role).into());
         let mut config = shared.clone();
@@ -79,25 +88,38 @@ impl<'a> Reader<'a> {
                 let known = SUPPORTED_FEATURES.iter().map(|feature| feature.name);
                 return Err(error(message!("file-unknown-feature", name).suggesting(name, known)));
             };
-            match level.value.parse().ok().filter(|level| (feature.min..=feature.max).contains(level)) {
+            match level
+                .value
+                .parse()
+                .ok()
+                .filter(|level| (feature.min..=feature.max).contains(level))
+            {
                 Some(level) => Ok((name.clone(), level)),
                 None => Err(error(message!("file-feature-level", name, min = feature.min, max = feature.max))),
             }
         };
-        given.iter().filter_map(|feature| self.source.recover(read(feature))).collect()
+        given
+            .iter()
+            .filter_map(|feature| self.source.recover(read(feature)))
+            .collect()
     }
 
     /// Reports whatever would keep the cluster from creating a topic, except its settings.
     pub(super) fn topics(&self, root: &mut Section<'a>, nodes: &[ServerNode], settings: &mut Settings) -> Vec<Topic> {
-        let brokers: Vec<i32> =
-            nodes.iter().filter(|node| node.roles.contains(&Role::Broker)).map(|node| node.id).collect();
+        let brokers: Vec<i32> = nodes
+            .iter()
+            .filter(|node| node.roles.contains(&Role::Broker))
+            .map(|node| node.id)
+            .collect();
         let (mut topics, mut names, mut total) = (Vec::new(), BTreeSet::new(), 0);
         for mut section in root.sections("topic", "[[topic]]") {
             let name = section.checked("name", Section::text);
             let assignment = section.given("assignment", |section, _| self.assignment(section, &brokers));
             let replicas = assignment.as_ref().and_then(|assignment| assignment.first());
-            let implied =
-                assignment.as_ref().zip(replicas).map(|(assignment, replicas)| (assignment.len(), replicas.len()));
+            let implied = assignment
+                .as_ref()
+                .zip(replicas)
+                .map(|(assignment, replicas)| (assignment.len(), replicas.len()));
             let partitions = self.count(&mut section, "partitions", implied.map(|(partitions, _)| partitions));
             let replication_factor =
                 self.count(&mut section, "replication_factor", implied.map(|(_, replicas)| replicas));
@@ -137,7 +159,8 @@ impl<'a> Reader<'a> {
         };
         match implied {
             Some(implied) if implied != given.value => {
-                self.source.report_at(given.byte, message!("file-assignment-differs", implied, key));
+                self.source
+                    .report_at(given.byte, message!("file-assignment-differs", implied, key));
             }
             _ if given.value < 1 => self.source.report_at(given.byte, message!("file-at-least-one", key)),
             _ => {}

@@ -15,7 +15,9 @@ const FILE_KIB_MAX: usize = 64;
 
 pub(super) fn read(mut section: Section<'_>) -> Read<ConsoleSetup> {
     let source = section.source;
-    let commands = section.optional("commands", Section::one_or_more_texts)?.unwrap_or_default();
+    let commands = section
+        .optional("commands", Section::one_or_more_texts)?
+        .unwrap_or_default();
     if commands.len() > COMMANDS_MAX {
         let message = message!("file-too-many-commands", max = COMMANDS_MAX);
         source.report_at(section.byte_of("commands"), message);
@@ -30,7 +32,9 @@ pub(super) fn read(mut section: Section<'_>) -> Read<ConsoleSetup> {
         } else if setup.files.len() == FILES_MAX {
             message!("file-too-many-console-files", max = FILES_MAX)
         } else {
-            setup.files.insert(path.trim_start_matches("./").to_string(), text.value);
+            setup
+                .files
+                .insert(path.trim_start_matches("./").to_string(), text.value);
             continue;
         };
         source.report_at(text.byte, problem);

@@ -107,7 +107,11 @@ pub(crate) fn diagnose(text: &str, catalog: Option<Catalog<'_>>) -> Vec<Diagnost
             if error.file == FILE { (span(text, &error), error.message) } else { (0..0, error.to_message()) };
         Diagnostic { from: offset(range.start), to: offset(range.end), message: text.to_string(), text, is_warning }
     };
-    checked.map_or_else(|errors| errors, |lesson| lesson.translated_warnings()).into_iter().map(diagnostic).collect()
+    checked
+        .map_or_else(|errors| errors, |lesson| lesson.translated_warnings())
+        .into_iter()
+        .map(diagnostic)
+        .collect()
 }
 
 /// The bytes of the token that an error points at. It is empty at the end of a line.
@@ -117,7 +121,10 @@ pub(crate) fn span(text: &str, error: &ReadError) -> Range<usize> {
         rest = rest.split_once('\n').map_or("", |(_, after)| after);
     }
     let line = rest.lines().next().unwrap_or("");
-    let column = line.char_indices().nth((error.column as usize).saturating_sub(1)).map_or(line.len(), |(at, _)| at);
+    let column = line
+        .char_indices()
+        .nth((error.column as usize).saturating_sub(1))
+        .map_or(line.len(), |(at, _)| at);
     let token = &line[column..];
     let after = match split_string(token) {
         Some((_, after)) => after,

@@ -34,7 +34,10 @@ const KINDS: [(&str, ReadCondition); 10] = [
 
 pub(super) fn read(mut section: Section<'_>, experiment: &Experiment, knobs: &[Knob]) -> Read<Exercise> {
     let source = section.source;
-    let java = experiment.programs.iter().filter(|program| program.source().java().is_some());
+    let java = experiment
+        .programs
+        .iter()
+        .filter(|program| program.source().java().is_some());
     let client = one_of(source, section.text("client")?, java.map(|program| program.client.as_str()), |name| {
         message!("file-exercise-client", name)
     })?;
@@ -44,40 +47,62 @@ pub(super) fn read(mut section: Section<'_>, experiment: &Experiment, knobs: &[K
     if requirements.is_empty() {
         source.report(section.error(message!("file-exercise-no-requirement")));
     }
-    let listed =
-        section.optional("faults", |section, key| section.words(key, &ExerciseFault::ALL))?.unwrap_or_default();
-    let faults: Vec<_> =
-        ExerciseFault::ALL.into_iter().map(|(_, fault)| fault).filter(|it| listed.contains(it)).collect();
+    let listed = section
+        .optional("faults", |section, key| section.words(key, &ExerciseFault::ALL))?
+        .unwrap_or_default();
+    let faults: Vec<_> = ExerciseFault::ALL
+        .into_iter()
+        .map(|(_, fault)| fault)
+        .filter(|it| listed.contains(it))
+        .collect();
     let is_replicated = experiment.topics.iter().any(|topic| topic.replication_factor > 1);
     if faults.contains(&ExerciseFault::Failover) && !is_replicated {
         source.report_at(section.byte_of("faults"), message!("file-exercise-failover"));
     }
-    let endless = experiment.programs.iter().find(|program| program.steps.iter().any(|step| step.what.is_endless()));
+    let endless = experiment
+        .programs
+        .iter()
+        .find(|program| program.steps.iter().any(|step| step.what.is_endless()));
     if let Some(program) = endless {
         source.report(section.error(message!("file-exercise-endless", name = program.client)));
     }
     let solution = section.optional("solution", Section::text)?;
-    solution.into_iter().for_each(|solution| check_compiles(source, solution, &client, experiment));
+    solution
+        .into_iter()
+        .for_each(|solution| check_compiles(source, solution, &client, experiment));
     let exercise = Exercise {
         client,
         task: section.localized("task")?,
-        hints: hints.iter().flat_map(|hints| hints.value).map(hint).collect::<Read<_>>()?,
+        hints: hints
+            .iter()
+            .flat_map(|hints| hints.value)
+            .map(hint)
+            .collect::<Read<_>>()?,
         solution: solution.map_or("", |text| text.value).to_owned(),
-        explanation: section.optional("explanation", Section::localized)?.unwrap_or_else(|| both("")),
+        explanation: section
+            .optional("explanation", Section::localized)?
+            .unwrap_or_else(|| both("")),
         faults,
         data_sets: section.optional("data_sets", |section, key| {
             one_of(source, section.text(key)?, knobs.iter().map(|knob| knob.name.as_str()), |name| {
                 message!("file-undeclared-knob", name)
             })
         })?,
-        requirements: requirements.into_iter().filter_map(|one| source.recover(requirement(one, experiment))).collect(),
+        requirements: requirements
+            .into_iter()
+            .filter_map(|one| source.recover(requirement(one, experiment)))
+            .collect(),
     };
     section.finish();
     Ok(exercise)
 }
 
 fn check_compiles(source: Source<'_>, solution: At<&str>, client: &str, experiment: &Experiment) {
-    let errors = experiment.clone().replace_java(client, solution.value).err().unwrap_or_default();
+    let errors = experiment
+        .clone()
+        .replace_java(client, solution.value)
+        .err()
+        .unwrap_or_default();
     for CompileError { line, column, message, .. } in errors {
         source.report(source.inside(solution, &ParseError { line, column, message }));
     }
@@ -85,8 +110,9 @@ fn check_compiles(source: Source<'_>, solution: At<&str>, client: &str, experime
 
 /// A word in braces that is not [`ITEM`].
 fn unknown_placeholder(text: &str) -> Option<&str> {
-    let mut braced =
-        text.match_indices('{').filter_map(|(start, _)| Some(&text[start..=start + text[start..].find('}')?]));
+    let mut braced = text
+        .match_indices('{')
+        .filter_map(|(start, _)| Some(&text[start..=start + text[start..].find('}')?]));
     braced.find(|it| *it != ITEM && it.len() > 2 && it[1..it.len() - 1].chars().all(char::is_alphabetic))
 }
 
@@ -99,20 +125,29 @@ fn requirement(mut section: Section<'_>, experiment: &Experiment) -> Read<Requir
         Some(None) => section.words("without_faults", &ExerciseFault::ALL)?,
     };
     if let Some(found) = unknown_placeholder(&text.en).or_else(|| unknown_placeholder(&text.zh)) {
-        section.source.report_at(section.byte_of("text"), message!("file-exercise-placeholder", found, known = ITEM));
+        section
+            .source
+            .report_at(section.byte_of("text"), message!("file-exercise-placeholder", found, known = ITEM));
     }
     section.finish();
     Ok(Requirement { condition, text, without_faults, unless_error })
 }
 
 fn items(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) -> Read<Items> {
-    if section.value(key).is_some_and(|value| value.get_ref().as_table().is_none()) {
-        return Err(section.source.error_at(section.byte_of(key), message!("file-exercise-no-items", key)));
+    if section
+        .value(key)
+        .is_some_and(|value| value.get_ref().as_table().is_none())
+    {
+        return Err(section
+            .source
+            .error_at(section.byte_of(key), message!("file-exercise-no-items", key)));
     }
     let mut section = section.section(key, &format!("`{key}`"))?;
     let source = section.source;
     let items = Items {
-        values: section.optional("values", Section::one_or_more_texts)?.unwrap_or_default(),
+        values: section
+            .optional("values", Section::one_or_more_texts)?
+            .unwrap_or_default(),
         topics: names(&mut section, "topic", |name| declared_topic(source, name, experiment))?,
         tables: names(&mut section, "table", |name| declared_table(source, name, experiment))?,
         handled: section.truth("handled", false)?,
@@ -125,7 +160,12 @@ fn items(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) 
 
 /// Of an optional key that has one name or a list of them.
 fn names(section: &mut Section<'_>, key: &'static str, check: impl Fn(At<&str>) -> Read<String>) -> Read<Vec<String>> {
-    section.optional(key, Section::text_or_texts)?.into_iter().flatten().map(check).collect()
+    section
+        .optional(key, Section::text_or_texts)?
+        .into_iter()
+        .flatten()
+        .map(check)
+        .collect()
 }
 
 fn topic(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) -> Read<String> {
@@ -133,7 +173,11 @@ fn topic(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) 
 }
 
 fn declared_table(source: Source<'_>, name: At<&str>, experiment: &Experiment) -> Read<String> {
-    let tables = experiment.programs.iter().flat_map(|program| &program.tables).map(String::as_str);
+    let tables = experiment
+        .programs
+        .iter()
+        .flat_map(|program| &program.tables)
+        .map(String::as_str);
     one_of(source, name, tables, |name| message!("file-exercise-table", name))
 }
 

@@ -22,13 +22,16 @@ impl<'a> Reader<'a> {
             // would never be judged.
             let mut condition = Condition::new();
             for key in [ONLY_KEY, "knobs"] {
-                let given = section.value(key).map(|node| self.knobs.condition(self.source, key, node));
+                let given = section
+                    .value(key)
+                    .map(|node| self.knobs.condition(self.source, key, node));
                 condition.extend(given.and_then(|given| self.source.recover(given)).unwrap_or_default());
             }
             let byte = section.byte_of("name");
             let fact = self.fact(section, names);
             if !fact.name.is_empty() && facts.iter().any(|other| other.name == fact.name) {
-                self.source.report_at(byte, message!("file-duplicate-fact", name = fact.name));
+                self.source
+                    .report_at(byte, message!("file-duplicate-fact", name = fact.name));
             }
             if !self.knobs.judges(&condition, self.choices) {
                 unjudged.push(fact.name.clone());
@@ -40,19 +43,25 @@ impl<'a> Reader<'a> {
 
     /// A key with an error gets a placeholder, so that the fact's name stays known.
     fn fact(&self, mut section: Section<'a>, names: &Names<'_>) -> Fact {
-        let name = section.given("name", Section::text).filter(|name| !name.value.trim().is_empty());
+        let name = section
+            .given("name", Section::text)
+            .filter(|name| !name.value.trim().is_empty());
         let text = section.given("text", Section::localized);
         let is = section.checked("is", Section::text);
         let parse =
             |is: At<&str>| expression::parse_fact(is.value, names).map_err(|error| self.source.inside(is, &error));
         let (expr, found) = is.and_then(|is| self.source.recover(parse(is))).unzip();
-        let kind = section.given("kind", |section, key| section.word(key, &KINDS)).unwrap_or(FactKind::Structural);
+        let kind = section
+            .given("kind", |section, key| section.word(key, &KINDS))
+            .unwrap_or(FactKind::Structural);
         let expected = match (section.value("expected"), found) {
             (Some(node), Some(found)) => self.source.recover(self.expected(node, found)),
             (None, Some(Type::Truth)) => Some(Expected::Value(Value::Bool(true))),
             (None, Some(_)) if kind == FactKind::Structural => {
                 let what = message!("file-a-value-or-range");
-                section.checked("expected", |section, key| section.needed(key, &what)).and(None)
+                section
+                    .checked("expected", |section, key| section.needed(key, &what))
+                    .and(None)
             }
             _ => None,
         };
@@ -75,7 +84,8 @@ impl<'a> Reader<'a> {
     fn expected(&self, node: &'a Node<'a>, found: Type) -> Read<Expected> {
         let mismatch = |given: &dyn Argument, fix: Option<Message>| {
             let message = message!("file-expected-type", given, found);
-            self.source.error_at(node.span().start, fix.map(|fix| message.with_detail(&fix)).unwrap_or(message))
+            self.source
+                .error_at(node.span().start, fix.map(|fix| message.with_detail(&fix)).unwrap_or(message))
         };
         let use_count = matches!(found, Type::List | Type::Texts).then(|| message!("file-use-count"));
         if node.get_ref().is_table() {
@@ -96,9 +106,14 @@ impl<'a> Reader<'a> {
 
     fn range(&self, mut section: Section<'a>) -> Read<Expected> {
         let mut end = |key: &'static str| {
-            let wrong =
-                |node: &Node<'_>| self.source.error_at(node.span().start, message!("file-invalid-range-end", key));
-            section.value(key).map(|node| number(node).ok_or_else(|| wrong(node))).transpose()
+            let wrong = |node: &Node<'_>| {
+                self.source
+                    .error_at(node.span().start, message!("file-invalid-range-end", key))
+            };
+            section
+                .value(key)
+                .map(|node| number(node).ok_or_else(|| wrong(node)))
+                .transpose()
         };
         let (min, max) = (end("min")?, end("max")?);
         if min.zip(max).is_some_and(|(min, max)| min > max) {

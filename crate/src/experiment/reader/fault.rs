@@ -99,7 +99,9 @@ impl<'a> Reader<'a> {
     ) -> Read<(When, FaultKind)> {
         let (kind, client) = (section.text("kind")?, section.text("client")?);
         check_exists(self.source, &Party::Client(client.value.to_owned()), client.byte, names)?;
-        let is_java = programs.iter().any(|program| program.client == client.value && program.creates_clients());
+        let is_java = programs
+            .iter()
+            .any(|program| program.client == client.value && program.creates_clients());
         if kind.value != Verb::Kill.name() || !is_java {
             return Err(self
                 .source
@@ -108,10 +110,14 @@ impl<'a> Reader<'a> {
         let (begins, delay) =
             (self.when(section, None, names)?, section.duration("delay", Some(Duration::ZERO))?.value);
         if section.has("boot_ms") {
-            return Err(self.source.error_at(section.byte_of("boot_ms"), message!("file-client-fault-boot")));
+            return Err(self
+                .source
+                .error_at(section.byte_of("boot_ms"), message!("file-client-fault-boot")));
         }
         let killed = if let When::At(at) = begins { &When::At(at + delay) } else { &begins };
-        let restart = self.restart(section, killed, &StopMode::Shutdown, names)?.map(|restart| restart.when);
+        let restart = self
+            .restart(section, killed, &StopMode::Shutdown, names)?
+            .map(|restart| restart.when);
         Ok((begins, FaultKind::KillClient { client: client.value.to_owned(), delay, restart }))
     }
 
@@ -191,13 +197,17 @@ impl<'a> Reader<'a> {
             let after = Duration(start.value.0.saturating_sub(from.0));
             match after > dying {
                 true => Ok(Some(Until::After(after))),
-                false => Err(self.source.error_at(start.byte, message!("file-restart-too-early", key))),
+                false => Err(self
+                    .source
+                    .error_at(start.byte, message!("file-restart-too-early", key))),
             }
         };
         // `start_at` is converted to a duration, which needs a fixed start.
         let at = if let When::At(at) = begins { after("start_at", *at)? } else { None };
         let later = after("start_after", Duration::ZERO)?;
-        let once = section.optional("start_when", |section, key| self.condition(section, key, names))?.map(Until::Once);
+        let once = section
+            .optional("start_when", |section, key| self.condition(section, key, names))?
+            .map(Until::Once);
         let mut starts = [at, later, once].into_iter().flatten();
         match (starts.next(), starts.next()) {
             (Some(when), None) => Ok(Some(Restart { when, boot: boot.value })),
@@ -221,7 +231,9 @@ impl<'a> Reader<'a> {
         check_exists(self.source, &client.value, client.byte, names)?;
         let api_key = api_key(section)?;
         let listener = section.optional("listener", |section, key| section.word(key, &ROLES))?;
-        let is_broker = nodes.iter().any(|one| one.id == node && one.roles.contains(&Role::Broker));
+        let is_broker = nodes
+            .iter()
+            .any(|one| one.id == node && one.roles.contains(&Role::Broker));
         let listener = listener.unwrap_or(if is_broker { Role::Broker } else { Role::Controller });
         let direction = direction(section)?;
         let nth = section.int::<u64>("nth", Some(1))?;
@@ -243,9 +255,14 @@ impl<'a> Reader<'a> {
                 return Err(self.source.error_at(word.byte, message));
             }
             Verb::SendAgain => return Ok(FrameAction::SendAgain),
-            _ => section.duration("for", (verb != Verb::Hold).then_some(Duration::ZERO))?.value,
+            _ => {
+                section
+                    .duration("for", (verb != Verb::Hold).then_some(Duration::ZERO))?
+                    .value
+            }
         };
-        verb.on_frame(span).ok_or_else(|| self.source.error_at(word.byte, message!("file-not-a-frame-action")))
+        verb.on_frame(span)
+            .ok_or_else(|| self.source.error_at(word.byte, message!("file-not-a-frame-action")))
     }
 
     /// `at` or `when`; without either the default, if there is one.
@@ -281,7 +298,9 @@ fn power_cut(section: &mut Section<'_>) -> Read<StopMode> {
 
 /// The conditions on which a fault begins and ends.
 pub(super) fn conditions_of(fault: &Fault) -> impl Iterator<Item = &Expr> {
-    [FaultTransition::Begins, FaultTransition::Ends].into_iter().filter_map(|transition| fault.condition(transition))
+    [FaultTransition::Begins, FaultTransition::Ends]
+        .into_iter()
+        .filter_map(|transition| fault.condition(transition))
 }
 
 pub(super) fn check_exists(source: Source<'_>, party: &Party, byte: usize, names: &Names<'_>) -> Read<()> {
@@ -302,5 +321,7 @@ pub(super) fn api_key(section: &mut Section<'_>) -> Read<i16> {
 
 pub(super) fn direction(section: &mut Section<'_>) -> Read<Direction> {
     let directions = [("request", Direction::Request), ("response", Direction::Response)];
-    Ok(section.optional("direction", |section, key| section.word(key, &directions))?.unwrap_or(Direction::Request))
+    Ok(section
+        .optional("direction", |section, key| section.word(key, &directions))?
+        .unwrap_or(Direction::Request))
 }

@@ -43,15 +43,27 @@ pub(super) fn read<'a>(
     let setup = section.given("setup", Section::text);
     let arguments = section.given("args", Section::texts).unwrap_or_default();
     let classes = section.given("classes", Section::texts).unwrap_or_default();
-    let mut time = |key| section.given(key, |section, key| section.duration(key, None)).map(|at| at.value);
+    let mut time = |key| {
+        section
+            .given(key, |section, key| section.duration(key, None))
+            .map(|at| at.value)
+    };
     let (start_at, stop_at) = (time("start_at").unwrap_or(Duration::ZERO), time("stop_at"));
     let min_poll = time("min_poll").unwrap_or(Duration::ZERO);
-    let is_endless = section.given("endless", |section, key| section.truth(key, false)).unwrap_or_default();
-    let restart_after = section.given("restart_after", Section::one_or_more_durations).unwrap_or_default();
-    let processing = section.given("processing", Section::one_or_more_durations).unwrap_or_default();
+    let is_endless = section
+        .given("endless", |section, key| section.truth(key, false))
+        .unwrap_or_default();
+    let restart_after = section
+        .given("restart_after", Section::one_or_more_durations)
+        .unwrap_or_default();
+    let processing = section
+        .given("processing", Section::one_or_more_durations)
+        .unwrap_or_default();
     let handle_as = section.given("handle_as", Section::texts).unwrap_or_default();
     results.extend(&handle_as);
-    let tables = section.given("tables", Section::one_or_more_texts).unwrap_or_default();
+    let tables = section
+        .given("tables", Section::one_or_more_texts)
+        .unwrap_or_default();
     let fixed = section.given("fixed", Section::texts).unwrap_or_default();
     let producer = section.given("use", Section::text).map(|name| name.value.to_owned());
     // A knob switches it off with the empty name.
@@ -83,7 +95,10 @@ pub(super) fn read<'a>(
     let fixed = fixed.into_iter().filter_map(setting).collect();
     let records = |name: &str| (name.to_owned(), QueryKind::Records);
     let mut kept: Vec<_> = handle_as.iter().map(|name| records(name.value)).collect();
-    match (!awaits_listing).then(|| executable(&files, &client.config, &fixed)).transpose() {
+    match (!awaits_listing)
+        .then(|| executable(&files, &client.config, &fixed))
+        .transpose()
+    {
         Ok(Some(code)) if !can_be_drawn_as(code.kind, client.kind) => {
             let message = message!("file-java-kind", kind = client.kind.name(), found = code.kind.name());
             source.report_at(section.byte_of("kind"), message);
@@ -96,7 +111,9 @@ pub(super) fn read<'a>(
             for CompileError { source: index, line, column, message, .. } in errors {
                 let located = match index.checked_sub(1) {
                     Some(class) => classes.get(class).map(|class| (*class, line)),
-                    None => setup.zip(files[0].line_in_setup(line)).or_else(|| part_with(&parts, line)),
+                    None => setup
+                        .zip(files[0].line_in_setup(line))
+                        .or_else(|| part_with(&parts, line)),
                 };
                 let Some((text, line)) = located else {
                     source.report_at(section.byte_of("java"), message);
@@ -128,7 +145,11 @@ pub(super) fn read<'a>(
 pub(super) fn check_result(source: Source<'_>, At { value: name, byte }: At<&str>, names: &Names<'_>) {
     if !is_result_name(name) {
         source.report_at(byte, message!("program-invalid-result-name", name));
-    } else if names.kept.iter().any(|other| other.0 == name && other.1 != QueryKind::Records) {
+    } else if names
+        .kept
+        .iter()
+        .any(|other| other.0 == name && other.1 != QueryKind::Records)
+    {
         source.report_at(byte, message!("program-result-conflict", name));
     }
 }

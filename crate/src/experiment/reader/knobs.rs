@@ -25,7 +25,11 @@ pub(super) type Choices = BTreeMap<String, String>;
 
 /// `acks=all, linger=5`.
 pub(super) fn describe(choices: &Choices) -> String {
-    choices.iter().map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>().join(", ")
+    choices
+        .iter()
+        .map(|(name, value)| format!("{name}={value}"))
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 #[derive(Default)]
@@ -89,7 +93,11 @@ impl Knobs {
         };
         let default = section.value("default").map(one_of_values).transpose()?;
         let nodes = section.value("suggest").into_iter();
-        let nodes = nodes.flat_map(|node| node.get_ref().as_array().map_or(std::slice::from_ref(node), |all| &all[..]));
+        let nodes = nodes.flat_map(|node| {
+            node.get_ref()
+                .as_array()
+                .map_or(std::slice::from_ref(node), |all| &all[..])
+        });
         let suggested = nodes.map(one_of_values).collect::<Read<_>>()?;
         knob = Knob { default: default.unwrap_or(knob.default), suggested, ..knob };
         for (value, node) in by_value(section, "labels", &knob)? {
@@ -109,11 +117,16 @@ impl Knobs {
         for (value, node) in by_value(section, "experiments", knob)? {
             let byte = node.span().start;
             let error = |message| section.source.error_at(byte, message);
-            let name = node.get_ref().as_str().ok_or_else(|| error(message!("file-expected-twin")))?;
+            let name = node
+                .get_ref()
+                .as_str()
+                .ok_or_else(|| error(message!("file-expected-twin")))?;
             if value == knob.default {
                 return Err(error(message!("file-twin-for-default")));
             }
-            let twins = self.twins.get_or_insert_with(|| Twins { knob: knob.name.clone(), by_value: BTreeMap::new() });
+            let twins = self
+                .twins
+                .get_or_insert_with(|| Twins { knob: knob.name.clone(), by_value: BTreeMap::new() });
             if twins.knob != knob.name {
                 return Err(error(message!("file-several-twin-knobs")));
             }
@@ -138,7 +151,10 @@ impl Knobs {
     }
 
     pub fn defaults(&self) -> Choices {
-        self.all.iter().map(|knob| (knob.name.clone(), knob.default.clone())).collect()
+        self.all
+            .iter()
+            .map(|knob| (knob.name.clone(), knob.default.clone()))
+            .collect()
     }
 
     /// In the order of the file; the last knob changes fastest.
@@ -163,7 +179,9 @@ impl Knobs {
     }
 
     pub fn names_twin(&self, name: &str) -> bool {
-        self.twins.as_ref().is_some_and(|twins| twins.by_value.values().any(|twin| twin.value == name))
+        self.twins
+            .as_ref()
+            .is_some_and(|twins| twins.by_value.values().any(|twin| twin.value == name))
     }
 
     /// The twin whose scenario these choices run.
@@ -181,7 +199,10 @@ impl Knobs {
         let mut condition = Condition::new();
         for (name, listed) in table {
             let knob = self.named(source, name.get_ref(), name.span().start)?;
-            let nodes = listed.get_ref().as_array().map_or(std::slice::from_ref(listed), |array| array);
+            let nodes = listed
+                .get_ref()
+                .as_array()
+                .map_or(std::slice::from_ref(listed), |array| array);
             if nodes.is_empty() {
                 return Err(
                     source.error_at(listed.span().start, message!("file-empty-knob-condition", knob = knob.name))
@@ -206,7 +227,9 @@ impl Knobs {
     pub fn check_effects(&self, source: Source<'_>, variants: &[Variant]) -> Read<()> {
         for (Knob { name, .. }, byte) in self.all.iter().zip(&self.bytes) {
             let shows_effect = |a: &Variant, b: &Variant| {
-                a.choices.iter().all(|(knob, value)| knob == name || b.choices.get(knob) == Some(value))
+                a.choices
+                    .iter()
+                    .all(|(knob, value)| knob == name || b.choices.get(knob) == Some(value))
                     && (a.experiment != b.experiment || a.presentation != b.presentation)
             };
             if !variants.iter().any(|a| variants.iter().any(|b| shows_effect(a, b))) {
@@ -220,7 +243,9 @@ impl Knobs {
 
 /// Whether each knob in `condition` has one of its values.
 pub(super) fn matches(condition: &Condition, choices: &Choices) -> bool {
-    condition.iter().all(|(knob, values)| choices.get(knob).is_some_and(|value| values.contains(value)))
+    condition
+        .iter()
+        .all(|(knob, values)| choices.get(knob).is_some_and(|value| values.contains(value)))
 }
 
 pub(super) fn check_value(source: Source<'_>, knob: &Knob, value: &str, byte: usize) -> Read<()> {

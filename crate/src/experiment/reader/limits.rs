@@ -42,7 +42,12 @@ fn bytes_of(step: &Step, topics: &[Topic]) -> u64 {
     let own = match &step.what {
         StatementKind::Send(send) => {
             let headers = send.headers.iter().map(|(_, value)| value);
-            let record: u64 = [&send.key, &send.value].into_iter().chain(headers).flatten().map(size).sum();
+            let record: u64 = [&send.key, &send.value]
+                .into_iter()
+                .chain(headers)
+                .flatten()
+                .map(size)
+                .sum();
             let topic = topics.iter().find(|topic| topic.name == send.topic);
             record * topic.map_or(1, |topic| u64::from(topic.replication_factor.unsigned_abs()))
         }

@@ -71,11 +71,15 @@ impl<'a> Catalog<'a> {
     }
 
     pub fn lessons(self) -> Read<Vec<Lesson>> {
-        self.experiments.iter().map(|(name, text)| self.compile(name, text)).collect()
+        self.experiments
+            .iter()
+            .map(|(name, text)| self.compile(name, text))
+            .collect()
     }
 
     pub fn lesson(self, name: &str) -> Result<Lesson, Message> {
-        self.compile(name, self.text_of(name)?).map_err(|error| error.to_message())
+        self.compile(name, self.text_of(name)?)
+            .map_err(|error| error.to_message())
     }
 
     fn compile(self, name: &str, text: &str) -> Read<Lesson> {
@@ -112,7 +116,9 @@ pub(crate) fn read_default(name: &str, file: &str, text: &str, catalog: Option<C
     });
     default.map(|(variant, _)| variant.experiment).map_err(|mut errors| {
         // Reading all variants shows whether the error depends on a knob.
-        read_lesson(name, file, text, catalog).err().unwrap_or_else(|| errors.swap_remove(0))
+        read_lesson(name, file, text, catalog)
+            .err()
+            .unwrap_or_else(|| errors.swap_remove(0))
     })
 }
 
@@ -129,9 +135,10 @@ fn read_with<T>(
     let source = Source { file, text: &text, listed, errors: &errors, warnings: &warnings };
     let value = Document::parse(name, source, catalog).and_then(|document| read(&document));
     match (value, errors.take()) {
-        (_, errors) if !errors.is_empty() => {
-            Err(errors.into_iter().map(|error| with_pasted_hint(error, &text)).collect())
-        }
+        (_, errors) if !errors.is_empty() => Err(errors
+            .into_iter()
+            .map(|error| with_pasted_hint(error, &text))
+            .collect()),
         (Some(value), _) => Ok(value),
         (None, _) => Err(vec![source.error_at(0, message!("file-invalid"))]),
     }
@@ -145,7 +152,10 @@ pub(crate) fn normalize(text: &str) -> Cow<'_, str> {
 
 /// Adds what may have caused an error in any line, and is hard to see.
 pub(crate) fn with_pasted_hint(mut error: ReadError, text: &str) -> ReadError {
-    let line = text.lines().nth(error.line.saturating_sub(1) as usize).unwrap_or_default();
+    let line = text
+        .lines()
+        .nth(error.line.saturating_sub(1) as usize)
+        .unwrap_or_default();
     if let Some(pasted) = Pasted::find_in_any_text(line) {
         error.message = message!("file-line-has", message = error.message, pasted);
     }
@@ -193,7 +203,11 @@ impl<'a> Document<'a> {
     fn check_own_twins(&self) -> Read<()> {
         let Some(twins) = self.table.get("twin") else { return Ok(()) };
         let invalid = |byte| self.source.error_at(byte, message!("file-invalid-twin"));
-        for (key, twin) in twins.get_ref().as_table().ok_or_else(|| invalid(twins.span().start))? {
+        for (key, twin) in twins
+            .get_ref()
+            .as_table()
+            .ok_or_else(|| invalid(twins.span().start))?
+        {
             let (name, byte): (&str, _) = (key.get_ref(), key.span().start);
             let table = twin.get_ref().as_table().ok_or_else(|| invalid(byte))?;
             if !self.knobs.names_twin(name) {
@@ -201,7 +215,9 @@ impl<'a> Document<'a> {
             }
             for key in LESSON_KEYS.into_iter().filter(|key| *key != "knob") {
                 if let Some(node) = table.get(key) {
-                    return Err(self.source.error_at(node.span().start, message!("file-lesson-key-in-twin", key)));
+                    return Err(self
+                        .source
+                        .error_at(node.span().start, message!("file-lesson-key-in-twin", key)));
                 }
             }
         }
@@ -221,7 +237,10 @@ impl<'a> Document<'a> {
             full_size: self.source.recover(self.full_size(&full_sizes))?,
             knobs: self.knobs.all.clone(),
             variants,
-            chinese_warnings: warnings.iter().map(|warning| warning.message.text(Language::Chinese)).collect(),
+            chinese_warnings: warnings
+                .iter()
+                .map(|warning| warning.message.text(Language::Chinese))
+                .collect(),
             warnings: warnings.into_iter().map(FileError::from).collect(),
         })
     }
@@ -247,20 +266,28 @@ impl<'a> Document<'a> {
                 }
             }
         }
-        variants.into_iter().map(|variant| variant.filter(|_| seen.is_empty())).collect()
+        variants
+            .into_iter()
+            .map(|variant| variant.filter(|_| seen.is_empty()))
+            .collect()
     }
 
     /// The `full_size` on which all variants agree.
     fn full_size(&self, of_variants: &[FullSize]) -> Read<Option<String>> {
         let Some(name) = of_variants.iter().flatten().next() else { return Ok(None) };
-        if of_variants.iter().any(|other| other.as_ref().is_none_or(|other| other.value != name.value)) {
+        if of_variants
+            .iter()
+            .any(|other| other.as_ref().is_none_or(|other| other.value != name.value))
+        {
             return Err(self.source.error_at(name.byte, message!("file-full-size-varies")));
         }
         if name.value == self.name {
             return Err(self.source.error_at(name.byte, message!("file-full-size-is-itself")));
         }
         if let Some(catalog) = self.catalog {
-            catalog.text_of(&name.value).map_err(|error| self.source.error_at(name.byte, error))?;
+            catalog
+                .text_of(&name.value)
+                .map_err(|error| self.source.error_at(name.byte, error))?;
         }
         Ok(Some(name.value.clone()))
     }
@@ -303,13 +330,18 @@ impl<'a> Document<'a> {
         present: impl FnOnce(&Experiment, &Names<'_>) -> Presentation,
     ) -> Read<Variant> {
         let error = |message| self.source.error_at(name.byte, message);
-        let own = self.table.get("twin").and_then(|twins| twins.get_ref().get(name.value)?.get_ref().as_table());
+        let own = self
+            .table
+            .get("twin")
+            .and_then(|twins| twins.get_ref().get(name.value)?.get_ref().as_table());
         let (file, text);
         let twin = if let Some(table) = own {
             file = format!("[twin.{}]", name.value);
             Document::new(name.value, self.source, None, table.clone())?
         } else {
-            let catalog = self.catalog.ok_or_else(|| error(message!("file-twin-in-page", name = name.value)))?;
+            let catalog = self
+                .catalog
+                .ok_or_else(|| error(message!("file-twin-in-page", name = name.value)))?;
             file = Catalog::file_of(name.value);
             text = normalize(catalog.text_of(name.value).map_err(error)?);
             let twin = Document::parse(name.value, Source { file: &file, text: &text, ..self.source }, None);

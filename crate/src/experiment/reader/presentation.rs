@@ -70,21 +70,33 @@ pub(super) fn read(
     let mut full_size = None;
     let source = root.source;
     if let Some(mut section) = root.given("lesson", |root, key| root.section(key, "[lesson]")) {
-        presentation.view = source.recover(reader.view(&mut section)).flatten().unwrap_or_default();
+        presentation.view = source
+            .recover(reader.view(&mut section))
+            .flatten()
+            .unwrap_or_default();
         if let Some(cells) = section.given("cells", |section, key| section.word(key, &CELLS)) {
             presentation.cells = cells;
             presentation.details.0.retain(|detail| *detail != Detail::Keys);
         }
         let clients = experiment.clients.iter().map(|client| client.name.as_str());
-        presentation.clients =
-            source.recover(section.names("clients", clients)).flatten().unwrap_or(presentation.clients);
-        presentation.topics = source.recover(reader.topics(&mut section)).flatten().unwrap_or(presentation.topics);
+        presentation.clients = source
+            .recover(section.names("clients", clients))
+            .flatten()
+            .unwrap_or(presentation.clients);
+        presentation.topics = source
+            .recover(reader.topics(&mut section))
+            .flatten()
+            .unwrap_or(presentation.topics);
         let [shown, hidden] =
             ["show", "hide"].map(|key| section.given(key, |section, key| section.words(key, &DETAILS)));
         presentation.details.0.extend(shown.into_iter().flatten());
-        presentation.details.0.retain(|detail| !hidden.iter().flatten().any(|hidden| hidden == detail));
-        full_size =
-            section.given("full_size", Section::text).map(|name| At { value: name.value.to_string(), byte: name.byte });
+        presentation
+            .details
+            .0
+            .retain(|detail| !hidden.iter().flatten().any(|hidden| hidden == detail));
+        full_size = section
+            .given("full_size", Section::text)
+            .map(|name| At { value: name.value.to_string(), byte: name.byte });
         section.finish();
     }
     presentation.counters = reader.counters(root.sections("counter", "[[counter]]"));
@@ -160,7 +172,10 @@ impl Reader<'_> {
                 max = COUNTERS_MAX
             )));
         }
-        sections.into_iter().filter_map(|section| self.source.recover(self.counter(section))).collect()
+        sections
+            .into_iter()
+            .filter_map(|section| self.source.recover(self.counter(section)))
+            .collect()
     }
 
     fn counter(&self, mut section: Section<'_>) -> Read<Counter> {
@@ -177,7 +192,10 @@ impl Reader<'_> {
     fn bar(&self, mut section: Section<'_>) -> Read<Bar> {
         let label = section.localized("label")?;
         let is = self.typed(&mut section, "is", Type::Number, message!("file-a-bar"))?;
-        let unit = section.optional("unit", Section::text)?.map_or("", |unit| unit.value).to_string();
+        let unit = section
+            .optional("unit", Section::text)?
+            .map_or("", |unit| unit.value)
+            .to_string();
         section.finish();
         Ok(Bar { label, is, unit })
     }
@@ -190,8 +208,12 @@ impl Reader<'_> {
         };
         let challenge = Challenge {
             task: section.localized("task")?,
-            hint: section.optional("hint", Section::localized)?.unwrap_or_else(|| both("")),
-            explanation: section.optional("explanation", Section::localized)?.unwrap_or_else(|| both("")),
+            hint: section
+                .optional("hint", Section::localized)?
+                .unwrap_or_else(|| both("")),
+            explanation: section
+                .optional("explanation", Section::localized)?
+                .unwrap_or_else(|| both("")),
             goal: self.condition(&mut section, "goal")?,
             failed: section.optional("failed", |section, key| self.condition(section, key))?,
             failures: section
@@ -200,7 +222,9 @@ impl Reader<'_> {
                 .map(failure)
                 .collect::<Read<_>>()?,
             timed: section.truth("timed", false)?,
-            solution: section.optional("solution", Section::one_or_more_texts)?.unwrap_or_default(),
+            solution: section
+                .optional("solution", Section::one_or_more_texts)?
+                .unwrap_or_default(),
         };
         section.finish();
         Ok(challenge)
@@ -208,10 +232,15 @@ impl Reader<'_> {
 
     fn steps(&self, sections: Vec<Section<'_>>) -> Vec<NarrationStep> {
         let count = sections.len();
-        if let Some(section) = sections.get(*STEPS.end()).or(sections.last()).filter(|_| !STEPS.contains(&count)) {
+        if let Some(section) = sections
+            .get(*STEPS.end())
+            .or(sections.last())
+            .filter(|_| !STEPS.contains(&count))
+        {
             let fix = if count < *STEPS.start() { message!("file-add-step") } else { message!("file-remove-step") };
             let (min, max) = STEPS.into_inner();
-            self.source.report(section.error(message!("file-step-count", min, max, count, fix)));
+            self.source
+                .report(section.error(message!("file-step-count", min, max, count, fix)));
         }
         let mut steps: Vec<NarrationStep> = Vec::new();
         for (index, section) in sections.into_iter().enumerate() {
@@ -305,7 +334,9 @@ impl Reader<'_> {
                 ends.push(end.value);
             }
         }
-        let fields = section.optional("fields", Section::one_or_more_texts)?.unwrap_or_default();
+        let fields = section
+            .optional("fields", Section::one_or_more_texts)?
+            .unwrap_or_default();
         section.finish();
         Ok(FrameFocus { api_key, direction, ends, fields })
     }

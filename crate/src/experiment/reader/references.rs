@@ -21,7 +21,11 @@ pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<ParseErro
             }
             StatementKind::Restart { config, .. } => experiment
                 .client(&program.client)
-                .and_then(|client| experiment.simulated_client_config(&client.with_overrides(config)).err())
+                .and_then(|client| {
+                    experiment
+                        .simulated_client_config(&client.with_overrides(config))
+                        .err()
+                })
                 .map(|error| error.why),
             StatementKind::Consumer(ConsumerCall::Acknowledge(_)) => {
                 // A program that handles the exception may be meant to show it.
@@ -37,17 +41,27 @@ pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<ParseErro
 }
 
 pub(super) fn check_producer(experiment: &Experiment, name: &str) -> Option<Message> {
-    let is_producer = experiment.client(name).is_some_and(|client| client.kind == ClientKind::Producer);
+    let is_producer = experiment
+        .client(name)
+        .is_some_and(|client| client.kind == ClientKind::Producer);
     if !is_producer || experiment.program_of(name).is_some() {
         return Some(message!("file-use-needs-producer", name));
     }
-    let users = experiment.programs.iter().filter(|program| program.producer() == Some(name)).count();
+    let users = experiment
+        .programs
+        .iter()
+        .filter(|program| program.producer() == Some(name))
+        .count();
     (users > 1).then(|| message!("file-producer-used-twice", name))
 }
 
 fn check_explicit(experiment: &Experiment, program: &Program) -> Option<Message> {
     const KEY: &str = "share.acknowledgement.mode";
-    let is_implicit = experiment.client(&program.client)?.config.get(KEY).is_none_or(|mode| mode.trim() == "implicit");
+    let is_implicit = experiment
+        .client(&program.client)?
+        .config
+        .get(KEY)
+        .is_none_or(|mode| mode.trim() == "implicit");
     let mut statements = program.steps.iter().map(|step| &step.what);
     let changes =
         statements.any(|what| matches!(what, StatementKind::Restart { config, .. } if config.contains_key(KEY)));

@@ -92,17 +92,25 @@ impl<'a> Reader<'a> {
         present: impl FnOnce(&Experiment, &Names<'_>) -> Presentation,
     ) -> Variant {
         let (title, about) = title_and_about(name, &mut root);
-        let seed = root.given("seed", |root, key| root.int(key, None)).map_or(DEFAULT_SEED, |seed| seed.value);
+        let seed = root
+            .given("seed", |root, key| root.int(key, None))
+            .map_or(DEFAULT_SEED, |seed| seed.value);
         let mut settings = Settings::default();
         let cluster = self.cluster(&mut root, &mut settings);
         let topics = self.topics(&mut root, &cluster.nodes, &mut settings);
         let clients = self.clients(&mut root, &mut settings);
         let faults = root.sections("fault", "[[fault]]");
         let mut announced = program::Announced {
-            topics: topics.iter().map(|topic| (topic.name.as_str(), topic.partitions)).collect(),
+            topics: topics
+                .iter()
+                .map(|topic| (topic.name.as_str(), topic.partitions))
+                .collect(),
             ..program::Announced::default()
         };
-        clients.programs.iter().for_each(|(_, text)| announced.read(text.value));
+        clients
+            .programs
+            .iter()
+            .for_each(|(_, text)| announced.read(text.value));
         let mut names = Names {
             clients: clients.names.clone(),
             topics: announced.topics,
@@ -111,19 +119,36 @@ impl<'a> Reader<'a> {
             labels: announced.labels,
             ..Names::default()
         };
-        clients.programs.iter().for_each(|(_, text)| names.declare(text.value));
+        clients
+            .programs
+            .iter()
+            .for_each(|(_, text)| names.declare(text.value));
         let (mut programs, texts) = self.programs(&clients, &names);
-        clients.java_results.iter().for_each(|name| java::check_result(self.source, *name, &names));
+        clients
+            .java_results
+            .iter()
+            .for_each(|name| java::check_result(self.source, *name, &names));
         let scripts = programs.len();
         programs.extend(clients.java);
         for (name, kind) in programs[scripts..].iter().flat_map(|program| &program.kept) {
             names.kept.push((name, *kind));
         }
-        names.answers = programs.iter().flat_map(|program| &program.answers).map(String::as_str).collect();
-        names.tables.extend(programs.iter().flat_map(|program| &program.tables).map(String::as_str));
+        names.answers = programs
+            .iter()
+            .flat_map(|program| &program.answers)
+            .map(String::as_str)
+            .collect();
+        names.tables.extend(
+            programs
+                .iter()
+                .flat_map(|program| &program.tables)
+                .map(String::as_str),
+        );
         let faults = faults.into_iter().filter_map(|section| {
             let byte = section.byte;
-            let fault = self.source.recover(self.fault(section, &names, &cluster.nodes, &programs))?;
+            let fault = self
+                .source
+                .recover(self.fault(section, &names, &cluster.nodes, &programs))?;
             if let Some(warning) = conditions_of(&fault).find_map(|condition| condition.never_holds(&programs)) {
                 self.source.warn(self.source.error_at(byte, warning));
             }
@@ -152,7 +177,9 @@ impl<'a> Reader<'a> {
         root.finish();
         if !topics.is_empty() {
             let config = BTreeMap::new();
-            experiment.clients.push(Client { name: ADMIN.to_string(), kind: ClientKind::Admin, config });
+            experiment
+                .clients
+                .push(Client { name: ADMIN.to_string(), kind: ClientKind::Admin, config });
         }
         settings.check(self.source, &experiment);
         self.check_programs(&experiment, &texts);
@@ -188,7 +215,8 @@ impl<'a> Reader<'a> {
             }
             if let Some((name, label)) = name.zip(section.given("label", Section::localized)) {
                 if label.en.is_empty() || label.zh.is_empty() {
-                    self.source.report_at(section.byte_of("label"), message!("file-empty-client-label"));
+                    self.source
+                        .report_at(section.byte_of("label"), message!("file-empty-client-label"));
                 }
                 clients.labels.push((name.value.to_string(), label));
             }
@@ -200,10 +228,14 @@ impl<'a> Reader<'a> {
             }
             let client = name.map(|name| name.value).zip(kind);
             clients.names.extend(name.map(|name| name.value));
-            clients.programs.extend(section.given("program", Section::text).map(|text| (client, text)));
+            clients
+                .programs
+                .extend(section.given("program", Section::text).map(|text| (client, text)));
             let client =
                 client.map(|(name, kind)| Client { name: name.into(), kind, config: without_positions(&config) });
-            clients.java.extend(java::read(self.source, &mut section, client.as_ref(), &mut clients.java_results));
+            clients
+                .java
+                .extend(java::read(self.source, &mut section, client.as_ref(), &mut clients.java_results));
             let used = section.optional("use", Section::text).ok().flatten();
             clients.used.extend(used.filter(|name| !name.value.is_empty()));
             if let Some(client) = client {
@@ -222,13 +254,19 @@ impl<'a> Reader<'a> {
                 // Without a valid client, the kind that fits the program best is assumed.
                 let errors = KINDS.map(|(_, kind)| program::parse_all("", kind, text.value.trim_end(), names).errors);
                 let fewest = errors.into_iter().min_by_key(Vec::len)?;
-                fewest.iter().for_each(|error| self.source.report(self.source.inside(text, error)));
+                fewest
+                    .iter()
+                    .for_each(|error| self.source.report(self.source.inside(text, error)));
                 return None;
             };
             let program::Parsed { program, errors, warnings } =
                 program::parse_all(client, kind, text.value.trim_end(), names);
-            warnings.iter().for_each(|warning| self.source.warn(self.source.inside(text, warning)));
-            errors.iter().for_each(|error| self.source.report(self.source.inside(text, error)));
+            warnings
+                .iter()
+                .for_each(|warning| self.source.warn(self.source.inside(text, warning)));
+            errors
+                .iter()
+                .for_each(|error| self.source.report(self.source.inside(text, error)));
             Some((program, text))
         };
         clients.programs.iter().filter_map(read).unzip()
@@ -243,9 +281,13 @@ impl<'a> Reader<'a> {
             }
             for step in &program.steps {
                 // `repeat until false` and `if false` are meant as they are.
-                let condition = step.what.condition().filter(|condition| !matches!(condition, Expr::Value(_)));
+                let condition = step
+                    .what
+                    .condition()
+                    .filter(|condition| !matches!(condition, Expr::Value(_)));
                 if let Some(warning) = condition.and_then(|condition| condition.never_holds(&experiment.programs)) {
-                    self.source.warn(self.source.inside(*text, &program.error_at(step, warning)));
+                    self.source
+                        .warn(self.source.inside(*text, &program.error_at(step, warning)));
                 }
             }
         }
@@ -261,7 +303,9 @@ impl<'a> Reader<'a> {
         for at in section.given("nodes", Section::ints).unwrap_or_default() {
             match names.nodes.iter().find(|node| i64::from(**node) == at.value) {
                 Some(node) => focus.nodes.push(*node),
-                None => self.source.report_at(at.byte, message!("no-such-node", id = at.value)),
+                None => self
+                    .source
+                    .report_at(at.byte, message!("no-such-node", id = at.value)),
             }
         }
         let topics = section.names("topics", topics.iter().map(|topic| topic.name.as_str()));
@@ -277,10 +321,16 @@ impl<'a> Reader<'a> {
         let Some(mut section) = root.given("opening", |root, key| root.section(key, "[opening]")) else {
             return opening;
         };
-        opening.at = section.given("at", |section, key| section.duration(key, None)).map_or(opening.at, |at| at.value);
-        opening.question = section.given("question", Section::localized).unwrap_or(opening.question);
+        opening.at = section
+            .given("at", |section, key| section.duration(key, None))
+            .map_or(opening.at, |at| at.value);
+        opening.question = section
+            .given("question", Section::localized)
+            .unwrap_or(opening.question);
         let asks = section.sections("ask", "[[opening.ask]]").into_iter();
-        opening.asks = asks.filter_map(|ask| self.source.recover(self.ask(ask, facts))).collect();
+        opening.asks = asks
+            .filter_map(|ask| self.source.recover(self.ask(ask, facts)))
+            .collect();
         section.finish();
         opening
     }
@@ -289,9 +339,13 @@ impl<'a> Reader<'a> {
         let At { value: name, byte } = section.text("fact")?;
         let Some(fact) = facts.iter().find(|fact| fact.name == name) else {
             let known = facts.iter().map(|fact| fact.name.as_str());
-            return Err(self.source.error_at(byte, message!("file-unknown-fact", name).suggesting(name, known)));
+            return Err(self
+                .source
+                .error_at(byte, message!("file-unknown-fact", name).suggesting(name, known)));
         };
-        let label = section.given("label", Section::localized).unwrap_or_else(|| fact.text.clone());
+        let label = section
+            .given("label", Section::localized)
+            .unwrap_or_else(|| fact.text.clone());
         section.finish();
         Ok(Ask { label, fact: name.to_string() })
     }
@@ -303,7 +357,12 @@ impl<'a> Reader<'a> {
         for mut section in root.sections("left_out", "[[left_out]]") {
             let mode = section.checked("place", |section, key| section.word(key, &RUN_MODES));
             if let Some((place, reason)) = mode.zip(section.checked("reason", Section::localized)) {
-                if listed.iter().flatten().chain(left_out.iter().map(|left| &left.place)).any(|other| *other == place) {
+                if listed
+                    .iter()
+                    .flatten()
+                    .chain(left_out.iter().map(|left| &left.place))
+                    .any(|other| *other == place)
+                {
                     let message = message!("file-duplicate-run-mode", mode = place.name());
                     self.source.report_at(section.byte_of("place"), message);
                 }
@@ -316,8 +375,10 @@ impl<'a> Reader<'a> {
             let message = message!("file-rules-off-on-real-nodes");
             self.source.report_at(root.byte_of("places"), message);
         }
-        let others: Vec<RunMode> =
-            RunMode::ALL.into_iter().filter(|mode| left_out.iter().all(|left| left.place != *mode)).collect();
+        let others: Vec<RunMode> = RunMode::ALL
+            .into_iter()
+            .filter(|mode| left_out.iter().all(|left| left.place != *mode))
+            .collect();
         let modes = listed.unwrap_or_else(|| others.iter().copied().filter(is_possible).collect());
         for place in others.into_iter().filter(|mode| !modes.contains(mode)) {
             let reason = match is_possible(&place) {
@@ -336,7 +397,11 @@ fn links(root: &mut Section<'_>) -> Links {
     let LinkSpec { delay, jitter, bytes_per_second, .. } = LinkSpec::default();
     let mut links = Links { delay, jitter, bytes_per_second };
     let Some(mut section) = root.given("links", |root, key| root.section(key, "[links]")) else { return links };
-    let mut duration = |key| section.given(key, |section, key| section.duration(key, None)).map(|at| at.value);
+    let mut duration = |key| {
+        section
+            .given(key, |section, key| section.duration(key, None))
+            .map(|at| at.value)
+    };
     links.delay = duration("delay").unwrap_or(delay);
     links.jitter = duration("jitter").unwrap_or(jitter);
     let bandwidth = section.given("bytes_per_second", |section, key| section.int(key, None));

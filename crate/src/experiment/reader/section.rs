@@ -23,7 +23,10 @@ pub(super) type Node<'a> = Spanned<DeValue<'a>>;
 pub(super) type Config = BTreeMap<String, At<String>>;
 
 pub(super) fn without_positions(config: &Config) -> BTreeMap<String, String> {
-    config.iter().map(|(key, value)| (key.clone(), value.value.clone())).collect()
+    config
+        .iter()
+        .map(|(key, value)| (key.clone(), value.value.clone()))
+        .collect()
 }
 
 pub(super) struct Section<'a> {
@@ -69,7 +72,10 @@ impl<'a> Section<'a> {
     /// Reports every key that was not read.
     pub fn finish(self) {
         let valid = || self.known.iter().copied().chain(self.is_element.then_some(ONLY_KEY));
-        let unknown = self.table.keys().filter(|key| !valid().any(|known| known == key.get_ref()));
+        let unknown = self
+            .table
+            .keys()
+            .filter(|key| !valid().any(|known| known == key.get_ref()));
         for key in unknown.filter(|key| !self.misspelt.contains(&key.span().start)) {
             let message = message!("file-unknown-key", table = self.name, key = excerpt(key.get_ref()));
             let message = match nearest(key.get_ref(), valid()) {
@@ -138,7 +144,8 @@ impl<'a> Section<'a> {
             Some(found) => {
                 self.misspelt.push(found.span().start);
                 let message = message!("file-unknown-key", table = self.name, key = found.get_ref().to_string());
-                self.source.error_at(found.span().start, message!("did-you-mean", message, nearest = key))
+                self.source
+                    .error_at(found.span().start, message!("did-you-mean", message, nearest = key))
             }
             None => self.error(message!("file-missing-key", table = self.name, key, what)),
         })
@@ -150,7 +157,10 @@ impl<'a> Section<'a> {
 
     pub fn text(&mut self, key: &'static str) -> Read<At<&'a str>> {
         let value = self.needed(key, &message!("file-a-string"))?;
-        let text = value.get_ref().as_str().ok_or_else(|| self.wrong(key, value, &message!("file-a-string")))?;
+        let text = value
+            .get_ref()
+            .as_str()
+            .ok_or_else(|| self.wrong(key, value, &message!("file-a-string")))?;
         Ok(At { value: text, byte: value.span().start })
     }
 
@@ -160,7 +170,10 @@ impl<'a> Section<'a> {
 
     pub fn truth(&mut self, key: &'static str, default: bool) -> Read<bool> {
         let Some(value) = self.value(key) else { return Ok(default) };
-        value.get_ref().as_bool().ok_or_else(|| self.wrong(key, value, &message!("file-a-boolean")))
+        value
+            .get_ref()
+            .as_bool()
+            .ok_or_else(|| self.wrong(key, value, &message!("file-a-boolean")))
     }
 
     /// A node by its id or a client by its name.
@@ -174,17 +187,30 @@ impl<'a> Section<'a> {
     pub fn parties(&mut self, key: &'static str) -> Read<(Vec<At<Party>>, usize)> {
         let what = &message!("file-a-party-list");
         let value = self.needed(key, what)?;
-        let parties = value.get_ref().as_array().and_then(|array| array.iter().map(party_of).collect());
-        parties.map(|parties| (parties, value.span().start)).ok_or_else(|| self.wrong(key, value, what))
+        let parties = value
+            .get_ref()
+            .as_array()
+            .and_then(|array| array.iter().map(party_of).collect());
+        parties
+            .map(|parties| (parties, value.span().start))
+            .ok_or_else(|| self.wrong(key, value, what))
     }
 
     /// `[[1, 2], [2, 3]]`.
     pub fn int_lists(&mut self, key: &'static str) -> Read<At<Vec<Vec<i32>>>> {
         let what = &message!("file-a-list-of-node-lists");
         let value = self.needed(key, what)?;
-        let list =
-            |item: &Node<'a>| item.get_ref().as_array()?.iter().map(|item| i32::try_from(int_of(item)?).ok()).collect();
-        let lists = value.get_ref().as_array().and_then(|array| array.iter().map(list).collect());
+        let list = |item: &Node<'a>| {
+            item.get_ref()
+                .as_array()?
+                .iter()
+                .map(|item| i32::try_from(int_of(item)?).ok())
+                .collect()
+        };
+        let lists = value
+            .get_ref()
+            .as_array()
+            .and_then(|array| array.iter().map(list).collect());
         lists
             .map(|value_of| At { value: value_of, byte: value.span().start })
             .ok_or_else(|| self.wrong(key, value, what))
@@ -198,7 +224,10 @@ impl<'a> Section<'a> {
 
     pub fn words<T: Copy>(&mut self, key: &'static str, words: &[(&str, T)]) -> Read<Vec<T>> {
         let texts = self.texts(key)?;
-        texts.into_iter().map(|text| one_of(self.source, text.value, text.byte, words)).collect()
+        texts
+            .into_iter()
+            .map(|text| one_of(self.source, text.value, text.byte, words))
+            .collect()
     }
 
     /// An optional list whose items must be among `valid`.
@@ -229,14 +258,22 @@ impl<'a> Section<'a> {
     }
 
     pub fn one_or_more_texts(&mut self, key: &'static str) -> Read<Vec<String>> {
-        Ok(self.text_or_texts(key)?.into_iter().map(|text| text.value.to_string()).collect())
+        Ok(self
+            .text_or_texts(key)?
+            .into_iter()
+            .map(|text| text.value.to_string())
+            .collect())
     }
 
     pub fn ints(&mut self, key: &'static str) -> Read<Vec<At<i64>>> {
         let what = &message!("file-an-integer-list");
         let array = self.list(key, what)?.value;
         let wrong = |value| self.wrong(key, value, what);
-        let int = |item| int_of(item).map(|int| At { value: int, byte: item.span().start }).ok_or_else(|| wrong(item));
+        let int = |item| {
+            int_of(item)
+                .map(|int| At { value: int, byte: item.span().start })
+                .ok_or_else(|| wrong(item))
+        };
         array.iter().map(int).collect()
     }
 
@@ -248,7 +285,9 @@ impl<'a> Section<'a> {
         let value = self.needed(key, what)?;
         let byte = value.span().start;
         let number = int_of(value).and_then(|int| T::try_from(int).ok());
-        number.map(|value| At { value, byte }).ok_or_else(|| self.wrong(key, value, what))
+        number
+            .map(|value| At { value, byte })
+            .ok_or_else(|| self.wrong(key, value, what))
     }
 
     /// `"20 ms"`, `"6.5 s"`.
@@ -260,7 +299,9 @@ impl<'a> Section<'a> {
         let value = self.needed(key, &what)?;
         let duration = value.get_ref().as_str().and_then(syntax::duration);
         let byte = value.span().start;
-        duration.map(|value| At { value, byte }).ok_or_else(|| self.wrong(key, value, &what))
+        duration
+            .map(|value| At { value, byte })
+            .ok_or_else(|| self.wrong(key, value, &what))
     }
 
     /// A duration is a list of one.
@@ -271,7 +312,12 @@ impl<'a> Section<'a> {
         let what = message!("file-a-string-with", content = message!("duration-example"));
         let nodes = self.list(key, &what)?.value.iter();
         nodes
-            .map(|node| node.get_ref().as_str().and_then(syntax::duration).ok_or_else(|| self.wrong(key, node, &what)))
+            .map(|node| {
+                node.get_ref()
+                    .as_str()
+                    .and_then(syntax::duration)
+                    .ok_or_else(|| self.wrong(key, node, &what))
+            })
             .collect()
     }
 
@@ -280,7 +326,8 @@ impl<'a> Section<'a> {
         if self.is_text(key) {
             return self.duration(key, None);
         }
-        self.int::<u64>(key, Some(0)).map(|ms| At { value: Duration(ms.value.saturating_mul(1000)), byte: ms.byte })
+        self.int::<u64>(key, Some(0))
+            .map(|ms| At { value: Duration(ms.value.saturating_mul(1000)), byte: ms.byte })
     }
 
     pub fn section(&mut self, key: &'static str, name: &str) -> Read<Section<'a>> {
@@ -290,20 +337,29 @@ impl<'a> Section<'a> {
 
     pub fn table(&mut self, key: &'static str) -> Read<&'a DeTable<'a>> {
         let value = self.needed(key, &message!("file-a-table"))?;
-        value.get_ref().as_table().ok_or_else(|| self.wrong(key, value, &message!("file-a-table")))
+        value
+            .get_ref()
+            .as_table()
+            .ok_or_else(|| self.wrong(key, value, &message!("file-a-table")))
     }
 
     /// Every `[[key]]`; there may be none.
     pub fn sections(&mut self, key: &'static str, name: &str) -> Vec<Section<'a>> {
         let Some(value) = self.value(key) else { return Vec::new() };
         let DeValue::Array(array) = value.get_ref() else {
-            self.source.report(self.wrong(key, value, &message!("file-a-table-list", name)));
+            self.source
+                .report(self.wrong(key, value, &message!("file-a-table-list", name)));
             // So that its names are still declared.
-            return Section::element(self.source, name.to_message(), value).into_iter().collect();
+            return Section::element(self.source, name.to_message(), value)
+                .into_iter()
+                .collect();
         };
         array
             .iter()
-            .filter_map(|item| self.source.recover(Section::element(self.source, name.to_message(), item)))
+            .filter_map(|item| {
+                self.source
+                    .recover(Section::element(self.source, name.to_message(), item))
+            })
             .collect()
     }
 
@@ -330,8 +386,9 @@ impl<'a> Section<'a> {
             let name = format!("{prefix}{}", part.get_ref());
             // Keys that share their first part share its position, so only the last part's position is their own.
             let byte = part.span().start;
-            let written_at =
-                byte.checked_sub(prefix.len()).filter(|at| self.source.text.get(*at..byte) == Some(prefix));
+            let written_at = byte
+                .checked_sub(prefix.len())
+                .filter(|at| self.source.text.get(*at..byte) == Some(prefix));
             let byte = written_at.unwrap_or(byte);
             let text = match value.get_ref() {
                 DeValue::Table(inner) if !inner.is_empty() => {
@@ -339,15 +396,19 @@ impl<'a> Section<'a> {
                     continue;
                 }
                 DeValue::Float(float) => Some(float.as_str().to_string()),
-                DeValue::Array(items) if !items.is_empty() => {
-                    items.iter().map(scalar_text).collect::<Option<Vec<_>>>().map(|items| items.join(","))
-                }
+                DeValue::Array(items) if !items.is_empty() => items
+                    .iter()
+                    .map(scalar_text)
+                    .collect::<Option<Vec<_>>>()
+                    .map(|items| items.join(",")),
                 _ => scalar_text(value),
             };
             match text {
                 Some(_) if config.contains_key(&name) => self.source.report_at(byte, message!("file-set-twice", name)),
                 Some(value) => drop(config.insert(name, At { value, byte })),
-                None => self.source.report(self.wrong(&name, value, &message!("file-a-setting-value"))),
+                None => self
+                    .source
+                    .report(self.wrong(&name, value, &message!("file-a-setting-value"))),
             }
         }
     }
@@ -412,8 +473,14 @@ pub(super) fn literal(source: Source<'_>, node: &Node<'_>) -> Read<Value> {
         DeValue::String(text) => Ok(Value::Text(text.to_string())),
         DeValue::Array(array) => {
             let texts = array.iter().map(|value| value.get_ref().as_str().map(str::to_string));
-            let numbers = array.iter().map(int_of).collect::<Option<Vec<i64>>>().map(Value::List);
-            numbers.or_else(|| texts.collect::<Option<Vec<String>>>().map(Value::Texts)).ok_or_else(wrong)
+            let numbers = array
+                .iter()
+                .map(int_of)
+                .collect::<Option<Vec<i64>>>()
+                .map(Value::List);
+            numbers
+                .or_else(|| texts.collect::<Option<Vec<String>>>().map(Value::Texts))
+                .ok_or_else(wrong)
         }
         _ => int_of(node).map(Value::Int).ok_or_else(wrong),
     }

@@ -29,8 +29,18 @@ impl Settings {
     pub fn check(&self, source: Source<'_>, experiment: &Experiment) {
         let mut checker = Checker { source, reported: BTreeSet::new() };
         let mut controller = None;
-        let has_controller = experiment.cluster.nodes.iter().any(|node| node.roles.contains(&Role::Controller));
-        for (node, config) in experiment.cluster.nodes.iter().zip(&self.nodes).filter(|_| has_controller) {
+        let has_controller = experiment
+            .cluster
+            .nodes
+            .iter()
+            .any(|node| node.roles.contains(&Role::Controller));
+        for (node, config) in experiment
+            .cluster
+            .nodes
+            .iter()
+            .zip(&self.nodes)
+            .filter(|_| has_controller)
+        {
             let server = checker.check(config, |config| check_node(experiment, &ServerNode { config, ..node.clone() }));
             controller = controller.or(server.filter(|_| node.roles.contains(&Role::Controller)));
         }
@@ -70,8 +80,11 @@ impl Checker<'_> {
             let setting = error.keys.iter().find_map(|key| remaining.remove(key));
             let byte = setting.as_ref().map_or(config.byte, |setting| setting.byte);
             if self.reported.insert(byte) {
-                let small =
-                    error.keys.first().zip(setting.as_ref()).filter(|(key, it)| is_small_segment(key, &it.value));
+                let small = error
+                    .keys
+                    .first()
+                    .zip(setting.as_ref())
+                    .filter(|(key, it)| is_small_segment(key, &it.value));
                 let advised =
                     small.map(|(_, it)| message!("file-small-segments", message = error.message, value = it.value));
                 self.source.report_at(byte, advised.unwrap_or(error.message));
@@ -83,10 +96,12 @@ impl Checker<'_> {
 }
 
 fn check_node(experiment: &Experiment, node: &ServerNode) -> Result<ServerConfig, SettingError> {
-    experiment.simulated_server_config(node).map_err(|Localized { error, message }| SettingError {
-        message: InvalidConfig::of_node(node, message).to_message(),
-        keys: server_keys(error),
-    })
+    experiment
+        .simulated_server_config(node)
+        .map_err(|Localized { error, message }| SettingError {
+            message: InvalidConfig::of_node(node, message).to_message(),
+            keys: server_keys(error),
+        })
 }
 
 fn check_topic(config: &BTreeMap<String, String>, broker: BrokerConfigs<'_>) -> Result<(), SettingError> {
@@ -121,9 +136,10 @@ fn client_keys(error: client::ConfigError) -> Vec<String> {
     match error {
         client::ConfigError::UnknownKey { key, .. } => vec![key],
         client::ConfigError::NotServed { key, .. } => vec![key.to_string()],
-        client::ConfigError::Thrown(thrown) => {
-            thrown.chain().flat_map(|cause| possible_keys(&cause.to_string())).collect()
-        }
+        client::ConfigError::Thrown(thrown) => thrown
+            .chain()
+            .flat_map(|cause| possible_keys(&cause.to_string()))
+            .collect(),
     }
 }
 

@@ -71,7 +71,10 @@ impl Source<'_> {
 
     /// An error inside a TOML string, at its position in the file.
     pub fn inside(&self, string: At<&str>, error: &ParseError) -> ReadError {
-        let lines_before = string.value.split_inclusive('\n').take((error.line as usize).saturating_sub(1));
+        let lines_before = string
+            .value
+            .split_inclusive('\n')
+            .take((error.line as usize).saturating_sub(1));
         let before =
             lines_before.map(|line| line.chars().count()).sum::<usize>() + (error.column as usize).saturating_sub(1);
         let offset = offset_in_string(self.text.get(string.byte..).unwrap_or(""), before);
@@ -81,7 +84,9 @@ impl Source<'_> {
 
 /// The byte offset in `written`, which starts with a TOML string, that follows so many characters of its value.
 fn offset_in_string(written: &str, characters: usize) -> Option<usize> {
-    let quotes = ["\"\"\"", "'''", "\"", "'"].into_iter().find(|quotes| written.starts_with(quotes))?;
+    let quotes = ["\"\"\"", "'''", "\"", "'"]
+        .into_iter()
+        .find(|quotes| written.starts_with(quotes))?;
     let has_escapes = quotes.starts_with('"');
     let mut rest = &written[quotes.len()..];
     rest = rest.strip_prefix('\n').unwrap_or(rest);

@@ -41,18 +41,34 @@ fn summary(Document { name, source, table, knobs, .. }: &Document<'_>) -> Read<S
     let heading = switch::resolve(*source, knobs, &defaults, table, |key| key == "title" || key == "about")?;
     let (title, about) = title_and_about(name, &mut Section::root(*source, &heading));
     let mut narration = Vec::new();
-    for step in table.get("step").and_then(|steps| steps.get_ref().as_array()).into_iter().flatten() {
-        step.get_ref().get("text").into_iter().for_each(|text| add_texts(text.get_ref(), &mut narration));
+    for step in table
+        .get("step")
+        .and_then(|steps| steps.get_ref().as_array())
+        .into_iter()
+        .flatten()
+    {
+        step.get_ref()
+            .get("text")
+            .into_iter()
+            .for_each(|text| add_texts(text.get_ref(), &mut narration));
     }
     Ok(Summary { name: name.to_string(), title, about, knobs: knobs.all.clone(), narration })
 }
 
 fn add_texts(value: &DeValue<'_>, texts: &mut Vec<String>) {
-    for text in value.as_str().into_iter().flat_map(|text| text.split(['{', '}']).step_by(2)) {
+    for text in value
+        .as_str()
+        .into_iter()
+        .flat_map(|text| text.split(['{', '}']).step_by(2))
+    {
         if !texts.iter().any(|known| known == text) {
             texts.push(text.to_owned());
         }
     }
-    let branches = value.as_table().into_iter().flatten().filter(|(key, _)| key.get_ref() != "knob");
+    let branches = value
+        .as_table()
+        .into_iter()
+        .flatten()
+        .filter(|(key, _)| key.get_ref() != "knob");
     branches.for_each(|(_, branch)| add_texts(branch.get_ref(), texts));
 }

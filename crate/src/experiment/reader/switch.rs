@@ -22,7 +22,9 @@ pub(super) fn resolve<'a>(
 ) -> Read<DeTable<'a>> {
     let resolver = Resolver { source, knobs, choices, depth: 0 };
     let entries = root.iter().filter(|(key, _)| wanted(key.get_ref()));
-    entries.map(|(key, node)| Ok((key.clone(), resolver.node(node)?))).collect()
+    entries
+        .map(|(key, node)| Ok((key.clone(), resolver.node(node)?)))
+        .collect()
 }
 
 #[derive(Clone, Copy)]
@@ -36,7 +38,9 @@ struct Resolver<'a> {
 impl<'a> Resolver<'a> {
     fn node(mut self, node: &Node<'a>) -> Read<Node<'a>> {
         if self.depth == DEPTH_MAX {
-            return Err(self.source.error_at(node.span().start, message!("file-nested-too-deeply", max = DEPTH_MAX)));
+            return Err(self
+                .source
+                .error_at(node.span().start, message!("file-nested-too-deeply", max = DEPTH_MAX)));
         }
         self.depth += 1;
         let value = match node.get_ref() {
@@ -84,7 +88,10 @@ impl<'a> Resolver<'a> {
         if table.len() == 1 {
             return Ok(Spanned::new(node.span(), own_value(chosen)));
         }
-        for case in table.keys().filter(|key| ![SWITCH_KEY, ELSE_KEY].contains(&key.get_ref().as_ref())) {
+        for case in table
+            .keys()
+            .filter(|key| ![SWITCH_KEY, ELSE_KEY].contains(&key.get_ref().as_ref()))
+        {
             check_value(self.source, knob, case.get_ref(), case.span().start)?;
         }
         let Some(case) = table.get(chosen.as_str()).or_else(|| table.get(ELSE_KEY)) else {

@@ -91,7 +91,9 @@ fn translate_parts(text: &str) -> Option<Message> {
     if let Some((problem, expected)) = text.split_once(", expected ") {
         return Some(message!("toml-expected", problem = translate(problem), expected = translate(expected)));
     }
-    let kind = text.strip_prefix("cannot extend value of type ")?.strip_suffix(" with a dotted key")?;
+    let kind = text
+        .strip_prefix("cannot extend value of type ")?
+        .strip_suffix(" with a dotted key")?;
     Some(message!("toml-cannot-extend", kind))
 }
 

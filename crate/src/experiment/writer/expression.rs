@@ -23,7 +23,9 @@ pub(crate) fn quoted(text: &str) -> String {
 
 /// A name or a value, in quotes only if it needs them.
 pub(crate) fn word(text: &str) -> String {
-    let is_keyword = ["null", "partition", "timestamp", "header", "node"].iter().any(|word| text.starts_with(word));
+    let is_keyword = ["null", "partition", "timestamp", "header", "node"]
+        .iter()
+        .any(|word| text.starts_with(word));
     if text.is_empty() || is_keyword || !text.chars().all(is_name) { quoted(text) } else { text.to_owned() }
 }
 
@@ -47,7 +49,10 @@ pub(super) fn literal(value: &Value, quote: fn(&str) -> String) -> String {
 }
 
 fn name_in<T: PartialEq>(table: &[(&'static str, T)], wanted: &T) -> &'static str {
-    table.iter().find(|(_, known)| known == wanted).map_or("", |(name, _)| name)
+    table
+        .iter()
+        .find(|(_, known)| known == wanted)
+        .map_or("", |(name, _)| name)
 }
 
 /// Its spelling, and its precedence: higher binds tighter.
@@ -82,7 +87,11 @@ fn operand(expr: &Expr, precedence: u8) -> String {
 
 /// An expression of a fact or a fault. Those that read the cluster, the simulator or a record occur in neither.
 pub(crate) fn expression(expr: &Expr) -> String {
-    let of_topic = |topic: &Option<String>| topic.as_ref().map_or_else(String::new, |one| format!("({})", quoted(one)));
+    let of_topic = |topic: &Option<String>| {
+        topic
+            .as_ref()
+            .map_or_else(String::new, |one| format!("({})", quoted(one)))
+    };
     match expr {
         Expr::Value(value) => literal(value, quoted),
         Expr::Ids(ids) => name_in(&Ids::ALL, ids).to_owned(),
@@ -104,7 +113,10 @@ pub(crate) fn expression(expr: &Expr) -> String {
         Expr::Said(ids, text) => format!("said({}, {})", expression(ids), quoted(text)),
         Expr::By(ids, client) => format!("by({}, {})", expression(ids), word(client)),
         Expr::Call(function, arguments) => {
-            let name = FUNCTIONS.iter().find(|signature| signature.1 == *function).map_or("", |signature| signature.0);
+            let name = FUNCTIONS
+                .iter()
+                .find(|signature| signature.1 == *function)
+                .map_or("", |signature| signature.0);
             format!("{name}({})", arguments.iter().map(expression).collect::<Vec<_>>().join(", "))
         }
         Expr::Not(negated) => format!("not {}", operand(negated, NOT)),

@@ -42,7 +42,14 @@ fn multiline(text: &str) -> String {
 }
 
 fn list<T: Display>(items: impl IntoIterator<Item = T>) -> String {
-    format!("[{}]", items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(", "))
+    format!(
+        "[{}]",
+        items
+            .into_iter()
+            .map(|item| item.to_string())
+            .collect::<Vec<_>>()
+            .join(", ")
+    )
 }
 
 fn localized(Text { en, zh }: &Text) -> String {
@@ -70,7 +77,9 @@ impl ConsoleSetup {
         }
         if !self.files.is_empty() {
             writer.table("[console.files]");
-            self.files.iter().for_each(|(path, text)| writer.text(&string(path), text));
+            self.files
+                .iter()
+                .for_each(|(path, text)| writer.text(&string(path), text));
         }
         writer.0
     }
@@ -147,12 +156,22 @@ impl Writer {
         let cluster = &experiment.cluster;
         if !cluster.rules_off.is_empty() {
             self.table("[cluster]");
-            let rules = cluster.rules_off.iter().filter_map(|rule| Rule::ALL.iter().find(|text| text.rule == *rule));
+            let rules = cluster
+                .rules_off
+                .iter()
+                .filter_map(|rule| Rule::ALL.iter().find(|text| text.rule == *rule));
             self.value("rules_off", list(rules.map(|text| string(text.name))));
         }
-        let features = cluster.features.iter().map(|(name, level)| (name.clone(), level.to_string()));
+        let features = cluster
+            .features
+            .iter()
+            .map(|(name, level)| (name.clone(), level.to_string()));
         self.config("[cluster.features]", &features.collect());
-        let mut shared = cluster.nodes.first().map(|node| node.config.clone()).unwrap_or_default();
+        let mut shared = cluster
+            .nodes
+            .first()
+            .map(|node| node.config.clone())
+            .unwrap_or_default();
         shared.retain(|key, value| cluster.nodes.iter().all(|node| node.config.get(key) == Some(&*value)));
         self.config("[cluster.config]", &shared);
         for node in &cluster.nodes {
@@ -217,7 +236,9 @@ impl Writer {
                 self.text(key, &duration(*time));
             }
         }
-        stop_at.iter().for_each(|stop_at| self.text("stop_at", &duration(*stop_at)));
+        stop_at
+            .iter()
+            .for_each(|stop_at| self.text("stop_at", &duration(*stop_at)));
         producer.iter().for_each(|producer| self.text("use", producer));
         if *is_endless {
             self.value("endless", true);
@@ -244,7 +265,11 @@ impl Writer {
         if !classes.is_empty() {
             self.value(
                 "classes",
-                list(classes.iter().map(|file| multiline([&*file.setup, &file.text].join("\n").trim()))),
+                list(
+                    classes
+                        .iter()
+                        .map(|file| multiline([&*file.setup, &file.text].join("\n").trim())),
+                ),
             );
         }
     }

@@ -34,9 +34,12 @@ impl FrameObserver {
             return Some(state.client);
         }
         let topic = request.topics.first()?;
-        let partition = self.topics.partition(&topic.topic, topic.topic_id, topic.partitions.first()?.partition);
-        let (client, is_certain) =
-            self.fetching_member(conn, &partition).unwrap_or_else(|| (self.clients.standalone_consumer(conn), false));
+        let partition = self
+            .topics
+            .partition(&topic.topic, topic.topic_id, topic.partitions.first()?.partition);
+        let (client, is_certain) = self
+            .fetching_member(conn, &partition)
+            .unwrap_or_else(|| (self.clients.standalone_consumer(conn), false));
         self.clients.all[client].connect(conn);
         self.connections.get_mut(&conn)?.fetch = Some(FetchState { client, is_certain, offsets: BTreeMap::new() });
         Some(client)
@@ -83,7 +86,9 @@ impl FrameObserver {
         }
         for topic in exchange.response::<FetchResponse>()?.responses {
             for data in topic.partitions.iter().filter(|data| data.error_code == 0) {
-                let partition = self.topics.partition(&topic.topic, topic.topic_id, data.partition_index);
+                let partition = self
+                    .topics
+                    .partition(&topic.topic, topic.topic_id, data.partition_index);
                 let Some(&fetch_offset) = state.offsets.get(&partition) else { continue };
                 let (next_offset, records, newest) = read(&partition, data, fetch_offset);
                 out.note(Note::Observed(Observation::Fetched {
@@ -110,7 +115,11 @@ impl FrameObserver {
         out: &mut Outbox<'_>,
     ) -> Option<()> {
         for topic in exchange.response::<ShareFetchResponse>()?.responses {
-            for data in topic.partitions.iter().filter(|data| !data.acquired_records.is_empty()) {
+            for data in topic
+                .partitions
+                .iter()
+                .filter(|data| !data.acquired_records.is_empty())
+            {
                 let partition = self.topics.partition("", topic.topic_id, data.partition_index);
                 let (records, newest) = read_acquired(&partition, data);
                 out.note(Note::Observed(Observation::Acquired { client, partition, records, newest }));
@@ -143,7 +152,9 @@ fn read_acquired(partition: &TopicPartition, data: &share::PartitionData) -> (u3
 
 /// The next offset to fetch, the number of records from `from` on, and the newest of them.
 fn read(partition: &TopicPartition, data: &PartitionData, from: i64) -> (i64, u32, Vec<ConsumerRecord>) {
-    let end = batches(data.records.as_ref()).last().map_or(from, |batch| batch.next_offset().max(from));
+    let end = batches(data.records.as_ref())
+        .last()
+        .map_or(from, |batch| batch.next_offset().max(from));
     let (mut count, mut newest) = (0, Vec::new());
     for batch in batches(data.records.as_ref()).filter(|batch| !batch.is_control_batch()) {
         if batch.base_offset() >= from && batch.next_offset() <= end - NEWEST_RECORDS {

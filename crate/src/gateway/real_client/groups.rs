@@ -20,7 +20,8 @@ impl FrameObserver {
         for topic in topics {
             for commit in topic.partitions {
                 offsets.insert(
-                    self.topics.partition(&topic.name, topic.topic_id, commit.partition_index),
+                    self.topics
+                        .partition(&topic.name, topic.topic_id, commit.partition_index),
                     commit.committed_offset,
                 );
             }
@@ -44,7 +45,9 @@ impl FrameObserver {
         let (group_id, offsets) = self.read_commit(&exchange.request)?;
         for topic in exchange.response::<OffsetCommitResponse>()?.topics {
             for result in topic.partitions {
-                let partition = self.topics.partition(&topic.name, topic.topic_id, result.partition_index);
+                let partition = self
+                    .topics
+                    .partition(&topic.name, topic.topic_id, result.partition_index);
                 let Some(&offset) = offsets.get(&partition) else { continue };
                 if result.error_code == 0 {
                     self.clients.all.get_mut(client)?.committed.insert(partition, offset);
@@ -106,7 +109,9 @@ impl FrameObserver {
     fn assign(&mut self, index: usize, partitions: Vec<TopicPartition>) {
         let group = self.clients.all[index].group.clone();
         for member in self.clients.all.iter_mut().filter(|member| member.group == group) {
-            partitions.iter().for_each(|partition| _ = member.assignment.remove(partition));
+            partitions
+                .iter()
+                .for_each(|partition| _ = member.assignment.remove(partition));
         }
         self.clients.all[index].assignment.clear();
         self.clients.all[index].assignment.extend(partitions);
@@ -116,7 +121,12 @@ impl FrameObserver {
 fn partitions(topics: &TopicNames, assignment: Assignment) -> Vec<TopicPartition> {
     let mut partitions = Vec::new();
     for topic in assignment.topic_partitions {
-        partitions.extend(topic.partitions.iter().map(|n| topics.partition("", topic.topic_id, *n)));
+        partitions.extend(
+            topic
+                .partitions
+                .iter()
+                .map(|n| topics.partition("", topic.topic_id, *n)),
+        );
     }
     partitions
 }

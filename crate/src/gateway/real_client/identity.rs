@@ -16,7 +16,10 @@ const CLIENT_ID_CHARS_MAX: usize = 200;
 const KAFKA_STREAMS: &str = "stream";
 
 pub(crate) fn shown_client_id(client_id: &str) -> String {
-    if client_id.is_empty() { "(no client.id)" } else { client_id }.chars().take(CLIENT_ID_CHARS_MAX).collect()
+    if client_id.is_empty() { "(no client.id)" } else { client_id }
+        .chars()
+        .take(CLIENT_ID_CHARS_MAX)
+        .collect()
 }
 
 /// What the frames have shown of one producer or consumer.
@@ -97,9 +100,15 @@ impl Clients {
     /// The first client of this kind that matches, which is added if there is none.
     fn find_or_add(&mut self, conn: ConnId, kind: ClientKind, is_it: &dyn Fn(&RealClient) -> bool) -> usize {
         let of_kind = || self.all.iter().enumerate().filter(|(_, client)| client.kind == kind);
-        let reused =
-            || of_kind().nth(CLIENTS_MAX - 1).and(of_kind().min_by_key(|(_, client)| client.connections.len()));
-        let index = of_kind().find(|(_, client)| is_it(client)).or_else(reused).map_or(self.all.len(), |found| found.0);
+        let reused = || {
+            of_kind()
+                .nth(CLIENTS_MAX - 1)
+                .and(of_kind().min_by_key(|(_, client)| client.connections.len()))
+        };
+        let index = of_kind()
+            .find(|(_, client)| is_it(client))
+            .or_else(reused)
+            .map_or(self.all.len(), |found| found.0);
         if index == self.all.len() {
             let name = if index == 0 { self.client_id.clone() } else { format!("{} #{}", self.client_id, index + 1) };
             self.all.push(RealClient::new(name, kind));
@@ -149,9 +158,15 @@ impl Clients {
             .enumerate()
             .filter(|(_, known)| known.member_id.is_some() && known.group.as_ref() == Some(&group));
         let on_connection = members.clone().find(|(_, member)| member.connections.contains(&conn));
-        let former = || members.clone().rfind(|(_, member)| has_generation && member.assignment.is_empty());
-        let index =
-            on_connection.or_else(former).map(|(index, _)| index).unwrap_or_else(|| self.standalone_consumer(conn));
+        let former = || {
+            members
+                .clone()
+                .rfind(|(_, member)| has_generation && member.assignment.is_empty())
+        };
+        let index = on_connection
+            .or_else(former)
+            .map(|(index, _)| index)
+            .unwrap_or_else(|| self.standalone_consumer(conn));
         self.all[index].group = Some(group);
         index
     }
@@ -161,7 +176,10 @@ impl Clients {
         // Some names have a prefix, such as `v3_and_below_`.
         let names_sender = |field: &str| field.ends_with("transactional_id") || field.ends_with("member_id");
         // The other requests can list thousands of topics.
-        if !messages::schema(Kind::Request(request.api_key().0))?.root.has_field(names_sender) {
+        if !messages::schema(Kind::Request(request.api_key().0))?
+            .root
+            .has_field(names_sender)
+        {
             return None;
         }
         let (fields, _) = tree::request(request.bytes());
@@ -200,7 +218,11 @@ impl Clients {
     }
 
     pub fn disconnect(&mut self, conn: ConnId, is_closed_by_client: bool) {
-        for client in self.all.iter_mut().filter(|client| client.connections.contains(&conn)) {
+        for client in self
+            .all
+            .iter_mut()
+            .filter(|client| client.connections.contains(&conn))
+        {
             client.connections.retain(|own| *own != conn);
             client.has_exited = is_closed_by_client && client.connections.is_empty();
         }

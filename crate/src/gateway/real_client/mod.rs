@@ -73,7 +73,9 @@ pub(crate) struct TopicNames {
 impl TopicNames {
     /// The names that the image has gained since the last merge. `None` unless the image is newer.
     pub fn missing(&self, image: &MetadataImage) -> Option<TopicNames> {
-        let names = image.topics_since(self.metadata_end).map(|topic| (topic.id, topic.name.clone()));
+        let names = image
+            .topics_since(self.metadata_end)
+            .map(|topic| (topic.id, topic.name.clone()));
         (image.end_offset > self.metadata_end)
             .then(|| TopicNames { by_id: names.collect(), metadata_end: image.end_offset })
     }
@@ -122,7 +124,10 @@ impl FrameObserver {
     }
 
     pub fn exceeded_limit(&self) -> Option<ObserverLimit> {
-        self.clients.has_merged.then_some(ObserverLimit::Clients).or(self.sends.exceeded_limit())
+        self.clients
+            .has_merged
+            .then_some(ObserverLimit::Clients)
+            .or(self.sends.exceeded_limit())
     }
 
     pub fn is_connected(&self) -> bool {
@@ -130,7 +135,8 @@ impl FrameObserver {
     }
 
     pub(crate) fn on_open(&mut self, conn: ConnId, broker: String) {
-        self.connections.insert(conn, Connection { broker, ..Connection::default() });
+        self.connections
+            .insert(conn, Connection { broker, ..Connection::default() });
     }
 
     pub(crate) fn on_close(&mut self, conn: ConnId, is_closed_by_client: bool, out: &mut Outbox<'_>) {
@@ -181,7 +187,9 @@ impl FrameObserver {
         // Every new member of a classic group gets this one.
         let error = fields.errors().find(|error| *error != ErrorCode::MEMBER_ID_REQUIRED);
         let last_error = &mut self.clients.all.get_mut(client)?.error;
-        *last_error = error.map(|error| (api, error)).or(last_error.filter(|(of, _)| *of != api));
+        *last_error = error
+            .map(|error| (api, error))
+            .or(last_error.filter(|(of, _)| *of != api));
         if let Some(ErrorCode(error_code)) = error {
             out.note(Note::Observed(Observation::Error { client, api_key: api.0, error_code }));
         }
@@ -198,7 +206,12 @@ impl FrameObserver {
 
 /// The complete batches of a request or response.
 fn batches(records: Option<&Records>) -> impl Iterator<Item = Batch<Bytes>> + use<> {
-    Batches::new(records.and_then(|records| records.to_bytes().ok()).unwrap_or_default()).map_while(Result::ok)
+    Batches::new(
+        records
+            .and_then(|records| records.to_bytes().ok())
+            .unwrap_or_default(),
+    )
+    .map_while(Result::ok)
 }
 
 /// False if the batch is too large to look into.

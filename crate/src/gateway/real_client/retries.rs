@@ -74,10 +74,16 @@ pub(super) struct Content {
 impl Content {
     pub fn of(topic: &str, record: &Record<'_>) -> Content {
         let mut hash = TraceHash::default();
-        [record.key, record.value].into_iter().for_each(|part| hash.bytes(part.unwrap_or_default()));
+        [record.key, record.value]
+            .into_iter()
+            .for_each(|part| hash.bytes(part.unwrap_or_default()));
         let payload = hash.value();
-        let headers = record.headers().flat_map(|(name, value)| [name, value.unwrap_or_default()]);
-        std::iter::once(topic.as_bytes()).chain(headers).for_each(|part| hash.bytes(part));
+        let headers = record
+            .headers()
+            .flat_map(|(name, value)| [name, value.unwrap_or_default()]);
+        std::iter::once(topic.as_bytes())
+            .chain(headers)
+            .for_each(|part| hash.bytes(part));
         Content { payload, whole: hash.value() }
     }
 }
@@ -112,7 +118,8 @@ impl Attempt {
     }
 
     fn sequence_at(&self, index: usize) -> Option<Sequence> {
-        self.sequence.map(|first| Sequence { number: add_to_sequence(first.number, index as i32), ..first })
+        self.sequence
+            .map(|first| Sequence { number: add_to_sequence(first.number, index as i32), ..first })
     }
 }
 
@@ -167,7 +174,11 @@ impl Retries {
     pub fn remember(&mut self, record: SentRecord, origin: Origin) {
         self.remembered_count += 1;
         let equal = self.newest_by_content.insert(record.content, self.remembered_count);
-        let mut compared = self.recent.iter().take(COMPARED_RECORDS as usize).map(|(other, _)| other.content.payload);
+        let mut compared = self
+            .recent
+            .iter()
+            .take(COMPARED_RECORDS as usize)
+            .map(|(other, _)| other.content.payload);
         self.has_equal_payloads = self.has_equal_payloads || compared.any(|other| other == record.content.payload);
         self.has_equal_records |= equal.is_some_and(|count| self.remembered_count - count <= COMPARED_RECORDS);
         if self.recent.len() == RECENT_RECORDS
@@ -176,15 +187,22 @@ impl Retries {
             if self.recent_index(evicted.content) == Some(RECENT_RECORDS) {
                 self.newest_by_content.remove(&evicted.content);
             }
-            self.forgotten =
-                [Some(oldest), self.forgotten.into_iter().flatten().find(|other| other.conn != oldest.conn)];
+            self.forgotten = [
+                Some(oldest),
+                self.forgotten
+                    .into_iter()
+                    .flatten()
+                    .find(|other| other.conn != oldest.conn),
+            ];
         }
         self.recent.push_front((record, origin));
     }
 
     /// The position in `recent` of the newest record with this content.
     fn recent_index(&self, content: Content) -> Option<usize> {
-        self.newest_by_content.get(&content).map(|count| (self.remembered_count - count) as usize)
+        self.newest_by_content
+            .get(&content)
+            .map(|count| (self.remembered_count - count) as usize)
     }
 
     /// The equal record that went to another broker at the time of the failed request.
@@ -208,7 +226,10 @@ impl Retries {
         let is_next_batch = old.sequence.is_some() && old.partition == new.partition;
         let is_similar = !self.has_equal_payloads
             && old.partition.topic == new.partition.topic
-            && old.records.first().is_some_and(|first| first.content.payload == content.payload);
+            && old
+                .records
+                .first()
+                .is_some_and(|first| first.content.payload == content.payload);
         (old.starts_with(content) || is_similar)
             && (old.has_sequence_of(new) || (has_timed_out && !self.has_equal_records && !is_next_batch))
     }
@@ -224,20 +245,27 @@ impl Retries {
         // An application's own resend may get a new trace id.
         let with_other_headers = || {
             let [first, last] = [0, u64::MAX].map(|bound| (Content { whole: bound, ..content }, bound));
-            let mut similar = self.unacknowledged.range(first..=last).take_while(|_| !self.has_equal_payloads);
+            let mut similar = self
+                .unacknowledged
+                .range(first..=last)
+                .take_while(|_| !self.has_equal_payloads);
             similar.find(|(_, old)| old.partition.topic == attempt.partition.topic && self.may_resend(attempt, old))
         };
         let resent = || equal().find(|(_, earlier)| self.may_resend(attempt, earlier));
         let key = *exact.or_else(resent).or_else(with_other_headers)?.0;
         let earlier = self.unacknowledged.remove(&key)?;
         if earlier.sequence.is_some() && !is_exact(&earlier) {
-            self.unacknowledged.insert(key, Unacknowledged { is_resent: true, is_pending: false, ..earlier.clone() });
+            self.unacknowledged
+                .insert(key, Unacknowledged { is_resent: true, is_pending: false, ..earlier.clone() });
         }
         self.failure = self.failure.filter(|_| earlier.partition != attempt.partition);
         if let Some(failure) = self.failure {
             let since_failure = |origin: Origin| Origin { sent_at: origin.sent_at.min(failure.sent_at), ..origin };
-            self.has_forgotten |=
-                self.forgotten.into_iter().flatten().any(|origin| since_failure(origin).is_parallel_to(failure));
+            self.has_forgotten |= self
+                .forgotten
+                .into_iter()
+                .flatten()
+                .any(|origin| since_failure(origin).is_parallel_to(failure));
         }
         Some(earlier)
     }
@@ -251,7 +279,10 @@ impl Retries {
             // Only a producer that started after the failure can have replaced the other.
             (Some(old), Some(new)) if old.producer_id != new.producer_id => {
                 !self.has_equal_records
-                    && self.successors.get(&new.producer_id).is_some_and(|at| *at >= earlier.failed_at)
+                    && self
+                        .successors
+                        .get(&new.producer_id)
+                        .is_some_and(|at| *at >= earlier.failed_at)
             }
             (Some(old), Some(new)) if old.epoch != new.epoch => is_distinctive,
             (Some(_), Some(_)) => !self.has_equal_records,
@@ -289,7 +320,13 @@ impl Retries {
     /// Returns the records that are no longer pending.
     pub fn expire(&mut self, now: Instant) -> Vec<Unacknowledged> {
         let expired = self.give_up(&|failed| failed.failed_at + RETRY_WINDOW <= now);
-        if self.unacknowledged.values().filter(|failed| !failed.is_pending).count() > FAILED_RECORDS_MAX {
+        if self
+            .unacknowledged
+            .values()
+            .filter(|failed| !failed.is_pending)
+            .count()
+            > FAILED_RECORDS_MAX
+        {
             self.remove_all(&|failed| !failed.is_pending);
             self.has_forgotten = true;
         }
@@ -298,7 +335,11 @@ impl Retries {
 
     fn give_up(&mut self, matches: &dyn Fn(&Unacknowledged) -> bool) -> Vec<Unacknowledged> {
         let mut given_up = Vec::new();
-        for failed in self.unacknowledged.values_mut().filter(|failed| failed.is_pending && matches(failed)) {
+        for failed in self
+            .unacknowledged
+            .values_mut()
+            .filter(|failed| failed.is_pending && matches(failed))
+        {
             failed.is_pending = false;
             given_up.push(failed.clone());
         }

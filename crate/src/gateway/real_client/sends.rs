@@ -64,9 +64,14 @@ impl FrameObserver {
         }
         let ids: Vec<u64> = attempts.iter().map(|attempt| attempt.batch).collect();
         // Only now, because no batch repeats another of its own request.
-        attempts.into_iter().filter(|_| acks != 0).for_each(|attempt| self.sends.add_attempt(attempt));
+        attempts
+            .into_iter()
+            .filter(|_| acks != 0)
+            .for_each(|attempt| self.sends.add_attempt(attempt));
         let completed = ids.iter().filter(|_| acks == 0);
-        let completions = completed.map(|batch| Note::BatchCompleted { batch: *batch, base_offset: -1 }).collect();
+        let completions = completed
+            .map(|batch| Note::BatchCompleted { batch: *batch, base_offset: -1 })
+            .collect();
         let (api_key, api_version) = (ApiKey::PRODUCE.0, request.version());
         out.note(Note::RequestSent { conn, api_key, api_version, correlation_id, batches: ids });
         Some((sender?, completions))
@@ -216,31 +221,49 @@ impl Sends {
 
     /// If a batch repeats one that has not failed, the producer has given that one up. `content` is its first record's.
     fn detect_timeout(&mut self, content: Content, new: &Attempt, out: &mut Outbox<'_>) {
-        let search = |_| self.in_flight.iter().position(|old| self.retries.repeats(old, new, content));
-        let in_flight =
-            self.first_payloads.get(&content.payload).filter(|_| self.retries.may_repeat(new)).and_then(search);
+        let search = |_| {
+            self.in_flight
+                .iter()
+                .position(|old| self.retries.repeats(old, new, content))
+        };
+        let in_flight = self
+            .first_payloads
+            .get(&content.payload)
+            .filter(|_| self.retries.may_repeat(new))
+            .and_then(search);
         let old = in_flight.and_then(|index| self.remove_attempt(index)).or_else(|| {
-            self.acknowledged
-                .remove(self.acknowledged.iter().position(|old| old.starts_with(content) && old.has_sequence_of(new))?)
+            self.acknowledged.remove(
+                self.acknowledged
+                    .iter()
+                    .position(|old| old.starts_with(content) && old.has_sequence_of(new))?,
+            )
         });
         if let Some(old) = old {
-            self.retries.await_retry(old, ErrorCode::REQUEST_TIMED_OUT, out.at().now.mono);
+            self.retries
+                .await_retry(old, ErrorCode::REQUEST_TIMED_OUT, out.at().now.mono);
         }
     }
 
     pub(super) fn disconnect(&mut self, conn: ConnId, out: &mut Outbox<'_>) {
         while let Some(attempt) = self.take_attempt(&|attempt| attempt.origin.conn == conn) {
-            self.retries.await_retry(attempt, ErrorCode::NETWORK_EXCEPTION, out.at().now.mono);
+            self.retries
+                .await_retry(attempt, ErrorCode::NETWORK_EXCEPTION, out.at().now.mono);
         }
     }
 
     /// What the next transaction sends is no retry.
     pub(super) fn end_transaction(&mut self, client: usize, out: &mut Outbox<'_>) {
-        self.retries.forget_client(client).iter().for_each(|failed| self.fail(failed, out));
+        self.retries
+            .forget_client(client)
+            .iter()
+            .for_each(|failed| self.fail(failed, out));
     }
 
     pub fn expire(&mut self, out: &mut Outbox<'_>) {
-        self.retries.expire(out.at().now.mono).iter().for_each(|failed| self.fail(failed, out));
+        self.retries
+            .expire(out.at().now.mono)
+            .iter()
+            .for_each(|failed| self.fail(failed, out));
     }
 
     /// The record gets a batch of its own, because the others in its last one may have been retried.

@@ -125,7 +125,11 @@ pub(crate) struct Processed {
 
 /// `acks` as `0`, `1` or `all`.
 pub(crate) fn acks(config: &BTreeMap<String, String>) -> &str {
-    config.get("acks").map(|acks| acks.trim()).filter(|acks| matches!(*acks, "0" | "1")).unwrap_or("all")
+    config
+        .get("acks")
+        .map(|acks| acks.trim())
+        .filter(|acks| matches!(*acks, "0" | "1"))
+        .unwrap_or("all")
 }
 
 impl Received {
@@ -144,13 +148,21 @@ impl Received {
 
 impl ClientRecords {
     pub fn last_received(&self, partition: &TopicPartition, among: &Range<i64>) -> Option<i64> {
-        self.received_offsets.values().filter_map(|offsets| offsets.get(partition)?.last(among.clone())).max()
+        self.received_offsets
+            .values()
+            .filter_map(|offsets| offsets.get(partition)?.last(among.clone()))
+            .max()
     }
 
     /// Replaces all but the newest received records with counts, and returns them.
     fn take_older_received(&mut self) -> Vec<Received> {
-        let older: Vec<_> = self.received.drain(..self.received.len().saturating_sub(RECENT_RECORDS)).collect();
-        older.iter().for_each(|record| self.older.entry(record.partition.topic.clone()).or_default().received += 1);
+        let older: Vec<_> = self
+            .received
+            .drain(..self.received.len().saturating_sub(RECENT_RECORDS))
+            .collect();
+        older
+            .iter()
+            .for_each(|record| self.older.entry(record.partition.topic.clone()).or_default().received += 1);
         older
     }
 }
@@ -205,15 +217,31 @@ impl ClientHistory {
 impl History {
     /// Whether a client or a member of its group has processed an offset.
     pub fn is_processed(&self, client: usize, group: Option<&str>, record: &Received) -> bool {
-        let own = self.clients.get(client).map(|client| &client.records.processed_offsets);
-        let mut sets = own.into_iter().chain(group.and_then(|group| self.group_processed.get(group)));
-        sets.any(|offsets| offsets.get(&record.partition).is_some_and(|offsets| offsets.contains(record.offset)))
+        let own = self
+            .clients
+            .get(client)
+            .map(|client| &client.records.processed_offsets);
+        let mut sets = own
+            .into_iter()
+            .chain(group.and_then(|group| self.group_processed.get(group)));
+        sets.any(|offsets| {
+            offsets
+                .get(&record.partition)
+                .is_some_and(|offsets| offsets.contains(record.offset))
+        })
     }
 
     /// Adds the clients up to this one.
     pub(super) fn add_clients(&mut self, lab: &Lab, last: usize) {
-        for client in lab.experiment().clients.iter().take(last + 1).skip(self.clients.len()) {
-            self.clients.push(ClientHistory { client_id: client.name.clone(), ..ClientHistory::default() });
+        for client in lab
+            .experiment()
+            .clients
+            .iter()
+            .take(last + 1)
+            .skip(self.clients.len())
+        {
+            self.clients
+                .push(ClientHistory { client_id: client.name.clone(), ..ClientHistory::default() });
             self.configure(self.clients.len() - 1, &client.config);
         }
     }
@@ -222,7 +250,10 @@ impl History {
         let Some(client) = self.clients.get_mut(client) else { return };
         client.set_acks(config);
         client.transactional_id = config.get("transactional.id").cloned();
-        config.get("client.id").into_iter().for_each(|id| client.client_id.clone_from(id));
+        config
+            .get("client.id")
+            .into_iter()
+            .for_each(|id| client.client_id.clone_from(id));
     }
 
     pub(super) fn restart(&mut self, client: usize) {
@@ -291,7 +322,9 @@ impl History {
         let Some(client) = self.clients.get_mut(client) else { return };
         match note {
             Note::BatchCreated { batch, partition } => {
-                client.batches.insert(*batch, ProducerBatch { partition: partition.clone(), sends: Vec::new() });
+                client
+                    .batches
+                    .insert(*batch, ProducerBatch { partition: partition.clone(), sends: Vec::new() });
             }
             Note::RecordBatched { call, batch } => {
                 let (Some(id), Some(batch)) = (client.sends.get(call), client.batches.get_mut(batch)) else { return };
@@ -306,12 +339,17 @@ impl History {
                 if let Some(batch) = client.batches.get(batch) {
                     self.sends.set_pending_state(&batch.sends, SendState::Buffered);
                     client.retries += 1;
-                    self.sends.update(&batch.sends, |send| send.last_retry = client.retries);
+                    self.sends
+                        .update(&batch.sends, |send| send.last_retry = client.retries);
                 }
             }
             Note::PositionSet { partition, offset } => {
                 let Some(previous) = client.positions.insert(partition.clone(), *offset) else { return };
-                let log_start = self.partitions.get(partition).and_then(PartitionHistory::log_start).unwrap_or(0);
+                let log_start = self
+                    .partitions
+                    .get(partition)
+                    .and_then(PartitionHistory::log_start)
+                    .unwrap_or(0);
                 let (offsets, missed) = (previous..log_start.min(*offset), &mut client.records.missed);
                 if !offsets.is_empty() {
                     missed.drain(..missed.len().saturating_sub(MISSED_MAX - 1));
@@ -335,7 +373,9 @@ impl History {
                 self.sends.set_pending_state(send, SendState::Failed);
             }
             Reply::Produced(RawResponse::Answered { error_code, .. }) => {
-                client.error = Some(ErrorCode(*error_code)).filter(|code| code.is_error()).map(ErrorCode::name);
+                client.error = Some(ErrorCode(*error_code))
+                    .filter(|code| code.is_error())
+                    .map(ErrorCode::name);
             }
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
                 self.consumed += records.len() as u64;
@@ -378,24 +418,34 @@ impl History {
 
     pub(super) fn add_processed(&mut self, Processing { client, group, records: new, .. }: &Processing) {
         let Some(ClientHistory { records, .. }) = self.clients.get_mut(*client) else { return };
-        let mut of_group = group.clone().map(|group| self.group_processed.entry(group).or_default());
+        let mut of_group = group
+            .clone()
+            .map(|group| self.group_processed.entry(group).or_default());
         for record in new {
             let record = ProcessedRecord { key: kept(&record.key), value: kept(&record.value), ..record.clone() };
             let insert = |offsets: &mut ProcessedOffsets| {
-                offsets.entry(record.partition.clone()).or_default().insert(record.offset)
+                offsets
+                    .entry(record.partition.clone())
+                    .or_default()
+                    .insert(record.offset)
             };
             let is_new = if self.partitions.contains_key(&record.partition) || !is_user_topic(&record.partition.topic) {
                 insert(&mut records.processed_offsets) & of_group.as_deref_mut().is_none_or(insert)
             } else {
                 // The offset of a database row is its index in one select, which changes when another row is deleted.
                 let row = (&record.partition, &record.key, &record.value);
-                !records.processed.iter().any(|Processed { record: of, .. }| (&of.partition, &of.key, &of.value) == row)
+                !records
+                    .processed
+                    .iter()
+                    .any(|Processed { record: of, .. }| (&of.partition, &of.key, &of.value) == row)
             };
             let source = records.unprocessed.iter().chain(&records.received).rfind(|source| {
                 source.offset == record.offset && source.partition == record.partition && source.value == record.value
             });
             let leader_epoch = source.map(|source| source.leader_epoch);
-            records.processed.push(Processed { record, leader_epoch, is_repeated: !is_new });
+            records
+                .processed
+                .push(Processed { record, leader_epoch, is_repeated: !is_new });
         }
     }
 

@@ -39,7 +39,9 @@ impl Meter {
     /// Records per second. `now` is not before the last record.
     pub fn rate(&self, now: Instant) -> f64 {
         let first = (now.0 / SECOND_US).saturating_sub(SECONDS - 1);
-        let records: u64 = (first..self.last_second + 1).map(|second| self.recent[slot(second)]).sum();
+        let records: u64 = (first..self.last_second + 1)
+            .map(|second| self.recent[slot(second)])
+            .sum();
         records as f64 * SECOND_US as f64 / (now.0 - first * SECOND_US).max(SECOND_US) as f64
     }
 }

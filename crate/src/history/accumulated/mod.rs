@@ -94,7 +94,10 @@ impl History {
         let mut groups = state::groups(lab);
         for share in &self.shares.partitions {
             let partition = share.partition.clone();
-            let Some(group) = groups.iter_mut().find(|group| group.id == share.group && group.is_share_group()) else {
+            let Some(group) = groups
+                .iter_mut()
+                .find(|group| group.id == share.group && group.is_share_group())
+            else {
                 continue;
             };
             let lag = latest_leader(lab, &partition.topic, partition.partition)
@@ -162,7 +165,8 @@ impl History {
             self.summarize_sends();
             self.summarize_clients(lab);
             self.shares.summarize();
-            self.frame_faults.retain(|write| write.ordinal + FRAME_FAULT_EVENTS >= self.events);
+            self.frame_faults
+                .retain(|write| write.ordinal + FRAME_FAULT_EVENTS >= self.events);
         }
     }
 
@@ -189,7 +193,11 @@ impl History {
         }
         if fault.disk_loss().is_some() {
             let node = node_of(lab, process);
-            for leader in self.partitions.values_mut().filter_map(|partition| partition.last_leader.as_mut()) {
+            for leader in self
+                .partitions
+                .values_mut()
+                .filter_map(|partition| partition.last_leader.as_mut())
+            {
                 leader.lost_data |= Some(leader.node) == node;
             }
         }
@@ -230,7 +238,9 @@ impl History {
 
 /// The start of a key or value. It is a copy, so that it does not keep a whole frame in memory.
 fn kept(bytes: &Option<Bytes>) -> Option<Bytes> {
-    bytes.as_ref().map(|bytes| Bytes::copy_from_slice(&bytes[..bytes.len().min(KEPT_BYTES_MAX)]))
+    bytes
+        .as_ref()
+        .map(|bytes| Bytes::copy_from_slice(&bytes[..bytes.len().min(KEPT_BYTES_MAX)]))
 }
 
 /// The frame that a process reads in this event. For a copy made by the network, the original.

@@ -21,17 +21,22 @@ impl OffsetSet {
     /// Returns whether it is new.
     pub fn insert(&mut self, offset: i64) -> bool {
         let (first, word, bit) = locate(offset);
-        let index = self.0.binary_search_by_key(&first, |(first, _)| *first).unwrap_or_else(|index| {
-            self.0.insert(index, (first, Arc::new([0; _])));
-            index
-        });
+        let index = self
+            .0
+            .binary_search_by_key(&first, |(first, _)| *first)
+            .unwrap_or_else(|index| {
+                self.0.insert(index, (first, Arc::new([0; _])));
+                index
+            });
         let word = &mut Arc::make_mut(&mut self.0[index].1)[word];
         std::mem::replace(word, *word | bit) & bit == 0
     }
 
     pub fn contains(&self, offset: i64) -> bool {
         let (first, word, bit) = locate(offset);
-        self.0.binary_search_by_key(&first, |(first, _)| *first).is_ok_and(|index| self.0[index].1[word] & bit != 0)
+        self.0
+            .binary_search_by_key(&first, |(first, _)| *first)
+            .is_ok_and(|index| self.0[index].1[word] & bit != 0)
     }
 
     pub fn is_empty(&self) -> bool {
@@ -45,13 +50,18 @@ impl OffsetSet {
 
     /// Its highest offset in `range`.
     pub fn last(&self, range: Range<i64>) -> Option<i64> {
-        self.words(range).filter_map(|(first, word)| Some(first + i64::from(word.checked_ilog2()?))).last()
+        self.words(range)
+            .filter_map(|(first, word)| Some(first + i64::from(word.checked_ilog2()?)))
+            .last()
     }
 
     /// Words with their first offset, ascending, and without the bits outside `range`.
     fn words(&self, Range { start, end }: Range<i64>) -> impl Iterator<Item = (i64, u64)> {
         let below = |end: i64, first: i64| ((1_u128 << end.saturating_sub(first).clamp(0, 64)) - 1) as u64;
-        let blocks = self.0.iter().filter(move |(first, _)| *first < end && start < first + BLOCK_OFFSETS);
+        let blocks = self
+            .0
+            .iter()
+            .filter(move |(first, _)| *first < end && start < first + BLOCK_OFFSETS);
         let words =
             blocks.flat_map(|(first, block)| (0..).zip(block.iter()).map(move |(at, word)| (first + 64 * at, word)));
         words.map(move |(first, word)| (first, word & below(end, first) & !below(start, first)))

@@ -110,7 +110,11 @@ impl ReplicaHistory {
     /// The offsets below `end` that the log has, or has had and deleted, from the leader of this epoch.
     pub fn ranges_of(&self, leader_epoch: i32, end: i64) -> impl Iterator<Item = Range<i64>> {
         let ends = self.epochs.iter().skip(1).map(|(first, _)| *first).chain([end]);
-        let runs = self.epochs.iter().zip(ends).filter(move |((_, of), _)| of.is_none_or(|of| of == leader_epoch));
+        let runs = self
+            .epochs
+            .iter()
+            .zip(ends)
+            .filter(move |((_, of), _)| of.is_none_or(|of| of == leader_epoch));
         runs.map(move |((first, _), next)| *first..next.min(end))
     }
 
@@ -122,7 +126,10 @@ impl ReplicaHistory {
     /// Whether both logs have the same leaders' records below `end`.
     pub fn agrees_with(&self, other: &ReplicaHistory, end: i64) -> bool {
         let is_below = |(first, _): &&(i64, Option<i32>)| *first < end;
-        self.epochs.iter().filter(is_below).eq(other.epochs.iter().filter(is_below))
+        self.epochs
+            .iter()
+            .filter(is_below)
+            .eq(other.epochs.iter().filter(is_below))
     }
 
     /// Truncates the log to `end`, or skips ahead to it.
@@ -160,22 +167,36 @@ impl PartitionHistory {
 
     /// The send that the leader of this epoch wrote at this offset.
     pub fn send_at(&self, leader_epoch: i32, offset: i64) -> Option<usize> {
-        let ((_, base), sends) = self.appends.range((leader_epoch, 0)..=(leader_epoch, offset.max(0))).next_back()?;
+        let ((_, base), sends) = self
+            .appends
+            .range((leader_epoch, 0)..=(leader_epoch, offset.max(0)))
+            .next_back()?;
         sends.get(usize::try_from(offset - base).ok()?).copied()
     }
 
     /// The mark of a record whose send is only counted.
     pub fn older_mark(&self, leader_epoch: i32, offset: i64) -> Option<RecordMark> {
-        self.epochs.get(&leader_epoch)?.duplicates.contains(offset).then_some(RecordMark::Duplicate)
+        self.epochs
+            .get(&leader_epoch)?
+            .duplicates
+            .contains(offset)
+            .then_some(RecordMark::Duplicate)
     }
 
     /// Keeps the offsets of a send that is only counted from now on.
     pub(super) fn add_older(&mut self, send: &Send) {
         let leader = self.last_leader.and_then(|leader| self.replicas.get(&leader.node));
         let mut kept = send.appends.iter().filter(|append| {
-            leader.is_some_and(|log| log.ranges_of(append.leader_epoch, log.end).any(|of| of.contains(&append.offset)))
+            leader.is_some_and(|log| {
+                log.ranges_of(append.leader_epoch, log.end)
+                    .any(|of| of.contains(&append.offset))
+            })
         });
-        if let Some(first) = kept.next().or(send.appends.last()).filter(|_| send.state == SendState::Acknowledged) {
+        if let Some(first) = kept
+            .next()
+            .or(send.appends.last())
+            .filter(|_| send.state == SendState::Acknowledged)
+        {
             let offsets = self.epochs.entry(first.leader_epoch).or_default();
             offsets.acknowledged.insert(first.offset);
             if send.acks_all {
@@ -183,7 +204,11 @@ impl PartitionHistory {
             }
         }
         for copy in kept {
-            self.epochs.entry(copy.leader_epoch).or_default().duplicates.insert(copy.offset);
+            self.epochs
+                .entry(copy.leader_epoch)
+                .or_default()
+                .duplicates
+                .insert(copy.offset);
         }
     }
 }
@@ -192,7 +217,8 @@ impl History {
     /// The send that a replica has or has had at an offset, unless it is only counted.
     pub fn send_in_replica(&self, partition: &TopicPartition, node: i32, offset: i64) -> Option<&Send> {
         let partition = self.partitions.get(partition)?;
-        self.sends.get(partition.send_at(partition.replicas.get(&node)?.epoch_at(offset)?, offset)?)
+        self.sends
+            .get(partition.send_at(partition.replicas.get(&node)?.epoch_at(offset)?, offset)?)
     }
 
     /// `effect` is the note of an append.
@@ -204,17 +230,27 @@ impl History {
         };
         let (offsets, leader_epoch) = (*base_offset..last_offset + 1, *leader_epoch);
         let partition = user_partition(&mut self.partitions, name)?;
-        partition.replicas.entry(node).or_default().append(offsets.clone(), leader_epoch);
+        partition
+            .replicas
+            .entry(node)
+            .or_default()
+            .append(offsets.clone(), leader_epoch);
 
         // The request was read in this event, or in an earlier one if the append had to wait.
-        let earlier = effect.because.earlier.iter().filter_map(|id| recording.event(id.ordinal));
+        let earlier = effect
+            .because
+            .earlier
+            .iter()
+            .filter_map(|id| recording.event(id.ordinal));
         let reads = std::iter::once(event).chain(earlier);
         let count = offsets.end - offsets.start;
         let requests = reads.clone().filter_map(|event| frame_read(event, recording));
         let mut batches = requests.flat_map(|request| self.sends.batches_in(request));
         let batch = batches.find(|batch| batch.partition == *name && batch.sends.len() as i64 == count);
         let sends: Option<Arc<[usize]>> = batch.map(|batch| batch.sends.as_slice().into());
-        let is_leader = partition.last_leader.is_some_and(|last| (last.node, last.epoch) == (node, leader_epoch));
+        let is_leader = partition
+            .last_leader
+            .is_some_and(|last| (last.node, last.epoch) == (node, leader_epoch));
         if is_leader {
             partition.end = offsets.end;
         }
@@ -230,7 +266,12 @@ impl History {
         } else if !is_leader {
             return None;
         } else if *size == MARKER_BYTES && !reads.flat_map(|event| event.notes()).any(is_produce) {
-            partition.epochs.entry(leader_epoch).or_default().markers.insert(offsets.start);
+            partition
+                .epochs
+                .entry(leader_epoch)
+                .or_default()
+                .markers
+                .insert(offsets.start);
             return None;
         }
         self.produced += count.unsigned_abs();
@@ -247,7 +288,11 @@ impl History {
             Note::TopicCreated { topic, .. } => self.create_topic(node, topic),
             Note::PartitionChanged { partition, partition_epoch, .. } => {
                 let partition = user_partition(&mut self.partitions, partition)?;
-                if partition.leadership.as_ref().is_none_or(|known| known.partition_epoch < *partition_epoch) {
+                if partition
+                    .leadership
+                    .as_ref()
+                    .is_none_or(|known| known.partition_epoch < *partition_epoch)
+                {
                     partition.listed_at = self.metadata_ends.get(&node).copied().unwrap_or(i64::MAX);
                     partition.leadership = Leadership::of(note);
                 }
@@ -298,13 +343,21 @@ impl History {
             self.shares.partitions.retain(|share| share.partition.topic != topic);
             let processed = self.group_processed.values_mut();
             processed.for_each(|processed| processed.retain(|name, _| name.topic != topic));
-            self.clients.iter_mut().chain(self.undeclared.values_mut()).for_each(|client| client.forget_offsets(topic));
+            self.clients
+                .iter_mut()
+                .chain(self.undeclared.values_mut())
+                .for_each(|client| client.forget_offsets(topic));
         }
         reporters.push(node);
     }
 
     fn replica(&mut self, partition: &TopicPartition, node: i32) -> Option<&mut ReplicaHistory> {
-        Some(user_partition(&mut self.partitions, partition)?.replicas.entry(node).or_default())
+        Some(
+            user_partition(&mut self.partitions, partition)?
+                .replicas
+                .entry(node)
+                .or_default(),
+        )
     }
 }
 

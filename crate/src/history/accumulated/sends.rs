@@ -126,7 +126,12 @@ impl Sends {
 
     /// How many were acknowledged, and how many failed.
     pub fn results(&self) -> (usize, usize) {
-        let in_state = |state| self.recent.iter().filter(|send| send.state == state && !send.is_extra_attempt).count();
+        let in_state = |state| {
+            self.recent
+                .iter()
+                .filter(|send| send.state == state && !send.is_extra_attempt)
+                .count()
+        };
         (self.older.0 + in_state(SendState::Acknowledged), self.older.1 + in_state(SendState::Failed))
     }
 
@@ -166,9 +171,16 @@ impl Sends {
         match_by_value: bool,
     ) -> usize {
         let (id, ProducerRecord { topic, key, value, .. }) = (self.count, record);
-        let original =
-            match_by_value.then(|| *self.originals.entry((value.clone(), key.clone(), topic.clone())).or_insert(id));
-        let headers = record.headers.iter().map(|(key, value)| (key.as_bytes(), value.as_deref()));
+        let original = match_by_value.then(|| {
+            *self
+                .originals
+                .entry((value.clone(), key.clone(), topic.clone()))
+                .or_insert(id)
+        });
+        let headers = record
+            .headers
+            .iter()
+            .map(|(key, value)| (key.as_bytes(), value.as_deref()));
         self.count += 1;
         self.recent.push(Arc::new(Send {
             id,
@@ -197,7 +209,9 @@ impl Sends {
         if record.is_retry && self.get(id).is_some_and(|send| send.observed_id.is_none()) {
             let earlier = self.observed(gateway, record.id);
             let original = earlier.map_or(id, |send| send.original);
-            let extra = earlier.filter(|send| send.state != SendState::Acknowledged).map_or(id, |send| send.id);
+            let extra = earlier
+                .filter(|send| send.state != SendState::Acknowledged)
+                .map_or(id, |send| send.id);
             self.update(&[id], |send| send.original = original);
             self.update(&[extra], |send| send.is_extra_attempt = true);
             self.extra_attempts += 1;
@@ -250,11 +264,19 @@ impl Sends {
 
     /// The sends in a Produce request.
     pub fn ids_in(&self, request: WriteId) -> Vec<usize> {
-        self.batches_in(request).iter().flat_map(|batch| &batch.sends).copied().collect()
+        self.batches_in(request)
+            .iter()
+            .flat_map(|batch| &batch.sends)
+            .copied()
+            .collect()
     }
 
     pub(super) fn make_obsolete(&mut self, topic: &str) {
-        for send in self.recent.iter_mut().filter(|send| send.topic == topic && !send.appends.is_empty()) {
+        for send in self
+            .recent
+            .iter_mut()
+            .filter(|send| send.topic == topic && !send.appends.is_empty())
+        {
             Arc::make_mut(send).is_obsolete = true;
         }
     }
@@ -270,11 +292,17 @@ impl History {
     pub(super) fn summarize_sends(&mut self) {
         let newest = self.sends.count.saturating_sub(RECENT_SENDS);
         self.sends.recent.retain(|send| {
-            let partition = send.partition.as_ref().and_then(|partition| self.partitions.get_mut(partition));
+            let partition = send
+                .partition
+                .as_ref()
+                .and_then(|partition| self.partitions.get_mut(partition));
             let partition = partition.filter(|_| !send.is_obsolete && !send.appends.is_empty());
-            let is_in_tail = partition.as_ref().zip(send.appends.last()).is_some_and(|(partition, append)| {
-                (partition.end - TAIL_OFFSETS..partition.end + TAIL_OFFSETS).contains(&append.offset)
-            });
+            let is_in_tail = partition
+                .as_ref()
+                .zip(send.appends.last())
+                .is_some_and(|(partition, append)| {
+                    (partition.end - TAIL_OFFSETS..partition.end + TAIL_OFFSETS).contains(&append.offset)
+                });
             if send.id >= newest || send.is_pending() || send.in_network || is_in_tail {
                 return true;
             }
@@ -302,7 +330,9 @@ impl History {
         let mut requests = std::mem::take(&mut self.sends.requests);
         // An append can wait for a transaction's verification, even after a send with acks=0 is complete.
         let is_open = |id: &usize| {
-            self.sends.get(*id).is_some_and(|send| send.is_pending() || send.in_network || send.id >= newest)
+            self.sends
+                .get(*id)
+                .is_some_and(|send| send.is_pending() || send.in_network || send.id >= newest)
         };
         requests.retain(|_, batches| batches.iter().flat_map(|batch| &batch.sends).any(is_open));
         for client in &mut self.clients {
@@ -314,7 +344,9 @@ impl History {
         }
         self.sends.requests = requests;
         for partition in self.partitions.values_mut() {
-            partition.appends.retain(|_, sends| sends.iter().any(|id| self.sends.index_of(*id).is_some()));
+            partition
+                .appends
+                .retain(|_, sends| sends.iter().any(|id| self.sends.index_of(*id).is_some()));
         }
     }
 }

@@ -72,14 +72,21 @@ impl SharePartitionHistory {
 
     /// The offsets from the start offset on that are neither acknowledged nor archived (KIP-1226).
     pub fn lag(&self, high_watermark: i64) -> i64 {
-        let unfinished = self.states(high_watermark).into_iter().filter(|(_, state)| !state.is_finished());
+        let unfinished = self
+            .states(high_watermark)
+            .into_iter()
+            .filter(|(_, state)| !state.is_finished());
         unfinished.map(|(offsets, _)| offsets.end - offsets.start).sum()
     }
 
     /// Splits the range that spans `offset`, and returns how many ranges lie below it.
     fn split_at(&mut self, offset: i64) -> usize {
         let index = self.ranges.partition_point(|(offsets, _)| offsets.end <= offset);
-        let Some((offsets, state)) = self.ranges.get_mut(index).filter(|(offsets, _)| offsets.start < offset) else {
+        let Some((offsets, state)) = self
+            .ranges
+            .get_mut(index)
+            .filter(|(offsets, _)| offsets.start < offset)
+        else {
             return index;
         };
         let below = (std::mem::replace(&mut offsets.start, offset)..offset, state.clone());
@@ -95,12 +102,17 @@ impl SharePartitionHistory {
         let lock = transition.lock.map(|lock| (transition.member_id.clone(), now + lock));
         let state = DeliveryState { state: transition.state, delivery_count: transition.delivery_count, lock };
         let (mut first, mut end) = (self.split_at(offsets.start), self.split_at(offsets.end));
-        if let Some((before, _)) =
-            self.ranges[..first].last().filter(|(of, same)| of.end == offsets.start && *same == state)
+        if let Some((before, _)) = self.ranges[..first]
+            .last()
+            .filter(|(of, same)| of.end == offsets.start && *same == state)
         {
             (offsets.start, first) = (before.start, first - 1);
         }
-        if let Some((after, _)) = self.ranges.get(end).filter(|(of, same)| of.start == offsets.end && *same == state) {
+        if let Some((after, _)) = self
+            .ranges
+            .get(end)
+            .filter(|(of, same)| of.start == offsets.end && *same == state)
+        {
             (offsets.end, end) = (after.end, end + 1);
         }
         self.ranges.drain(first..end);
@@ -111,7 +123,8 @@ impl SharePartitionHistory {
     fn set_start_offset(&mut self, offset: i64) {
         self.start_offset = offset;
         self.split_at(offset);
-        self.ranges.retain(|(offsets, state)| offsets.start >= offset || state.is_finished());
+        self.ranges
+            .retain(|(offsets, state)| offsets.start >= offset || state.is_finished());
     }
 }
 
@@ -125,7 +138,9 @@ impl Shares {
     }
 
     fn index_of(&self, group: &str, partition: &TopicPartition) -> Option<usize> {
-        self.partitions.iter().position(|known| known.group == group && known.partition == *partition)
+        self.partitions
+            .iter()
+            .position(|known| known.group == group && known.partition == *partition)
     }
 
     fn led_by(&mut self, node: i32, group: &str, partition: &TopicPartition) -> Option<&mut SharePartitionHistory> {
@@ -138,7 +153,9 @@ impl Shares {
             Note::SharePartitionLoaded { group, partition, start_offset: start_offset @ 0.., .. } => {
                 self.load(node, group, partition, *start_offset);
             }
-            Note::ShareTransition(change) => self.led_by(node, &change.group, &change.partition)?.apply(change, now),
+            Note::ShareTransition(change) => self
+                .led_by(node, &change.group, &change.partition)?
+                .apply(change, now),
             Note::ShareStartOffset { group, partition, offset } => {
                 self.led_by(node, group, partition)?.set_start_offset(*offset);
             }
@@ -152,9 +169,14 @@ impl Shares {
     }
 
     fn load(&mut self, leader: i32, group: &str, partition: &TopicPartition, start_offset: i64) {
-        let Some(known) = self.index_of(group, partition).and_then(|index| self.partitions.get_mut(index)) else {
+        let Some(known) = self
+            .index_of(group, partition)
+            .and_then(|index| self.partitions.get_mut(index))
+        else {
             let (group, partition, ranges) = (group.to_owned(), partition.clone(), Vec::new());
-            return self.partitions.push(SharePartitionHistory { group, partition, start_offset, leader, ranges });
+            return self
+                .partitions
+                .push(SharePartitionHistory { group, partition, start_offset, leader, ranges });
         };
         known.leader = leader;
         known.set_start_offset(start_offset);
@@ -168,7 +190,8 @@ impl Shares {
             if self.members.len() == MEMBERS_MAX {
                 self.members.remove(0);
             }
-            self.members.push(ShareMember { id: request.member_id, group: request.group_id, process });
+            self.members
+                .push(ShareMember { id: request.member_id, group: request.group_id, process });
         }
     }
 

@@ -58,9 +58,13 @@ impl History {
                     let acks = requested_acks(event, request.effect);
                     let acks_all = acks == Some(-1);
                     self.sends.has_acks_zero |= acks == Some(0);
-                    let batches: Vec<_> =
-                        batches.iter().filter_map(|batch| Some(terminal.batches.get(batch)?.0.clone())).collect();
-                    batches.iter().for_each(|batch| self.sends.update(&batch.sends, |send| send.acks_all = acks_all));
+                    let batches: Vec<_> = batches
+                        .iter()
+                        .filter_map(|batch| Some(terminal.batches.get(batch)?.0.clone()))
+                        .collect();
+                    batches
+                        .iter()
+                        .for_each(|batch| self.sends.update(&batch.sends, |send| send.acks_all = acks_all));
                     self.sends.enter_network(request, batches);
                 }
                 Note::BatchCompleted { batch, .. }
@@ -81,7 +85,10 @@ impl History {
                     let client = self.undeclared.entry(Sender::Real(process, *client)).or_default();
                     let retries = records.iter().filter(|record| record.is_retry).count();
                     client.retries += retries;
-                    client.records.meters.add(&partition.topic, event.at, (records.len() - retries) as u64);
+                    client
+                        .records
+                        .meters
+                        .add(&partition.topic, event.at, (records.len() - retries) as u64);
                 }
                 Note::Observed(
                     Observation::Fetched { client, partition, records, newest, .. }
@@ -89,7 +96,10 @@ impl History {
                 ) if *records > 0 => {
                     self.consumed += u64::from(*records);
                     let client = self.undeclared.entry(Sender::Real(process, *client)).or_default();
-                    client.records.meters.add(&partition.topic, event.at, u64::from(*records));
+                    client
+                        .records
+                        .meters
+                        .add(&partition.topic, event.at, u64::from(*records));
                     client.receive_newest(&partition.topic, *records as usize, newest);
                 }
                 Note::RecordsPolled { records } => self.consumed += u64::from(*records),
@@ -102,5 +112,10 @@ impl History {
 /// The `acks` of the Produce request that an effect sends.
 fn requested_acks(event: &Event, effect: u32) -> Option<i16> {
     let bytes = sent_bytes(event, Cause { event: event.id, effect: Some(effect) })?;
-    Some(RequestFrame::new(without_prefix(&bytes)).ok()?.read::<ProduceRequest>()?.acks)
+    Some(
+        RequestFrame::new(without_prefix(&bytes))
+            .ok()?
+            .read::<ProduceRequest>()?
+            .acks,
+    )
 }

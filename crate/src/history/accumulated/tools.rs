@@ -27,7 +27,10 @@ impl ToolClient {
 impl History {
     pub(super) fn tool_event(&mut self, terminal: ProcessId, event: &Event) {
         if matches!(event.what, EventKind::Handled { input: Input::Started, .. }) {
-            self.tools.iter_mut().filter(|tool| tool.terminal == terminal).for_each(|tool| tool.is_latest = false);
+            self.tools
+                .iter_mut()
+                .filter(|tool| tool.terminal == terminal)
+                .for_each(|tool| tool.is_latest = false);
         }
         let mut polled = 0;
         for note in event.notes() {
@@ -79,15 +82,20 @@ impl History {
             }
             ToolNote::Sent { call, topic, key, value, partition } => {
                 let record = ProducerRecord { topic, key, value, partition, ..ProducerRecord::default() };
-                sends.insert(call, self.sends.add(Some(Sender::ToolProducer(terminal)), &record, false, false));
+                sends.insert(
+                    call,
+                    self.sends
+                        .add(Some(Sender::ToolProducer(terminal)), &record, false, false),
+                );
             }
-            ToolNote::SendFailed(call) => {
-                self.sends.set_pending_state(sends.get(&call).copied().as_slice(), SendState::Failed)
-            }
+            ToolNote::SendFailed(call) => self
+                .sends
+                .set_pending_state(sends.get(&call).copied().as_slice(), SendState::Failed),
             ToolNote::Polled(newest) => {
                 let sender = Sender::ToolConsumer(terminal);
                 let tool = self.tools.iter().find(|tool| tool.sender() == sender);
-                self.groups_read_by_tools.extend(tool.and_then(|tool| tool.group.clone()));
+                self.groups_read_by_tools
+                    .extend(tool.and_then(|tool| tool.group.clone()));
                 let Some((consumer, first)) = self.undeclared.get_mut(&sender).zip(newest.first()) else { return };
                 consumer.receive_newest(&first.partition.topic, polled, &newest);
             }

@@ -38,7 +38,9 @@ impl<'a> Observer<'a> {
         let mut members = self.group_of(client).into_iter().flat_map(|group| &group.members);
         // Two Java programs have the same default `client.id`, by which the history finds a member.
         let lab = self.snapshot.lab;
-        let own = lab.consumer_state(client).filter(|_| lab.programs().is_started_by_program(client));
+        let own = lab
+            .consumer_state(client)
+            .filter(|_| lab.programs().is_started_by_program(client));
         let member_id = own.map_or_else(|| history.member_id.clone(), |own| own.member_id);
         members.find(|member| {
             member_id.as_ref() == Some(&member.id) || (instance_id.is_some() && member.instance_id == instance_id)
@@ -50,12 +52,23 @@ impl<'a> Observer<'a> {
     pub fn assignment(&self, client: usize) -> Vec<TopicPartition> {
         let Some(history) = self.history.clients.get(client) else { return Vec::new() };
         let Some(member) = self.member(client) else { return history.assigned.clone() };
-        member.assignment.iter().filter(|partition| !history.revoked.contains(partition)).cloned().collect()
+        member
+            .assignment
+            .iter()
+            .filter(|partition| !history.revoked.contains(partition))
+            .cloned()
+            .collect()
     }
 
     /// In each partition of its assignment. A consumer that has crashed has none.
     pub fn positions(&self, client: usize) -> Vec<(TopicPartition, i64)> {
-        let kind = self.snapshot.lab.experiment().clients.get(client).map(|client| client.kind);
+        let kind = self
+            .snapshot
+            .lab
+            .experiment()
+            .clients
+            .get(client)
+            .map(|client| client.kind);
         let reads = kind == Some(ClientKind::Consumer) && self.client_status(client) != Status::Crashed;
         let Some(history) = self.history.clients.get(client).filter(|_| reads) else { return Vec::new() };
         let position = |partition| history.positions.get(&partition).map(|offset| (partition, *offset));
@@ -64,7 +77,11 @@ impl<'a> Observer<'a> {
 
     /// The deleted offsets that its position has passed, and that neither it nor a member of its group has received.
     pub fn missed(&self, client: usize) -> &[Missed] {
-        let of_all = || (0..self.history.clients.len()).map(|client| self.find_missed(client)).collect();
+        let of_all = || {
+            (0..self.history.clients.len())
+                .map(|client| self.find_missed(client))
+                .collect()
+        };
         self.missed.get_or_init(of_all).get(client).map_or(&[], Vec::as_slice)
     }
 
@@ -76,12 +93,16 @@ impl<'a> Observer<'a> {
         let group_of = |client| self.config(client).remove("group.id");
         let group = group_of(client);
         let clients = self.history.clients.iter().enumerate();
-        let readers: Vec<_> =
-            clients.filter(|(other, _)| *other == client || (group.is_some() && group_of(*other) == group)).collect();
+        let readers: Vec<_> = clients
+            .filter(|(other, _)| *other == client || (group.is_some() && group_of(*other) == group))
+            .collect();
         let unread = |missed: &Missed| {
             // What lies between received offsets are markers and compacted records.
             let Missed { partition, offsets, .. } = missed;
-            let last = readers.iter().filter_map(|(_, reader)| reader.records.last_received(partition, offsets)).max();
+            let last = readers
+                .iter()
+                .filter_map(|(_, reader)| reader.records.last_received(partition, offsets))
+                .max();
             let offsets = last.map_or(offsets.start, |last| last + 1)..offsets.end;
             (!offsets.is_empty()).then(|| Missed { offsets, ..missed.clone() })
         };
@@ -106,21 +127,30 @@ impl<'a> Observer<'a> {
     /// In the order of processing, with skipped records where they would have been. `None` without `handle`.
     /// Records that are only counted are left out.
     pub fn consumed(&self, client: usize) -> Option<Vec<Consumed<'a>>> {
-        let history =
-            self.history.clients.get(client).filter(|_| self.snapshot.lab.programs().handles_records(client))?;
+        let history = self
+            .history
+            .clients
+            .get(client)
+            .filter(|_| self.snapshot.lab.programs().handles_records(client))?;
         let (records, group_id) = (&history.records, self.config(client).remove("group.id"));
-        let processed =
-            records.processed.iter().map(|processed| (processed.record.run, Consumed::Processed(processed)));
+        let processed = records
+            .processed
+            .iter()
+            .map(|processed| (processed.record.run, Consumed::Processed(processed)));
 
         let has_ended = matches!(self.client_status(client), Status::Crashed | Status::Closed);
         // A share group delivers a record until a member acknowledges it or it is archived.
-        let offsets =
-            self.group_of(client).filter(|group| !group.is_share_group()).map_or(&[][..], |group| &group.offsets);
+        let offsets = self
+            .group_of(client)
+            .filter(|group| !group.is_share_group())
+            .map_or(&[][..], |group| &group.offsets);
         let mut seen = BTreeSet::new();
         let skipped = records.unprocessed.iter().chain(&records.received).filter(|record| {
             let (partition, offset) = (&record.partition, record.offset);
             (has_ended || record.restarts < history.restarts)
-                && offsets.iter().any(|of| of.partition == *partition && of.committed > Some(offset))
+                && offsets
+                    .iter()
+                    .any(|of| of.partition == *partition && of.committed > Some(offset))
                 && !self.history.is_processed(client, group_id.as_deref(), record)
                 && seen.insert((partition, offset))
         });

@@ -39,7 +39,11 @@ pub(crate) struct Subscription {
 impl Subscription {
     fn of(ConsumerState { topics, pattern, positions, .. }: &ConsumerState) -> Subscription {
         let assigned = |topic: &String| {
-            positions.iter().filter(|(of, _)| of.topic == *topic).map(|(of, _)| of.partition).collect()
+            positions
+                .iter()
+                .filter(|(of, _)| of.topic == *topic)
+                .map(|(of, _)| of.partition)
+                .collect()
         };
         Subscription {
             topics: topics.iter().map(|topic| (topic.clone(), assigned(topic))).collect(),
@@ -79,7 +83,11 @@ impl Observer<'_> {
     /// some, being at the end of the log needs no reason.
     pub fn why_idle(&self, sender: Sender) -> Option<Idle> {
         let (history, client) = (self.history_of(sender)?, self.running(sender)?);
-        let has_received = history.records.received.last().is_some_and(|record| record.restarts == history.restarts);
+        let has_received = history
+            .records
+            .received
+            .last()
+            .is_some_and(|record| record.restarts == history.restarts);
         let idle = match client.consumer_state() {
             Some(consumer) => self.why_consumer_idle(sender, consumer),
             None => self.why_share_consumer_idle(&client.share_consumer_state()?.group?),
@@ -89,12 +97,19 @@ impl Observer<'_> {
 
     /// One that matches its pattern, and that it has not subscribed to yet.
     pub fn undiscovered_topic(&self, consumer: &ConsumerState) -> Option<&String> {
-        let mut unknown = self.history.partitions.keys().filter(|it| !consumer.topics.contains(&it.topic)).peekable();
+        let mut unknown = self
+            .history
+            .partitions
+            .keys()
+            .filter(|it| !consumer.topics.contains(&it.topic))
+            .peekable();
         unknown.peek()?;
         let source = consumer.pattern.as_ref()?;
         // The state does not say whether the client or the coordinator evaluates the pattern.
         let pattern = whole_name_regex(source).or_else(|_| re2::compile(source)).ok()?;
-        unknown.find(|it| pattern.is_match(&it.topic) && self.ends(it).is_some()).map(|it| &it.topic)
+        unknown
+            .find(|it| pattern.is_match(&it.topic) && self.ends(it).is_some())
+            .map(|it| &it.topic)
     }
 
     fn why_consumer_idle(&self, sender: Sender, consumer: ConsumerState) -> Option<Idle> {
@@ -106,7 +121,11 @@ impl Observer<'_> {
             consumer;
         let group = group.as_deref().unwrap_or("");
         let is_tool = matches!(sender, Sender::ToolConsumer(_));
-        let mut partitions = self.history.partitions.keys().filter(|partition| topics.contains(&partition.topic));
+        let mut partitions = self
+            .history
+            .partitions
+            .keys()
+            .filter(|partition| topics.contains(&partition.topic));
         if !state::servers(self.snapshot.lab).any(|(node, _)| self.is_up(node)) {
             return Some(message!("idle-no-broker").into());
         } else if !partitions.any(|partition| self.ends(partition).is_some_and(|(start, _, end)| start < end)) {
@@ -147,12 +166,21 @@ impl Observer<'_> {
 
     fn why_share_consumer_idle(&self, group: &str) -> Option<Idle> {
         let group = self.group(group)?;
-        let starts = group.offsets.iter().map(|offset| Some((offset.committed?, self.ends(&offset.partition)?)));
+        let starts = group
+            .offsets
+            .iter()
+            .map(|offset| Some((offset.committed?, self.ends(&offset.partition)?)));
         let starts: Vec<_> = starts.collect::<Option<_>>()?;
         let why = if starts.is_empty() || starts.iter().any(|(start, (.., end))| start < end) {
             return None;
         } else if starts.iter().all(|(_, (start, _, end))| start == end) {
-            no_records(group.offsets.first().map(|offset| &offset.partition.topic).into_iter())
+            no_records(
+                group
+                    .offsets
+                    .first()
+                    .map(|offset| &offset.partition.topic)
+                    .into_iter(),
+            )
         } else {
             message!("idle-share-start", group = group.id)
         };
@@ -166,7 +194,9 @@ impl Observer<'_> {
         let lab = self.snapshot.lab;
         let (node, ends) = state::latest_leader(lab, topic, *partition)?;
         let (_, server) = state::servers(lab).find(|(id, _)| *id == node)?;
-        let stable = server.partition_transactions(topic, *partition).map(|known| known.last_stable_offset);
+        let stable = server
+            .partition_transactions(topic, *partition)
+            .map(|known| known.last_stable_offset);
         Some((ends.log_start_offset, stable.unwrap_or(ends.high_watermark), ends.high_watermark))
     }
 

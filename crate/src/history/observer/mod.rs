@@ -42,7 +42,8 @@ impl<'a> Observer<'a> {
     }
 
     pub fn logs(&self) -> &Logs<'a> {
-        self.logs.get_or_init(|| Logs::read(self.snapshot.lab, self.history, self.opened.as_ref()))
+        self.logs
+            .get_or_init(|| Logs::read(self.snapshot.lab, self.history, self.opened.as_ref()))
     }
 
     /// `None` if only their ends are read.
@@ -73,7 +74,11 @@ impl<'a> Observer<'a> {
     /// A client's current settings.
     pub fn config(&self, client: usize) -> BTreeMap<String, String> {
         let lab = self.snapshot.lab;
-        lab.experiment().clients.get(client).map(|client| lab.config_of(client)).unwrap_or_default()
+        lab.experiment()
+            .clients
+            .get(client)
+            .map(|client| lab.config_of(client))
+            .unwrap_or_default()
     }
 
     pub fn history_of(&self, sender: Sender) -> Option<&'a ClientHistory> {
@@ -87,9 +92,15 @@ impl<'a> Observer<'a> {
     pub fn running(&self, sender: Sender) -> Option<&'a Client> {
         let lab = self.snapshot.lab;
         if let Sender::Client(client) = sender {
-            return lab.running_client(client).filter(|_| self.client_status(client) == Status::Running);
+            return lab
+                .running_client(client)
+                .filter(|_| self.client_status(client) == Status::Running);
         }
-        let tool = self.history.tools.iter().find(|tool| tool.is_latest && tool.sender() == sender)?;
+        let tool = self
+            .history
+            .tools
+            .iter()
+            .find(|tool| tool.is_latest && tool.sender() == sender)?;
         lab.world().machine(tool.terminal)?.as_tool()?.client()
     }
 
@@ -104,7 +115,12 @@ impl<'a> Observer<'a> {
             ProcessState::Down if last_run.is_some_and(|last_run| last_run.exit_code.is_some_and(|code| code != 0)) => {
                 Status::Crashed
             }
-            ProcessState::Down => self.history.went_down.get(&process).copied().unwrap_or(Status::Crashed),
+            ProcessState::Down => self
+                .history
+                .went_down
+                .get(&process)
+                .copied()
+                .unwrap_or(Status::Crashed),
         })
     }
 
@@ -113,17 +129,26 @@ impl<'a> Observer<'a> {
         let process = self.snapshot.lab.servers().get(&node)?;
         let has_restarted = self.snapshot.lab.world().runs(*process).len() > 1;
         let serves = matches!(self.node_status(node)?, Status::Running | Status::Paused);
-        self.history.went_down.get(process).copied().filter(|_| has_restarted && serves)
+        self.history
+            .went_down
+            .get(process)
+            .copied()
+            .filter(|_| has_restarted && serves)
     }
 
     pub fn client_status(&self, client: usize) -> Status {
         let lab = self.snapshot.lab;
-        let process = lab.clients().get(client).filter(|process| !lab.world().runs(**process).is_empty());
+        let process = lab
+            .clients()
+            .get(client)
+            .filter(|process| !lab.world().runs(**process).is_empty());
         if process.is_none() && lab.programs().is_started_by_program(client) {
             return Status::Idle;
         }
-        let is_down =
-            lab.clients().get(client).is_some_and(|process| lab.world().state(*process) == ProcessState::Down);
+        let is_down = lab
+            .clients()
+            .get(client)
+            .is_some_and(|process| lab.world().state(*process) == ProcessState::Down);
         // A run ends with its programs, so before the kill if the last of them ends with `crash`.
         // Stepping stops before the kill too.
         let is_down =

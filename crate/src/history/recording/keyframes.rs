@@ -64,7 +64,9 @@ impl Keyframes {
     /// The last state that has at most these many events and actions. It is `current` unless a keyframe is later.
     pub fn nearest(&self, ordinal: u64, actions: usize, current: Option<State>) -> State {
         let is_before = |state: &State| state.ordinal() <= ordinal && state.actions <= actions;
-        let index = self.permanent.partition_point(|keyframe| keyframe.ordinal() <= ordinal);
+        let index = self
+            .permanent
+            .partition_point(|keyframe| keyframe.ordinal() <= ordinal);
         let temporary = self.temporary.borrow();
         let candidates = temporary.iter().filter(|state| is_before(state));
         let stored = candidates.fold(&self.permanent[index.saturating_sub(1)], |nearest, state| {

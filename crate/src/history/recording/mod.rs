@@ -84,8 +84,14 @@ impl Trace for VecDeque<Event> {
 fn last_notes(lab: &Lab) -> impl Iterator<Item = JavaNote> {
     let event = lab.next_ordinal().saturating_sub(1);
     // Only a checker reads operations, which hold whole records.
-    let notes = lab.programs().notes().iter().filter(|(_, note)| !matches!(note, ProgramNote::Operation { .. }));
-    notes.cloned().map(move |(owner, note)| JavaNote { event, owner, note })
+    let notes = lab
+        .programs()
+        .notes()
+        .iter()
+        .filter(|(_, note)| !matches!(note, ProgramNote::Operation { .. }));
+    notes
+        .cloned()
+        .map(move |(owner, note)| JavaNote { event, owner, note })
 }
 
 impl Recording {
@@ -156,11 +162,14 @@ impl Recording {
     }
 
     pub fn event(&self, ordinal: u64) -> Option<&Event> {
-        self.events.get(usize::try_from(ordinal.checked_sub(self.first_stored())?).ok()?)
+        self.events
+            .get(usize::try_from(ordinal.checked_sub(self.first_stored())?).ok()?)
     }
 
     pub fn processing(&self, ordinal: u64) -> &[Processing] {
-        let from = &self.processing[self.processing.partition_point(|processing| processing.event < ordinal)..];
+        let from = &self.processing[self
+            .processing
+            .partition_point(|processing| processing.event < ordinal)..];
         &from[..from.partition_point(|processing| processing.event == ordinal)]
     }
 
@@ -232,7 +241,8 @@ impl Recording {
     pub fn add_keyframe(&mut self, ordinal: u64) -> bool {
         let is_untouched = self.idle_until.is_none() && self.actions.last().is_none_or(|taken| taken.ordinal < ordinal);
         if ordinal == self.computed() && is_untouched && self.keyframes.last_ordinal() < ordinal {
-            self.keyframes.push(State { lab: self.frontier.clone(), actions: self.actions.len() });
+            self.keyframes
+                .push(State { lab: self.frontier.clone(), actions: self.actions.len() });
         }
         self.keyframes.last_ordinal() == ordinal
     }
@@ -257,14 +267,17 @@ impl Recording {
         let Some(taken) = self.actions.get(index).filter(|_| index >= self.earliest().actions) else {
             return Ok(false);
         };
-        self.go_to(Position { ordinal: taken.ordinal, actions: index, at: taken.at }).map(|()| true)
+        self.go_to(Position { ordinal: taken.ordinal, actions: index, at: taken.at })
+            .map(|()| true)
     }
 
     fn position_at(&self, ordinal: u64, at: Instant) -> Position {
         Position {
             ordinal,
             at,
-            actions: self.actions.partition_point(|taken| (taken.ordinal, taken.at) <= (ordinal, at)),
+            actions: self
+                .actions
+                .partition_point(|taken| (taken.ordinal, taken.at) <= (ordinal, at)),
         }
     }
 
@@ -285,7 +298,10 @@ impl Recording {
         let mut state = self.keyframes.nearest(ordinal, actions, previous);
         loop {
             let here = state.lab.next_ordinal();
-            for taken in self.actions[state.actions..actions].iter().take_while(|taken| taken.ordinal == here) {
+            for taken in self.actions[state.actions..actions]
+                .iter()
+                .take_while(|taken| taken.ordinal == here)
+            {
                 taken.apply(&mut state.lab);
                 state.actions += 1;
             }
@@ -326,7 +342,9 @@ impl Recording {
         self.events.truncate((ordinal - self.first_stored()) as usize);
         self.processing.retain(|processing| processing.event < ordinal);
         self.java_notes.retain(|note| note.event < ordinal);
-        self.processed_counts = (0..lab.clients().len()).map(|client| lab.programs().processed_count(client)).collect();
+        self.processed_counts = (0..lab.clients().len())
+            .map(|client| lab.programs().processed_count(client))
+            .collect();
         self.actions.truncate(actions);
         self.keyframes.retain(|events| events <= ordinal);
         self.checks.retain(|(at, _)| *at <= ordinal);
@@ -349,7 +367,8 @@ impl Recording {
     /// ones.
     pub fn discard_before(&mut self, ordinal: u64, first_event: u64) {
         self.keyframes.retain(|events| events >= ordinal);
-        self.events.drain(..first_event.saturating_sub(self.first_stored()) as usize);
+        self.events
+            .drain(..first_event.saturating_sub(self.first_stored()) as usize);
         self.processing.retain(|processing| processing.event >= ordinal);
         self.java_notes.retain(|note| note.event >= ordinal);
         self.checks.retain(|(at, _)| *at > ordinal);

@@ -75,7 +75,9 @@ impl Run {
     pub fn act(&mut self, intervention: Intervention) {
         let (ordinal, us) = (self.ordinal(), self.at());
         let position = TimePosition { us, events: self.events_at(us, ordinal) };
-        let entry = intervention.user_action(|write| self.frame_name(write)).map(|action| Entry { position, action });
+        let entry = intervention
+            .user_action(|write| self.frame_name(write))
+            .map(|action| Entry { position, action });
         self.taken.truncate(self.actions_taken());
         self.discard_future();
         if let Intervention::Control(Control::RunJava { name, files }) = &intervention {
@@ -187,6 +189,9 @@ impl Run {
 
     /// How many of the first `ordinal` events happen at `us`, which is not before the last of them.
     fn events_at(&self, us: i64, ordinal: u64) -> usize {
-        (0..ordinal).rev().take_while(|event| self.at_event(*event) == us).count()
+        (0..ordinal)
+            .rev()
+            .take_while(|event| self.at_event(*event) == us)
+            .count()
     }
 }

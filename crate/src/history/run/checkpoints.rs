@@ -91,7 +91,8 @@ impl Run {
             // These grow with the run, so their distance does too.
             let last = self.checkpoint_at(ordinal).ordinal();
             if ordinal - last >= CHECKPOINT_EVERY.max(ordinal / 8) {
-                self.checkpoints.push(Checkpoint { history: self.history.clone(), story: None, bytes: 0 });
+                self.checkpoints
+                    .push(Checkpoint { history: self.history.clone(), story: None, bytes: 0 });
             }
             return;
         }
@@ -120,7 +121,9 @@ impl Run {
     /// Whether the horizon is further ahead than the last checkpoint is behind.
     fn is_far_from_horizon(&self) -> bool {
         let ordinal = self.history.events;
-        let events = self.event(self.checkpoint_at(ordinal).ordinal()).zip(self.event(ordinal - 1));
+        let events = self
+            .event(self.checkpoint_at(ordinal).ordinal())
+            .zip(self.event(ordinal - 1));
         events
             .zip(self.horizon)
             .is_some_and(|((first, last), horizon)| last.at + last.at.since(first.at) < self.instant(horizon.us))
@@ -137,7 +140,12 @@ impl Run {
         self.history.summarize(lab);
         self.builder.prune();
         let (files, disk_bytes) = lab.disk_usage();
-        let replicas: usize = self.history.partitions.values().map(|partition| partition.replicas.len()).sum();
+        let replicas: usize = self
+            .history
+            .partitions
+            .values()
+            .map(|partition| partition.replicas.len())
+            .sum();
         let bytes = std::mem::take(&mut self.bytes_since_keyframe)
             + lab.programs().clone_bytes()
             + files * KEYFRAME_BYTES_PER_FILE
@@ -168,7 +176,8 @@ impl Run {
             return;
         };
         self.builder.story.discard_before(story);
-        self.recording.discard_before(history.events, self.checkpoints[first - 1].ordinal());
+        self.recording
+            .discard_before(history.events, self.checkpoints[first - 1].ordinal());
         self.checkpoints.drain(..first);
         self.history_at_position.take();
         self.names.take();
@@ -196,7 +205,9 @@ impl Run {
 
     /// The last one at or before `ordinal`.
     fn checkpoint_at(&self, ordinal: u64) -> &Checkpoint {
-        let after = self.checkpoints.partition_point(|checkpoint| checkpoint.ordinal() <= ordinal);
+        let after = self
+            .checkpoints
+            .partition_point(|checkpoint| checkpoint.ordinal() <= ordinal);
         &self.checkpoints[after.saturating_sub(1)]
     }
 
@@ -204,13 +215,17 @@ impl Run {
         if self.ordinal() == self.history.events {
             return &self.history;
         }
-        self.history_at_position.get_or_init(|| self.fold(self.checkpoint_at(self.ordinal()).history.clone()))
+        self.history_at_position
+            .get_or_init(|| self.fold(self.checkpoint_at(self.ordinal()).history.clone()))
     }
 
     /// Keeps the history of the previous position if it is nearer than a checkpoint.
     pub(super) fn move_history(&mut self) {
         let nearer = self.checkpoint_at(self.ordinal()).ordinal()..=self.ordinal();
-        let previous = self.history_at_position.take().filter(|history| nearer.contains(&history.events));
+        let previous = self
+            .history_at_position
+            .take()
+            .filter(|history| nearer.contains(&history.events));
         if let Some(history) = previous.filter(|_| self.ordinal() != self.history.events) {
             self.history_at_position = self.fold(history).into();
         }

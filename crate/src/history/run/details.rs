@@ -29,9 +29,16 @@ impl Run {
         let snapshot = self.frontier_snapshot();
         let ranges = records.ranges.iter().filter_map(|(id, partition, offsets)| {
             let topic = snapshot.lab.metadata()?.topic_by_id(*id)?.name.clone();
-            let history = snapshot.history.partitions.get(&TopicPartition { topic, partition: *partition })?;
+            let history = snapshot
+                .history
+                .partitions
+                .get(&TopicPartition { topic, partition: *partition })?;
             let log = history.replicas.get(&history.last_leader?.node)?;
-            Some(offsets.clone().map(move |offset| history.send_at(log.epoch_at(offset)?, offset)))
+            Some(
+                offsets
+                    .clone()
+                    .map(move |offset| history.send_at(log.epoch_at(offset)?, offset)),
+            )
         });
         ranges.flatten().take(OFFSETS_MAX).flatten().collect()
     }

@@ -88,11 +88,17 @@ fn fetch_subject(frame: &FrameRow, events: &dyn Events) -> Option<String> {
 
 /// `None` for a frame that no process wrote.
 fn timed_name(story: &Story, id: usize) -> Option<String> {
-    let frame = story.frame(id).filter(|frame| frame.write().and_then(WriteId::of).is_some())?;
-    let earlier = (0..id).rev().map_while(|id| story.frame(id)).filter(|earlier| earlier.write().is_some());
+    let frame = story
+        .frame(id)
+        .filter(|frame| frame.write().and_then(WriteId::of).is_some())?;
+    let earlier = (0..id)
+        .rev()
+        .map_while(|id| story.frame(id))
+        .filter(|earlier| earlier.write().is_some());
 
-    let same =
-        earlier.take_while(|earlier| earlier.sent == frame.sent).filter(|earlier| route_of(earlier) == route_of(frame));
+    let same = earlier
+        .take_while(|earlier| earlier.sent == frame.sent)
+        .filter(|earlier| route_of(earlier) == route_of(frame));
     let (from, to) = (&story.lanes[frame.from].name, &story.lanes[frame.to].name);
     Some(format!("{from}.{to}.{}.at{}.{}", ApiKey(frame.api_key).name(), frame.sent, same.count() + 1))
 }
@@ -117,7 +123,9 @@ fn moved_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
     // In a loop the drift adds up, and may have put this frame in the place of its neighbour.
     let is_earlier = |other: &&FrameRow| other.sent < frame.sent && route_of(other) == route_of(frame);
     let earlier = Vec::from_iter(story.numbered_frames().map(|(_, other)| other).filter(is_earlier));
-    let is_distinct = earlier.last().is_none_or(|last| frame.sent - last.sent > drift_us * earlier.len() as i64);
+    let is_distinct = earlier
+        .last()
+        .is_none_or(|last| frame.sent - last.sent > drift_us * earlier.len() as i64);
     WriteId::of(frame.write().filter(|_| is_distinct)?)
 }
 
@@ -144,7 +152,11 @@ impl Run {
         }
         self.update_names();
         let names = &self.names.borrow().names;
-        Some(names[names.binary_search_by_key(&write, |(write, _)| *write).ok()?].1.clone())
+        Some(
+            names[names.binary_search_by_key(&write, |(write, _)| *write).ok()?]
+                .1
+                .clone(),
+        )
     }
 
     pub fn frame_named(&self, name: &str) -> Option<WriteId> {

@@ -147,7 +147,8 @@ impl Run {
         let Some(event) = self.recording.event(ordinal) else { return false };
         let lab = self.recording.frontier();
         self.builder.is_live = self.is_live();
-        self.builder.observe(event, lab, &self.recording, self.recording.processing(ordinal));
+        self.builder
+            .observe(event, lab, &self.recording, self.recording.processing(ordinal));
         self.builder.observe_java(self.recording.java_notes(ordinal));
         self.history.add(event, lab, &self.recording);
         if let Some(taken) = self.taken.last_mut() {
@@ -167,7 +168,11 @@ impl Run {
         if has_advanced {
             let lab = self.recording.frontier();
             self.samples.update(lab, &self.history);
-            if let Some(event) = self.recording.event(self.recording.computed() - 1).filter(|_| !self.is_live()) {
+            if let Some(event) = self
+                .recording
+                .event(self.recording.computed() - 1)
+                .filter(|_| !self.is_live())
+            {
                 self.samples.update_peaks(event, lab, &self.history);
             }
         }
@@ -204,11 +209,19 @@ impl Run {
     pub(crate) fn failures(&self) -> Vec<(String, Message)> {
         let programs = self.frontier().programs();
         if programs.ended() || !self.has_ended() {
-            let clients = programs.measures().failures.iter().map(|failure| failure.client.clone());
+            let clients = programs
+                .measures()
+                .failures
+                .iter()
+                .map(|failure| failure.client.clone());
             return clients.zip(programs.failure_messages().iter().cloned()).collect();
         }
         let reason = message!("run-program-cut-off", seconds = RUN_MAX.as_ms() / 1000);
-        programs.unfinished().into_iter().map(|program| (program.client, reason.clone())).collect()
+        programs
+            .unfinished()
+            .into_iter()
+            .map(|program| (program.client, reason.clone()))
+            .collect()
     }
 
     /// Why a live run has stopped before its horizon.

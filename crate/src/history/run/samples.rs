@@ -62,7 +62,8 @@ impl Samples {
             self.regular.pop_front();
         }
         let (produced, consumed, lag) = (history.produced, history.consumed, lags(lab, history));
-        self.regular.push_back(Sample { event: lab.next_ordinal() - 1, us, produced, consumed, lag });
+        self.regular
+            .push_back(Sample { event: lab.next_ordinal() - 1, us, produced, consumed, lag });
     }
 
     /// As [`Samples::update`], for the peaks between two samples.
@@ -71,7 +72,12 @@ impl Samples {
             return;
         }
         for (group, lag) in lags(lab, history) {
-            if self.peaks.iter().rfind(|peak| peak.group == group).is_none_or(|peak| peak.lag < lag) {
+            if self
+                .peaks
+                .iter()
+                .rfind(|peak| peak.group == group)
+                .is_none_or(|peak| peak.lag < lag)
+            {
                 self.peaks.push(Peak { event: event.id.ordinal, group, lag });
             }
         }
@@ -79,7 +85,8 @@ impl Samples {
 
     /// Keeps the samples of the first `ordinal` events.
     pub fn truncate(&mut self, ordinal: u64) {
-        self.regular.truncate(self.regular.partition_point(|sample| sample.event < ordinal));
+        self.regular
+            .truncate(self.regular.partition_point(|sample| sample.event < ordinal));
         self.peaks.retain(|peak| peak.event < ordinal);
     }
 }
@@ -87,14 +94,25 @@ impl Samples {
 impl Run {
     /// A group's lag in the first `ordinal` events, oldest first, each with its instant.
     pub(crate) fn lag_samples(&self, group: &str, ordinal: u64) -> impl DoubleEndedIterator<Item = (i64, i64)> {
-        let samples = self.samples.regular.iter().filter(move |sample| sample.event < ordinal);
+        let samples = self
+            .samples
+            .regular
+            .iter()
+            .filter(move |sample| sample.event < ordinal);
         samples.filter_map(move |sample| Some((sample.us, sample.lag.iter().find(|(id, _)| id == group)?.1)))
     }
 
     /// In the first `ordinal` events. A live run has only its samples.
     pub(crate) fn peak_lag(&self, group: &str, ordinal: u64) -> Option<i64> {
-        let peak = self.samples.peaks.iter().rfind(|peak| peak.event < ordinal && peak.group == group);
-        self.lag_samples(group, ordinal).map(|(_, lag)| lag).chain(peak.map(|peak| peak.lag)).max()
+        let peak = self
+            .samples
+            .peaks
+            .iter()
+            .rfind(|peak| peak.event < ordinal && peak.group == group);
+        self.lag_samples(group, ordinal)
+            .map(|(_, lag)| lag)
+            .chain(peak.map(|peak| peak.lag))
+            .max()
     }
 
     /// The last sample at or before `us`, or else the oldest.

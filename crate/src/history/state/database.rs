@@ -17,12 +17,19 @@ pub struct RowView {
 
 pub(crate) fn uncommitted_rows(lab: &Lab, client: usize) -> Vec<RowView> {
     let row = |DatabaseWrite { table, key, value, .. }| RowView { table, key, value };
-    lab.programs().uncommitted_writes(client).iter().cloned().map(row).collect()
+    lab.programs()
+        .uncommitted_writes(client)
+        .iter()
+        .cloned()
+        .map(row)
+        .collect()
 }
 
 pub(crate) fn database(lab: &Lab) -> Vec<RowView> {
     let rows = lab.programs().measures().tables.iter().flat_map(|(table, rows)| {
-        rows.iter().cloned().map(|(key, value)| RowView { table: table.clone(), key, value: Some(value) })
+        rows.iter()
+            .cloned()
+            .map(|(key, value)| RowView { table: table.clone(), key, value: Some(value) })
     });
     rows.collect()
 }

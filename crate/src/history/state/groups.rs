@@ -68,14 +68,19 @@ impl GroupView {
 
     /// The sum over its partitions. `None` until it has committed an offset.
     pub(crate) fn lag(&self) -> Option<i64> {
-        self.offsets.iter().filter_map(|offset| offset.lag).reduce(i64::saturating_add)
+        self.offsets
+            .iter()
+            .filter_map(|offset| offset.lag)
+            .reduce(i64::saturating_add)
     }
 }
 
 /// Sorted by id.
 pub(crate) fn groups(lab: &Lab) -> Vec<GroupView> {
     let snapshots = servers(lab).flat_map(|(node, server)| server.groups().into_iter().map(move |group| (node, group)));
-    let mut groups: Vec<_> = snapshots.filter_map(|(node, snapshot)| group(lab, node, snapshot)).collect();
+    let mut groups: Vec<_> = snapshots
+        .filter_map(|(node, snapshot)| group(lab, node, snapshot))
+        .collect();
     groups.shared_sort_by(|a, b| a.id.cmp(&b.id));
     groups
 }
@@ -101,14 +106,25 @@ fn member(member: MemberSnapshot) -> MemberView {
 
 fn offsets(lab: &Lab, group: &GroupSnapshot) -> Vec<OffsetView> {
     let assigned = group.members.iter().flat_map(|member| &member.assignment);
-    let stored = group.offsets.iter().chain(&group.pending_offsets).map(|(partition, _)| partition);
+    let stored = group
+        .offsets
+        .iter()
+        .chain(&group.pending_offsets)
+        .map(|(partition, _)| partition);
     let view = |partition: &TopicPartition| {
         let find =
             |offsets: &[(TopicPartition, i64)]| offsets.iter().find(|(of, _)| of == partition).map(|found| found.1);
         let committed = find(&group.offsets);
         let end = latest_leader(lab, &partition.topic, partition.partition).map(|(_, ends)| ends.high_watermark);
-        let lag = end.zip(committed).map(|(end, committed)| end.saturating_sub(committed));
+        let lag = end
+            .zip(committed)
+            .map(|(end, committed)| end.saturating_sub(committed));
         OffsetView { partition: partition.clone(), committed, pending: find(&group.pending_offsets), lag }
     };
-    assigned.chain(stored).collect::<BTreeSet<_>>().into_iter().map(view).collect()
+    assigned
+        .chain(stored)
+        .collect::<BTreeSet<_>>()
+        .into_iter()
+        .map(view)
+        .collect()
 }

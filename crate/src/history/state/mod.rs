@@ -37,7 +37,9 @@ pub struct CoordinatorView {
 
 /// Every server with its node id, including those that are down.
 pub(crate) fn servers(lab: &Lab) -> impl Iterator<Item = (i32, &Server<MemoryDisk>)> {
-    lab.servers().iter().filter_map(|(node, process)| Some((*node, lab.world().machine(*process)?.as_server()?)))
+    lab.servers()
+        .iter()
+        .filter_map(|(node, process)| Some((*node, lab.world().machine(*process)?.as_server()?)))
 }
 
 /// Of the brokers that consider themselves the partition's leader, the one with the highest leader epoch.
@@ -61,5 +63,8 @@ pub(crate) fn client_of(lab: &Lab, process: ProcessId) -> Option<usize> {
 }
 
 pub(crate) fn node_of(lab: &Lab, process: ProcessId) -> Option<i32> {
-    lab.servers().iter().find(|(_, server)| **server == process).map(|(node, _)| *node)
+    lab.servers()
+        .iter()
+        .find(|(_, server)| **server == process)
+        .map(|(node, _)| *node)
 }

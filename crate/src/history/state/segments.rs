@@ -22,7 +22,11 @@ pub(crate) struct Segment<'a> {
 /// In offset order.
 pub(crate) fn segments<'a>(server: &'a Server<MemoryDisk>, topic: &str, partition: i32) -> Vec<Segment<'a>> {
     let (name, disk) = (log_directory_name(topic, partition), server.disk());
-    let in_other_log_dirs = server.config().log_dirs.iter().map(|log_dir| format!("{log_dir}/{name}"));
+    let in_other_log_dirs = server
+        .config()
+        .log_dirs
+        .iter()
+        .map(|log_dir| format!("{log_dir}/{name}"));
     let mut directories = std::iter::once(name.clone()).chain(in_other_log_dirs);
     let files = directories
         .find_map(|directory| Some(disk.lengths_in(&directory, LOG_SUFFIX)).filter(|files| !files.is_empty()));
@@ -34,14 +38,21 @@ pub(crate) fn segments<'a>(server: &'a Server<MemoryDisk>, topic: &str, partitio
 
 /// The batches from `offset` on, after some earlier ones. The last batch of the segment of `offset` is always included.
 pub(crate) fn batches_from(segments: &[Segment<'_>], offset: i64) -> impl Iterator<Item = Batch<Bytes>> {
-    let first = segments.partition_point(|segment| segment.base_offset <= offset).saturating_sub(1);
-    segments[first..].iter().flat_map(move |segment| segment.batches_from(offset))
+    let first = segments
+        .partition_point(|segment| segment.base_offset <= offset)
+        .saturating_sub(1);
+    segments[first..]
+        .iter()
+        .flat_map(move |segment| segment.batches_from(offset))
 }
 
 impl Segment<'_> {
     fn batches_from(&self, offset: i64) -> impl Iterator<Item = Batch<Bytes>> + use<> {
-        let read =
-            |position| Batches::new(self.disk.peek(self.path, position, self.len)).map_while(Result::ok).peekable();
+        let read = |position| {
+            Batches::new(self.disk.peek(self.path, position, self.len))
+                .map_while(Result::ok)
+                .peekable()
+        };
         let position = self.position_before(offset);
         let mut batches = read(position);
         // After a power cut, the index may not match the log.
@@ -54,13 +65,17 @@ impl Segment<'_> {
             return 0;
         }
         let path = format!("{}.index", self.path.trim_end_matches(LOG_SUFFIX));
-        let index = self.disk.peek(&path, 0, self.len / INDEX_INTERVAL_BYTES * INDEX_ENTRY_BYTES as u64);
+        let index = self
+            .disk
+            .peek(&path, 0, self.len / INDEX_INTERVAL_BYTES * INDEX_ENTRY_BYTES as u64);
         let entries = index.as_chunks::<INDEX_ENTRY_BYTES>().0.iter().map(|entry| {
             let entry = u64::from_be_bytes(*entry);
             (self.base_offset + (entry >> 32) as i64, entry & u64::from(u32::MAX))
         });
         // The unused rest of the file is zeros.
-        let found = entries.rev().find(|(last, position)| *last <= offset && (1..self.len).contains(position));
+        let found = entries
+            .rev()
+            .find(|(last, position)| *last <= offset && (1..self.len).contains(position));
         found.map_or(0, |(_, position)| position)
     }
 }

@@ -78,7 +78,10 @@ pub(in crate::history) fn marker_at(
 /// `None` unless it is a control batch with a marker.
 pub(crate) fn marker(batch: &Batch<Bytes>) -> Option<MarkerView> {
     Some(MarkerView {
-        committed: batch.is_control_batch().then(|| EndTransactionMarker::of(batch))??.committed,
+        committed: batch
+            .is_control_batch()
+            .then(|| EndTransactionMarker::of(batch))??
+            .committed,
         offset: batch.base_offset(),
         producer_id: batch.producer_id(),
         producer_epoch: batch.producer_epoch(),

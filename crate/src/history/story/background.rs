@@ -25,7 +25,9 @@ impl StoryBuilder {
             }
             // A reader can add a share consumer to any experiment, so a focus on fetches includes its requests.
             key @ (ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE) if in_focus(key) || in_focus(ApiKey::FETCH) => {
-                payload(request, events).and_then(ShareRecords::acknowledged).is_none()
+                payload(request, events)
+                    .and_then(ShareRecords::acknowledged)
+                    .is_none()
                     && (key == ApiKey::SHARE_ACKNOWLEDGE
                         || decode(response, events).as_ref().is_none_or(is_empty_share_fetch))
             }
@@ -42,16 +44,32 @@ impl StoryBuilder {
 
     fn is_idle_fetch(&self, request: &Frame, response: Option<&Frame>, events: &dyn Events) -> bool {
         // An experiment that configures long polling needs its empty responses shown.
-        if ["fetch.max.wait.ms", "fetch.min.bytes"].iter().any(|key| self.sets(request.from, key)) {
+        if ["fetch.max.wait.ms", "fetch.min.bytes"]
+            .iter()
+            .any(|key| self.sets(request.from, key))
+        {
             return false;
         }
         // At the present of a live run, every follower and consumer has a fetch that is still waiting.
         let Some(response) = decode::<FetchResponse>(response, events) else { return self.is_live };
         // An idle quorum replicates a no-op record twice a second.
-        let shows_quorum = !self.is_live || self.experiment.focus.apis.iter().any(|api| api == ApiKey::VOTE.name());
-        let topics = response.responses.iter().filter(|it| shows_quorum || it.topic_id != wire::Uuid::METADATA_TOPIC);
+        let shows_quorum = !self.is_live
+            || self
+                .experiment
+                .focus
+                .apis
+                .iter()
+                .any(|api| api == ApiKey::VOTE.name());
+        let topics = response
+            .responses
+            .iter()
+            .filter(|it| shows_quorum || it.topic_id != wire::Uuid::METADATA_TOPIC);
         topics.flat_map(|topic| &topic.partitions).all(|partition| {
-            partition.error_code == 0 && partition.records.as_ref().is_none_or(|records| records.size_in_bytes() == 0)
+            partition.error_code == 0
+                && partition
+                    .records
+                    .as_ref()
+                    .is_none_or(|records| records.size_in_bytes() == 0)
         })
     }
 }
@@ -92,5 +110,9 @@ fn is_empty_share_fetch(response: &ShareFetchResponse) -> bool {
 
 fn decode<M: Message>(response: Option<&Frame>, events: &dyn Events) -> Option<M> {
     let response = response?;
-    Some(wire::decode_response(&payload(response, events)?, response.header?.api_version).ok()?.1)
+    Some(
+        wire::decode_response(&payload(response, events)?, response.header?.api_version)
+            .ok()?
+            .1,
+    )
 }

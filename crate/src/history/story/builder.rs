@@ -86,7 +86,12 @@ impl StoryBuilder {
         (self.story.events.end, self.story.end) = (ordinal + 1, at);
         self.frames.absorb(event);
         self.invariants.observe(event);
-        for violation in self.invariants.take_violations().into_iter().take(VIOLATIONS_MAX - self.story.broken.len()) {
+        for violation in self
+            .invariants
+            .take_violations()
+            .into_iter()
+            .take(VIOLATIONS_MAX - self.story.broken.len())
+        {
             self.story.broken.push(violation);
             self.story.violation_times.push(at);
         }
@@ -102,7 +107,11 @@ impl StoryBuilder {
             self.extend_frames_in_flight();
         }
         if let EventKind::Line { program, line } = event.what {
-            self.story.lines.entry(program as usize).or_default().push(LineChange { event: ordinal, line });
+            self.story
+                .lines
+                .entry(program as usize)
+                .or_default()
+                .push(LineChange { event: ordinal, line });
         }
     }
 
@@ -134,11 +143,15 @@ impl StoryBuilder {
     pub(super) fn sets(&self, process: ProcessId, key: &str) -> bool {
         let Some(client) = self.lane(process).and_then(|lane| self.client(lane)) else { return false };
         let declared = || Some(&self.experiment.clients.get(client)?.config);
-        self.created_configs.get(&client).or_else(declared).is_some_and(|config| config.contains_key(key))
+        self.created_configs
+            .get(&client)
+            .or_else(declared)
+            .is_some_and(|config| config.contains_key(key))
     }
 
     /// Whether the lane is a client that its program had not called by this event. All its traffic is background.
     pub(super) fn is_idle(&self, lane: usize, event: u64) -> bool {
-        self.client(lane).is_some_and(|client| self.first_calls.get(&client).is_none_or(|called| event < *called))
+        self.client(lane)
+            .is_some_and(|client| self.first_calls.get(&client).is_none_or(|called| event < *called))
     }
 }

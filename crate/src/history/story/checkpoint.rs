@@ -22,14 +22,19 @@ impl StoryBuilder {
         self.frames.prune(recent);
         self.rows.prune(&self.frames);
         self.records.prune(&self.story, &self.frames, recent);
-        self.labeler.retain_calls(|lane, call| self.records.has_call(lane, call));
+        self.labeler
+            .retain_calls(|lane, call| self.records.has_call(lane, call));
         self.invariants.merge(recent);
     }
 
     pub(crate) fn checkpoint(&mut self) -> StoryCheckpoint {
         let story = std::mem::take(&mut self.story);
         let builder = StoryBuilder { story: story.outline(), ..self.clone() };
-        let open = self.frames.all().iter().filter_map(|frame| story.frame_written(frame.write));
+        let open = self
+            .frames
+            .all()
+            .iter()
+            .filter_map(|frame| story.frame_written(frame.write));
         let open_frames = open.filter_map(|id| Some((id, *story.frame(id)?))).collect();
         let checkpoint = StoryCheckpoint { builder, counts: story.counts(), open_frames };
         self.story = story;
@@ -125,7 +130,11 @@ impl Story {
         }
         // The last earlier call tells whether the client is blocked.
         for calls in self.calls.values_mut() {
-            calls.drain(..calls.partition_point(|(called, _)| *called < ordinal).saturating_sub(1));
+            calls.drain(
+                ..calls
+                    .partition_point(|(called, _)| *called < ordinal)
+                    .saturating_sub(1),
+            );
         }
         (self.discarded, self.events.start) = (counts, ordinal);
     }

@@ -120,7 +120,9 @@ impl StoryBuilder {
                 }
             }
             EventKind::Handled { input: Input::Bytes { .. }, .. } => {
-                event.cause.and_then(|write| self.complete(self.frames.index_of(write)?, events));
+                event
+                    .cause
+                    .and_then(|write| self.complete(self.frames.index_of(write)?, events));
             }
             _ => {}
         }
@@ -142,7 +144,10 @@ impl StoryBuilder {
         let frame = self.frames.get(index)?;
         let (from, to, id) = (self.lane(frame.from)?, self.lane(frame.to)?, self.story.counts().frames);
         let is_response = frame.header.is_some_and(|header| header.answers.is_some());
-        let original = frame.copy_of.and_then(|write| self.frames.index_of(write)).unwrap_or(index);
+        let original = frame
+            .copy_of
+            .and_then(|write| self.frames.index_of(write))
+            .unwrap_or(index);
         self.story.writes.push((frame.write, id));
         self.story.frames.push(FrameRow {
             source: FrameSource::Written { write: frame.write, bytes: frame.copy_of.unwrap_or(frame.write) },
@@ -173,7 +178,12 @@ impl StoryBuilder {
             Outcome::Lost { event, .. } => (LOST, event.ordinal),
         };
         let now = self.story.end;
-        if let Some(row) = self.rows.in_flight.remove(&index)?.and_then(|id| self.story.frame_mut(id)) {
+        if let Some(row) = self
+            .rows
+            .in_flight
+            .remove(&index)?
+            .and_then(|id| self.story.frame_mut(id))
+        {
             (row.end, row.outcome, row.ended) = (now, outcome, Some(ended));
         }
         if outcome == LOST {
@@ -243,7 +253,9 @@ impl StoryBuilder {
             records: (-1, -1),
             background,
         };
-        self.story.frames.push(FrameRow { background: background || self.has_idle_end(&row), ..row });
+        self.story
+            .frames
+            .push(FrameRow { background: background || self.has_idle_end(&row), ..row });
         Some(())
     }
 }

@@ -16,8 +16,12 @@ impl StoryBuilder {
             EventKind::Fault(Fault::Frame { write, .. }) => {
                 let mut frames = self.frames.all().iter().rev();
                 let Some(frame) = frames.find(|frame| WriteId::of(frame.write) == Some(*write)) else { return };
-                let clients = lab.frame_observer(frame.from).map_or(&[][..], |observer| observer.clients());
-                real_sender = clients.iter().position(|client| client.connections.contains(&frame.conns.0));
+                let clients = lab
+                    .frame_observer(frame.from)
+                    .map_or(&[][..], |observer| observer.clients());
+                real_sender = clients
+                    .iter()
+                    .position(|client| client.connections.contains(&frame.conns.0));
                 Some(frame.from)
             }
             EventKind::Fault(fault) => lane_process(fault),
@@ -141,7 +145,9 @@ impl StoryBuilder {
             Note::Disconnected { .. } => (MarkEvent::Disconnected, true),
             Note::ConnectionFailed { node_id, .. } => (MarkEvent::ConnectionFailed { node_id }, true),
             Note::TopicCreated { ref topic, partitions }
-                if self.partition(&TopicPartition { topic: topic.clone(), partition: 0 }).is_some() =>
+                if self
+                    .partition(&TopicPartition { topic: topic.clone(), partition: 0 })
+                    .is_some() =>
             {
                 (MarkEvent::TopicCreated { partitions }, true)
             }

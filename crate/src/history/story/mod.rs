@@ -154,7 +154,9 @@ impl Story {
         let past = &self.stops[..self.stops.partition_point(|stop| stop.event < event)];
         let mut own = past.iter().rev().filter(|stop| stop.client == client);
         own.by_ref().filter(|stop| stop.at.is_none()).nth(later_ends)?;
-        own.map_while(|stop| stop.at).find(|at| at.source == 0 && at.line > 0).map(|at| at.line)
+        own.map_while(|stop| stop.at)
+            .find(|at| at.source == 0 && at.line > 0)
+            .map(|at| at.line)
     }
 
     /// How many events of the run it covers.
@@ -194,7 +196,9 @@ impl Story {
     }
 
     pub(crate) fn string(&self, id: i64) -> Option<&str> {
-        self.strings.get(usize::try_from(id).ok()?.checked_sub(self.discarded.strings)?).map(String::as_str)
+        self.strings
+            .get(usize::try_from(id).ok()?.checked_sub(self.discarded.strings)?)
+            .map(String::as_str)
     }
 
     /// Returns its id.
@@ -271,7 +275,13 @@ impl Story {
     /// The id of the frame that a process wrote.
     pub(crate) fn frame_of(&self, write: WriteId) -> Option<usize> {
         let key = |(of, _): &(Cause, usize)| (of.event.ordinal, of.effect);
-        Some(self.writes[self.writes.binary_search_by_key(&(write.ordinal, Some(write.effect)), key).ok()?].1)
+        Some(
+            self.writes[self
+                .writes
+                .binary_search_by_key(&(write.ordinal, Some(write.effect)), key)
+                .ok()?]
+            .1,
+        )
     }
 
     /// The request that a response belongs to. A request is its own, and a duplicated one stands for its original.
@@ -279,10 +289,15 @@ impl Story {
         let is_request = |other: &&FrameRow| {
             other.kind == FrameKind::Request && (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id)
         };
-        let index = self.frame_written(frame.write()?)?.checked_sub(self.discarded.frames)?;
+        let index = self
+            .frame_written(frame.write()?)?
+            .checked_sub(self.discarded.frames)?;
         let nearest = self.frames.get(..=index)?.iter().rfind(is_request)?;
         let FrameSource::Written { bytes: original, .. } = nearest.source else { return None };
-        self.frame_written(original).and_then(|id| self.frame(id)).filter(is_request).or(Some(nearest))
+        self.frame_written(original)
+            .and_then(|id| self.frame(id))
+            .filter(is_request)
+            .or(Some(nearest))
     }
 
     pub(crate) fn partition_of(&self, mark: &MarkRow) -> Option<&ShownPartition> {

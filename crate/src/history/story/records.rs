@@ -105,8 +105,11 @@ impl RecordIndex {
             let is_stored = call.called >= story.events.start || last_calls.get(lane) == Some(&call.called);
             call.called >= recent || !call.is_complete && is_stored
         });
-        let is_open =
-            |id: &usize| story.record(*id).is_some_and(|record| record.ok.is_none() && record.failed.is_none());
+        let is_open = |id: &usize| {
+            story
+                .record(*id)
+                .is_some_and(|record| record.ok.is_none() && record.failed.is_none())
+        };
         self.batches.retain(|_, batch| batch.records.iter().any(is_open));
         self.carried.retain(|frame, _| frames.get(*frame).is_some());
         self.exceptions.clear();
@@ -159,11 +162,15 @@ impl StoryBuilder {
             return;
         }
         let record = matches!(command, Command::Send(_)).then_some(self.story.counts().records);
-        self.records.calls.insert((lane, call), Call { called: ordinal, is_complete: false, record });
+        self.records
+            .calls
+            .insert((lane, call), Call { called: ordinal, is_complete: false, record });
         self.story.calls.entry(client).or_default().push((ordinal, None));
         self.first_calls.entry(client).or_insert(ordinal);
         if record.is_some() {
-            self.story.records.push(RecordStory { lane, call, sent: ordinal, ..RecordStory::default() });
+            self.story
+                .records
+                .push(RecordStory { lane, call, sent: ordinal, ..RecordStory::default() });
         }
     }
 
@@ -193,7 +200,11 @@ impl StoryBuilder {
     /// The id of an exception's text. The records of a batch share one.
     pub(super) fn exception_text(&mut self, exception: &Exception) -> usize {
         let text = format!("{}: {}", exception.class, exception.message);
-        *self.records.exceptions.entry(text.clone()).or_insert_with(|| self.story.add_string(text))
+        *self
+            .records
+            .exceptions
+            .entry(text.clone())
+            .or_insert_with(|| self.story.add_string(text))
     }
 
     fn observe_batches(&mut self, event: EventId, lane: usize, note: &Note) {
@@ -212,11 +223,18 @@ impl StoryBuilder {
                     self.add_tool_record(event.ordinal, lane, *call);
                 }
                 let record = self.records.sent_by(lane, *call);
-                self.records.batches.entry((lane, *batch)).or_default().records.extend(record);
+                self.records
+                    .batches
+                    .entry((lane, *batch))
+                    .or_default()
+                    .records
+                    .extend(record);
             }
             Note::RequestSent { conn, correlation_id, batches, .. } if !batches.is_empty() => {
                 let Some(frame) = self.frame_sent(event, *conn, *correlation_id) else { return };
-                let batches = batches.iter().filter_map(|batch| self.records.batches.get(&(lane, *batch)));
+                let batches = batches
+                    .iter()
+                    .filter_map(|batch| self.records.batches.get(&(lane, *batch)));
                 self.records.carried.insert(frame, batches.cloned().collect());
                 for batch in self.records.batches_in(frame) {
                     for record in &batch.records {
@@ -234,8 +252,12 @@ impl StoryBuilder {
     fn add_tool_record(&mut self, ordinal: u64, lane: usize, call: CallId) {
         if !self.records.has_call(lane, call) {
             let record = Some(self.story.counts().records);
-            self.records.calls.insert((lane, call), Call { called: ordinal, is_complete: false, record });
-            self.story.records.push(RecordStory { lane, call, sent: ordinal, ..RecordStory::default() });
+            self.records
+                .calls
+                .insert((lane, call), Call { called: ordinal, is_complete: false, record });
+            self.story
+                .records
+                .push(RecordStory { lane, call, sent: ordinal, ..RecordStory::default() });
         }
     }
 
@@ -272,9 +294,16 @@ impl StoryBuilder {
     /// Marks the copies that a new leader does not have.
     fn observe_election(&mut self, ordinal: u64, leader: ProcessId, partition: &TopicPartition) {
         let Some(shown) = self.partition(partition) else { return };
-        let records = self.story.records.iter_mut().filter(|record| record.partition == Some(shown));
+        let records = self
+            .story
+            .records
+            .iter_mut()
+            .filter(|record| record.partition == Some(shown));
         for landing in records.flat_map(|record| &mut record.landings) {
-            if !self.invariants.has(leader, partition, landing.offset, landing.leader_epoch) {
+            if !self
+                .invariants
+                .has(leader, partition, landing.offset, landing.leader_epoch)
+            {
                 landing.gone.get_or_insert(ordinal);
             }
         }
@@ -302,19 +331,33 @@ impl StoryBuilder {
         // The note does not identify a control batch, so the log is read.
         let may_be_marker =
             self.records.has_transactions && *size == MARKER_BYTES && self.partition(partition).is_some();
-        Some(may_be_marker.then(|| marker_at(lab, partition, *base_offset, *leader_epoch))??.committed)
+        Some(
+            may_be_marker
+                .then(|| marker_at(lab, partition, *base_offset, *leader_epoch))??
+                .committed,
+        )
     }
 
     /// The frames whose arrival caused an effect, as indices into the world's frames.
     fn causing_frames(&self, event: EventId, effect: &Effect, events: &dyn Events) -> Vec<usize> {
         let causes = std::iter::once(event).chain(effect.because.earlier.iter().copied());
-        causes.filter_map(|cause| self.frames.index_of(self.frames.of_event(events.get(cause)?)?.write)).collect()
+        causes
+            .filter_map(|cause| self.frames.index_of(self.frames.of_event(events.get(cause)?)?.write))
+            .collect()
     }
 
     /// The request that the latest event sent on the connection.
     fn frame_sent(&self, event: EventId, conn: ConnId, correlation_id: i32) -> Option<usize> {
-        let mut sent = self.frames.all().iter().rev().take_while(|frame| frame.write.event == event);
+        let mut sent = self
+            .frames
+            .all()
+            .iter()
+            .rev()
+            .take_while(|frame| frame.write.event == event);
         let is_request = |header: Header| header.correlation_id == correlation_id && header.answers.is_none();
-        self.frames.index_of(sent.find(|frame| frame.conns.0 == conn && frame.header.is_some_and(is_request))?.write)
+        self.frames.index_of(
+            sent.find(|frame| frame.conns.0 == conn && frame.header.is_some_and(is_request))?
+                .write,
+        )
     }
 }

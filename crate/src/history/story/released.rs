@@ -21,7 +21,8 @@ pub struct Mark {
 impl Story {
     pub(super) fn add_released_mark(&mut self, &MarkRow { event, at, lane, ref what, background, .. }: &MarkRow) {
         let numbers = what.numbers(what.released_text().map(|text| self.add_string(text)));
-        self.marks.push(Mark { event, at, lane, kind: what.kind(), a: numbers.a(), b: numbers.b(), background });
+        self.marks
+            .push(Mark { event, at, lane, kind: what.kind(), a: numbers.a(), b: numbers.b(), background });
     }
 }
 

@@ -44,18 +44,25 @@ impl Story {
             StepKind::Event if fold => frames.chain(marks.map(|mark| mark.event)).for_each(visit),
             StepKind::Event => {
                 let near = ordinal.clamp(self.events.start, self.events.end);
-                (near.saturating_sub(2)..=near).filter(|event| self.events.contains(event)).for_each(visit);
+                (near.saturating_sub(2)..=near)
+                    .filter(|event| self.events.contains(event))
+                    .for_each(visit);
             }
             StepKind::Frame => frames.for_each(visit),
             StepKind::Line => {
-                let scripts =
-                    self.lines.iter().filter(|(client, _)| self.stops.iter().all(|stop| stop.client != **client));
+                let scripts = self
+                    .lines
+                    .iter()
+                    .filter(|(client, _)| self.stops.iter().all(|stop| stop.client != **client));
                 let changes = scripts.flat_map(|(_, lines)| lines).map(|change| change.event);
-                changes.chain(self.stops.iter().map(|stop| stop.event)).for_each(visit);
+                changes
+                    .chain(self.stops.iter().map(|stop| stop.event))
+                    .for_each(visit);
             }
-            StepKind::Moment => {
-                marks.filter(|mark| mark.what.kind().is_moment()).map(|mark| mark.event).for_each(visit)
-            }
+            StepKind::Moment => marks
+                .filter(|mark| mark.what.kind().is_moment())
+                .map(|mark| mark.event)
+                .for_each(visit),
         }
     }
 }

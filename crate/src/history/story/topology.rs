@@ -26,7 +26,10 @@ impl StoryBuilder {
 
     /// A process that is added during the run gets its lane with its first event.
     pub(super) fn observe_process(&mut self, event: &Event, lab: &Lab) {
-        if let Some(process) = event.process().filter(|process| !self.processes.contains_key(process)) {
+        if let Some(process) = event
+            .process()
+            .filter(|process| !self.processes.contains_key(process))
+        {
             self.experiment = lab.experiment().clone();
             self.add_process(process, lab, self.at(event));
         }
@@ -36,18 +39,25 @@ impl StoryBuilder {
     fn add_process(&mut self, process: ProcessId, lab: &Lab, at: i64) {
         let (client, focus) = (client_of(lab, process), &lab.experiment().focus.nodes);
         let name = match (client, node_of(lab, process)) {
-            (Some(client), _) => {
-                lab.experiment().clients.get(client).map(|client| client.name.clone()).filter(|name| name != ADMIN)
-            }
+            (Some(client), _) => lab
+                .experiment()
+                .clients
+                .get(client)
+                .map(|client| client.name.clone())
+                .filter(|name| name != ADMIN),
             (_, Some(id)) => (self.is_live || focus.is_empty() || focus.contains(&id)).then(|| id.to_string()),
             _ => {
                 self.terminals.push(self.story.lanes.len());
-                let real = lab.frame_observer(process).map(|frames| frames.client_id().to_owned());
+                let real = lab
+                    .frame_observer(process)
+                    .map(|frames| frames.client_id().to_owned());
                 let of_host = lab.host_client(process).map(|index| format!("steplog-{}", index + 1));
-                real.or(of_host).or_else(|| Some(lab.world().spec(process)?.name.clone()))
+                real.or(of_host)
+                    .or_else(|| Some(lab.world().spec(process)?.name.clone()))
             }
         };
-        self.processes.insert(process, name.is_some().then_some(self.story.lanes.len()));
+        self.processes
+            .insert(process, name.is_some().then_some(self.story.lanes.len()));
         if let Some(name) = name {
             self.story.lanes.push(Lane { name, process, client });
             self.story.lanes_added.push(at);
@@ -76,7 +86,8 @@ impl StoryBuilder {
         let in_focus = focus.contains(&partition.topic) || shows_all && !partition.topic.starts_with("__");
         if in_focus && self.partition(partition).is_none() {
             self.partition_index.insert(partition.clone(), self.partitions.len());
-            self.partitions.push(PartitionState { is_replicated, leader: None, partition_epoch: None });
+            self.partitions
+                .push(PartitionState { is_replicated, leader: None, partition_epoch: None });
             self.story
                 .partitions
                 .push(ShownPartition { topic: partition.topic.clone(), partition: partition.partition });

@@ -41,13 +41,19 @@ pub(super) fn fetched_again(past: &Past<'_>, query: &WhyQuery) -> Option<Finding
             let Note::Observed(Observation::Fetched { client, partition, fetch_offset, next_offset, .. }) = note else {
                 return false;
             };
-            let client = event.process().and_then(|process| past.lab().real_client(process, *client));
+            let client = event
+                .process()
+                .and_then(|process| past.lab().real_client(process, *client));
             partition == queried
                 && (*fetch_offset..*next_offset).contains(&offset)
                 && client.is_some_and(|client| client.name == *name)
         })
     };
-    let mut fetches = past.events().rev().filter(fetches_record).map(|event| past.link(event, LinkEvent::Polled));
+    let mut fetches = past
+        .events()
+        .rev()
+        .filter(fetches_record)
+        .map(|event| past.link(event, LinkEvent::Polled));
     Some(Finding::new(fetches.next()?, WhyReason::FetchedAgain, vec![fetches.next()?]))
 }
 
@@ -77,7 +83,8 @@ pub(super) fn skipped(past: &Past<'_>, client: usize, query: &WhyQuery) -> Optio
 
 /// The events from one ordinal to another, including both.
 fn between<'a>(past: &Past<'a>, from: u64, to: u64) -> impl DoubleEndedIterator<Item = &'a Event> {
-    past.events().filter(move |event| (from..=to).contains(&event.id.ordinal))
+    past.events()
+        .filter(move |event| (from..=to).contains(&event.id.ordinal))
 }
 
 fn command(event: &Event) -> Option<&Command> {
@@ -109,8 +116,14 @@ fn processed_again(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<F
     };
     let process = *past.lab().clients().get(client)?;
     let mut deliveries = past.events().rev().flat_map(|event| {
-        let own = past.run.processing(event.id.ordinal).iter().filter(|processing| processing.client == client);
-        own.flat_map(|of| &of.records).filter(is_queried).map(move |_| Delivery { client, process, event })
+        let own = past
+            .run
+            .processing(event.id.ordinal)
+            .iter()
+            .filter(|processing| processing.client == client);
+        own.flat_map(|of| &of.records)
+            .filter(is_queried)
+            .map(move |_| Delivery { client, process, event })
     });
     let (second, first) = (deliveries.next()?, deliveries.next()?);
     let [first_link, second_link] = [first, second].map(|of| past.link_of(process, of.event, LinkEvent::Processed));
@@ -126,35 +139,49 @@ impl<'b, 'a> Consumer<'b, 'a> {
 
     /// A client's current setting, given or by default.
     fn setting(&self, client: usize, key: &str) -> Option<String> {
-        let default = || ConsumerSettings::known_keys().into_iter().find(|known| known.name == key)?.default;
+        let default = || {
+            ConsumerSettings::known_keys()
+                .into_iter()
+                .find(|known| known.name == key)?
+                .default
+        };
         self.past.observer.config(client).remove(key).or_else(default)
     }
 
     fn is_auto_commit_on(&self, client: usize) -> bool {
-        self.setting(client, "enable.auto.commit").is_some_and(|value| value.trim().eq_ignore_ascii_case("true"))
+        self.setting(client, "enable.auto.commit")
+            .is_some_and(|value| value.trim().eq_ignore_ascii_case("true"))
     }
 
     /// The polls of the consumer and its group that returned the record, oldest first.
     fn polls(&self) -> Vec<Delivery<'a>> {
         let has_record = |effect: &EffectKind| {
             let EffectKind::Reply(_, Reply::Polled { records, .. }) = effect else { return false };
-            records.iter().any(|record| record.offset == self.offset && record.partition == *self.partition)
+            records
+                .iter()
+                .any(|record| record.offset == self.offset && record.partition == *self.partition)
         };
-        let polls = self.past.events().filter(|event| event.effects().iter().any(|effect| has_record(&effect.kind)));
+        let polls = self
+            .past
+            .events()
+            .filter(|event| event.effects().iter().any(|effect| has_record(&effect.kind)));
         let polls = polls.filter_map(|event| {
             let process = event.process()?;
             Some(Delivery { client: client_of(self.past.lab(), process)?, process, event })
         });
         let is_in_group = |client| self.group.is_some() && self.setting(client, "group.id") == self.group;
-        polls.filter(|poll| poll.client == self.client || is_in_group(poll.client)).collect()
+        polls
+            .filter(|poll| poll.client == self.client || is_in_group(poll.client))
+            .collect()
     }
 
     /// The link of an event that commits an offset of the partition for the group, outside a transaction or in one.
     fn commit(&self, event: &Event) -> Option<Link> {
         event.notes().find_map(|note| match note {
-            Note::OffsetCommitted { group, partition, offset, .. } if self.is_own(group, partition) => {
-                Some(self.past.link(event, LinkEvent::Committed { committed_offset: *offset }))
-            }
+            Note::OffsetCommitted { group, partition, offset, .. } if self.is_own(group, partition) => Some(
+                self.past
+                    .link(event, LinkEvent::Committed { committed_offset: *offset }),
+            ),
             _ => None,
         })
     }
@@ -195,7 +222,9 @@ impl<'b, 'a> Consumer<'b, 'a> {
     /// The last seek in the partition from event `from` to a poll, by the process that made that poll.
     fn seek(&self, poll: Delivery<'_>, from: u64) -> Option<Link> {
         let own = between(self.past, from, poll.event.id.ordinal).filter(|event| event.process() == Some(poll.process));
-        let mut since_start = own.rev().take_while(|event| !matches!(event.what, EventKind::Booted { .. }));
+        let mut since_start = own
+            .rev()
+            .take_while(|event| !matches!(event.what, EventKind::Booted { .. }));
         let seek = since_start.find(
             |event| matches!(command(event), Some(Command::Seek { partition, .. }) if partition == self.partition),
         )?;
@@ -217,8 +246,10 @@ impl<'b, 'a> Consumer<'b, 'a> {
                     _ => continue,
                 };
                 if std::mem::replace(&mut is_beyond, offset > self.offset) && !is_beyond {
-                    reset =
-                        Some(self.past.link(event, LinkEvent::OffsetReset { offset: (offset >= 0).then_some(offset) }));
+                    reset = Some(
+                        self.past
+                            .link(event, LinkEvent::OffsetReset { offset: (offset >= 0).then_some(offset) }),
+                    );
                 }
             }
         }
@@ -229,10 +260,15 @@ impl<'b, 'a> Consumer<'b, 'a> {
     fn membership(&self, client: usize, before: u64) -> Option<(&'a str, &'a str)> {
         let own = self.past.observer.config(client).remove("client.id");
         let own = own.as_deref().unwrap_or(self.past.client_name(client));
-        between(self.past, 0, before).rev().flat_map(Event::notes).find_map(|note| match note {
-            Note::MemberJoined { group, member_id, client_id } if client_id == own => Some((&**group, &**member_id)),
-            _ => None,
-        })
+        between(self.past, 0, before)
+            .rev()
+            .flat_map(Event::notes)
+            .find_map(|note| match note {
+                Note::MemberJoined { group, member_id, client_id } if client_id == own => {
+                    Some((&**group, &**member_id))
+                }
+                _ => None,
+            })
     }
 
     /// How a running client lost its membership between a poll and event `to`.
@@ -273,7 +309,11 @@ impl<'b, 'a> Consumer<'b, 'a> {
             event.process() == Some(poll.process) && event.effects().iter().any(|effect| polled(&effect.kind))
         };
         let idle_us = fault.at - past.at(between(past, from, fault.event).rfind(is_poll)?);
-        let interval_ms: i64 = self.setting(poll.client, "max.poll.interval.ms")?.trim().parse().ok()?;
+        let interval_ms: i64 = self
+            .setting(poll.client, "max.poll.interval.ms")?
+            .trim()
+            .parse()
+            .ok()?;
         Some(if fault.what == LinkEvent::LeftGroup && idle_us / 1000 >= interval_ms {
             WhyReason::PollIntervalExceeded { interval_ms }
         } else {

@@ -58,7 +58,12 @@ struct Replicas<'b, 'a> {
 pub(super) fn explain(past: &Past<'_>, send: &Send) -> Option<Finding> {
     let (partition, append) = (send.partition.as_ref()?, *send.appends.last()?);
     let log = past.observer.logs().partitions.get(partition)?;
-    let leadership = past.run.oldest_history().partitions.get(partition).and_then(|known| known.leadership.clone());
+    let leadership = past
+        .run
+        .oldest_history()
+        .partitions
+        .get(partition)
+        .and_then(|known| known.leadership.clone());
     let mut replicas = Replicas {
         past,
         partition,
@@ -110,7 +115,10 @@ impl<'a> Replicas<'_, 'a> {
                     if partition == name && *log_end <= offset && self.has_copy(node) =>
                 {
                     self.copies.insert(node, RecordCopy::Truncated);
-                    self.links.push(self.past.link(event, LinkEvent::Truncated { log_end_offset: *log_end }));
+                    self.links.push(
+                        self.past
+                            .link(event, LinkEvent::Truncated { log_end_offset: *log_end }),
+                    );
                 }
                 Note::PartitionChanged { partition, .. } if partition == name => {
                     if let Some(leadership) = Leadership::of(note) {
@@ -118,7 +126,10 @@ impl<'a> Replicas<'_, 'a> {
                     }
                 }
                 Note::BecameLeader { partition, leader_epoch, .. } if partition == name => {
-                    let is_current = self.leadership.as_ref().is_some_and(|known| known.leader_epoch == *leader_epoch);
+                    let is_current = self
+                        .leadership
+                        .as_ref()
+                        .is_some_and(|known| known.leader_epoch == *leader_epoch);
                     if let Some(election) = self.pending.take_if(|election| is_current && election.leader == node) {
                         self.lead(election, event, *leader_epoch);
                     }
@@ -141,13 +152,21 @@ impl<'a> Replicas<'_, 'a> {
             self.copies.insert(node, RecordCopy::Kept(None));
             return;
         }
-        self.copies.insert(node, fault.map_or(RecordCopy::Truncated, RecordCopy::Destroyed));
-        self.links.push(self.past.link(event, LinkEvent::Recovered { log_end_offset: log_end, bytes: torn_bytes }));
+        self.copies
+            .insert(node, fault.map_or(RecordCopy::Truncated, RecordCopy::Destroyed));
+        self.links.push(
+            self.past
+                .link(event, LinkEvent::Recovered { log_end_offset: log_end, bytes: torn_bytes }),
+        );
     }
 
     fn change(&mut self, event: &'a Event, new: Leadership) {
         // Every broker reports the same change, and reports it again after a restart.
-        if self.leadership.as_ref().is_some_and(|known| known.partition_epoch >= new.partition_epoch) {
+        if self
+            .leadership
+            .as_ref()
+            .is_some_and(|known| known.partition_epoch >= new.partition_epoch)
+        {
             return;
         }
         let old = self.leadership.replace(new.clone()).unwrap_or_else(|| new.clone());
@@ -163,7 +182,9 @@ impl<'a> Replicas<'_, 'a> {
             });
         } else if new.isr.len() != old.isr.len() {
             let what = LinkEvent::IsrShrank { replicas: new.isr.len() };
-            let link = self.process(leader).map(|leader| self.past.link_of(leader, event, what));
+            let link = self
+                .process(leader)
+                .map(|leader| self.past.link_of(leader, event, what));
             self.isr_shrank = link.filter(|_| new.isr.len() < old.isr.len());
         }
         self.last_leader = Some(leader);
@@ -175,7 +196,10 @@ impl<'a> Replicas<'_, 'a> {
         } else if self.loss.is_none()
             && let Some(leader) = self.process(election.leader)
         {
-            self.links.push(self.past.link_of(leader, event, LinkEvent::NewLeader { leader_epoch }));
+            self.links.push(
+                self.past
+                    .link_of(leader, event, LinkEvent::NewLeader { leader_epoch }),
+            );
             let copy = self.copies.get(&election.leader).copied();
             self.loss = Some((election, copy));
         }
@@ -185,7 +209,10 @@ impl<'a> Replicas<'_, 'a> {
     fn finish(&mut self, log: &PartitionLog) {
         for (node, copy) in &mut self.copies {
             if let RecordCopy::Kept(Some(fault)) = *copy
-                && log.replicas.iter().any(|replica| replica.node == *node && replica.end <= self.append.offset)
+                && log
+                    .replicas
+                    .iter()
+                    .any(|replica| replica.node == *node && replica.end <= self.append.offset)
             {
                 *copy = RecordCopy::Destroyed(fault);
             }
@@ -207,7 +234,10 @@ impl<'a> Replicas<'_, 'a> {
 
     /// The faults from the append to the election.
     fn outages(&self) -> Vec<(Fault, &'a Event)> {
-        let end = self.loss.as_ref().map_or(u64::MAX, |(election, _)| election.event.id.ordinal);
+        let end = self
+            .loss
+            .as_ref()
+            .map_or(u64::MAX, |(election, _)| election.event.id.ordinal);
         self.past.outages(self.append.event, end)
     }
 
@@ -215,7 +245,12 @@ impl<'a> Replicas<'_, 'a> {
     fn affects(&self, fault: &Fault, node: i32) -> bool {
         self.process(node).is_some_and(|process| {
             fault.process() == Some(process)
-                || self.past.lab().servers().values().any(|peer| cuts(fault, process, *peer))
+                || self
+                    .past
+                    .lab()
+                    .servers()
+                    .values()
+                    .any(|peer| cuts(fault, process, *peer))
         })
     }
 
@@ -224,15 +259,29 @@ impl<'a> Replicas<'_, 'a> {
         let (outages, history) = (self.outages(), self.past.observer.history.partitions.get(self.partition));
         let nodes = history.into_iter().flat_map(|history| history.replicas.keys());
         let faults = nodes.filter_map(|node| outages.iter().rfind(|(fault, _)| self.affects(fault, *node)));
-        let isr_shrank = self.loss.as_ref().map_or(&self.isr_shrank, |(election, _)| &election.isr_shrank);
-        faults.filter_map(|(_, event)| self.past.fault(event)).chain(isr_shrank.clone()).collect()
+        let isr_shrank = self
+            .loss
+            .as_ref()
+            .map_or(&self.isr_shrank, |(election, _)| &election.isr_shrank);
+        faults
+            .filter_map(|(_, event)| self.past.fault(event))
+            .chain(isr_shrank.clone())
+            .collect()
     }
 
     /// A record is lost with the election, but its copies stay until their replicas fetch from the new leader.
     fn upcoming_truncations(&self) -> Vec<Link> {
-        let mut holders: Vec<i32> = self.copies.keys().copied().filter(|node| self.has_copy(*node)).collect();
+        let mut holders: Vec<i32> = self
+            .copies
+            .keys()
+            .copied()
+            .filter(|node| self.has_copy(*node))
+            .collect();
         let (run, mut links) = (self.past.run, Vec::new());
-        for event in (run.ordinal()..).map_while(|ordinal| run.event(ordinal)).take_while(|_| self.loss.is_some()) {
+        for event in (run.ordinal()..)
+            .map_while(|ordinal| run.event(ordinal))
+            .take_while(|_| self.loss.is_some())
+        {
             let node = event.process().and_then(|process| node_of(self.past.lab(), process));
             for note in event.notes() {
                 if let Note::Truncated { partition, log_end, .. } = note
@@ -241,7 +290,10 @@ impl<'a> Replicas<'_, 'a> {
                     && let Some(index) = holders.iter().position(|holder| Some(*holder) == node)
                 {
                     holders.remove(index);
-                    links.push(self.past.link(event, LinkEvent::WillTruncate { log_end_offset: *log_end }));
+                    links.push(
+                        self.past
+                            .link(event, LinkEvent::WillTruncate { log_end_offset: *log_end }),
+                    );
                 }
             }
         }
@@ -307,10 +359,15 @@ impl<'a> Replicas<'_, 'a> {
     fn failover_fault(&self, election: &Election<'_>) -> Option<Link> {
         let previous = election.previous?;
         let outages = self.outages();
-        let own = outages.iter().rfind(|(fault, _)| fault.process() == self.process(previous));
+        let own = outages
+            .iter()
+            .rfind(|(fault, _)| fault.process() == self.process(previous));
         match own.or_else(|| outages.iter().rfind(|(fault, _)| self.affects(fault, previous))) {
             Some((_, event)) => self.past.fault(event),
-            None => Some(self.past.link_of(self.process(previous)?, election.event, LinkEvent::LeaderMoved)),
+            None => Some(
+                self.past
+                    .link_of(self.process(previous)?, election.event, LinkEvent::LeaderMoved),
+            ),
         }
     }
 

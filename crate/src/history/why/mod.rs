@@ -50,7 +50,10 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
         found.push(marker.clone());
         cause.get_or_insert((marker, WhyReason::Aborted));
     }
-    let mut links = query.record.map(|record| walk::of_record(&past, record)).unwrap_or_default();
+    let mut links = query
+        .record
+        .map(|record| walk::of_record(&past, record))
+        .unwrap_or_default();
     if let Some((Link { what: LinkEvent::SentByApplication, event, .. }, _)) = cause {
         links.retain(|link| link.event != event || !matches!(link.what, LinkEvent::SendCalled { .. }));
     }
@@ -71,9 +74,14 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
 fn abort_marker(past: &Past<'_>, query: &WhyQuery) -> Option<Link> {
     let (queried, offset) = (query.partition.as_ref()?, query.offset?);
     let log = past.observer.logs().partitions.get(queried)?;
-    log.entry_at(offset).filter(|entry| entry.mark == Some(RecordMark::Aborted) && entry.send == query.record)?;
+    log.entry_at(offset)
+        .filter(|entry| entry.mark == Some(RecordMark::Aborted) && entry.send == query.record)?;
     let producer_id = log.reference().batch_at(offset)?.producer_id();
-    let mut later = log.reference().batches.iter().filter(|batch| batch.base_offset() > offset);
+    let mut later = log
+        .reference()
+        .batches
+        .iter()
+        .filter(|batch| batch.base_offset() > offset);
     let marker = later.find(|batch| batch.is_control_batch() && batch.producer_id() == producer_id)?;
     let position = (queried, marker.base_offset(), marker.partition_leader_epoch());
     let appends_marker = |note: &Note| {
@@ -85,9 +93,16 @@ fn abort_marker(past: &Past<'_>, query: &WhyQuery) -> Option<Link> {
 }
 
 fn diagnose(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
-    let send = query.record.and_then(|record| past.observer.history.sends.get(record));
+    let send = query
+        .record
+        .and_then(|record| past.observer.history.sends.get(record));
     let consumers = 0..past.lab().clients().len();
-    let is_named = |client: &usize| query.client.as_ref().is_none_or(|name| past.client_name(*client) == name);
+    let is_named = |client: &usize| {
+        query
+            .client
+            .as_ref()
+            .is_none_or(|name| past.client_name(*client) == name)
+    };
     match query.anomaly {
         Some(Anomaly::Duplicate) => {
             let in_log = || requests::duplicate(past, send?, query.offset?);
@@ -100,10 +115,12 @@ fn diagnose(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
             if query.client.is_some() { repeated().or_else(in_log) } else { in_log().or_else(repeated) }
         }
         Some(Anomaly::Reordered) => requests::reordered(past, send?, query.offset?),
-        Some(Anomaly::Skipped) => {
-            consumers.filter(is_named).find_map(|client| deliveries::skipped(past, client, query))
-        }
-        Some(Anomaly::Missed) => consumers.filter(is_named).find_map(|client| missed::explain(past, client, query)),
+        Some(Anomaly::Skipped) => consumers
+            .filter(is_named)
+            .find_map(|client| deliveries::skipped(past, client, query)),
+        Some(Anomaly::Missed) => consumers
+            .filter(is_named)
+            .find_map(|client| missed::explain(past, client, query)),
         Some(Anomaly::Lost) | None => {
             let send = send?;
             match past.observer.logs().presence(send.id)? {

@@ -52,7 +52,11 @@ impl<'a> Past<'a> {
     }
 
     pub fn client_name(&self, client: usize) -> &'a str {
-        self.lab().experiment().clients.get(client).map_or("", |client| &client.name)
+        self.lab()
+            .experiment()
+            .clients
+            .get(client)
+            .map_or("", |client| &client.name)
     }
 
     /// A link in the lane of the event's own process.

@@ -20,7 +20,9 @@ struct Attempt<'a> {
 fn attempts<'a>(past: &Past<'a>, send: &Send) -> Option<Vec<Attempt<'a>>> {
     let record = past.story().record(send.id)?;
     let producer = past.story().lanes.get(record.lane)?.process;
-    let events = past.events().filter(|event| event.id.ordinal >= record.sent && event.process() == Some(producer));
+    let events = past
+        .events()
+        .filter(|event| event.id.ordinal >= record.sent && event.process() == Some(producer));
     let (mut attempts, mut own) = (Vec::<Attempt>::new(), None);
     // A restarted producer uses the batch ids again.
     for event in events.take_while(|event| !matches!(event.what, EventKind::Booted { .. })) {
@@ -68,7 +70,11 @@ impl Attempt<'_> {
                     FrameAction::SendAgain | FrameAction::Error(_) => write == self.write,
                 }
         };
-        let of_connection = past.events().take_while(|event| event.id.ordinal <= end).filter(affects_request).last();
+        let of_connection = past
+            .events()
+            .take_while(|event| event.id.ordinal <= end)
+            .filter(affects_request)
+            .last();
         let of_ends = || {
             let mut outages = past.outages(self.write.ordinal, end).into_iter();
             let is_end = |process| process == broker || process == self.producer;
@@ -83,7 +89,10 @@ impl Attempt<'_> {
     fn failure(&self, past: &Past<'_>, end: u64) -> Option<Link> {
         let Some((event, error_code)) = self.failed else { return self.fault(past, end) };
         let error = NamedError(error_code.unwrap_or(ErrorCode::REQUEST_TIMED_OUT.0));
-        Some(self.fault(past, event.id.ordinal).unwrap_or_else(|| past.link(event, LinkEvent::RequestFailed { error })))
+        Some(
+            self.fault(past, event.id.ordinal)
+                .unwrap_or_else(|| past.link(event, LinkEvent::RequestFailed { error })),
+        )
     }
 }
 
@@ -114,7 +123,10 @@ pub(super) fn duplicate(past: &Past<'_>, send: &Send, offset: i64) -> Option<Fin
     let attempts = attempts(past, send)?;
     // A delayed request can be appended after its retry.
     let sent_before = attempts.iter().filter(|attempt| attempt.write.ordinal < first.event);
-    let attempt = sent_before.clone().rfind(|attempt| attempt.failed.is_some()).or(sent_before.clone().next_back())?;
+    let attempt = sent_before
+        .clone()
+        .rfind(|attempt| attempt.failed.is_some())
+        .or(sent_before.clone().next_back())?;
     let reason = WhyReason::BatchRepeated { is_idempotent: is_idempotent(past, send, offset)? };
     Some(Finding::new(attempt.failure(past, copy.event)?, reason, Vec::new()))
 }
@@ -127,7 +139,12 @@ fn is_idempotent(past: &Past<'_>, send: &Send, offset: i64) -> Option<bool> {
 
 /// A record that a real client retried in another partition, or after its acknowledgement.
 fn retried_separately(past: &Past<'_>, send: &Send, copy: &Append) -> Option<Finding> {
-    let original = past.observer.history.sends.get(send.original).filter(|original| original.id != send.id)?;
+    let original = past
+        .observer
+        .history
+        .sends
+        .get(send.original)
+        .filter(|original| original.id != send.id)?;
     if send.observed_id.is_some() && original.state == SendState::Acknowledged {
         let retry = past.link(past.event(past.story().record(send.id)?.sent)?, LinkEvent::SentByApplication);
         return Some(Finding::new(retry, WhyReason::RetriedAfterAcknowledgement, Vec::new()));
@@ -138,14 +155,23 @@ fn retried_separately(past: &Past<'_>, send: &Send, copy: &Append) -> Option<Fin
 
 /// A send that equals an earlier one.
 fn sent_twice(past: &Past<'_>, send: &Send) -> Option<Finding> {
-    let original = past.observer.history.sends.get(send.original).filter(|original| original.id != send.id)?;
+    let original = past
+        .observer
+        .history
+        .sends
+        .get(send.original)
+        .filter(|original| original.id != send.id)?;
     let called = |send: &Send| past.event(past.story().record(send.id)?.sent);
     let (first, second) = (called(original)?, called(send)?);
     let (Sender::Client(first_client), Sender::Client(client)) = (original.sender?, send.sender?) else { return None };
     let transactional_id = |client| past.observer.config(client).remove("transactional.id");
     let crashes = past.outages(first.id.ordinal, second.id.ordinal);
-    let crash = crashes.iter().rfind(|(fault, _)| second.process().is_some_and(|own| *fault == Fault::Kill(own)));
-    let crash = crash.filter(|_| first_client == client).and_then(|(_, event)| past.fault(event));
+    let crash = crashes
+        .iter()
+        .rfind(|(fault, _)| second.process().is_some_and(|own| *fault == Fault::Kill(own)));
+    let crash = crash
+        .filter(|_| first_client == client)
+        .and_then(|(_, event)| past.fault(event));
     let owner = past.lab().programs().owner_of(client);
     let reason = match (transactional_id(first_client), transactional_id(client)) {
         (Some(one), Some(other)) if one != other => {

@@ -22,8 +22,19 @@ pub(crate) fn covers(transition: &ShareTransition, group: &str, partition: &Topi
 /// In the query's group. Without one, in the first group that has a cause, or else in the last.
 pub(super) fn explain(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
     let (partition, offset) = (query.partition.as_ref()?, query.offset?);
-    let shares = past.observer.history.shares.partitions.iter().filter(|share| share.partition == *partition);
-    let shares = shares.filter(|share| query.group.as_ref().map_or(query.client.is_none(), |id| *id == share.group));
+    let shares = past
+        .observer
+        .history
+        .shares
+        .partitions
+        .iter()
+        .filter(|share| share.partition == *partition);
+    let shares = shares.filter(|share| {
+        query
+            .group
+            .as_ref()
+            .map_or(query.client.is_none(), |id| *id == share.group)
+    });
     let findings = shares.map(|share| deliveries(past, &share.group, partition, offset));
     findings.reduce(|first, next| if first.cause.is_some() { first } else { next })
 }

@@ -24,7 +24,12 @@ pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<Link> {
     let sends = &past.observer.history.sends;
     let Some(own) = sends.get(index).filter(|send| send.observed_id.is_some()) else { return of_send(past, index) };
     let mut links = Vec::new();
-    for send in sends.recent().iter().rev().filter(|send| send.original == own.original) {
+    for send in sends
+        .recent()
+        .iter()
+        .rev()
+        .filter(|send| send.original == own.original)
+    {
         for link in of_send(past, send.id) {
             match link.what {
                 LinkEvent::Failed { .. } if send.is_extra_attempt => {}
@@ -64,7 +69,10 @@ impl Walk<'_, '_> {
         let before = self.links.len();
         self.add_links(event);
         let added = self.links.get(before..).unwrap_or_default();
-        if added.iter().any(|link| matches!(link.what, LinkEvent::SendCalled { .. })) {
+        if added
+            .iter()
+            .any(|link| matches!(link.what, LinkEvent::SendCalled { .. }))
+        {
             return;
         }
         let unrelated = if added.is_empty() { unrelated + 1 } else { 0 };
@@ -74,7 +82,10 @@ impl Walk<'_, '_> {
         let is_fault = |event: &Event| matches!(event.what, EventKind::Fault(_));
         for cause in causes(past, event, |effect| self.is_about_record(effect)) {
             // A fault of the experiment has no further cause, and the warm-up explains nothing.
-            if past.get(cause).is_some_and(|cause| past.at(cause) >= 0 && (!is_fault(event) || is_fault(cause))) {
+            if past
+                .get(cause)
+                .is_some_and(|cause| past.at(cause) >= 0 && (!is_fault(event) || is_fault(cause)))
+            {
                 self.visit(cause, unrelated);
             }
         }
@@ -164,13 +175,21 @@ impl Walk<'_, '_> {
     /// Whether a frame carries the record, or is the response to one that does.
     fn concerns(&self, frame: usize) -> bool {
         let Some(frame) = self.story.frame(frame) else { return false };
-        self.carries(frame) || self.story.request_of(frame).is_some_and(|request| self.carries(request))
+        self.carries(frame)
+            || self
+                .story
+                .request_of(frame)
+                .is_some_and(|request| self.carries(request))
     }
 
     /// The frame that this event sent with the record in it.
     fn sent(&mut self, event: &Event, lane: Option<usize>) {
         let carries = |frame: &FrameRow| frame.event == event.id.ordinal && self.carries(frame);
-        let frame = self.story.numbered_frames().find(|(_, frame)| carries(frame)).map(|(id, _)| id);
+        let frame = self
+            .story
+            .numbered_frames()
+            .find(|(_, frame)| carries(frame))
+            .map(|(id, _)| id);
         if frame.is_some() {
             self.link(event, lane, LinkEvent::FrameSent, frame);
         }

@@ -165,7 +165,9 @@ impl DataFlow {
     }
 
     pub(super) fn is_read(&self, holder: &Holder) -> bool {
-        self.holders.get(holder).is_some_and(|node| self.vertices[*node].is_read)
+        self.holders
+            .get(holder)
+            .is_some_and(|node| self.vertices[*node].is_read)
     }
 
     pub(super) fn assign(&mut self, holder: Holder, value: Node) {
@@ -197,7 +199,10 @@ impl DataFlow {
 
     /// The lines of the first file's members whose values can reach a condition, other than one in an ignored line.
     pub fn deciding_lines(&self, is_ignored: &dyn Fn(u32) -> bool) -> Vec<u32> {
-        let conditions = self.conditions.iter().filter(|(_, line)| !line.is_some_and(is_ignored));
+        let conditions = self
+            .conditions
+            .iter()
+            .filter(|(_, line)| !line.is_some_and(is_ignored));
         // An alias may refer to the same object as a variable that decides.
         let mut pending = Vec::from_iter(conditions.map(|(node, _)| (*node, false)));
         let (mut seen, mut lines) = (vec![[false; 2]; self.vertices.len()], Vec::new());
@@ -208,7 +213,13 @@ impl DataFlow {
             }
             if !is_alias {
                 lines.extend(vertex.line);
-                pending.extend(vertex.sources.iter().map(|source| (*source, false)).chain([(node, true)]));
+                pending.extend(
+                    vertex
+                        .sources
+                        .iter()
+                        .map(|source| (*source, false))
+                        .chain([(node, true)]),
+                );
             } else if !vertex.is_immutable {
                 pending.extend(vertex.contents.iter().map(|value| (*value, false)));
                 pending.extend(vertex.users.iter().map(|user| (*user, true)));

@@ -65,7 +65,9 @@ impl Generation {
     /// False once nothing is left.
     pub fn advance(&mut self) -> bool {
         self.is_complete = self.is_complete
-            || !self.compiler.with_dependent_mut(|_, compiler| compiler.compile_next(Scope::WithLibrary));
+            || !self
+                .compiler
+                .with_dependent_mut(|_, compiler| compiler.compile_next(Scope::WithLibrary));
         !self.is_complete
     }
 
@@ -74,7 +76,9 @@ impl Generation {
         self.compiler.with_dependent_mut(|_, compiler| {
             compiler.report()?;
             let emitter = std::mem::take(&mut compiler.emitter);
-            Ok(self.start.map(|start| emitter.finish(&compiler.symbols, self.known, start)))
+            Ok(self
+                .start
+                .map(|start| emitter.finish(&compiler.symbols, self.known, start)))
         })
     }
 }

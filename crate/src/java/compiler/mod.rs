@@ -199,7 +199,9 @@ impl<'a> Compiler<'a> {
                 } else {
                     (unit, at)
                 };
-                self.findings.errors.push(Error::new(unit, at, message!("java-too-complex")));
+                self.findings
+                    .errors
+                    .push(Error::new(unit, at, message!("java-too-complex")));
                 return false;
             }
         }
@@ -215,7 +217,12 @@ mod tests {
     fn resolution_typing_and_emission_use_only_the_symbols() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("crate/src/java/compiler");
         for module in ["symbols", "resolver", "typing", "emitter"] {
-            for file in root.join(module).read_dir().unwrap().map(|entry| entry.unwrap().path()) {
+            for file in root
+                .join(module)
+                .read_dir()
+                .unwrap()
+                .map(|entry| entry.unwrap().path())
+            {
                 let text = std::fs::read_to_string(&file).unwrap();
                 for other in ["resolver", "typing", "emitter", "translate"] {
                     assert!(other == module || !text.contains(&format!("{other}::")), "{file:?} uses {other}");

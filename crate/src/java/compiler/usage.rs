@@ -82,13 +82,24 @@ impl DeclaredClass {
             let class = symbols.class(*id);
             class.place.unit == symbols.main_unit() && !class.is_local && !class.is_abstract()
         };
-        symbols.class_ids().filter(is_wanted).map(|id| DeclaredClass::of(symbols, id)).collect()
+        symbols
+            .class_ids()
+            .filter(is_wanted)
+            .map(|id| DeclaredClass::of(symbols, id))
+            .collect()
     }
 
     fn of(symbols: &Symbols<'_>, id: ClassId) -> DeclaredClass {
         let annotations = |modifiers: &Modifiers, owner| {
-            let resolved = symbols.resolve_all(&modifiers.annotations, &symbols.inside(owner)).unwrap_or_default();
-            Vec::from_iter(resolved.iter().filter_map(Type::class).map(|class| symbols.class(class).name.clone()))
+            let resolved = symbols
+                .resolve_all(&modifiers.annotations, &symbols.inside(owner))
+                .unwrap_or_default();
+            Vec::from_iter(
+                resolved
+                    .iter()
+                    .filter_map(Type::class)
+                    .map(|class| symbols.class(class).name.clone()),
+            )
         };
         let (class, mut string_supertypes, mut annotated) = (symbols.class(id), Vec::new(), Vec::new());
         for &ancestor in class.ancestors.iter().rev() {

@@ -75,8 +75,11 @@ impl Machine {
     pub fn threads(&self) -> Vec<ThreadState> {
         let clone = Machine { stops_at_lines: false, ..self.clone() };
         let mut inspector = Inspector { machine: self, clone, number: 0, instructions: 0 };
-        let live =
-            self.threads.iter().enumerate().filter(|(_, thread)| self.exit.is_none() && !thread.frames.is_empty());
+        let live = self
+            .threads
+            .iter()
+            .enumerate()
+            .filter(|(_, thread)| self.exit.is_none() && !thread.frames.is_empty());
         let state = |(number, thread): (usize, &Thread)| {
             inspector.number = number;
             let name = match thread.object {
@@ -97,10 +100,18 @@ impl Machine {
     }
 
     fn wait(&self, thread: &Thread) -> BlockedCall {
-        let functions = thread.frames.iter().rev().filter_map(|frame| self.code.functions.get(frame.function as usize));
-        let called =
-            functions.take_while(|function| function.origin.is_none()).filter_map(|one| one.name.as_ref()).last();
-        let (class, method) = called.cloned().unwrap_or_else(|| ("Object".into(), "synchronized".into()));
+        let functions = thread
+            .frames
+            .iter()
+            .rev()
+            .filter_map(|frame| self.code.functions.get(frame.function as usize));
+        let called = functions
+            .take_while(|function| function.origin.is_none())
+            .filter_map(|one| one.name.as_ref())
+            .last();
+        let (class, method) = called
+            .cloned()
+            .unwrap_or_else(|| ("Object".into(), "synchronized".into()));
         BlockedCall { class, method, until_us: thread.runs_at_us }
     }
 }

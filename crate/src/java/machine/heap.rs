@@ -28,7 +28,11 @@ pub(super) enum Content {
 
 impl Content {
     pub fn array(element: Element, length: usize) -> Outcome<Content> {
-        let fitting = |size: usize| (length <= HEAP_BYTES_MAX / size).then_some(length).ok_or(Fault::OutOfMemory);
+        let fitting = |size: usize| {
+            (length <= HEAP_BYTES_MAX / size)
+                .then_some(length)
+                .ok_or(Fault::OutOfMemory)
+        };
         Ok(match element {
             Element::Primitive(Primitive::Byte) => Content::Bytes(vec![0; fitting(1)?]),
             Element::Primitive(Primitive::Char) => Content::Chars(vec![0; fitting(2)?]),
@@ -125,7 +129,10 @@ impl Heap {
     #[inline]
     pub fn get_mut(&mut self, value: Value) -> Outcome<&mut Object> {
         let Value::Object(index) = value else { return Err(Fault::Null) };
-        self.objects.get_mut(index as usize).and_then(Option::as_mut).or_invalid()
+        self.objects
+            .get_mut(index as usize)
+            .and_then(Option::as_mut)
+            .or_invalid()
     }
 
     pub fn chars(&self, value: Value) -> Outcome<&[u16]> {
@@ -135,7 +142,9 @@ impl Heap {
 
     /// A lone surrogate becomes a question mark, as in Java's encoders.
     pub fn text(&self, value: Value) -> Outcome<String> {
-        Ok(char::decode_utf16(self.chars(value)?.iter().copied()).map(|found| found.unwrap_or('?')).collect())
+        Ok(char::decode_utf16(self.chars(value)?.iter().copied())
+            .map(|found| found.unwrap_or('?'))
+            .collect())
     }
 
     pub fn bytes(&self) -> usize {
@@ -166,9 +175,16 @@ impl Heap {
             self.bytes += content.bytes();
         }
         debug_assert!(self.bytes <= allocated, "an object has grown since its allocation");
-        self.objects.truncate(marked.iter().rposition(|is_live| *is_live).map_or(0, |last| last + 1));
+        self.objects
+            .truncate(marked.iter().rposition(|is_live| *is_live).map_or(0, |last| last + 1));
         self.free.clear();
-        for (index, object) in self.objects.iter_mut().enumerate().rev().filter(|(index, _)| !marked[*index]) {
+        for (index, object) in self
+            .objects
+            .iter_mut()
+            .enumerate()
+            .rev()
+            .filter(|(index, _)| !marked[*index])
+        {
             *object = None;
             self.free.push(index as u32);
         }

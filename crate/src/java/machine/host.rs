@@ -63,7 +63,10 @@ pub(crate) struct Clock {
 impl Slice<'_> {
     pub(super) fn call_host(&mut self, method: u32, count: u16) -> Outcome<Value> {
         let values = self.thread.stack.split_off(self.base_of(count.into())?);
-        let arguments = values.into_iter().map(|value| self.export(value, 0)).collect::<Outcome<_>>()?;
+        let arguments = values
+            .into_iter()
+            .map(|value| self.export(value, 0))
+            .collect::<Outcome<_>>()?;
         let caller = Caller { thread: self.number, line: self.thread.location(self.code) };
         let method = self.code.host_methods.get(method as usize).or_invalid()?;
         let result = self.host.call(method, arguments, caller);
@@ -83,9 +86,13 @@ impl Slice<'_> {
             (Content::Bytes(bytes), _) => Data::Bytes(bytes.clone()),
             (_, Some(inner)) if class == known.boolean => Data::Bool(inner != Value::Int(0)),
             (_, Some(inner)) if class == known.integer || class == known.long => self.export(inner, depth)?,
-            (Content::Values(items), _) if matches!(self.class(class)?.element, Some(Element::Class(_))) => {
-                Data::List(items.clone().into_iter().map(|item| self.export(item, depth + 1)).collect::<Outcome<_>>()?)
-            }
+            (Content::Values(items), _) if matches!(self.class(class)?.element, Some(Element::Class(_))) => Data::List(
+                items
+                    .clone()
+                    .into_iter()
+                    .map(|item| self.export(item, depth + 1))
+                    .collect::<Outcome<_>>()?,
+            ),
             _ => Data::Null,
         };
         self.charge(bytes);

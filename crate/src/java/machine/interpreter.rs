@@ -94,8 +94,11 @@ impl<'a> Slice<'a> {
 
     /// Whether no other thread may run before this one continues.
     pub fn is_atomic(&self) -> bool {
-        let mut functions =
-            self.thread.frames.iter().filter_map(|frame| self.code.functions.get(frame.function as usize));
+        let mut functions = self
+            .thread
+            .frames
+            .iter()
+            .filter_map(|frame| self.code.functions.get(frame.function as usize));
         functions.clone().next_back().is_some_and(|top| top.origin.is_none())
             || functions.any(|one| one.initializes.is_some())
     }
@@ -106,7 +109,9 @@ impl<'a> Slice<'a> {
             match self.step() {
                 Ok(()) => {}
                 Err(Fault::Null) => {
-                    let message = self.null_message().map_or(Value::Null, |message| self.string(message));
+                    let message = self
+                        .null_message()
+                        .map_or(Value::Null, |message| self.string(message));
                     self.raise(self.code.known.null_pointer, &[message])?;
                 }
                 Err(Fault::Raise(function, arguments)) => self.raise(function, &arguments)?,
@@ -127,14 +132,21 @@ impl<'a> Slice<'a> {
         let used = self.work_ns() / INSTRUCTION_NS;
         self.checks_at = self.instructions + SLICE_INSTRUCTIONS.saturating_sub(used);
         // It may overrun to get out of the library, or a loop that is mostly in there would starve other threads.
-        let function = self.code.functions.get(self.frame()?.function as usize).or_invalid()?;
+        let function = self
+            .code
+            .functions
+            .get(self.frame()?.function as usize)
+            .or_invalid()?;
         Ok(used < SLICE_INSTRUCTIONS || (used < 2 * SLICE_INSTRUCTIONS && function.origin.is_none()))
     }
 
     fn null_message(&self) -> Option<&'a str> {
         let Frame { function, next, .. } = *self.thread.frames.last()?;
         let messages = &self.code.functions.get(function as usize)?.null_messages;
-        messages.iter().find(|(index, _)| index + 1 == next).map(|(_, message)| message.as_str())
+        messages
+            .iter()
+            .find(|(index, _)| index + 1 == next)
+            .map(|(_, message)| message.as_str())
     }
 
     fn raise(&mut self, function: u32, arguments: &[Value]) -> Outcome<()> {
@@ -148,7 +160,10 @@ impl<'a> Slice<'a> {
         let frame = self.frame()?;
         let (function, index, base) = (frame.function, frame.next, frame.base as usize);
         frame.next += 1;
-        let op = code.functions.get(function as usize).and_then(|function| function.code.get(index as usize));
+        let op = code
+            .functions
+            .get(function as usize)
+            .and_then(|function| function.code.get(index as usize));
         let result = match *op.or_invalid()? {
             Op::Push(value) => value,
             Op::String(index) => self.literal(index as usize)?,
@@ -169,7 +184,13 @@ impl<'a> Slice<'a> {
             }
             Op::PutField(slot) => {
                 let (value, object) = (self.pop()?, self.pop()?);
-                return self.machine.heap.get_mut(object)?.content.set(slot.into(), value).or_invalid();
+                return self
+                    .machine
+                    .heap
+                    .get_mut(object)?
+                    .content
+                    .set(slot.into(), value)
+                    .or_invalid();
             }
             Op::GetStatic(index) => *self.machine.statics.get(index as usize).or_invalid()?,
             Op::PutStatic(index) => {
@@ -214,8 +235,12 @@ impl<'a> Slice<'a> {
                 return self.call(function);
             }
             Op::Invoke { selector, arguments } => {
-                let methods = &self.class(self.machine.heap.get(self.peek(arguments.into())?)?.class)?.methods;
-                let found = methods.binary_search_by_key(&selector, |(known, _)| *known).map_err(|_| Fault::Invalid)?;
+                let methods = &self
+                    .class(self.machine.heap.get(self.peek(arguments.into())?)?.class)?
+                    .methods;
+                let found = methods
+                    .binary_search_by_key(&selector, |(known, _)| *known)
+                    .map_err(|_| Fault::Invalid)?;
                 return self.call(methods[found].1);
             }
             Op::Native(native) => return self.native(native),
@@ -224,7 +249,9 @@ impl<'a> Slice<'a> {
             Op::Throw => return self.throw(),
             Op::Try(offset) => {
                 let (frames, stack) = (self.thread.frames.len() as u32, self.thread.stack.len() as u32);
-                self.thread.handlers.push(Handler { frames, stack, target: (index + 1).wrapping_add_signed(offset) });
+                self.thread
+                    .handlers
+                    .push(Handler { frames, stack, target: (index + 1).wrapping_add_signed(offset) });
                 return Ok(());
             }
             Op::EndTry => return self.thread.handlers.pop().map(drop).or_invalid(),
@@ -299,7 +326,10 @@ impl<'a> Slice<'a> {
             "an instruction's effect on the stack is not the one that was verified"
         );
         debug_assert!(
-            self.thread.handlers.last().is_none_or(|handler| handler.frames as usize <= self.thread.frames.len()),
+            self.thread
+                .handlers
+                .last()
+                .is_none_or(|handler| handler.frames as usize <= self.thread.frames.len()),
             "a handler outlasts its frame"
         );
         self.thread.stack.truncate(frame.base as usize);
@@ -317,7 +347,11 @@ impl<'a> Slice<'a> {
         let exception = self.pop()?;
         self.machine.heap.get(exception)?;
         let Handler { frames, stack, target } = self.thread.handlers.pop().or_invalid()?;
-        for frame in self.thread.frames.split_off(self.thread.frames.len().min(frames as usize)) {
+        for frame in self
+            .thread
+            .frames
+            .split_off(self.thread.frames.len().min(frames as usize))
+        {
             self.end_initializer(frame, Initialization::Failed);
         }
         debug_assert!(stack as usize <= self.thread.stack.len(), "operands from before a `try` are gone");
@@ -351,7 +385,11 @@ impl<'a> Slice<'a> {
 
     /// Returns whether the frame is that of a static initializer.
     fn end_initializer(&mut self, frame: Frame, outcome: Initialization) -> bool {
-        let class = self.code.functions.get(frame.function as usize).and_then(|function| function.initializes);
+        let class = self
+            .code
+            .functions
+            .get(frame.function as usize)
+            .and_then(|function| function.initializes);
         let Some(state) = class.and_then(|class| self.machine.initializations.get_mut(class as usize)) else {
             return false;
         };
@@ -438,6 +476,11 @@ impl<'a> Slice<'a> {
         {
             return Err(Fault::Raise(self.code.known.array_store, vec![actual]));
         }
-        self.machine.heap.get_mut(array)?.content.set(index, value).or_invalid()
+        self.machine
+            .heap
+            .get_mut(array)?
+            .content
+            .set(index, value)
+            .or_invalid()
     }
 }

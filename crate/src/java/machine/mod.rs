@@ -172,7 +172,8 @@ impl Thread {
         let entered = code.functions.get(function as usize).or_invalid()?;
         let base = self.stack.len().checked_sub(entered.parameters.into()).or_invalid()?;
         self.stack.resize(base + usize::from(entered.locals), Value::Unset);
-        self.frames.push(Frame { function, next: 0, base: base as u32, line: Line::default(), stopped_on: 0 });
+        self.frames
+            .push(Frame { function, next: 0, base: base as u32, line: Line::default(), stopped_on: 0 });
         Ok(())
     }
 }
@@ -205,7 +206,9 @@ impl Machine {
     /// When [`Machine::run`] has something to do. `None` if every thread waits for the host, or it has exited.
     pub fn next_run_us(&self) -> Option<u64> {
         let first = self.threads.iter().filter_map(|thread| thread.runs_at_us).min();
-        first.filter(|_| self.exit.is_none()).map(|us| us.max(self.busy_until_us))
+        first
+            .filter(|_| self.exit.is_none())
+            .map(|us| us.max(self.busy_until_us))
     }
 
     /// Runs one thread, chosen by the seed, until it waits or its time slice ends.
@@ -237,7 +240,11 @@ impl Machine {
             self.stop(fault, thread.location(&code));
         }
         self.threads[number] = if thread.frames.is_empty() { Thread::default() } else { thread };
-        if self.threads.iter().all(|thread| thread.runs_at_us.is_none_or(|us| us > end_us)) {
+        if self
+            .threads
+            .iter()
+            .all(|thread| thread.runs_at_us.is_none_or(|us| us > end_us))
+        {
             self.busy_instructions = 0;
         }
         stop
@@ -292,7 +299,11 @@ impl Machine {
 
     /// An estimate of what a clone allocates.
     pub fn clone_bytes(&self) -> usize {
-        let values: usize = self.threads.iter().map(|thread| thread.stack.len() + thread.frames.len()).sum();
+        let values: usize = self
+            .threads
+            .iter()
+            .map(|thread| thread.stack.len() + thread.frames.len())
+            .sum();
         self.heap.bytes() + (values + self.statics.len() + self.literals.len()) * size_of::<Value>()
     }
 
@@ -312,7 +323,8 @@ impl Machine {
         if number >= THREADS_MAX {
             return Err(Fault::Stop(message!("java-too-many-threads", limit = THREADS_MAX)));
         }
-        self.threads.resize_with(self.threads.len().max(number + 1), Thread::default);
+        self.threads
+            .resize_with(self.threads.len().max(number + 1), Thread::default);
         self.threads[number] = thread;
         Ok(number)
     }
@@ -327,11 +339,17 @@ impl Machine {
     }
 
     fn collect_garbage(&mut self, running: &Thread) -> Outcome<()> {
-        let of_threads =
-            self.threads.iter().chain([running]).flat_map(|thread| thread.stack.iter().chain(&thread.object));
+        let of_threads = self
+            .threads
+            .iter()
+            .chain([running])
+            .flat_map(|thread| thread.stack.iter().chain(&thread.object));
         let searched = self.search.as_ref().map(|search| &search.string);
         // The literals need no root of their own, since each is interned.
-        let roots = of_threads.chain(&self.statics).chain(self.interned.values()).chain(searched);
+        let roots = of_threads
+            .chain(&self.statics)
+            .chain(self.interned.values())
+            .chain(searched);
         self.heap.collect(roots.copied().collect())
     }
 }

@@ -36,7 +36,11 @@ impl Slice<'_> {
             (Native::Superclass, [Int(class), ..]) => number(self.class(class as u32)?.superclass),
             (Native::FindPlugin, [name, ..]) => {
                 let name = self.machine.heap.text(name)?;
-                let found = self.code.classes.iter().position(|class| class.factory.is_some() && class.name == name);
+                let found = self
+                    .code
+                    .classes
+                    .iter()
+                    .position(|class| class.factory.is_some() && class.name == name);
                 number(found.map(|class| class as u32))
             }
             (Native::IdentityHash, [object, ..]) => {
@@ -65,11 +69,14 @@ impl Slice<'_> {
             (Native::FloatBits, [Float(bits), ..]) => Int(bits.cast_signed()),
             (Native::BitsFloat, [Int(bits), ..]) => Float(bits.cast_unsigned()),
             (Native::Math, [Int(function), Double(x), Double(y), ..]) => {
-                math(function, f64::from_bits(x), f64::from_bits(y)).or_invalid()?.into()
+                math(function, f64::from_bits(x), f64::from_bits(y))
+                    .or_invalid()?
+                    .into()
             }
             (Native::Print, [Int(stream), text, ..]) => {
                 let text = self.machine.heap.text(text)?;
-                self.host.print(if stream == 1 { Stream::Out } else { Stream::Error }, &text);
+                self.host
+                    .print(if stream == 1 { Stream::Out } else { Stream::Error }, &text);
                 self.charge(text.len());
                 self.spend(SYSTEM_CALL_NS);
                 Value::Null
@@ -78,7 +85,10 @@ impl Slice<'_> {
             (Native::CurrentTimeMillis, _) => Long(self.start.epoch_ms + (self.read_clock() / 1_000_000).cast_signed()),
             (Native::Random, _) => Long(self.machine.rng.next_u64().cast_signed()),
             (Native::Spawn, [thread, ..]) => {
-                Int(self.machine.spawn(self.code.known.run_thread, Some(thread), Some(self.number as usize))? as i32)
+                Int(self
+                    .machine
+                    .spawn(self.code.known.run_thread, Some(thread), Some(self.number as usize))?
+                    as i32)
             }
             (Native::CurrentThread, _) => self.thread.object.unwrap_or(Value::Null),
             (Native::SetCurrentThread, [thread, ..]) => *self.thread.object.insert(thread),
@@ -114,7 +124,12 @@ impl Slice<'_> {
 
     /// Returns the time since the slice began, in nanoseconds.
     fn read_clock(&mut self) -> u64 {
-        let caller = self.thread.frames.iter().nth_back(1).and_then(|it| self.code.functions.get(it.function as usize));
+        let caller = self
+            .thread
+            .frames
+            .iter()
+            .nth_back(1)
+            .and_then(|it| self.code.functions.get(it.function as usize));
         self.machine.has_read_clock |= caller.is_some_and(|function| function.origin.is_some());
         self.spend(SYSTEM_CALL_NS);
         self.elapsed_ns()
@@ -139,9 +154,9 @@ impl Slice<'_> {
         let [Ok(start), Ok(at), Ok(length)] = [start, at, length].map(usize::try_from) else { return Ok(false) };
         let Some(part) = source.content.slice(start..start + length) else { return Ok(false) };
         let is_assignable = match (elements, &part) {
-            ((Some(Element::Class(_)), Some(Element::Class(class))), Content::Values(values)) => {
-                values.iter().all(|value| matches!(self.class_unless_assignable(*value, class), Ok(None)))
-            }
+            ((Some(Element::Class(_)), Some(Element::Class(class))), Content::Values(values)) => values
+                .iter()
+                .all(|value| matches!(self.class_unless_assignable(*value, class), Ok(None))),
             ((from, to), _) => from.is_some() && from == to,
         };
         self.charge(part.bytes());
@@ -151,7 +166,11 @@ impl Slice<'_> {
     fn stack_trace(&mut self) -> Outcome<Value> {
         let (code, mut parts) = (self.code, Vec::new());
         for frame in self.thread.frames.clone().iter().rev().take(TRACE_FRAMES_MAX) {
-            let Some(origin) = code.functions.get(frame.function as usize).and_then(|one| one.origin.as_ref()) else {
+            let Some(origin) = code
+                .functions
+                .get(frame.function as usize)
+                .and_then(|one| one.origin.as_ref())
+            else {
                 continue;
             };
             let texts = [&self.class(origin.class)?.name, &origin.method, &origin.file, &frame.line.number.to_string()];

@@ -35,12 +35,17 @@ impl Search {
             self.start_byte += c.len_utf8();
             self.start_unit += c.len_utf16();
         }
-        let Some(groups) = regex.captures_at(text, self.start_byte).filter(|_| self.start_unit >= from) else {
+        let Some(groups) = regex
+            .captures_at(text, self.start_byte)
+            .filter(|_| self.start_unit >= from)
+        else {
             return Some((Vec::new(), text.len() - previous));
         };
         let index = |byte: usize| self.start_unit + text[self.start_byte..byte].encode_utf16().count();
         let bounds = groups.iter().flat_map(|group| {
-            group.map_or([-1; 2], |one| [one.start(), one.end()].map(|byte| index(byte) as i32)).map(Value::Int)
+            group
+                .map_or([-1; 2], |one| [one.start(), one.end()].map(|byte| index(byte) as i32))
+                .map(Value::Int)
         });
         Some((bounds.collect(), groups.get(0)?.end() - previous))
     }

@@ -23,7 +23,12 @@ impl Slice<'_> {
     }
 
     fn part(&self, of: Value, range: Range<i32>) -> Outcome<Content> {
-        self.machine.heap.get(of)?.content.slice(range.start as usize..range.end as usize).or_invalid()
+        self.machine
+            .heap
+            .get(of)?
+            .content
+            .slice(range.start as usize..range.end as usize)
+            .or_invalid()
     }
 
     pub(super) fn evaluate_on_text<const N: usize>(&mut self, native: Native, arguments: [Value; N]) -> Outcome<Value> {
@@ -40,7 +45,12 @@ impl Slice<'_> {
             }
             (Native::GetChars, &[text, Int(begin), Int(end), to, Int(at)]) => {
                 let part = self.part(text, begin..end)?;
-                self.machine.heap.get_mut(to)?.content.overwrite(at as usize, &part).or_invalid()?;
+                self.machine
+                    .heap
+                    .get_mut(to)?
+                    .content
+                    .overwrite(at as usize, &part)
+                    .or_invalid()?;
                 (Value::Null, part.len())
             }
             (Native::Concat, &[first, second, ..]) => {
@@ -53,7 +63,10 @@ impl Slice<'_> {
             (Native::Compare, &[first, second, ..]) => {
                 let (first, second) = (heap.chars(first)?, heap.chars(second)?);
                 let same = first.iter().zip(second).take_while(|(a, b)| a == b).count();
-                let differing = first.get(same).zip(second.get(same)).map(|(a, b)| i32::from(*a) - i32::from(*b));
+                let differing = first
+                    .get(same)
+                    .zip(second.get(same))
+                    .map(|(a, b)| i32::from(*a) - i32::from(*b));
                 (Int(differing.unwrap_or(first.len() as i32 - second.len() as i32)), same)
             }
             (Native::IndexOf, &[text, part, Int(from), ..]) => {
@@ -65,7 +78,9 @@ impl Slice<'_> {
             (Native::Hash, &[text, ..]) => {
                 let chars = heap.chars(text)?;
                 (
-                    Int(chars.iter().fold(0, |hash: i32, unit| hash.wrapping_mul(31).wrapping_add((*unit).into()))),
+                    Int(chars
+                        .iter()
+                        .fold(0, |hash: i32, unit| hash.wrapping_mul(31).wrapping_add((*unit).into()))),
                     chars.len(),
                 )
             }
@@ -112,14 +127,21 @@ impl Slice<'_> {
 
 fn properties(c: char) -> i32 {
     let bits = [c.is_alphabetic(), c.is_numeric(), c.is_uppercase(), c.is_lowercase()];
-    bits.into_iter().enumerate().map(|(bit, is_set)| i32::from(is_set) << bit).sum()
+    bits.into_iter()
+        .enumerate()
+        .map(|(bit, is_set)| i32::from(is_set) << bit)
+        .sum()
 }
 
 /// Lone surrogates stay as they are.
 fn change_case(chars: &[u16], upper: bool) -> Vec<u16> {
     let (mut changed, mut run) = (Vec::new(), String::new());
     let mut flush = |run: &mut String, surrogate: Option<u16>| {
-        changed.extend(if upper { run.to_uppercase() } else { run.to_lowercase() }.encode_utf16().chain(surrogate));
+        changed.extend(
+            if upper { run.to_uppercase() } else { run.to_lowercase() }
+                .encode_utf16()
+                .chain(surrogate),
+        );
         run.clear();
     };
     for decoded in char::decode_utf16(chars.iter().copied()) {

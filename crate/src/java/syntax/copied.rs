@@ -51,17 +51,25 @@ fn is_frame(line: &str) -> bool {
 
 /// Some sites join the language and the label to the first line.
 fn without_label(code: &str) -> Option<&str> {
-    code.trim_start_matches(|c: char| c.is_ascii_alphabetic() || c == ' ').strip_prefix(LABELS[0])
+    code.trim_start_matches(|c: char| c.is_ascii_alphabetic() || c == ' ')
+        .strip_prefix(LABELS[0])
 }
 
 /// `None` unless each line that is not blank begins with a number, and these increase.
 fn without_line_numbers(lines: &[&str]) -> Option<String> {
     let (mut code, mut last) = (Vec::new(), None);
-    for line in lines.iter().map(|line| line.trim_start()).filter(|line| !line.is_empty()) {
+    for line in lines
+        .iter()
+        .map(|line| line.trim_start())
+        .filter(|line| !line.is_empty())
+    {
         let rest = line.trim_start_matches(|c: char| c.is_ascii_digit());
         let number = line[..line.len() - rest.len()].parse::<u16>().ok();
         (number > std::mem::replace(&mut last, number)).then_some(())?;
-        let rest = rest.strip_prefix(" |").or_else(|| rest.strip_prefix(['.', ':', '|', '、'])).unwrap_or(rest);
+        let rest = rest
+            .strip_prefix(" |")
+            .or_else(|| rest.strip_prefix(['.', ':', '|', '、']))
+            .unwrap_or(rest);
         code.push(rest.strip_prefix([' ', '\t']).unwrap_or(rest));
     }
     Some(code.join("\n"))
@@ -70,7 +78,9 @@ fn without_line_numbers(lines: &[&str]) -> Option<String> {
 fn with_ascii(mut rest: &str) -> String {
     let mut fixed = String::new();
     while let Some(first) = rest.chars().next() {
-        let comment = [("//", "\n"), ("/*", "*/")].into_iter().find(|(open, _)| rest.starts_with(open));
+        let comment = [("//", "\n"), ("/*", "*/")]
+            .into_iter()
+            .find(|(open, _)| rest.starts_with(open));
         if let Some((_, close)) = comment {
             let end = rest[2..].find(close).map_or(rest.len(), |at| 2 + at + close.len());
             fixed.push_str(&rest[..end]);

@@ -135,7 +135,9 @@ impl Parser<'_> {
             modifiers.access = Access::Public;
         }
         if self.peek(0) == "{" {
-            class.members.push(Member::Initializer { is_static: modifiers.is_static, body: self.block()? });
+            class
+                .members
+                .push(Member::Initializer { is_static: modifiers.is_static, body: self.block()? });
         } else if self.begins_class() {
             // An interface's classes are implicitly static, and its fields static and final (JLS 9.5, 9.3).
             modifiers.is_static |= in_interface;
@@ -159,7 +161,9 @@ impl Parser<'_> {
                 modifiers.is_static |= in_interface;
                 modifiers.is_final |= in_interface;
                 class.members.extend(
-                    self.declarators(&modifiers, result, first, Some(self.depth + 1))?.into_iter().map(Member::Field),
+                    self.declarators(&modifiers, result, first, Some(self.depth + 1))?
+                        .into_iter()
+                        .map(Member::Field),
                 );
                 self.expect(";")?;
             }
@@ -207,8 +211,10 @@ impl Parser<'_> {
     /// A name, and the brackets that may follow it.
     pub(super) fn variable(&mut self, modifiers: &Modifiers, declared: Option<TypeName>) -> Parsed<Variable> {
         let (at, name) = (self.at(), self.name()?);
-        let declared =
-            declared.filter(|declared| !declared.is("var")).map(|element| self.dimensions(element)).transpose()?;
+        let declared = declared
+            .filter(|declared| !declared.is("var"))
+            .map(|element| self.dimensions(element))
+            .transpose()?;
         Ok(Variable { at, modifiers: modifiers.clone(), declared, name, value: None })
     }
 
@@ -224,7 +230,9 @@ impl Parser<'_> {
         while variables.is_empty() || self.eat(",") {
             let (name, variable) = (self.next, self.variable(modifiers, declared.clone())?);
             let value = if self.eat("=") { Some(self.variable_value()?) } else { None };
-            let has_value = value.as_ref().is_some_and(|value| !matches!(value.kind, ExpressionKind::Null));
+            let has_value = value
+                .as_ref()
+                .is_some_and(|value| !matches!(value.kind, ExpressionKind::Null));
             let kind = if depth.is_some() { ItemKind::Variable { of, has_value } } else { ItemKind::HeaderVariable };
             self.add_item(name, name, kind, depth.unwrap_or(self.depth));
             variables.push(Variable { value, ..variable });
@@ -247,8 +255,9 @@ mod tests {
             ("record R(int x, int y) { R {} public int y() { return 0; } }", "<init> y x toString hashCode equals"),
         ] {
             let members = &parse(source, &[]).unwrap().classes[0].members;
-            let names =
-                members.iter().filter_map(|one| if let Member::Method(it) = one { Some(&*it.name) } else { None });
+            let names = members
+                .iter()
+                .filter_map(|one| if let Member::Method(it) = one { Some(&*it.name) } else { None });
             assert_eq!(names.collect::<Vec<_>>().join(" "), expected, "{source}");
         }
     }

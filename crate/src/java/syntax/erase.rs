@@ -8,18 +8,29 @@ use crate::java::Source;
 pub(crate) fn erase_members(text: &str, members: &str) -> String {
     let (source, mut erased) = (Source::new(String::new(), members, ""), Vec::new());
     let (Ok(all), Ok(outline)) = (tokens(text, 1), Outline::of(&source)) else { return text.to_owned() };
-    for part in outline.parts.iter().filter(|part| part.kind == PartKind::Member || part.class().is_some()) {
+    for part in outline
+        .parts
+        .iter()
+        .filter(|part| part.kind == PartKind::Member || part.class().is_some())
+    {
         let wanted = outline.tokens_of(part);
-        let found = all.windows(wanted.len()).position(|window| window.iter().map(|token| &token.text).eq(wanted));
+        let found = all
+            .windows(wanted.len())
+            .position(|window| window.iter().map(|token| &token.text).eq(wanted));
         erased.extend(found.map(|first| {
             // A nested class is made static, and a user makes a member public for another package.
-            let added = all[..first].iter().rev().take_while(|token| matches!(token.text, "static" | "public"));
+            let added = all[..first]
+                .iter()
+                .rev()
+                .take_while(|token| matches!(token.text, "static" | "public"));
             let start = added.last().unwrap_or(&all[first]).start;
             start..=all[first + wanted.len() - 1].start
         }));
     }
     let is_erased = |byte| erased.iter().any(|range| range.contains(&byte));
-    text.char_indices().map(|(byte, c)| if c != '\n' && is_erased(byte) { ' ' } else { c }).collect()
+    text.char_indices()
+        .map(|(byte, c)| if c != '\n' && is_erased(byte) { ' ' } else { c })
+        .collect()
 }
 
 /// Rewrites `text` for a `program` whose classes are now nested in the class `outer`, which has their erased members.
@@ -30,7 +41,11 @@ pub(crate) fn redirect_references(
     is_erased: &dyn Fn(&str) -> bool,
 ) -> String {
     let (all, mut text) = (tokens(text, 1).unwrap_or_default(), text.to_owned());
-    for (index, token) in all.iter().enumerate().rev().filter(|(_, it)| program.classes().any(|class| class == it.text))
+    for (index, token) in all
+        .iter()
+        .enumerate()
+        .rev()
+        .filter(|(_, it)| program.classes().any(|class| class == it.text))
     {
         let names_erased =
             matches!(&all[index + 1..], [dot, member, ..] if matches!(dot.text, "." | "::") && is_erased(member.text));

@@ -24,7 +24,9 @@ impl Parser<'_> {
     /// The next operator, and the number of its tokens: one that begins with `>` has one for each character.
     fn operator(&self) -> (&str, usize) {
         let follows = |ahead: usize| self.token(self.next + ahead).start == self.token(self.next).start + ahead;
-        let angles = (0..3).take_while(|ahead| self.peek(*ahead) == ">" && follows(*ahead)).count();
+        let angles = (0..3)
+            .take_while(|ahead| self.peek(*ahead) == ">" && follows(*ahead))
+            .count();
         match angles {
             0 => (self.peek(0), 1),
             _ if self.peek(angles) == "=" && follows(angles) => (&">>>="[3 - angles..], angles + 1),
@@ -41,7 +43,10 @@ impl Parser<'_> {
             self.expect(":")?;
             Kind::Conditional([left, then, self.expression()?].into())
         } else if let Some(operator) = text.strip_suffix('=') {
-            let operator = OPERATORS.iter().find(|(_, text, _)| *text == operator).map(|(operator, ..)| *operator);
+            let operator = OPERATORS
+                .iter()
+                .find(|(_, text, _)| *text == operator)
+                .map(|(operator, ..)| *operator);
             self.next += length;
             Kind::Assign { operator, target: left.into(), value: self.expression()?.into(), yields_old: false }
         } else {
@@ -97,7 +102,9 @@ impl Parser<'_> {
 
     fn unary(&mut self) -> Parsed<Expression> {
         let (at, text) = (self.at(), self.peek(0));
-        let operator = [Unary::Plus, Unary::Minus, Unary::Not, Unary::Complement].into_iter().zip(["+", "-", "!", "~"]);
+        let operator = [Unary::Plus, Unary::Minus, Unary::Not, Unary::Complement]
+            .into_iter()
+            .zip(["+", "-", "!", "~"]);
         let kind = if let Some((operator, _)) = operator.into_iter().find(|(_, symbol)| self.eat(symbol)) {
             Kind::Unary(operator, self.nested(Self::unary)?.into())
         } else if self.eat("++") || self.eat("--") {
@@ -108,7 +115,8 @@ impl Parser<'_> {
             self.expect(")")?;
             Kind::Cast(
                 to,
-                self.nested(|parser| if parser.begins_lambda() { parser.lambda() } else { parser.unary() })?.into(),
+                self.nested(|parser| if parser.begins_lambda() { parser.lambda() } else { parser.unary() })?
+                    .into(),
             )
         } else {
             return self.chain(Self::postfix);
@@ -118,7 +126,12 @@ impl Parser<'_> {
 
     /// `(a) - b` is a subtraction, unless `a` is a primitive type (JLS 15.16).
     fn begins_cast(&self) -> bool {
-        let Some(end) = (self.peek(0) == "(").then(|| self.after_type(self.next + 1)).flatten() else { return false };
+        let Some(end) = (self.peek(0) == "(")
+            .then(|| self.after_type(self.next + 1))
+            .flatten()
+        else {
+            return false;
+        };
         let operand = self.token(end + 1);
         let is_operand = matches!(operand.text, "(" | "!" | "~")
             || (operand.kind != TokenKind::Symbol && operand.text != "instanceof");
@@ -177,7 +190,10 @@ impl Parser<'_> {
         let is_only_type =
             |end: usize| matches!(self.token(end - 1).text, "]" | ">") || self.is_keyword_type(self.next);
         let is_selected = |end: usize| self.token(end).text == "::" || self.token(end + 1).text == "class";
-        if self.after_type(self.next).is_some_and(|end| is_only_type(end) && is_selected(end)) {
+        if self
+            .after_type(self.next)
+            .is_some_and(|end| is_only_type(end) && is_selected(end))
+        {
             let named = self.type_name()?;
             return Ok(Expression {
                 at,
@@ -232,7 +248,8 @@ impl Parser<'_> {
         while (items.is_empty() || self.eat(",")) && self.peek(0) != "}" {
             items.push(self.nested(Self::variable_value)?);
         }
-        self.expect("}").map(|()| Expression { at, kind: Kind::Elements { of, items } })
+        self.expect("}")
+            .map(|()| Expression { at, kind: Kind::Elements { of, items } })
     }
 
     fn begins_lambda(&self) -> bool {
@@ -253,7 +270,9 @@ impl Parser<'_> {
             let outer = std::mem::take(&mut self.returns);
             let statements = self.statements()?;
             let returns = std::mem::replace(&mut self.returns, outer);
-            let has_break = self.tokens[start..self.next].iter().any(|token| token.text == "break");
+            let has_break = self.tokens[start..self.next]
+                .iter()
+                .any(|token| token.text == "break");
             // A body that cannot complete normally fits an interface with a result too (JLS 15.27.2).
             let never_ends =
                 !returns.without_value && statements.last().is_some_and(|last| never_ends(last, has_break));

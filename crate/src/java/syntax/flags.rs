@@ -20,7 +20,9 @@ impl Parser<'_> {
             _ if self.items.is_none() => {}
             StatementKind::If { condition, .. } => self.add_flags_of(condition, None),
             StatementKind::Loop { condition, body, .. } => {
-                condition.iter().for_each(|condition| self.add_flags_of(condition, Some(true)));
+                condition
+                    .iter()
+                    .for_each(|condition| self.add_flags_of(condition, Some(true)));
                 for inner in statements_of(body) {
                     if let StatementKind::If { condition, then, .. } = &inner.kind
                         && leaves_loop(then)
@@ -37,7 +39,9 @@ impl Parser<'_> {
     fn add_flags_of(&mut self, condition: &Expression, continues_with: Option<bool>) {
         match &condition.kind {
             ExpressionKind::Name(_) => {
-                let name = self.token(self.tokens.partition_point(|token| token.at < condition.at)).text;
+                let name = self
+                    .token(self.tokens.partition_point(|token| token.at < condition.at))
+                    .text;
                 let kind = ItemKind::Flag { continues_with };
                 let item = Item { name, at: condition.at, kind, code: name, depth: self.depth + 1 };
                 self.items.iter_mut().for_each(|items| items.push(item));

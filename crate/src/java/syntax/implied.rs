@@ -23,8 +23,9 @@ pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable],
             class.superclass = Some(build.lang("Record"));
             methods = build.record_methods(&class.name, components, own);
             let modifiers = Modifiers { access: Access::Private, is_final: true, ..Modifiers::default() };
-            let fields =
-                components.iter().map(|component| Variable { modifiers: modifiers.clone(), ..copy(component) });
+            let fields = components
+                .iter()
+                .map(|component| Variable { modifiers: modifiers.clone(), ..copy(component) });
             class.members.splice(..0, fields.map(Member::Field));
         }
     }
@@ -42,7 +43,9 @@ pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable],
     // Any constructor replaces a class's default one (JLS 8.8.9), but a record keeps its canonical one (JLS 8.10.4).
     if !declared(class, CONSTRUCTOR).any(|method| !is_record || is_canonical(method)) {
         let constructor = canonical_constructor(class.at, implied(false), components, Vec::new());
-        class.members.push(Member::Method(MethodDeclaration { is_variadic, ..constructor }));
+        class
+            .members
+            .push(Member::Method(MethodDeclaration { is_variadic, ..constructor }));
     }
     for method in methods {
         if !declared(class, &method.name).any(|other| have_same_types(&method.parameters, &other.parameters)) {
@@ -63,7 +66,9 @@ pub(super) fn add_constant(
     let creation = Creation { outer: None, class: own.clone(), arguments, body, constant };
     let value = Some(Expression { at, kind: ExpressionKind::New(creation.into()) });
     let modifiers = Modifiers { is_final: true, ..implied(true) };
-    class.members.push(Member::Field(Variable { at, modifiers, declared: Some(own), name, value }));
+    class
+        .members
+        .push(Member::Field(Variable { at, modifiers, declared: Some(own), name, value }));
 }
 
 /// It runs `body`, and then assigns each component, so a compact constructor can change them (JLS 8.10.4.2).
@@ -139,13 +144,18 @@ impl Builder {
         let mut is_equal = self.of(ExpressionKind::InstanceOf(self.name("$").into(), own, Some("$other".into())));
         let mut methods = Vec::new();
         for (index, Variable { name, declared, .. }) in components.iter().enumerate() {
-            methods.extend(declared.clone().map(|declared| self.method(false, declared, name, None, self.name(name))));
+            methods.extend(
+                declared
+                    .clone()
+                    .map(|declared| self.method(false, declared, name, None, self.name(name))),
+            );
             text = add(text, add(self.text(&format!("{}{name}=", if index > 0 { ", " } else { "" })), self.name(name)));
             // Java leaves a record's hash unspecified. This is OpenJDK's, on which the order of a `HashMap` depends.
             let scaled = self.of(ExpressionKind::Binary(Operator::Multiply, hash.into(), number(31).into()));
             hash = add(scaled, self.call(objects(), "hashCode", vec![self.name(name)]));
-            let right =
-                self.call(objects(), "equals", vec![self.name(name), self.field(self.name("$other"), name)]).into();
+            let right = self
+                .call(objects(), "equals", vec![self.name(name), self.field(self.name("$other"), name)])
+                .into();
             is_equal = self.of(ExpressionKind::ShortCircuit { ends_with: false, left: is_equal.into(), right });
         }
         methods.push(self.method(false, self.lang("String"), "toString", None, add(text, self.text("]"))));

@@ -44,9 +44,13 @@ pub fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Pars
     let mut lexer = Lexer { rest: source, at: Position { line, column: 1 } };
     let mut tokens: Vec<Token<'_>> = Vec::new();
     // Java decodes these before it splits the source, so they end a comment or begin an escape sequence.
-    for (start, _) in source.match_indices("\\u00").filter(|(start, _)| !source[..*start].ends_with('\\')) {
-        if let Some(escape) =
-            source.get(start..start + 6).filter(|one| matches!(&*one[4..].to_lowercase(), "0a" | "0d" | "5c"))
+    for (start, _) in source
+        .match_indices("\\u00")
+        .filter(|(start, _)| !source[..*start].ends_with('\\'))
+    {
+        if let Some(escape) = source
+            .get(start..start + 6)
+            .filter(|one| matches!(&*one[4..].to_lowercase(), "0a" | "0d" | "5c"))
         {
             let message = message!("java-unsupported", what = format!("`{escape}`"));
             return Err(SyntaxError { at: lexer.at.after(&source[..start]), message });
@@ -116,7 +120,9 @@ impl Lexer<'_> {
 }
 
 fn begins_ellipsis(rest: &str) -> bool {
-    ["...", "…", "⋯", "。。", "··"].iter().any(|dots| rest.starts_with(dots))
+    ["...", "…", "⋯", "。。", "··"]
+        .iter()
+        .any(|dots| rest.starts_with(dots))
 }
 
 pub fn is_word(c: char) -> bool {
@@ -146,7 +152,9 @@ fn next_token(rest: &str, is_negated: bool) -> Result<(usize, TokenKind), Messag
 fn number(rest: &str, is_negated: bool) -> Result<(usize, Constant), Message> {
     let is_hex = rest.starts_with("0x") || rest.starts_with("0X");
     let is_sign = |at: usize, c| matches!(c, '+' | '-') && !is_hex && rest[..at].ends_with(['e', 'E']);
-    let end = rest.char_indices().find(|&(at, c)| !(c.is_ascii_alphanumeric() || "_.".contains(c) || is_sign(at, c)));
+    let end = rest
+        .char_indices()
+        .find(|&(at, c)| !(c.is_ascii_alphanumeric() || "_.".contains(c) || is_sign(at, c)));
     let written = &rest[..end.map_or(rest.len(), |(at, _)| at)];
     let text = written.replace('_', "").to_ascii_lowercase();
     let constant = if !is_hex && text.contains(['.', 'e', 'f', 'd']) {
@@ -183,7 +191,9 @@ fn integer(text: &str, is_negated: bool) -> Option<Constant> {
     };
     // In the other radixes a literal may set the sign bit: `0xFFFFFFFF` is -1.
     let limit = if radix == 10 { (1 << (bits - 1)) + u128::from(is_negated) } else { 1 << bits };
-    let number = u128::from_str_radix(digits, radix).ok().filter(|number| *number < limit)?;
+    let number = u128::from_str_radix(digits, radix)
+        .ok()
+        .filter(|number| *number < limit)?;
     Some(match bits {
         32 => Constant::Number(Primitive::Int, Value::Int(number as i32)),
         _ => Constant::Number(Primitive::Long, Value::Long(number as i64)),
@@ -214,14 +224,24 @@ fn quoted(rest: &str, quote: char) -> Result<(usize, Constant), Message> {
 fn text_block(rest: &str) -> Result<(usize, Constant), Message> {
     let unclosed = || message!("java-unclosed", what = "\"\"\"");
     let end = closing(&rest[3..], &["\"\"\""]).ok_or_else(unclosed)?;
-    let (_, content) =
-        rest[3..3 + end].split_once('\n').filter(|(first, _)| first.trim().is_empty()).ok_or_else(unclosed)?;
+    let (_, content) = rest[3..3 + end]
+        .split_once('\n')
+        .filter(|(first, _)| first.trim().is_empty())
+        .ok_or_else(unclosed)?;
     let lines: Vec<&str> = content.split('\n').collect();
     // The line of the closing quotes counts for the indentation even if it is blank (JLS 3.10.6).
-    let significant =
-        lines.iter().enumerate().filter(|(index, line)| index + 1 == lines.len() || !line.trim().is_empty());
-    let indent = significant.map(|(_, line)| line.len() - line.trim_ascii_start().len()).min().unwrap_or(0);
-    let lines: Vec<&str> = lines.iter().map(|line| line.get(indent..).unwrap_or("").trim_ascii_end()).collect();
+    let significant = lines
+        .iter()
+        .enumerate()
+        .filter(|(index, line)| index + 1 == lines.len() || !line.trim().is_empty());
+    let indent = significant
+        .map(|(_, line)| line.len() - line.trim_ascii_start().len())
+        .min()
+        .unwrap_or(0);
+    let lines: Vec<&str> = lines
+        .iter()
+        .map(|line| line.get(indent..).unwrap_or("").trim_ascii_end())
+        .collect();
     // Escapes come last, so `\s` keeps a space at the end of a line.
     Ok((end + 6, Constant::Text(unescape(&lines.join("\n"))?)))
 }
@@ -237,7 +257,14 @@ fn unescape(mut text: &str) -> Result<Vec<u16>, Message> {
             'u' => {
                 let start = escape.len() - escape.trim_start_matches('u').len();
                 let digits = escape.get(start..start + 4).filter(|digits| !digits.starts_with('+'));
-                (start + 4, Some(digits.and_then(|digits| u16::from_str_radix(digits, 16).ok()).ok_or_else(invalid)?))
+                (
+                    start + 4,
+                    Some(
+                        digits
+                            .and_then(|digits| u16::from_str_radix(digits, 16).ok())
+                            .ok_or_else(invalid)?,
+                    ),
+                )
             }
             // The largest is `\377`, so `\477` is two characters.
             '0'..='7' => {
@@ -268,7 +295,11 @@ mod tests {
 
     #[test]
     fn the_longest_symbol_wins_except_for_closing_angles() {
-        let texts: Vec<_> = tokens("a+++b<<=c>>d", 1).unwrap().iter().map(|token| token.text).collect();
+        let texts: Vec<_> = tokens("a+++b<<=c>>d", 1)
+            .unwrap()
+            .iter()
+            .map(|token| token.text)
+            .collect();
         assert_eq!(texts, ["a", "++", "+", "b", "<<=", "c", ">", ">", "d", ""]);
     }
 

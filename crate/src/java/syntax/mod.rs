@@ -79,7 +79,13 @@ pub(super) fn call_at(source: &str, at: Position) -> Option<(Range<usize>, Vec<A
         Ok((parser.expression()?, start..parser.end()))
     };
     let arguments = parser.enclosed("(", ")", argument).ok()?;
-    Some((start..parser.end(), arguments.into_iter().map(|(value, bytes)| (value, &source[bytes])).collect()))
+    Some((
+        start..parser.end(),
+        arguments
+            .into_iter()
+            .map(|(value, bytes)| (value, &source[bytes]))
+            .collect(),
+    ))
 }
 
 /// The text of the last argument of the call at a position.
@@ -100,7 +106,10 @@ pub(super) fn closers(source: &str, token: &str) -> Option<String> {
         }
         before = text;
     }
-    tokens.iter().any(|one| one.text == token).then(|| open.into_iter().rev().collect())
+    tokens
+        .iter()
+        .any(|one| one.text == token)
+        .then(|| open.into_iter().rev().collect())
 }
 
 struct Parser<'a> {
@@ -136,7 +145,10 @@ impl<'a> Parser<'a> {
         let tokens = lexer::split(source, first_line, &mut ignored)?;
         let keywords: Vec<&str> = KEYWORDS.split(' ').collect();
         let is_keyword = |word: &str| keywords.binary_search(&word).is_ok() || primitive_named(word).is_some();
-        let is_name = tokens.iter().map(|token| token.kind == TokenKind::Word && !is_keyword(token.text)).collect();
+        let is_name = tokens
+            .iter()
+            .map(|token| token.kind == TokenKind::Word && !is_keyword(token.text))
+            .collect();
         Ok(Parser {
             source,
             ignored,
@@ -241,7 +253,11 @@ impl<'a> Parser<'a> {
             depth += i32::from(token.text == "(") - i32::from(token.text == ")");
             depth == 0
         };
-        self.tokens.iter().skip(open).position(is_closing).map_or(self.tokens.len(), |length| open + length + 1)
+        self.tokens
+            .iter()
+            .skip(open)
+            .position(is_closing)
+            .map_or(self.tokens.len(), |length| open + length + 1)
     }
 
     fn nested<T>(&mut self, parse: impl FnOnce(&mut Self) -> Parsed<T>) -> Parsed<T> {
@@ -272,7 +288,10 @@ impl<'a> Parser<'a> {
     /// The identifiers from the token at `start` up to the next one.
     fn names_since(&self, start: usize) -> Vec<Name> {
         let is_variable = |index: &usize| self.is_name_at(*index) && self.token(index - 1).text != ".";
-        let mut names: Vec<&str> = (start..self.next).filter(is_variable).map(|index| self.token(index).text).collect();
+        let mut names: Vec<&str> = (start..self.next)
+            .filter(is_variable)
+            .map(|index| self.token(index).text)
+            .collect();
         names.shared_sort();
         names.dedup();
         names.into_iter().map(Name::from).collect()

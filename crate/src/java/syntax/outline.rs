@@ -95,7 +95,13 @@ impl<'a> Outline<'a> {
         let mut parser = Parser { items: Some(Vec::new()), ..Parser::new(text, line)? };
         let result = parser.outline(Position { line, column: 1 }, self);
         self.items.extend(parser.items.into_iter().flatten());
-        self.ellipses.extend(parser.ignored.iter().filter(|it| it.is_ellipsis && line == 1).map(|it| it.at.line));
+        self.ellipses.extend(
+            parser
+                .ignored
+                .iter()
+                .filter(|it| it.is_ellipsis && line == 1)
+                .map(|it| it.at.line),
+        );
         result
     }
 
@@ -104,14 +110,18 @@ impl<'a> Outline<'a> {
     fn choose_members(&mut self, first: usize) {
         let is_instance = |part: &Part<'_>| !self.tokens_of(part).contains(&"static");
         let names = Vec::from_iter(
-            self.top_level().filter(|it| is_instance(&self.parts[self.part_at(it.at)])).map(|it| it.name),
+            self.top_level()
+                .filter(|it| is_instance(&self.parts[self.part_at(it.at)]))
+                .map(|it| it.name),
         );
         let (mut last_member, mut has_statement) = (first, false);
         for index in first..self.parts.len() {
             let is_declared_once = |name| self.declared.iter().filter(|other| *other == name).count() == 1;
             let is_inner =
                 matches!(self.parts[index].kind, PartKind::Class { lacks_static: true, has_main: false, .. })
-                    && names.iter().any(|name| self.uses(&self.parts[index], name) && is_declared_once(name));
+                    && names
+                        .iter()
+                        .any(|name| self.uses(&self.parts[index], name) && is_declared_once(name));
             let kind = &mut self.parts[index].kind;
             has_statement |= *kind == PartKind::Statement;
             if let PartKind::Class { lacks_static, .. } = kind {
@@ -121,7 +131,10 @@ impl<'a> Outline<'a> {
                 last_member = index;
             }
         }
-        for part in self.parts[first..last_member].iter_mut().filter(|part| part.kind == PartKind::Variables) {
+        for part in self.parts[first..last_member]
+            .iter_mut()
+            .filter(|part| part.kind == PartKind::Variables)
+        {
             part.kind = PartKind::Member;
         }
     }
@@ -141,7 +154,10 @@ impl<'a> Outline<'a> {
 
     /// The name of the last method that begins before a position in its part. `None` among a fragment's own statements.
     pub fn function_at(&self, at: Position) -> Option<&'a str> {
-        let earlier = self.items.iter().filter(|item| item.kind == ItemKind::Method && item.at <= at);
+        let earlier = self
+            .items
+            .iter()
+            .filter(|item| item.kind == ItemKind::Method && item.at <= at);
         let last = earlier.max_by_key(|item| item.at)?;
         (self.part_at(last.at) == self.part_at(at)).then_some(last.name)
     }
@@ -156,13 +172,16 @@ impl<'a> Outline<'a> {
     /// Whether a use at `at` means a variable that the listing declares, even if that is not in scope there.
     pub fn means_own_variable(&self, name: &str, at: Position) -> bool {
         let user = self.part_at(at);
-        self.items.iter().filter(|item| item.name == name && item.is_variable()).any(|item| {
-            let owner = self.part_at(item.at);
-            let is_top_level = item.depth == 1 && item.kind != ItemKind::HeaderVariable;
-            let [used_in, declared_in] = [user, owner].map(|index| &self.parts[index]);
-            owner == user
-                || (!used_in.is_setup && (is_top_level || (used_in.is_statement() && declared_in.is_statement())))
-        })
+        self.items
+            .iter()
+            .filter(|item| item.name == name && item.is_variable())
+            .any(|item| {
+                let owner = self.part_at(item.at);
+                let is_top_level = item.depth == 1 && item.kind != ItemKind::HeaderVariable;
+                let [used_in, declared_in] = [user, owner].map(|index| &self.parts[index]);
+                owner == user
+                    || (!used_in.is_setup && (is_top_level || (used_in.is_statement() && declared_in.is_statement())))
+            })
     }
 
     /// Not counting those of the set-up.
@@ -172,13 +191,18 @@ impl<'a> Outline<'a> {
 
     /// Whether `main` stands directly in it, so that no other can be supplied.
     pub fn has_bare_main(&self) -> bool {
-        self.top_level().any(|item| (item.name, item.kind) == ("main", ItemKind::Method))
+        self.top_level()
+            .any(|item| (item.name, item.kind) == ("main", ItemKind::Method))
     }
 
     /// The class whose `main` a fragment without statements of its own runs.
     pub fn main_class(&self) -> Option<&'a str> {
         let is_main = |part: &&Part<'_>| !part.is_setup && matches!(part.kind, PartKind::Class { has_main: true, .. });
-        self.parts.iter().find(is_main).filter(|_| !self.has_statements())?.class()
+        self.parts
+            .iter()
+            .find(is_main)
+            .filter(|_| !self.has_statements())?
+            .class()
     }
 
     /// The length of its package and imports in the listing's text.
@@ -199,14 +223,19 @@ impl<'a> Outline<'a> {
     }
 
     pub(in crate::java) fn declares_class(&self, name: &str) -> bool {
-        self.declares(name) && ["class", "interface", "enum", "record"].iter().any(|keyword| self.has(&[keyword, name]))
+        self.declares(name)
+            && ["class", "interface", "enum", "record"]
+                .iter()
+                .any(|keyword| self.has(&[keyword, name]))
     }
 
     /// Whether it imports a class of this package, or all of them.
     pub fn imports_from(&self, package: &str) -> bool {
         self.imports.iter().any(|import| {
             let parts = import.path.iter().map(|part| &**part);
-            parts.take_while(|part| !part.starts_with(char::is_uppercase)).eq(package.split('.'))
+            parts
+                .take_while(|part| !part.starts_with(char::is_uppercase))
+                .eq(package.split('.'))
         })
     }
 
@@ -220,7 +249,9 @@ impl<'a> Outline<'a> {
     }
 
     fn uses(&self, part: &Part<'_>, name: &str) -> bool {
-        self.tokens_of(part).windows(2).any(|pair| pair[0] != "." && pair[1] == name)
+        self.tokens_of(part)
+            .windows(2)
+            .any(|pair| pair[0] != "." && pair[1] == name)
     }
 
     /// Its top-level classes.
@@ -230,7 +261,9 @@ impl<'a> Outline<'a> {
 
     /// Whether it has statements or members outside a class.
     pub fn is_fragment(&self) -> bool {
-        self.parts.iter().any(|part| part.is_statement() || part.kind == PartKind::Member)
+        self.parts
+            .iter()
+            .any(|part| part.is_statement() || part.kind == PartKind::Member)
     }
 
     /// Whether it ends inside a block.
@@ -243,7 +276,10 @@ impl<'a> Outline<'a> {
         self.is_fragment()
             || self.is_cut_off()
             || !self.ellipses.is_empty()
-            || !self.parts.iter().any(|part| part.kind == PartKind::Import && !part.is_setup)
+            || !self
+                .parts
+                .iter()
+                .any(|part| part.kind == PartKind::Import && !part.is_setup)
     }
 }
 
@@ -266,11 +302,17 @@ impl<'a> Parser<'a> {
             while self.eat(";") {}
             // A comment at the end of the line belongs to this part.
             let between = &text[self.end()..self.token(self.next).start];
-            let line = between.split('\n').next().filter(|line| !line.contains("/*")).unwrap_or_default();
+            let line = between
+                .split('\n')
+                .next()
+                .filter(|line| !line.contains("/*"))
+                .unwrap_or_default();
             let end = if self.peek(0).is_empty() { text.trim_ascii_end().len() } else { self.end() + line.len() };
             let tokens = outline.tokens.len() + first..outline.tokens.len() + self.next;
             let ending = std::mem::take(&mut self.ending);
-            outline.parts.push(Part { kind, text: &text[start..end], at, is_setup, ending, tokens });
+            outline
+                .parts
+                .push(Part { kind, text: &text[start..end], at, is_setup, ending, tokens });
             (at, start) = (at.after(&text[start..end]), end);
         }
         for (index, token) in self.tokens.iter().enumerate() {
@@ -294,7 +336,10 @@ impl<'a> Parser<'a> {
     /// Whether all lines after each unclosed brace are indented, so that no brace is missing before the end.
     fn ends_indented(&self) -> bool {
         let (mut closed, mut least) = (0_usize, u32::MAX);
-        for line in self.tokens[..self.tokens.len() - 1].chunk_by(|one, next| one.at.line == next.at.line).rev() {
+        for line in self.tokens[..self.tokens.len() - 1]
+            .chunk_by(|one, next| one.at.line == next.at.line)
+            .rev()
+        {
             for token in line.iter().rev() {
                 match token.text {
                     "}" => closed += 1,
@@ -323,13 +368,17 @@ impl<'a> Parser<'a> {
                 has_main: self.class(modifiers)?.members.iter().any(is_main),
             });
         }
-        let is_method =
-            self.after_type(self.next).is_some_and(|end| self.is_name_at(end) && self.token(end + 1).text == "(");
+        let is_method = self
+            .after_type(self.next)
+            .is_some_and(|end| self.is_name_at(end) && self.token(end + 1).text == "(");
         let is_member = is_method || self.peek(0) == "<" || modifiers.is_static || modifiers.access != Access::Package;
-        let has_field_modifier = self.tokens[start..self.next].iter().any(|token| token.text == "volatile");
+        let has_field_modifier = self.tokens[start..self.next]
+            .iter()
+            .any(|token| token.text == "volatile");
         self.next = start;
         if (is_member || has_field_modifier) && !is_block {
-            self.member(&mut ClassDeclaration::default(), &[]).map(|()| PartKind::Member)
+            self.member(&mut ClassDeclaration::default(), &[])
+                .map(|()| PartKind::Member)
         } else {
             self.statement().map(|statement| match statement.kind {
                 StatementKind::Variables(all) if all.iter().all(|one| one.declared.is_some()) => PartKind::Variables,

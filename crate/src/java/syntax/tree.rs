@@ -368,7 +368,10 @@ pub const PRIMITIVES: [(Primitive, &str); 8] = [
 ];
 
 pub fn primitive_named(name: &str) -> Option<Primitive> {
-    PRIMITIVES.iter().find(|(_, known)| *known == name).map(|(primitive, _)| *primitive)
+    PRIMITIVES
+        .iter()
+        .find(|(_, known)| *known == name)
+        .map(|(primitive, _)| *primitive)
 }
 
 /// With their precedence. The highest binds tightest.

@@ -107,7 +107,9 @@ impl Parser<'_> {
             match (self.peek(0), self.peek(1)) {
                 ("@", next) if next != "interface" => {
                     self.next += 1;
-                    modifiers.annotations.push(TypeName::Named { at: self.at(), path: self.path()?, arguments: None });
+                    modifiers
+                        .annotations
+                        .push(TypeName::Named { at: self.at(), path: self.path()?, arguments: None });
                     if self.peek(0) == "(" {
                         if self.token(self.next - 1).text == "Removed" {
                             modifiers.replacement = Some(self.peek(1).trim_matches('"').into());

@@ -26,7 +26,9 @@ impl ToolClient {
     fn send(&self, line: &str) -> Option<Control> {
         let (topic, separator) = self.input.clone()?;
         let (key, value) = match separator {
-            Some(separator) => line.split_once(&separator).map(|(key, value)| (Some(key.to_owned()), value))?,
+            Some(separator) => line
+                .split_once(&separator)
+                .map(|(key, value)| (Some(key.to_owned()), value))?,
             None => (None, line),
         };
         Some(Control::Send { client: self.name.clone(), topic, key, value: Some(value.to_owned()), partition: None })
@@ -54,21 +56,28 @@ impl Export<'_> {
         match kind {
             ConsoleEventKind::AddedBroker => vec![Control::AddBroker],
             ConsoleEventKind::Node { node, command, delay } => {
-                self.faults.add(*at, *node, *command, *delay).unwrap_or_else(|what| self.omit(*at, &what));
+                self.faults
+                    .add(*at, *node, *command, *delay)
+                    .unwrap_or_else(|what| self.omit(*at, &what));
                 Vec::new()
             }
-            ConsoleEventKind::Input(text) => {
-                text.lines().filter_map(|line| clients.get(terminal)?.send(line)).collect()
-            }
+            ConsoleEventKind::Input(text) => text
+                .lines()
+                .filter_map(|line| clients.get(terminal)?.send(line))
+                .collect(),
             ConsoleEventKind::Exited(_) => Vec::from_iter(clients.remove(terminal).map(ToolClient::close)),
             ConsoleEventKind::Started { .. } if self.has_failed(*terminal) => Vec::new(),
             ConsoleEventKind::Started { kind, args, source } => {
                 let arguments = Arguments::new(args);
-                let of_group = self.translate_group_configs(*at, *kind, &arguments).map(|()| Vec::new());
-                of_group.or_else(|| self.translate_tool(*terminal, *kind, &arguments)).unwrap_or_else(|| {
-                    self.omit(*at, &format!("$ {source}"));
-                    Vec::new()
-                })
+                let of_group = self
+                    .translate_group_configs(*at, *kind, &arguments)
+                    .map(|()| Vec::new());
+                of_group
+                    .or_else(|| self.translate_tool(*terminal, *kind, &arguments))
+                    .unwrap_or_else(|| {
+                        self.omit(*at, &format!("$ {source}"));
+                        Vec::new()
+                    })
             }
         }
     }
@@ -84,16 +93,27 @@ impl Export<'_> {
 
     /// `None` unless the command sets keys of a group.
     fn translate_group_configs(&mut self, at: Duration, kind: ToolKind, arguments: &Arguments) -> Option<()> {
-        let entity = arguments.value("entity-name").filter(|_| arguments.value("entity-type") == Some("groups"));
-        let group = entity.or(arguments.value("group")).filter(|_| kind == ToolKind::Configs)?;
-        for (key, value) in arguments.value("add-config")?.split(',').filter_map(|change| change.split_once('=')) {
+        let entity = arguments
+            .value("entity-name")
+            .filter(|_| arguments.value("entity-type") == Some("groups"));
+        let group = entity
+            .or(arguments.value("group"))
+            .filter(|_| kind == ToolKind::Configs)?;
+        for (key, value) in arguments
+            .value("add-config")?
+            .split(',')
+            .filter_map(|change| change.split_once('='))
+        {
             self.configure_group(at, group, key, value);
         }
         Some(())
     }
 
     fn translate_tool(&mut self, terminal: usize, kind: ToolKind, arguments: &Arguments) -> Option<Vec<Control>> {
-        let topic = arguments.value("topic").or_else(|| arguments.value("entity-name"))?.to_owned();
+        let topic = arguments
+            .value("topic")
+            .or_else(|| arguments.value("entity-name"))?
+            .to_owned();
         let existing = self.lab.topics().into_iter().find(|known| known.name == topic)?;
         let partitions = arguments.value("partitions").and_then(|count| count.parse().ok());
         let name = free_name(
@@ -116,18 +136,26 @@ impl Export<'_> {
                 return Some(vec![Control::AddPartitions { topic, total: partitions? }]);
             }
             ToolKind::Configs if arguments.value("entity-type").is_none_or(|kind| kind == "topics") => {
-                let changes = arguments.value("add-config").filter(|changes| !changes.contains('['))?;
+                let changes = arguments
+                    .value("add-config")
+                    .filter(|changes| !changes.contains('['))?;
                 let configure = |(key, value): (&str, &str)| Control::Configure {
                     target: Target::Topic { name: topic.clone() },
                     key: key.to_owned(),
                     value: value.to_owned(),
                 };
-                return changes.split(',').map(|change| change.split_once('=').map(configure)).collect();
+                return changes
+                    .split(',')
+                    .map(|change| change.split_once('=').map(configure))
+                    .collect();
             }
             ToolKind::ConsoleProducer => {
                 let mut reader = arguments.pairs(&["reader-property", "property"]);
                 let separator = reader.remove("key.separator").unwrap_or_else(|| "\t".to_owned());
-                let separator = reader.remove("parse.key").filter(|parses| parses == "true").map(|_| separator);
+                let separator = reader
+                    .remove("parse.key")
+                    .filter(|parses| parses == "true")
+                    .map(|_| separator);
                 let client = Client { name: name.clone(), kind: ClientKind::Producer, config: config.clone() };
                 (Control::AddProducer { name: name.clone(), config }, client, Some((topic, separator)))
             }
@@ -141,16 +169,22 @@ impl Export<'_> {
                     config.insert("auto.offset.reset".to_owned(), "earliest".to_owned());
                 }
                 config.extend(
-                    arguments.value("isolation-level").map(|level| ("isolation.level".to_owned(), level.to_owned())),
+                    arguments
+                        .value("isolation-level")
+                        .map(|level| ("isolation.level".to_owned(), level.to_owned())),
                 );
                 let client = Client::group_member(&name, &group, &config);
                 (Control::AddConsumer { name: name.clone(), topics: vec![topic], group, config }, client, None)
             }
             ToolKind::ConsoleShareConsumer => {
-                let group = arguments.value("group").map(str::to_owned).or_else(|| config.remove("group.id"));
+                let group = arguments
+                    .value("group")
+                    .map(str::to_owned)
+                    .or_else(|| config.remove("group.id"));
                 let group = group.unwrap_or_else(|| "console-share-consumer".to_owned());
-                let chosen =
-                    [Acknowledgement::Release, Acknowledgement::Reject].into_iter().find(|of| arguments.has(of.name()));
+                let chosen = [Acknowledgement::Release, Acknowledgement::Reject]
+                    .into_iter()
+                    .find(|of| arguments.has(of.name()));
                 let (acknowledgement, name, topics) =
                     (chosen.unwrap_or(Acknowledgement::Accept), name.clone(), vec![topic]);
                 let (client, _) = Client::share_member(&name, &group, acknowledgement, &config);
@@ -163,7 +197,9 @@ impl Export<'_> {
             _ => return None,
         };
         self.experiment.simulated_client_config(&client).ok()?;
-        self.consoles.clients.insert(terminal, ToolClient { name, input: tool_input });
+        self.consoles
+            .clients
+            .insert(terminal, ToolClient { name, input: tool_input });
         Some(vec![control])
     }
 }

@@ -35,7 +35,9 @@ impl NodeFaults {
             Start => match self.end(at, node, &[Kill, ShutDown, CutPower]) {
                 Some(outage) => outage.boot = delay,
                 // The experiment's own fault took it down. Killing it again has no effect, and gives the start a fault to end.
-                None => self.0.push(Outage { command: Kill, lasts: Some(DOWN_MIN), boot: delay, ..new }),
+                None => self
+                    .0
+                    .push(Outage { command: Kill, lasts: Some(DOWN_MIN), boot: delay, ..new }),
             },
             Kill | CutPower | ShutDown | Pause | Isolate => {
                 if matches!(command, Kill | CutPower) {
@@ -48,7 +50,10 @@ impl NodeFaults {
     }
 
     fn end(&mut self, at: Duration, node: i32, begun_by: &[NodeCommand]) -> Option<&mut Outage> {
-        let last = self.0.iter_mut().rfind(|outage| outage.node == node && begun_by.contains(&outage.command));
+        let last = self
+            .0
+            .iter_mut()
+            .rfind(|outage| outage.node == node && begun_by.contains(&outage.command));
         let outage = last.filter(|outage| outage.lasts.is_none())?;
         outage.lasts = Some(Duration(at.0.saturating_sub(outage.from.0)).max(DOWN_MIN));
         Some(outage)

@@ -39,11 +39,17 @@ impl Export<'_> {
     pub(super) fn java_owner(&self, client: &str) -> Option<String> {
         let (clients, programs) = (&self.lab.experiment().clients, self.lab.programs());
         let owner = programs.owner_of(clients.iter().position(|known| known.name == client)?);
-        programs.is_started_by_program(owner).then(|| clients[owner].name.clone())
+        programs
+            .is_started_by_program(owner)
+            .then(|| clients[owner].name.clone())
     }
 
     pub(super) fn command_java(&mut self, at: Duration, name: &str, command: ClientCommand) -> Result<(), String> {
-        let last = self.java.iter().rfind(|start| start.name == name).ok_or(format!("{} {name}", command.name()))?;
+        let last = self
+            .java
+            .iter()
+            .rfind(|start| start.name == name)
+            .ok_or(format!("{} {name}", command.name()))?;
         if command == ClientCommand::Restart {
             return self.run_java(at, name, last.program.files.clone());
         }
@@ -53,9 +59,14 @@ impl Export<'_> {
 
     /// Without a name, every program.
     fn stop_java(&mut self, at: Duration, name: Option<&str>) {
-        for JavaStart { program, .. } in self.java.iter_mut().filter(|start| name.is_none_or(|name| start.name == name))
+        for JavaStart { program, .. } in self
+            .java
+            .iter_mut()
+            .filter(|start| name.is_none_or(|name| start.name == name))
         {
-            program.stop_at.get_or_insert(at.max(program.start_at + Duration::from_us(1)));
+            program
+                .stop_at
+                .get_or_insert(at.max(program.start_at + Duration::from_us(1)));
         }
     }
 

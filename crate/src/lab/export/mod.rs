@@ -131,7 +131,8 @@ impl<'a> Export<'a> {
     fn moment(&mut self, at: Duration) -> Moment {
         if at > self.now.at {
             let label = format!("{}_{}", self.clock.client.name, self.clock.len() / 2 + 1);
-            self.clock.push(&format!("wait {}\nreach {label}", duration(Duration(at.0 - self.now.at.0))));
+            self.clock
+                .push(&format!("wait {}\nreach {label}", duration(Duration(at.0 - self.now.at.0))));
             self.now = Moment { at, label };
         }
         self.now.clone()
@@ -147,7 +148,10 @@ impl<'a> Export<'a> {
                 return self.faults.add(at, *node, *command, Duration::ZERO);
             }
             Control::CreateTopic { name, partitions, replication_factor, config } => {
-                let config: String = config.iter().map(|(key, value)| format!(", {key}={}", word(value))).collect();
+                let config: String = config
+                    .iter()
+                    .map(|(key, value)| format!(", {key}={}", word(value)))
+                    .collect();
                 self.created_topics.insert(name.clone());
                 let arguments = format!("partitions {partitions}, replication_factor {replication_factor}{config}");
                 self.operate(at, name, &format!("create_topic({name}, {arguments})"));
@@ -168,7 +172,9 @@ impl<'a> Export<'a> {
             Control::AddShareConsumer { name, topics, group, acknowledgement, processing_ms, config } => {
                 self.used_topics.extend(topics.iter().cloned());
                 let (client, of_group) = Client::share_member(name, group, *acknowledgement, config);
-                of_group.iter().for_each(|(key, value)| self.configure_group(at, group, key, value));
+                of_group
+                    .iter()
+                    .for_each(|(key, value)| self.configure_group(at, group, key, value));
                 let (mut script, now) = (Script::new(client), self.moment(at));
                 script.start(&now, topics, &acknowledgement.source(topics))?;
                 script.set_processing_time(&now, Duration::from_ms((*processing_ms).into()));
@@ -201,14 +207,17 @@ impl<'a> Export<'a> {
                     (*per_second > 0).then(|| Stream { topic: topic.clone(), per_second: *per_second, keys: *keys });
                 let prefix = Stream::value_prefix(self.streams);
                 self.streams += usize::from(stream.is_some());
-                self.used_topics.extend(stream.iter().map(|stream| stream.topic.clone()));
+                self.used_topics
+                    .extend(stream.iter().map(|stream| stream.topic.clone()));
                 self.sender(client, at)?.set_stream(&now, stream, prefix);
             }
             Control::ProcessingTime { client, ms } => {
-                self.script(client, at, "slow down")?.set_processing_time(&now, Duration::from_ms((*ms).into()));
+                self.script(client, at, "slow down")?
+                    .set_processing_time(&now, Duration::from_ms((*ms).into()));
             }
             Control::Acknowledge { client, acknowledgement } => {
-                self.script(client, at, "change the acknowledgement of")?.set_acknowledgement(&now, *acknowledgement);
+                self.script(client, at, "change the acknowledgement of")?
+                    .set_acknowledgement(&now, *acknowledgement);
             }
             Control::Transaction { client, command } => {
                 self.script(client, at, command.name())?.transact(&now, *command)
@@ -223,18 +232,25 @@ impl<'a> Export<'a> {
         let known = self.scripts.iter().position(|script| script.client.name == name);
         let index = known.unwrap_or(self.scripts.len());
         if known.is_none() {
-            let is_shared = self
-                .experiment
-                .programs
-                .iter()
-                .any(|program| program.used_producer().is_some_and(|used| used == name || program.client == name));
-            let has_ended = self.lab.programs().measures().ended.get(name).is_some_and(|ended| *ended <= at);
+            let is_shared = self.experiment.programs.iter().any(|program| {
+                program
+                    .used_producer()
+                    .is_some_and(|used| used == name || program.client == name)
+            });
+            let has_ended = self
+                .lab
+                .programs()
+                .measures()
+                .ended
+                .get(name)
+                .is_some_and(|ended| *ended <= at);
             let script = self
                 .experiment
                 .client(name)
                 .filter(|_| !is_shared && !self.experiment.is_created_by_program(name))
                 .and_then(|client| Script::continuing(client.clone(), self.experiment.program_of(name), has_ended));
-            self.scripts.push(script.ok_or_else(|| format!("{verb} {name}, which is running its own program"))?);
+            self.scripts
+                .push(script.ok_or_else(|| format!("{verb} {name}, which is running its own program"))?);
         }
         Ok(&mut self.scripts[index])
     }
@@ -244,14 +260,19 @@ impl<'a> Export<'a> {
         let twin = free_name(&format!("{name}-direct"), |name| self.lab.experiment().client(name).is_some());
         if self.scripts.iter().all(|script| script.client.name != twin) {
             let Err(what) = self.script(name, at, "send from").map(|_| ()) else { return self.script(name, at, "") };
-            let client = self.experiment.client(name).filter(|client| !client.config.contains_key("transactional.id"));
-            self.scripts.push(Script::new(Client { name: twin.clone(), ..client.ok_or(what)?.clone() }));
+            let client = self
+                .experiment
+                .client(name)
+                .filter(|client| !client.config.contains_key("transactional.id"));
+            self.scripts
+                .push(Script::new(Client { name: twin.clone(), ..client.ok_or(what)?.clone() }));
         }
         self.script(&twin, at, "")
     }
 
     fn operate(&mut self, at: Duration, topic: &str, statement: &str) {
-        self.used_topics.extend(Some(topic.to_owned()).filter(|topic| !topic.is_empty()));
+        self.used_topics
+            .extend(Some(topic.to_owned()).filter(|topic| !topic.is_empty()));
         let now = self.moment(at);
         self.operator.run(&now, &format!("{statement}\n{ON_ERROR}"));
     }
@@ -265,7 +286,8 @@ impl<'a> Export<'a> {
         match (target, self.lab.scenario.dynamic_resource(target, key)) {
             (Target::Client { name }, _) => {
                 let now = self.moment(at);
-                self.script(name, at, &format!("set {change} on"))?.configure(&now, key, value);
+                self.script(name, at, &format!("set {change} on"))?
+                    .configure(&now, key, value);
             }
             (Target::Topic { name }, _) => self.operate(at, name, &format!("alter_config({}, {change})", word(name))),
             (_, Some(ConfigResource::Broker(id))) => {
@@ -283,22 +305,38 @@ impl<'a> Export<'a> {
         let Some(added) = later.get(nodes.len()) else { return };
         nodes.push(added.clone());
         for (node, later) in nodes.iter_mut().zip(later) {
-            let pinned = INTERNAL_TOPIC_KEYS.iter().filter_map(|(key, _)| later.config.get_key_value(*key));
-            node.config.extend(pinned.map(|(key, value)| (key.clone(), value.clone())));
+            let pinned = INTERNAL_TOPIC_KEYS
+                .iter()
+                .filter_map(|(key, _)| later.config.get_key_value(*key));
+            node.config
+                .extend(pinned.map(|(key, value)| (key.clone(), value.clone())));
         }
         if at > Duration::ZERO {
-            self.faults.add(Duration::ZERO, added.id, NodeCommand::ShutDown, Duration::ZERO).ok();
+            self.faults
+                .add(Duration::ZERO, added.id, NodeCommand::ShutDown, Duration::ZERO)
+                .ok();
             self.faults.add(at, added.id, NodeCommand::Start, Duration::ZERO).ok();
             // Otherwise a topic that is created at once may get replicas on it.
-            self.operator.push_front(format!("wait until dead_at({}) >= 0", added.id));
+            self.operator
+                .push_front(format!("wait until dead_at({}) >= 0", added.id));
         }
         // The topics of the warm-up must stay off the new broker.
-        for topic in self.experiment.topics.iter_mut().filter(|topic| topic.assignment.is_empty()) {
+        for topic in self
+            .experiment
+            .topics
+            .iter_mut()
+            .filter(|topic| topic.assignment.is_empty())
+        {
             let image = self.lab.metadata().and_then(|metadata| metadata.topic(&topic.name));
-            let partitions =
-                image.into_iter().flat_map(|image| image.partitions.values()).take(topic.partitions as usize);
+            let partitions = image
+                .into_iter()
+                .flat_map(|image| image.partitions.values())
+                .take(topic.partitions as usize);
             let assignment: Vec<Vec<i32>> = partitions.map(|partition| partition.replicas.to_vec()).collect();
-            if assignment.iter().all(|replicas| replicas.len() == topic.replication_factor as usize) {
+            if assignment
+                .iter()
+                .all(|replicas| replicas.len() == topic.replication_factor as usize)
+            {
                 topic.assignment = assignment;
             }
         }
@@ -328,7 +366,11 @@ impl<'a> Export<'a> {
     pub fn finish(mut self, end: Duration, presentation: &Presentation) -> String {
         self.add_console_events(end);
         // Sends in `repeat forever` are not measured, so a stream gets a finite loop first.
-        let endless = self.experiment.clients.iter().filter(|client| client.kind == ClientKind::Producer);
+        let endless = self
+            .experiment
+            .clients
+            .iter()
+            .filter(|client| client.kind == ClientKind::Producer);
         for name in endless.map(|client| client.name.clone()).collect::<Vec<_>>() {
             // A producer that is still in its own program needs no script.
             let _ = self.script(&name, Duration::ZERO, "");
@@ -348,7 +390,9 @@ impl<'a> Export<'a> {
         for (client, lines) in scripts.into_iter().chain(admins).map(Script::finish) {
             experiment.programs.retain(|program| program.client != client.name);
             if !lines.is_empty() {
-                experiment.programs.push(Program { client: client.name.clone(), lines, ..Program::default() });
+                experiment
+                    .programs
+                    .push(Program { client: client.name.clone(), lines, ..Program::default() });
             }
             if experiment.client(&client.name).is_none() {
                 experiment.clients.push(client);

@@ -224,7 +224,10 @@ impl Script {
                         continue;
                     }
                     lines.push(if *has_numeric_iteration { text.clone() } else { text.replace("{i}", &counter) });
-                    if let Some(time) = self.processing_time.filter(|time| *is_handle && *time > Duration::ZERO) {
+                    if let Some(time) = self
+                        .processing_time
+                        .filter(|time| *is_handle && *time > Duration::ZERO)
+                    {
                         let indent = &text[..text.len() - text.trim_start().len()];
                         lines.push(format!("{indent}wait {}", duration(time)));
                     }
@@ -307,8 +310,11 @@ impl Script {
     }
 
     fn restart(&mut self, now: &Moment) {
-        let overrides: Vec<String> =
-            self.overrides.iter().map(|(key, value)| format!("{key}={}", word(value))).collect();
+        let overrides: Vec<String> = self
+            .overrides
+            .iter()
+            .map(|(key, value)| format!("{key}={}", word(value)))
+            .collect();
         let overrides = if overrides.is_empty() { String::new() } else { format!("({})", overrides.join(", ")) };
         let after = match self.status {
             Status::Crashed(at) if at < now.at => format!(" after {}", duration(Duration(now.at.0 - at.0))),

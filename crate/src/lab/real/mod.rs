@@ -65,32 +65,47 @@ pub(crate) fn real_obstacle(experiment: &Experiment) -> Option<Message> {
     if let Some(key) = keys.find(|key| FIXED_NODE_KEYS.contains(&key.as_str())) {
         return Some(message!("real-fixed-key", key));
     }
-    experiment.faults.iter().zip(1_usize..).find_map(|(fault, number)| match &fault.what {
-        FaultKind::Down { how: StopMode::Kill { .. } | StopMode::Shutdown, .. } => None,
-        FaultKind::Down { .. } | FaultKind::LogDir { .. } => Some(message!("real-disk-fault", number)),
-        FaultKind::CutLink { between: [Party::Node(_), Party::Node(_)], .. } => {
-            Some(message!("real-fault-between-nodes", number))
-        }
-        FaultKind::Frame(fault) if matches!(fault.client, Party::Node(_)) => {
-            Some(message!("real-fault-between-nodes", number))
-        }
-        FaultKind::Frame(fault) if matches!(fault.action, FrameAction::Error(_)) => {
-            Some(message!("real-injected-error", number))
-        }
-        FaultKind::Pause { .. } | FaultKind::CutLink { .. } | FaultKind::Frame(_) | FaultKind::KillClient { .. } => {
-            None
-        }
-    })
+    experiment
+        .faults
+        .iter()
+        .zip(1_usize..)
+        .find_map(|(fault, number)| match &fault.what {
+            FaultKind::Down { how: StopMode::Kill { .. } | StopMode::Shutdown, .. } => None,
+            FaultKind::Down { .. } | FaultKind::LogDir { .. } => Some(message!("real-disk-fault", number)),
+            FaultKind::CutLink { between: [Party::Node(_), Party::Node(_)], .. } => {
+                Some(message!("real-fault-between-nodes", number))
+            }
+            FaultKind::Frame(fault) if matches!(fault.client, Party::Node(_)) => {
+                Some(message!("real-fault-between-nodes", number))
+            }
+            FaultKind::Frame(fault) if matches!(fault.action, FrameAction::Error(_)) => {
+                Some(message!("real-injected-error", number))
+            }
+            FaultKind::Pause { .. }
+            | FaultKind::CutLink { .. }
+            | FaultKind::Frame(_)
+            | FaultKind::KillClient { .. } => None,
+        })
 }
 
 /// Every address that a node may advertise, including those of the brokers that a command can add.
 pub(crate) fn node_addresses(experiment: &Experiment) -> Vec<String> {
     let mut nodes = experiment.cluster.nodes.clone();
     let highest = nodes.iter().map(|node| node.id).max().unwrap_or(0);
-    for id in (highest..=i32::MAX).skip(1).take(NODES_MAX.saturating_sub(nodes.len())) {
+    for id in (highest..=i32::MAX)
+        .skip(1)
+        .take(NODES_MAX.saturating_sub(nodes.len()))
+    {
         nodes.push(ServerNode { id, roles: vec![Role::Broker], config: Default::default() });
     }
-    nodes.iter().flat_map(|node| node.roles.iter().map(|role| simulated_address(node, *role).to_string())).collect()
+    nodes
+        .iter()
+        .flat_map(|node| {
+            node.roles
+                .iter()
+                .map(|role| simulated_address(node, *role).to_string())
+        })
+        .collect()
 }
 
 #[derive(Clone)]
@@ -106,7 +121,8 @@ impl RealNodes {
             let of_process = process_effect(scenario, node, process, stepped.change);
             let Some(relay) = scenario.cluster.relay_mut(node) else { continue };
             relay.effects.extend(of_process);
-            self.effects.extend(relay.effects.drain(..).map(|effect| (node, effect)));
+            self.effects
+                .extend(relay.effects.drain(..).map(|effect| (node, effect)));
         }
         // A command, which may read files, starts only when a line is entered or the previous command has ended.
         let is_exit = |(_, _, reply): &(_, _, Reply)| matches!(reply, Reply::Console(ConsoleOutput::Exit(_)));
@@ -130,8 +146,15 @@ fn process_effect(scenario: &Scenario, node: i32, process: ProcessId, change: Op
             let listeners = scenario.cluster.world.machine(process)?.as_relay()?.listeners();
             Some(RealEffect::Start {
                 properties: node.properties(experiment, simulated_address),
-                features: experiment.cluster.features.iter().map(|(name, level)| format!("{name}={level}")).collect(),
-                listeners: listeners.map(|(name, address)| (name.clone(), address.to_string())).collect(),
+                features: experiment
+                    .cluster
+                    .features
+                    .iter()
+                    .map(|(name, level)| format!("{name}={level}"))
+                    .collect(),
+                listeners: listeners
+                    .map(|(name, address)| (name.clone(), address.to_string()))
+                    .collect(),
             })
         }
         Change::Fault(fault) if fault.process() == Some(process) => {
@@ -169,11 +192,16 @@ impl Lab {
     pub(crate) fn give_real_input(&mut self, at: Instant, node: i32, input: RealInput) -> Option<()> {
         let cluster = &mut self.scenario.cluster;
         cluster.relay_mut(node)?.inputs.push(input);
-        cluster.world.command(at, *cluster.servers().get(&node)?, CallId::NONE, Command::Flush, None);
+        cluster
+            .world
+            .command(at, *cluster.servers().get(&node)?, CallId::NONE, Command::Flush, None);
         Some(())
     }
 
     pub(crate) fn is_real_group_rebalancing(&self, group: &str) -> bool {
-        self.scenario.cluster.real_group_state(group).is_some_and(|state| state != "Stable")
+        self.scenario
+            .cluster
+            .real_group_state(group)
+            .is_some_and(|state| state != "Stable")
     }
 }

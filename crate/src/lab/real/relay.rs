@@ -88,11 +88,19 @@ impl Relay {
     /// With their names. A broker's comes first.
     pub fn listeners(&self) -> impl Iterator<Item = (&String, &Address)> {
         let config = self.server.config();
-        config.listeners.iter().chain(&config.controller_listeners).map(|listener| (&listener.name, &listener.address))
+        config
+            .listeners
+            .iter()
+            .chain(&config.controller_listeners)
+            .map(|listener| (&listener.name, &listener.address))
     }
 
     fn connect(&mut self, conn: u64, ListenerId(index): ListenerId) {
-        let Some(address) = self.listeners().nth(index as usize).map(|(_, address)| address.to_string()) else {
+        let Some(address) = self
+            .listeners()
+            .nth(index as usize)
+            .map(|(_, address)| address.to_string())
+        else {
             return;
         };
         self.responses.insert(conn, FrameSplitter::new(i32::MAX));
@@ -103,7 +111,8 @@ impl Relay {
         if !self.responses.contains_key(&STATUS_CONN) {
             self.connect(STATUS_CONN, ListenerId(0));
         }
-        self.effects.extend(Status::requests().map(|bytes| RealEffect::Send { conn: STATUS_CONN, bytes }));
+        self.effects
+            .extend(Status::requests().map(|bytes| RealEffect::Send { conn: STATUS_CONN, bytes }));
         self.next_status = Some(now + STATUS_INTERVAL);
     }
 

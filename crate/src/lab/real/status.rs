@@ -24,7 +24,11 @@ fn request<M: Message>(body: &M) -> Vec<Bytes> {
         correlation_id: key.into(),
         ..Default::default()
     };
-    encode_request(&header, body).unwrap_or_default().iter().flat_map(|chunk| chunk.to_bytes()).collect()
+    encode_request(&header, body)
+        .unwrap_or_default()
+        .iter()
+        .flat_map(|chunk| chunk.to_bytes())
+        .collect()
 }
 
 fn response<M: Message>(frame: &Bytes) -> Option<M> {
@@ -35,7 +39,9 @@ fn response<M: Message>(frame: &Bytes) -> Option<M> {
 impl Status {
     pub fn requests() -> impl Iterator<Item = Bytes> {
         let all_topics = MetadataRequest { topics: None, ..Default::default() };
-        request(&all_topics).into_iter().chain(request(&ListGroupsRequest::default()))
+        request(&all_topics)
+            .into_iter()
+            .chain(request(&ListGroupsRequest::default()))
     }
 
     pub fn update(&mut self, frame: &Bytes) {
@@ -46,7 +52,10 @@ impl Status {
             let summaries = topics.iter().map(|topic| TopicSummary {
                 name: topic.name.clone().unwrap_or_default(),
                 partitions: topic.partitions.len() as i32,
-                replication_factor: topic.partitions.first().map_or(0, |first| first.replica_nodes.len() as i16),
+                replication_factor: topic
+                    .partitions
+                    .first()
+                    .map_or(0, |first| first.replica_nodes.len() as i16),
             });
             self.topics = summaries.collect();
         }

@@ -18,11 +18,18 @@ pub(super) struct Transactions {
 
 impl Transactions {
     pub fn set_aborted(&mut self, aborted: Vec<AbortedTxn>) {
-        self.aborted = aborted.into_iter().map(|txn| ((txn.producer_id, txn.last_offset), txn)).collect();
+        self.aborted = aborted
+            .into_iter()
+            .map(|txn| ((txn.producer_id, txn.last_offset), txn))
+            .collect();
     }
 
     pub fn is_aborted(&self, batch: &Batch<Bytes>) -> bool {
-        let next = || self.aborted.range((batch.producer_id(), batch.base_offset())..).next();
+        let next = || {
+            self.aborted
+                .range((batch.producer_id(), batch.base_offset())..)
+                .next()
+        };
         batch.is_transactional()
             && next().is_some_and(|(_, txn)| {
                 txn.producer_id == batch.producer_id() && txn.first_offset <= batch.last_offset()
@@ -31,7 +38,9 @@ impl Transactions {
 
     /// The transaction that a marker aborts.
     pub fn aborted_by(&self, marker: &Batch<Bytes>) -> Option<AbortedTxn> {
-        self.aborted.get(&(marker.producer_id(), marker.last_offset())).copied()
+        self.aborted
+            .get(&(marker.producer_id(), marker.last_offset()))
+            .copied()
     }
 
     /// Advances over a batch. Returns true if it is obsolete: aborted data, or the marker of a transaction whose
@@ -93,9 +102,11 @@ impl BatchFilter<'_> {
 
     /// A replica rebuilds an active producer's sequence number and epoch from this batch.
     fn is_last_of_producer(&self, batch: &Batch<Bytes>) -> bool {
-        self.producers.get(batch.producer_id()).is_some_and(|producer| match producer.batches.back() {
-            Some(last) => batch.last_offset() == last.last_offset,
-            None => batch.is_control_batch() && batch.producer_epoch() == producer.producer_epoch,
-        })
+        self.producers
+            .get(batch.producer_id())
+            .is_some_and(|producer| match producer.batches.back() {
+                Some(last) => batch.last_offset() == last.last_offset,
+                None => batch.is_control_batch() && batch.producer_epoch() == producer.producer_epoch,
+            })
     }
 }

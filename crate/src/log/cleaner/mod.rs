@@ -102,7 +102,8 @@ impl Reader {
             let mut segments = log.segments.range(self.next_base..);
             let Some((base, segment)) = segments.next().filter(|(base, _)| **base < self.end) else { return Ok(None) };
             self.next_base = segments.next().map_or(self.end, |(base, _)| *base);
-            self.transactions.set_aborted(log.aborted_transactions(disk, *base, self.next_base)?);
+            self.transactions
+                .set_aborted(log.aborted_transactions(disk, *base, self.next_base)?);
             self.scan = Some((*base, segment.scan_all(0)));
         }
     }
@@ -110,7 +111,10 @@ impl Reader {
     /// Calls `visit` with the records of the batch that was read last.
     fn with_records<T>(&self, batch: &Batch<Bytes>, visit: impl FnOnce(Vec<Record<'_>>) -> T) -> Result<T, LogError> {
         let damaged = |_| {
-            let (base_offset, end) = self.scan.as_ref().map_or((0, 0), |(base, scan)| (*base, scan.position()));
+            let (base_offset, end) = self
+                .scan
+                .as_ref()
+                .map_or((0, 0), |(base, scan)| (*base, scan.position()));
             LogError::Damaged { base_offset, position: end.saturating_sub(batch.size_in_bytes()) }
         };
         // A leader has already limited the decompressed size.
@@ -156,7 +160,9 @@ impl Log {
 
     /// Ends the pass in progress, if any. Groups that were already swapped in stay compacted.
     pub(crate) fn cancel_cleaning(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.cleaning.take().map_or(Ok(()), |mut cleaning| cleaning.discard(disk, &self.directory))
+        self.cleaning
+            .take()
+            .map_or(Ok(()), |mut cleaning| cleaning.discard(disk, &self.directory))
     }
 }
 
@@ -249,7 +255,8 @@ impl Cleaning {
             if !is_obsolete && let Some(aborted) = self.reader.transactions.aborted_by(&batch) {
                 output.txn_index.append(disk, aborted)?;
             }
-            self.reader.with_records(&batch, |records| filter.apply(&batch, is_obsolete, records, &mut retained))?;
+            self.reader
+                .with_records(&batch, |records| filter.apply(&batch, is_obsolete, records, &mut retained))?;
         }
         let retained = Bytes::from(retained);
         let mut summaries = Vec::new();

@@ -18,7 +18,9 @@ pub struct DirtyRange {
 impl DirtyRange {
     /// The dirty ratio in millionths, rounded up.
     pub fn ratio_millionths(&self) -> u64 {
-        self.dirty_bytes.saturating_mul(1_000_000).div_ceil(self.total_bytes.max(1))
+        self.dirty_bytes
+            .saturating_mul(1_000_000)
+            .div_ceil(self.total_bytes.max(1))
     }
 }
 
@@ -31,14 +33,29 @@ impl Log {
     /// What a pass would clean now. `None` unless it exceeds `min.cleanable.dirty.ratio` or `max.compaction.lag.ms`.
     pub fn dirty_range(&self, last_stable_offset: i64, now_ms: i64) -> Option<DirtyRange> {
         let first_dirty_offset = self.dirty_start()?;
-        let too_young = self.dirty_segments().find(|segment| self.cleanable_from_ms(segment) > now_ms);
+        let too_young = self
+            .dirty_segments()
+            .find(|segment| self.cleanable_from_ms(segment) > now_ms);
         let limit = too_young.map_or(last_stable_offset, |segment| segment.base_offset.min(last_stable_offset));
-        let end_offset = *self.segments.range(..=limit).next_back().filter(|(base, _)| **base > first_dirty_offset)?.0;
-        let cleanable = self.dirty_segments().take_while(|segment| segment.base_offset < end_offset);
+        let end_offset = *self
+            .segments
+            .range(..=limit)
+            .next_back()
+            .filter(|(base, _)| **base > first_dirty_offset)?
+            .0;
+        let cleanable = self
+            .dirty_segments()
+            .take_while(|segment| segment.base_offset < end_offset);
         let dirty_bytes: u64 = cleanable.map(|segment| segment.size).sum();
-        let clean_bytes: u64 = self.segments.range(..first_dirty_offset).map(|(_, segment)| segment.size).sum();
+        let clean_bytes: u64 = self
+            .segments
+            .range(..first_dirty_offset)
+            .map(|(_, segment)| segment.size)
+            .sum();
         let range = DirtyRange { first_dirty_offset, end_offset, dirty_bytes, total_bytes: clean_bytes + dirty_bytes };
-        let is_overdue = self.dirty_segments().any(|segment| self.overdue_from_ms(segment) <= now_ms);
+        let is_overdue = self
+            .dirty_segments()
+            .any(|segment| self.overdue_from_ms(segment) <= now_ms);
         let exceeds_ratio = range.ratio_millionths() > self.cleanup.min_cleanable_dirty_millionths.into();
         (dirty_bytes > 0 && (is_overdue || exceeds_ratio)).then_some(range)
     }
@@ -49,7 +66,10 @@ impl Log {
             return Some(now_ms);
         }
         let bounds = |segment| [self.cleanable_from_ms(segment), self.overdue_from_ms(segment)];
-        self.dirty_segments().flat_map(bounds).filter(|at| now_ms < *at && *at < i64::MAX).min()
+        self.dirty_segments()
+            .flat_map(bounds)
+            .filter(|at| now_ms < *at && *at < i64::MAX)
+            .min()
     }
 
     /// `None` if the log may not be compacted now.
@@ -61,8 +81,13 @@ impl Log {
     /// Without the active segment.
     fn dirty_segments(&self) -> impl Iterator<Item = &Segment> {
         let active = self.segment_base_offsets().next_back().unwrap_or(0);
-        let first = self.segments.range(..=self.dirty_start().unwrap_or(active)).next_back();
-        self.segments.range(first.map_or(active, |(base, _)| *base)..active).map(|(_, segment)| segment)
+        let first = self
+            .segments
+            .range(..=self.dirty_start().unwrap_or(active))
+            .next_back();
+        self.segments
+            .range(first.map_or(active, |(base, _)| *base)..active)
+            .map(|(_, segment)| segment)
     }
 
     fn cleanable_from_ms(&self, segment: &Segment) -> i64 {
@@ -73,8 +98,13 @@ impl Log {
     }
 
     fn overdue_from_ms(&self, segment: &Segment) -> i64 {
-        let first = segment.first_batch_timestamp.filter(|timestamp| *timestamp > 0).unwrap_or(i64::MAX);
-        first.saturating_add(self.cleanup.max_compaction_lag_ms).saturating_add(1)
+        let first = segment
+            .first_batch_timestamp
+            .filter(|timestamp| *timestamp > 0)
+            .unwrap_or(i64::MAX);
+        first
+            .saturating_add(self.cleanup.max_compaction_lag_ms)
+            .saturating_add(1)
     }
 
     /// The next segments with base offsets in `from..to` that fit into one segment even if nothing is removed: their
@@ -85,7 +115,10 @@ impl Log {
         let (mut bytes, mut index_bytes) = (0, 0);
         for (segment, next) in segments.clone().zip(segments.skip(1)) {
             bytes += segment.size;
-            index_bytes += segment.offset_index.size_in_bytes().max(segment.time_index.size_in_bytes());
+            index_bytes += segment
+                .offset_index
+                .size_in_bytes()
+                .max(segment.time_index.size_in_bytes());
             let base = group.map_or(segment.base_offset, |(base, _)| base);
             let fits = bytes <= self.config.segment_bytes
                 && index_bytes <= self.config.segment_index_bytes

@@ -21,7 +21,11 @@ impl Log {
         let base_offset = cleaned.base_offset;
         cleaned.close(disk);
         change_suffix(disk, &self.directory, base_offset, CLEANED_SUFFIX, SWAP_SUFFIX)?;
-        let old: Vec<_> = self.segments.range(base_offset..end).map(|(base, old)| (*base, old.modified_ms)).collect();
+        let old: Vec<_> = self
+            .segments
+            .range(base_offset..end)
+            .map(|(base, old)| (*base, old.modified_ms))
+            .collect();
         for (base, modified_ms) in old {
             cleaned.modified_ms = modified_ms;
             self.retire_segment(disk, base)?;
@@ -55,7 +59,11 @@ fn change_suffix(disk: &mut dyn Disk, directory: &str, base: i64, from: &str, to
 /// left in the directory.
 pub(in crate::log) fn complete_swaps(disk: &mut dyn Disk, directory: &str) -> Result<Vec<String>, LogError> {
     let names = disk.list(directory)?;
-    let is_leftover = |name: &String| [CLEANED_SUFFIX, SWAP_SUFFIX, DELETED_SUFFIX].iter().any(|s| name.ends_with(s));
+    let is_leftover = |name: &String| {
+        [CLEANED_SUFFIX, SWAP_SUFFIX, DELETED_SUFFIX]
+            .iter()
+            .any(|s| name.ends_with(s))
+    };
     if !names.iter().any(is_leftover) {
         return Ok(names);
     }

@@ -73,7 +73,10 @@ fn parse_feature(text: &str) -> Result<(String, i16), String> {
             did_you_mean(name, SUPPORTED_FEATURES.map(|feature| feature.name))
         ));
     };
-    let level = level.parse().ok().filter(|level| (feature.min..=feature.max).contains(level));
+    let level = level
+        .parse()
+        .ok()
+        .filter(|level| (feature.min..=feature.max).contains(level));
     let level = level.ok_or_else(|| format!("the level of {name} must be from {} to {}", feature.min, feature.max))?;
     Ok((name.to_owned(), level))
 }
@@ -87,7 +90,10 @@ fn parse_route(text: &str) -> Result<(Address, Address), String> {
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     arguments.log.install();
     let mut config = configure(&arguments).map_err(Outcome::Wrong)?;
-    arguments.parent.map_or(Ok(()), exit_with_parent).map_err(Outcome::Failed)?;
+    arguments
+        .parent
+        .map_or(Ok(()), exit_with_parent)
+        .map_err(Outcome::Failed)?;
     os::raise_open_file_limit();
     make_paths_absolute(&mut config).map_err(|error| Outcome::failed("cannot resolve log.dirs", error))?;
     // A broker registers its ports before it listens on them.
@@ -128,10 +134,16 @@ fn configure(arguments: &Arguments) -> Result<ServerConfig, String> {
         return Err(format!("broker has no --port option. Use --set listeners=PLAINTEXT://127.0.0.1:{port}"));
     }
     let variables = std::env::vars_os().filter(|_| arguments.from_env);
-    let mut environment: Vec<(String, String)> =
-        variables.map(|(name, value)| (name.to_string_lossy().into(), value.to_string_lossy().into())).collect();
+    let mut environment: Vec<(String, String)> = variables
+        .map(|(name, value)| (name.to_string_lossy().into(), value.to_string_lossy().into()))
+        .collect();
     environment.sort();
-    let set: Vec<String> = arguments.set.iter().cloned().chain(arguments.memory_limit.setting()).collect();
+    let set: Vec<String> = arguments
+        .set
+        .iter()
+        .cloned()
+        .chain(arguments.memory_limit.setting())
+        .collect();
     let sources = Sources {
         file: arguments.file.as_deref(),
         environment: &environment,
@@ -150,8 +162,10 @@ fn configure(arguments: &Arguments) -> Result<ServerConfig, String> {
 
 fn log_start(config: &ServerConfig, is_in_memory: bool) {
     let join = |listeners: &[Listener]| {
-        let entries: Vec<_> =
-            listeners.iter().map(|Listener { name, address }| format!("{name}://{address}")).collect();
+        let entries: Vec<_> = listeners
+            .iter()
+            .map(|Listener { name, address }| format!("{name}://{address}"))
+            .collect();
         (!entries.is_empty()).then(|| entries.join(","))
     };
     info!(

@@ -35,7 +35,9 @@ pub fn describe(parser: clap::Command) -> clap::Command {
 }
 
 pub fn is_only_in_npm(name: &str) -> bool {
-    TABLE.iter().any(|entry| entry.name == name && entry.builds == [Build::Npm])
+    TABLE
+        .iter()
+        .any(|entry| entry.name == name && entry.builds == [Build::Npm])
 }
 
 #[cfg(test)]

@@ -52,7 +52,10 @@ fn decode(arguments: &Arguments) -> Result<(), String> {
     let kind = response.map_or(Kind::Request(request_key(&frame)), |(key, _)| Kind::Response(key.0));
     if arguments.tree {
         let mut fields = frame_fields(&frame, &tree);
-        if let Some(last) = fields.last_mut().filter(|last| error.is_some() && is_unread(&frame, last)) {
+        if let Some(last) = fields
+            .last_mut()
+            .filter(|last| error.is_some() && is_unread(&frame, last))
+        {
             "(unreadable)".clone_into(&mut last.value);
         }
         print(&if arguments.json { tree_json(&fields) } else { tree_text(&frame, &fields) });
@@ -72,7 +75,9 @@ fn is_unread(frame: &Bytes, field: &Field) -> bool {
 fn read_input(argument: &str) -> Result<String, String> {
     if argument == "-" {
         let mut bytes = Vec::new();
-        std::io::stdin().read_to_end(&mut bytes).map_err(|error| format!("cannot read standard input: {error}"))?;
+        std::io::stdin()
+            .read_to_end(&mut bytes)
+            .map_err(|error| format!("cannot read standard input: {error}"))?;
         Ok(text::decode(&bytes).replace("\r\n", "\n").replace('\r', "\n"))
     } else if hex::parse_plain(argument).is_err() && std::path::Path::new(argument).is_file() {
         Err(format!(
@@ -89,9 +94,9 @@ fn parse_response(values: &[String]) -> Result<(ApiKey, i16), String> {
     let [key, version] = values else { return Err("--response takes an API and a version".to_string()) };
     let api = match key.parse() {
         Ok(number) => ApiKey(number).api(),
-        Err(_) => {
-            crate::wire::api::all().iter().find(|api| api.name.eq_ignore_ascii_case(&key.replace(['_', '-'], "")))
-        }
+        Err(_) => crate::wire::api::all()
+            .iter()
+            .find(|api| api.name.eq_ignore_ascii_case(&key.replace(['_', '-'], ""))),
     };
     let Some(api) = api else {
         let near = did_you_mean(key, crate::wire::api::all().iter().map(|api| api.name));
@@ -168,13 +173,21 @@ const BYTES_SHOWN: usize = 8;
 
 /// One line per field: its byte range, its bytes, its name indented by depth, and its value.
 fn tree_text(frame: &Bytes, fields: &[Field]) -> String {
-    let name_width = fields.iter().map(|field| 2 * usize::from(field.depth) + field.name.len()).max().unwrap_or(0);
+    let name_width = fields
+        .iter()
+        .map(|field| 2 * usize::from(field.depth) + field.name.len())
+        .max()
+        .unwrap_or(0);
     let offset_width = frame.len().saturating_sub(1).to_string().len();
     let mut text = String::new();
     for (index, field) in fields.iter().enumerate() {
         let is_parent = fields.get(index + 1).is_some_and(|next| next.depth > field.depth);
         let bytes = frame.get(field.start..field.end).unwrap_or_default();
-        let mut hex: String = bytes.iter().take(BYTES_SHOWN).map(|byte| format!("{byte:02x} ")).collect();
+        let mut hex: String = bytes
+            .iter()
+            .take(BYTES_SHOWN)
+            .map(|byte| format!("{byte:02x} "))
+            .collect();
         if bytes.len() > BYTES_SHOWN {
             hex.push('…');
         }

@@ -54,7 +54,9 @@ struct ReadOnlyFile {
 
 impl RangeSource for ReadOnlyFile {
     fn read_at(&self, position: u64, into: &mut [u8]) -> Result<(), DiskError> {
-        self.file.read_exact_at(into, position).map_err(|error| disk_error(&self.path, &error))
+        self.file
+            .read_exact_at(into, position)
+            .map_err(|error| disk_error(&self.path, &error))
     }
 }
 

@@ -37,7 +37,13 @@ pub fn execute(Arguments { exercise, file, knobs, json, solution, lang, .. }: Ar
     if file.is_empty() {
         return print_output(grade.listing(solution));
     }
-    print_output(grade.check(file.iter().map(|path| (path.clone(), submissions(Path::new(path), lang))).collect()))
+    print_output(
+        grade.check(
+            file.iter()
+                .map(|path| (path.clone(), submissions(Path::new(path), lang)))
+                .collect(),
+        ),
+    )
 }
 
 /// Every entry below a folder. Any other path is read as Java, and so is a folder that cannot be listed.
@@ -58,7 +64,10 @@ fn submissions(path: &Path, language: Language) -> Vec<Submission> {
             only(&inner, SubmissionContent::Hidden)
         } else if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
             submissions(&inner, language)
-        } else if inner.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("java")) {
+        } else if inner
+            .extension()
+            .is_some_and(|extension| extension.eq_ignore_ascii_case("java"))
+        {
             read(&inner)
         } else {
             only(&inner, SubmissionContent::Other)

@@ -61,11 +61,18 @@ fn completed(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
     }
     let compiled =
         compile_java(std::slice::from_ref(&arguments.name), &[], Language::English).map_err(Outcome::wrong)?;
-    Ok(compiled.iter().flat_map(|file| jvm_files(&file.sources, &BTreeMap::new(), Default::default())).collect())
+    Ok(compiled
+        .iter()
+        .flat_map(|file| jvm_files(&file.sources, &BTreeMap::new(), Default::default()))
+        .collect())
 }
 
 fn generated(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
-    let experiment = arguments.knobs.variant_of(&arguments.name, Language::English).map_err(Outcome::wrong)?.experiment;
+    let experiment = arguments
+        .knobs
+        .variant_of(&arguments.name, Language::English)
+        .map_err(Outcome::wrong)?
+        .experiment;
     select(&experiment, arguments.client.as_deref()).map_err(Outcome::Wrong)
 }
 
@@ -78,23 +85,29 @@ fn files_of(experiment: &Experiment, client: &Client) -> Option<Vec<Source>> {
 }
 
 fn select(experiment: &Experiment, wanted: Option<&str>) -> Result<Vec<Source>, String> {
-    let all =
-        experiment.clients.iter().filter_map(|client| Some((client.name.as_str(), files_of(experiment, client)?)));
+    let all = experiment
+        .clients
+        .iter()
+        .filter_map(|client| Some((client.name.as_str(), files_of(experiment, client)?)));
     let (names, mut files): (Vec<&str>, Vec<Vec<Source>>) = all.unzip();
     if files.is_empty() {
         return Err(format!("{} has no program that kafka-clients can run", experiment.name));
     }
     let Some(wanted) = wanted else { return Ok(files.concat()) };
-    names.iter().position(|name| *name == wanted).map(|index| files.swap_remove(index)).ok_or_else(|| {
-        let problem = match experiment.client(wanted) {
-            None => format!("{} has no client `{wanted}`{}", experiment.name, did_you_mean(wanted, names.clone())),
-            Some(client) if client.kind == ClientKind::Raw => {
-                format!("`{wanted}` sends raw requests, which kafka-clients cannot")
-            }
-            Some(_) => format!("`{wanted}` has no program of its own"),
-        };
-        format!("{problem}: choose one of {}", names.join(", "))
-    })
+    names
+        .iter()
+        .position(|name| *name == wanted)
+        .map(|index| files.swap_remove(index))
+        .ok_or_else(|| {
+            let problem = match experiment.client(wanted) {
+                None => format!("{} has no client `{wanted}`{}", experiment.name, did_you_mean(wanted, names.clone())),
+                Some(client) if client.kind == ClientKind::Raw => {
+                    format!("`{wanted}` sends raw requests, which kafka-clients cannot")
+                }
+                Some(_) => format!("`{wanted}` has no program of its own"),
+            };
+            format!("{problem}: choose one of {}", names.join(", "))
+        })
 }
 
 fn write(directory: &Path, files: &[Source]) -> Result<(), Outcome> {
@@ -139,12 +152,18 @@ fn copy_if_edited(path: &Path, program: &str) -> io::Result<Option<PathBuf>> {
         return Ok(None);
     }
     let text = String::from_utf8_lossy(&std::fs::read(path)?).into_owned();
-    if text == program || text.rsplit_once(CHECKSUM).is_some_and(|(written, _)| with_checksum(written) == text) {
+    if text == program
+        || text
+            .rsplit_once(CHECKSUM)
+            .is_some_and(|(written, _)| with_checksum(written) == text)
+    {
         return Ok(None);
     }
 
     let mut names = (1..=u32::MAX).map(|number| path.with_added_extension(format!("{number}.bak")));
-    let backup = names.find(|name| name.symlink_metadata().is_err()).ok_or(io::ErrorKind::AlreadyExists)?;
+    let backup = names
+        .find(|name| name.symlink_metadata().is_err())
+        .ok_or(io::ErrorKind::AlreadyExists)?;
     if let Err(error) = std::fs::copy(path, &backup) {
         let _ = std::fs::remove_file(&backup);
         return Err(error);

@@ -73,8 +73,13 @@ pub fn execute(
 }
 
 fn start_brokers(addresses: &AddressOptions, set: &[String], topics: Vec<NewTopic>) -> Result<Host, Outcome> {
-    let clients = addresses.check(BROKERS.into(), ["--listen", "--bind", "--advertise"]).map_err(Outcome::Wrong)?;
-    let config = set.iter().map(|argument| split_argument(argument)).collect::<Result<_, _>>();
+    let clients = addresses
+        .check(BROKERS.into(), ["--listen", "--bind", "--advertise"])
+        .map_err(Outcome::Wrong)?;
+    let config = set
+        .iter()
+        .map(|argument| split_argument(argument))
+        .collect::<Result<_, _>>();
     let cluster = start_cluster(config.map_err(Outcome::wrong)?, topics).map_err(Outcome::Wrong)?;
     Host::listen(cluster, clients).map_err(|(address, error)| {
         let advice = match error.kind() {

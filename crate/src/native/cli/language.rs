@@ -25,7 +25,11 @@ impl ValueEnum for Language {
 /// The language of a command's errors. It is needed even if the arguments cannot be parsed.
 pub fn of_errors(arguments: &[String]) -> Language {
     let mut pairs = arguments.windows(2).rev();
-    let last = pairs.find_map(|pair| pair[1].strip_prefix("--lang=").or((pair[0] == "--lang").then_some(&pair[1])));
+    let last = pairs.find_map(|pair| {
+        pair[1]
+            .strip_prefix("--lang=")
+            .or((pair[0] == "--lang").then_some(&pair[1]))
+    });
     if last == Some("zh") { Language::Chinese } else { Language::English }
 }
 

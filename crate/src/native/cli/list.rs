@@ -36,8 +36,13 @@ pub fn execute(Arguments { words, knobs, lang, json }: Arguments) -> Result<(), 
         Ok(summaries) => Ok(Listing { summaries, compile, words_file: WORDS_FILE, language: lang }),
         Err(error) => Err(wrong(error.to_message())),
     };
-    let lesson = is_one.then(|| experiment::load(&query, &[], lang)).transpose().map_err(wrong)?;
-    let chosen = lesson.as_ref().map(|lesson| knobs.choose(lesson).map(|variant| (lesson, &variant.experiment)));
+    let lesson = is_one
+        .then(|| experiment::load(&query, &[], lang))
+        .transpose()
+        .map_err(wrong)?;
+    let chosen = lesson
+        .as_ref()
+        .map(|lesson| knobs.choose(lesson).map(|variant| (lesson, &variant.experiment)));
     let text = match (chosen.transpose().map_err(wrong)?, json) {
         (Some(entry), false) => return print_output(listing()?.one(entry)),
         (None, false) => return print_output(listing()?.matches(&query, std::io::stdout().is_terminal())),

@@ -93,8 +93,9 @@ fn read_file(path: &PathBuf) -> Result<Read, String> {
         }
     }
     let left = size - position;
-    let truncated =
-        (left > 0).then(|| failure(position, format!("the last {left} bytes are an incomplete batch"))).flatten();
+    let truncated = (left > 0)
+        .then(|| failure(position, format!("the last {left} bytes are an incomplete batch")))
+        .flatten();
     Ok((sizes, truncated))
 }
 
@@ -104,9 +105,14 @@ const BATCH_BYTES_MAX: usize = 1 << 30;
 fn build(arguments: &Arguments) -> Result<BatchSizes, String> {
     let bytes = |text: &Option<String>, size: Option<u32>| match (text, size) {
         (Some(text), _) => Some(text.clone().into_bytes()),
-        (None, size) => size.filter(|size| *size as usize <= BATCH_BYTES_MAX).map(|size| vec![0; size as usize]),
+        (None, size) => size
+            .filter(|size| *size as usize <= BATCH_BYTES_MAX)
+            .map(|size| vec![0; size as usize]),
     };
-    let too_large = [arguments.key_size, arguments.value_size].iter().flatten().any(|s| *s as usize > BATCH_BYTES_MAX);
+    let too_large = [arguments.key_size, arguments.value_size]
+        .iter()
+        .flatten()
+        .any(|s| *s as usize > BATCH_BYTES_MAX);
     let (key, value) = (bytes(&arguments.key, arguments.key_size), bytes(&arguments.value, arguments.value_size));
     let headers = arguments.headers.iter().map(|header| match header.split_once('=') {
         Some((name, value)) => (name.as_bytes(), Some(value.as_bytes())),
@@ -166,7 +172,11 @@ fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
     let records = sum(|batch| batch.record_count.max(0) as u64);
     let uncompressed = sum(BatchSizes::unpacked);
     table.add_row(["records", "", &records.to_string(), &uncompressed.to_string(), ""]);
-    for (name, field) in RECORD_FIELDS.into_iter().zip(&fields).filter(|(_, field)| field.times > 0) {
+    for (name, field) in RECORD_FIELDS
+        .into_iter()
+        .zip(&fields)
+        .filter(|(_, field)| field.times > 0)
+    {
         let (times, bytes) = (field.times.to_string(), field.bytes.to_string());
         table.add_row([&format!("  {name}"), &each(field), &times, &bytes, remark(false, name)]);
     }
@@ -188,7 +198,10 @@ fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
 fn all_fields(batches: &[(u64, BatchSizes)]) -> [FieldSize; RECORD_FIELDS.len()] {
     let mut fields = [FieldSize::default(); RECORD_FIELDS.len()];
     for (_, batch) in batches {
-        fields.iter_mut().zip(batch.fields).for_each(|(all, field)| all.join(field));
+        fields
+            .iter_mut()
+            .zip(batch.fields)
+            .for_each(|(all, field)| all.join(field));
     }
     fields
 }
@@ -264,10 +277,14 @@ fn tenths(number: u64, by: u64) -> String {
 
 fn to_json(batches: &[(u64, BatchSizes)]) -> Json {
     let batch = |(position, batch): &(u64, BatchSizes)| {
-        let header: Map<String, Json> =
-            BATCH_HEADER.iter().map(|(name, _, size)| (name.to_string(), json!(size))).collect();
+        let header: Map<String, Json> = BATCH_HEADER
+            .iter()
+            .map(|(name, _, size)| (name.to_string(), json!(size)))
+            .collect();
         let fields = RECORD_FIELDS.iter().zip(&batch.fields);
-        let records: Map<String, Json> = fields.map(|(name, field)| (name.to_string(), json!(field.bytes))).collect();
+        let records: Map<String, Json> = fields
+            .map(|(name, field)| (name.to_string(), json!(field.bytes)))
+            .collect();
         json!({
             "position": position,
             "base_offset": batch.base_offset,

@@ -10,7 +10,8 @@ pub(super) struct Options {
 impl Options {
     /// The option as `KEY=VALUE`.
     pub fn setting(self) -> Option<String> {
-        self.memory_limit.map(|bytes| format!("steplog.memory.max.bytes={bytes}"))
+        self.memory_limit
+            .map(|bytes| format!("steplog.memory.max.bytes={bytes}"))
     }
 }
 

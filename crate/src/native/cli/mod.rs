@@ -87,7 +87,10 @@ impl Outcome {
 }
 
 fn arguments() -> Vec<String> {
-    std::env::args_os().skip(1).map(|word| word.to_string_lossy().into()).collect()
+    std::env::args_os()
+        .skip(1)
+        .map(|word| word.to_string_lossy().into())
+        .collect()
 }
 
 /// Prints a result. The reader may close the pipe early (`steplog list | head -1`).
@@ -162,7 +165,9 @@ fn with_tool_aliases(mut args: Vec<OsString>) -> Vec<OsString> {
         // Kafka's kafka-cluster, which has nothing to do with our `cluster`.
         [_, first, second, ..]
             if *first == "cluster"
-                && ["cluster-id", "list-endpoints", "unregister"].iter().any(|verb| second == verb) =>
+                && ["cluster-id", "list-endpoints", "unregister"]
+                    .iter()
+                    .any(|verb| second == verb) =>
         {
             *first = tools::subcommand(ToolKind::Cluster).into();
         }
@@ -216,7 +221,9 @@ pub fn main() -> ExitCode {
 
 /// Clap also reports `--help` and `--version` as errors.
 fn invalid_command_line(error: &clap::Error) -> Outcome {
-    let subcommand = error.get(ContextKind::InvalidSubcommand).filter(|_| error.kind() == ErrorKind::InvalidSubcommand);
+    let subcommand = error
+        .get(ContextKind::InvalidSubcommand)
+        .filter(|_| error.kind() == ErrorKind::InvalidSubcommand);
     if let Some(tool) = subcommand.and_then(|name| AbsentTool::from_name(&name.to_string())) {
         return Outcome::Wrong(tool.advice());
     }

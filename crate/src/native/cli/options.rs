@@ -64,7 +64,11 @@ pub fn is_only_in_npm(command: &str, option: &str) -> bool {
 /// A command that `args` do not name is left as it is.
 pub fn apply(parser: Command, args: &[OsString]) -> Command {
     parser.mut_subcommands(|command| {
-        if !command.get_all_aliases().chain([command.get_name()]).any(|name| args.iter().any(|arg| arg == name)) {
+        if !command
+            .get_all_aliases()
+            .chain([command.get_name()])
+            .any(|name| args.iter().any(|arg| arg == name))
+        {
             return command;
         }
         let bare = command.clone();
@@ -96,13 +100,18 @@ fn complete(mut arg: Arg, command: &Command) -> Arg {
         help += ". Can be repeated";
     }
     if let Some(value) = entry.text("value") {
-        arg = arg.value_name(value).default_value(entry.text("default")).hide_possible_values(value.contains('|'));
+        arg = arg
+            .value_name(value)
+            .default_value(entry.text("default"))
+            .hide_possible_values(value.contains('|'));
     }
     if let Some(implied) = entry.text("implied") {
         arg = arg.num_args(0..=1).default_missing_value(implied);
     }
     let conflicts = conflicts.into_iter().map(|name| named(name).get_id());
-    arg.help(help).required(entry.is("required")).conflicts_with_all(conflicts)
+    arg.help(help)
+        .required(entry.is("required"))
+        .conflicts_with_all(conflicts)
 }
 
 #[cfg(test)]
@@ -117,9 +126,14 @@ mod tests {
     #[test]
     fn a_shared_command_has_a_field_of_the_right_kind_for_each_entry_and_no_other() {
         let (parser, mut compared) = (Cli::command(), Vec::new());
-        for command in parser.get_subcommands().filter(|command| !table_of(command).is_null()) {
+        for command in parser
+            .get_subcommands()
+            .filter(|command| !table_of(command).is_null())
+        {
             let table = table_of(command);
-            let names = ["arguments", "options"].into_iter().flat_map(|key| table[key].as_object().unwrap().keys());
+            let names = ["arguments", "options"]
+                .into_iter()
+                .flat_map(|key| table[key].as_object().unwrap().keys());
             let declared: BTreeMap<_, _> = names
                 .map(|name| (name.as_str(), Entry::of(table, name)))
                 .filter(|(_, entry)| entry.text("only") != Some("npm"))
@@ -132,7 +146,10 @@ mod tests {
             compared.push(command.get_name());
         }
         assert_eq!(compared, ["broker", "explain", "grade", "lab", "list", "new", "run", "server-start"]);
-        let names: Vec<_> = parser.get_subcommands().map(|command| command.get_name().into()).collect();
+        let names: Vec<_> = parser
+            .get_subcommands()
+            .map(|command| command.get_name().into())
+            .collect();
         apply(parser, &names).debug_assert();
     }
 }

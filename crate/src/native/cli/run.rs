@@ -97,8 +97,12 @@ impl Arguments {
             refuse_invented_topics(&files)?;
         }
         let (listings, notes) = if files.is_empty() { Default::default() } else { client_listings(files)? };
-        notes.iter().for_each(|note| remark(&escape_controls(&note.text(self.lang))));
-        self.knobs.choose(&experiment::load(&self.name, &listings, self.lang)?).cloned()
+        notes
+            .iter()
+            .for_each(|note| remark(&escape_controls(&note.text(self.lang))));
+        self.knobs
+            .choose(&experiment::load(&self.name, &listings, self.lang)?)
+            .cloned()
     }
 
     fn options(&self) -> RunOptions {
@@ -150,7 +154,9 @@ fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> 
     let seed = arguments.seed.unwrap_or(experiment.seed);
     let limit = Some(options.limit());
     let ran = if let Some(address) = &arguments.bootstrap {
-        experiment.check_own_topics().map_err(|why| Outcome::Wrong(why.text(language)))?;
+        experiment
+            .check_own_topics()
+            .map_err(|why| Outcome::Wrong(why.text(language)))?;
         let hooks = Hooks::parse(&arguments.on).map_err(|error| Outcome::Wrong(error.to_message().text(language)))?;
         if arguments.on.iter().any(|hook| hook.starts_with("stop=")) {
             remark(&message!("cli-old-stop-hook").text(language));

@@ -51,8 +51,10 @@ fn check(arguments: &Arguments, paths: &[String]) -> Result<(), Message> {
         ("--json", arguments.json),
         ("--time-limit", arguments.time_limit.is_some()),
     ];
-    let given: Vec<&str> =
-        for_experiments.into_iter().filter_map(|(name, is_given)| is_given.then_some(name)).collect();
+    let given: Vec<&str> = for_experiments
+        .into_iter()
+        .filter_map(|(name, is_given)| is_given.then_some(name))
+        .collect();
     check_arguments(paths, &given)
 }
 
@@ -70,7 +72,9 @@ fn options(arguments: &Arguments) -> JavaOptions {
 /// Like `System.out`, it shows part of a line at once, and ignores a closed pipe.
 fn print(stream: Stream, text: &str) {
     let _ = match stream {
-        Stream::Out => std::io::stdout().write_all(text.as_bytes()).and_then(|()| std::io::stdout().flush()),
+        Stream::Out => std::io::stdout()
+            .write_all(text.as_bytes())
+            .and_then(|()| std::io::stdout().flush()),
         Stream::Error => std::io::stderr().write_all(text.as_bytes()),
     };
 }

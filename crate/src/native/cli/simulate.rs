@@ -41,7 +41,9 @@ pub struct Arguments {
 fn rule_named(name: &str) -> Result<Rule, String> {
     let known = || Rule::ALL.iter().map(|text| text.name).collect::<Vec<_>>().join(", ");
     let found = Rule::ALL.iter().find(|text| text.name == name);
-    found.map(|text| text.rule).ok_or_else(|| format!("expected one of {}", known()))
+    found
+        .map(|text| text.rule)
+        .ok_or_else(|| format!("expected one of {}", known()))
 }
 
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
@@ -50,10 +52,17 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
         print(&write(seed, without));
         return Ok(());
     }
-    let rules = Rule::ALL.iter().filter(|text| each_rule || Some(text.rule) == without);
+    let rules = Rule::ALL
+        .iter()
+        .filter(|text| each_rule || Some(text.rule) == without);
     let rules: Vec<&RuleText> = rules.collect();
     let (passed, failed) = if rules.is_empty() || trace.is_some() {
-        let given = experiment.as_deref().map(experiment::find).transpose().map_err(Outcome::wrong)?.map(Arc::new);
+        let given = experiment
+            .as_deref()
+            .map(experiment::find)
+            .transpose()
+            .map_err(Outcome::wrong)?
+            .map(Arc::new);
         let (from, seeds) = trace.map_or((from, seeds.unwrap_or(200)), |seed| (seed, 1));
         let range = seed_range(from, seeds)?;
         let log = trace.map(|_| print as EventLog);
@@ -63,7 +72,9 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
             let outcome = experiment.and_then(|experiment| watch_and_log(experiment, Some(seed), log));
             progress.inc(1);
             let is_random = given.is_none() && without.is_none();
-            outcome.inspect_err(|failure| progress.suspend(|| print_failure(seed, failure, is_random))).is_err()
+            outcome
+                .inspect_err(|failure| progress.suspend(|| print_failure(seed, failure, is_random)))
+                .is_err()
         });
         progress.finish_and_clear();
         (seeds.saturating_sub(failed), failed)
@@ -89,7 +100,9 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
 }
 
 fn seed_range(from: u64, count: u64) -> Result<RangeInclusive<u64>, Outcome> {
-    let more = count.checked_sub(1).ok_or_else(|| Outcome::wrong("--seeds 0 checks nothing: give 1 or more"))?;
+    let more = count
+        .checked_sub(1)
+        .ok_or_else(|| Outcome::wrong("--seeds 0 checks nothing: give 1 or more"))?;
     let too_high = || Outcome::Wrong(format!("the highest seed is {}: lower --from or --seeds", u64::MAX));
     Ok(from..=from.checked_add(more).ok_or_else(too_high)?)
 }

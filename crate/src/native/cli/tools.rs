@@ -31,7 +31,9 @@ pub struct Arguments {
 
 impl FromArgMatches for Arguments {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Arguments, clap::Error> {
-        let tool = matches.subcommand().and_then(|(name, matches)| Some((ToolKind::from_name(name)?, matches)));
+        let tool = matches
+            .subcommand()
+            .and_then(|(name, matches)| Some((ToolKind::from_name(name)?, matches)));
         let (kind, matches) = tool.ok_or_else(|| clap::Error::new(ErrorKind::InvalidSubcommand))?;
         Ok(Arguments { kind, args: matches.get_many("args").into_iter().flatten().cloned().collect() })
     }
@@ -44,7 +46,10 @@ impl FromArgMatches for Arguments {
 impl Subcommand for Arguments {
     fn augment_subcommands(command: clap::Command) -> clap::Command {
         command.subcommands(native_tools().map(|kind| {
-            let args = Arg::new("args").num_args(0..).allow_hyphen_values(true).help("--help lists them");
+            let args = Arg::new("args")
+                .num_args(0..)
+                .allow_hyphen_values(true)
+                .help("--help lists them");
             clap::Command::new(subcommand(kind)).disable_help_flag(true).arg(args)
         }))
     }
@@ -87,7 +92,9 @@ fn environment(kind: ToolKind, args: &[String]) -> Result<Environment, String> {
     environment.flow_control = true;
     for (file_kind, path) in kind.files(args) {
         let text = text::decode(&std::fs::read(&path).map_err(|error| format!("cannot read {path}: {error}"))?);
-        environment.add_file(file_kind, path, &text).map_err(|error| error.to_string())?;
+        environment
+            .add_file(file_kind, path, &text)
+            .map_err(|error| error.to_string())?;
     }
     Ok(environment)
 }

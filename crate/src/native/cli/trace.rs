@@ -34,7 +34,11 @@ pub struct Arguments {
 }
 
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
-    let experiment = arguments.knobs.variant_of(&arguments.name, Language::English).map_err(Outcome::wrong)?.experiment;
+    let experiment = arguments
+        .knobs
+        .variant_of(&arguments.name, Language::English)
+        .map_err(Outcome::wrong)?
+        .experiment;
     let mut lab = Lab::new(Arc::new(experiment), arguments.seed).map_err(Outcome::wrong)?;
     let mut store = Store::default();
     let warm = lab.warm_up(&mut store);
@@ -45,7 +49,13 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
             lab.limit_history(bytes);
         }
     }
-    if let Some(failure) = lab.programs().measures().failures.last().filter(|_| lab.programs().is_stopped()) {
+    if let Some(failure) = lab
+        .programs()
+        .measures()
+        .failures
+        .last()
+        .filter(|_| lab.programs().is_stopped())
+    {
         let message = format!("{}. --until prints the events before {} ms.", failure.what, lab.elapsed().as_ms());
         return Err(Outcome::Failed(message));
     }
@@ -93,7 +103,10 @@ impl Describer<'_> {
     }
 
     fn name(&self, process: ProcessId) -> Json {
-        self.lab.world().spec(process).map_or(Json::Null, |spec| spec.name.as_str().into())
+        self.lab
+            .world()
+            .spec(process)
+            .map_or(Json::Null, |spec| spec.name.as_str().into())
     }
 
     /// The event's kind, and the fields specific to that kind.
@@ -140,7 +153,9 @@ impl Describer<'_> {
                 let client = self.lab.experiment().clients.get(*program as usize);
                 let name = client.map_or("", |client| client.name.as_str());
                 let lines = self.lab.experiment().program_of(name).map(|program| &program.lines);
-                let text = lines.and_then(|lines| lines.get(*line as usize)).map(|text| text.trim());
+                let text = lines
+                    .and_then(|lines| lines.get(*line as usize))
+                    .map(|text| text.trim());
                 ("line", json!({"program": name, "line": line + 1, "text": text}))
             }
             EventKind::CommandLost { call, .. } => ("command-lost", json!({"call": call.0})),
@@ -186,7 +201,11 @@ impl Describer<'_> {
     }
 
     fn written(&self, write: WriteId) -> Json {
-        let frame = self.frames.all().iter().find(|frame| WriteId::of(frame.write) == Some(write));
+        let frame = self
+            .frames
+            .all()
+            .iter()
+            .find(|frame| WriteId::of(frame.write) == Some(write));
         frame.map_or(Json::Null, |frame| self.frame(frame))
     }
 
@@ -278,7 +297,10 @@ fn note_text(note: &Json) -> String {
 fn fields_text(fields: &Json) -> String {
     let Some(fields) = fields.as_object() else { return plain(fields) };
     let present = fields.iter().filter(|(_, value)| !value.is_null());
-    present.map(|(name, value)| format!("{name} {}", field_text(value))).collect::<Vec<_>>().join(", ")
+    present
+        .map(|(name, value)| format!("{name} {}", field_text(value)))
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 /// Partitions are written `topic-0`, in lists too.

@@ -15,10 +15,17 @@ const SOURCE_DIRECTORY: Option<&str> = option_env!("STEPLOG_EXPERIMENT_SOURCES")
 
 /// The name and text of each experiment, sorted by name.
 pub(super) static EXPERIMENTS: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
-    match SOURCE_DIRECTORY.map(Path::new).filter(|directory| directory.is_dir()).map(read_directory) {
+    match SOURCE_DIRECTORY
+        .map(Path::new)
+        .filter(|directory| directory.is_dir())
+        .map(read_directory)
+    {
         Some(Ok(sources)) => return sources,
         Some(Err(error)) => eprintln!("warning: using the experiments embedded at build time: {error}"),
         None => {}
     }
-    EMBEDDED.iter().map(|(name, text)| (name.to_string(), text.to_string())).collect()
+    EMBEDDED
+        .iter()
+        .map(|(name, text)| (name.to_string(), text.to_string()))
+        .collect()
 });

@@ -34,9 +34,13 @@ impl File {
         let text = text.map_err(|why| FindError::Unreadable { path: path.clone(), why })?;
         // An experiment.toml is named after its directory, any other file after itself.
         let absolute = std::path::absolute(&file).unwrap_or_else(|_| file.clone());
-        let directory = absolute.parent().filter(|_| file.ends_with("experiment.toml")).and_then(Path::file_stem);
-        let name =
-            directory.or(file.file_stem()).map_or_else(|| path.clone(), |stem| stem.to_string_lossy().into_owned());
+        let directory = absolute
+            .parent()
+            .filter(|_| file.ends_with("experiment.toml"))
+            .and_then(Path::file_stem);
+        let name = directory
+            .or(file.file_stem())
+            .map_or_else(|| path.clone(), |stem| stem.to_string_lossy().into_owned());
         Ok(File { name, path, text })
     }
 
@@ -45,7 +49,9 @@ impl File {
         let path = file.display().to_string();
         let text = read(file, message!("run-java-too-large", max = SIZE_MAX_MIB)).and_then(|bytes| {
             decode(&bytes).or_else(|error| {
-                let text = encoding_rs::GBK.decode_without_bom_handling_and_without_replacement(&bytes).ok_or(error)?;
+                let text = encoding_rs::GBK
+                    .decode_without_bom_handling_and_without_replacement(&bytes)
+                    .ok_or(error)?;
                 warn(message!("file-read-as-gbk", path), language);
                 Ok(text.into_owned())
             })
@@ -57,7 +63,11 @@ impl File {
     /// Each error as `file:line:column: message`, above its source line.
     pub fn render(&self, errors: &[ReadError]) -> Message {
         let render = |error: &ReadError, language| {
-            let mut group = Group::with_title(Level::ERROR.no_name().primary_title(error.to_message().text(language)));
+            let mut group = Group::with_title(
+                Level::ERROR
+                    .no_name()
+                    .primary_title(error.to_message().text(language)),
+            );
             if error.file == self.path {
                 let annotation = AnnotationKind::Primary.span(editor::span(&self.text, error));
                 group = group.element(Snippet::source(&self.text).annotation(annotation));
@@ -89,7 +99,9 @@ fn invalid(message: Message) -> io::Error {
 
 fn read(path: &Path, too_large: Message) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    std::fs::File::open(path)?.take((SIZE_MAX_MIB << 20) as u64 + 1).read_to_end(&mut bytes)?;
+    std::fs::File::open(path)?
+        .take((SIZE_MAX_MIB << 20) as u64 + 1)
+        .read_to_end(&mut bytes)?;
     if bytes.len() > SIZE_MAX_MIB << 20 {
         return Err(invalid(too_large));
     }

@@ -13,12 +13,22 @@ pub(crate) fn compile_java(
     arguments: &[String],
     language: Language,
 ) -> Result<Vec<CompiledFile>, Message> {
-    let files: Result<Vec<File>, _> = paths.iter().map(|path| File::java(Path::new(path), language)).collect();
+    let files: Result<Vec<File>, _> = paths
+        .iter()
+        .map(|path| File::java(Path::new(path), language))
+        .collect();
     let files = files.map_err(|error| error.to_message())?;
-    let texts: Vec<_> = files.iter().map(|file| (file.path.clone(), file.text.clone())).collect();
+    let texts: Vec<_> = files
+        .iter()
+        .map(|file| (file.path.clone(), file.text.clone()))
+        .collect();
     compile_files(&texts, arguments).map_err(|errors| {
         let render = |file: &File| {
-            let own: Vec<ReadError> = errors.iter().filter(|error| error.file == file.path).cloned().collect();
+            let own: Vec<ReadError> = errors
+                .iter()
+                .filter(|error| error.file == file.path)
+                .cloned()
+                .collect();
             (!own.is_empty()).then(|| file.render(&own))
         };
         Message::joined(files.iter().filter_map(render).collect(), "\n\n")

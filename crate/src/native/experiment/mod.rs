@@ -58,7 +58,10 @@ pub fn names() -> impl Iterator<Item = &'static str> {
 
 /// The default variant of every built-in experiment.
 pub fn all() -> Result<Vec<Experiment>, FileError> {
-    catalog::EXPERIMENTS.iter().map(|(name, text)| read(name, &Catalog::file_of(name), text)).collect()
+    catalog::EXPERIMENTS
+        .iter()
+        .map(|(name, text)| read(name, &Catalog::file_of(name), text))
+        .collect()
 }
 
 /// Every built-in experiment, with every variant.

@@ -21,5 +21,10 @@ pub(super) fn read_directory(directory: &Path) -> io::Result<Vec<(String, String
 
 /// Pads the numbers between hyphens, so that `challenge-10` follows `challenge-9`.
 fn sort_key(name: &str) -> Vec<String> {
-    name.split('-').map(|word| word.parse::<u32>().map_or_else(|_| word.to_string(), |n| format!("{n:010}"))).collect()
+    name.split('-')
+        .map(|word| {
+            word.parse::<u32>()
+                .map_or_else(|_| word.to_string(), |n| format!("{n:010}"))
+        })
+        .collect()
 }

@@ -30,8 +30,9 @@ impl Background {
         let (sender, jobs) = mpsc::channel();
         let is_stopping = Arc::new(AtomicBool::new(false));
         let stop = Arc::clone(&is_stopping);
-        let thread =
-            std::thread::Builder::new().name("disk".to_owned()).spawn(move || run(&environment, &jobs, &stop))?;
+        let thread = std::thread::Builder::new()
+            .name("disk".to_owned())
+            .spawn(move || run(&environment, &jobs, &stop))?;
         Ok(Background { running: Some((sender, AssertUnwindSafe(thread))), is_stopping })
     }
 

@@ -140,7 +140,9 @@ impl Descriptors {
 
     /// Runs a queued flush, once few enough others are running. It may hold one descriptor at a time.
     pub fn in_flush_slot<T>(&self, flush: impl FnOnce() -> T) -> T {
-        let free = self.flush_ended.wait_while(locked(&self.free_flush_slots), |free| *free == 0);
+        let free = self
+            .flush_ended
+            .wait_while(locked(&self.free_flush_slots), |free| *free == 0);
         *free.unwrap_or_else(PoisonError::into_inner) -= 1;
         let result = flush();
         *locked(&self.free_flush_slots) += 1;

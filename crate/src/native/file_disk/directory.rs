@@ -37,7 +37,9 @@ impl Environment {
 
     /// Must be called for an empty file, which may have the inode of one that is gone.
     pub fn note_empty(&self, file: &File) -> io::Result<()> {
-        self.flush_log.get().map_or(Ok(()), |flush_log| flush_log.note(file, 0))
+        self.flush_log
+            .get()
+            .map_or(Ok(()), |flush_log| flush_log.note(file, 0))
     }
 
     fn sync(&self, file: &File) -> io::Result<()> {
@@ -124,7 +126,8 @@ impl State {
 
     fn defer(&mut self, name: &str, is_staged: bool) {
         self.next_version += 1;
-        self.deferred.insert(name.to_owned(), Deferred { version: self.next_version, is_staged });
+        self.deferred
+            .insert(name.to_owned(), Deferred { version: self.next_version, is_staged });
     }
 }
 
@@ -176,7 +179,8 @@ impl Directory {
 
     pub fn open(&self, name: &str, create: bool) -> io::Result<File> {
         let state = locked(&self.state);
-        self.environment.open(&state.path_of(name), OpenOptions::new().create(create))
+        self.environment
+            .open(&state.path_of(name), OpenOptions::new().create(create))
     }
 
     /// Runs a rename that moves all of `directories` from below `from` to below `to`.
@@ -199,7 +203,9 @@ impl Directory {
             let mut state = locked(&self.state);
             state.deferred.remove(name);
             let source = state.source_of(name, is_staged);
-            let mut file = self.environment.open(&source, OpenOptions::new().create(true).truncate(true))?;
+            let mut file = self
+                .environment
+                .open(&source, OpenOptions::new().create(true).truncate(true))?;
             self.environment.note_empty(&file)?;
             file.write_all(bytes)?;
             state.defer(name, is_staged);
@@ -244,7 +250,10 @@ impl Directory {
     }
 
     pub fn is_staged(&self, name: &str) -> bool {
-        locked(&self.state).deferred.get(name).is_some_and(|deferred| deferred.is_staged)
+        locked(&self.state)
+            .deferred
+            .get(name)
+            .is_some_and(|deferred| deferred.is_staged)
     }
 
     /// The names of the `.tmp` files.
@@ -256,7 +265,9 @@ impl Directory {
 
     /// Makes a file durable, and before it everything that was deferred in the directory. Opens the file if none is given.
     pub fn flush_file(&self, name: &str, file: Option<&File>) -> Result<(), DiskError> {
-        self.parent.as_ref().map_or(Ok(()), |parent| parent.finish_requested_flush())?;
+        self.parent
+            .as_ref()
+            .map_or(Ok(()), |parent| parent.finish_requested_flush())?;
         self.finish_all()?;
         let sync = || match file {
             Some(file) => self.environment.sync(file),
@@ -286,7 +297,9 @@ impl Directory {
             let Some(own) = state.deferred.get_key_value(name) else { return Ok(()) };
             let (next, deferred) = state.first_unstaged().filter(|_| own.1.is_staged).unwrap_or(own);
             let (next, deferred) = (next.clone(), *deferred);
-            let file = self.environment.open(&state.source_of(&next, deferred.is_staged), &mut OpenOptions::new())?;
+            let file = self
+                .environment
+                .open(&state.source_of(&next, deferred.is_staged), &mut OpenOptions::new())?;
             drop(state);
             self.environment.sync(&file)?;
             drop(file);
@@ -322,7 +335,9 @@ impl Directory {
             (state.named_by, state.changes)
         };
         self.sync_up_to(changes)?;
-        self.parent.as_ref().map_or(Ok(()), |parent| parent.sync_up_to(named_by))
+        self.parent
+            .as_ref()
+            .map_or(Ok(()), |parent| parent.sync_up_to(named_by))
     }
 
     fn sync_up_to(&self, change: u64) -> Result<(), DiskError> {
@@ -330,7 +345,10 @@ impl Directory {
         while state.synced < change {
             let (path, changes) = (state.path.clone(), state.changes);
             drop(state);
-            let synced = self.environment.descriptors.retry(|| os::sync_directory(&self.environment.root.join(&path)));
+            let synced = self
+                .environment
+                .descriptors
+                .retry(|| os::sync_directory(&self.environment.root.join(&path)));
             state = locked(&self.state);
             if_found(synced).map_err(|error| disk_error(&state.path_of(""), error))?;
             if state.path == path {
@@ -343,7 +361,10 @@ impl Directory {
     /// If there are many directories, tries to do the work of [`Directory::finish_all`] with one sync of the file system.
     /// The caller must still call that for each: it finishes what is left, and reports the errors.
     pub fn finish_together(directories: &[Arc<Directory>]) {
-        let Some(environment) = directories.get(SYNC_TOGETHER_MIN).map(|directory| &directory.environment) else {
+        let Some(environment) = directories
+            .get(SYNC_TOGETHER_MIN)
+            .map(|directory| &directory.environment)
+        else {
             return;
         };
         if environment.flush_log.get().is_some() {
@@ -354,7 +375,11 @@ impl Directory {
             (environment.root.join(&state.path), (state.changes, state.deferred.clone()))
         };
         let (paths, before): (Vec<_>, Vec<_>) = directories.iter().map(snapshot).unzip();
-        if environment.descriptors.retry(|| os::sync_file_systems(&paths)).is_err() {
+        if environment
+            .descriptors
+            .retry(|| os::sync_file_systems(&paths))
+            .is_err()
+        {
             return;
         }
         for (directory, (changes, deferred)) in directories.iter().zip(before) {

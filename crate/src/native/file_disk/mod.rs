@@ -110,7 +110,10 @@ impl FileDisk {
 
     /// A flush for another thread. It needs no descriptor until it runs, and succeeds if the file is gone by then.
     pub fn flush_job(&self, file: FileId) -> impl FnOnce() -> Result<(), DiskError> + Send + use<> {
-        let location = self.write_buffered().and_then(|()| self.handle(file)).map(|open| open.location.clone());
+        let location = self
+            .write_buffered()
+            .and_then(|()| self.handle(file))
+            .map(|open| open.location.clone());
         let environment = Arc::clone(&self.environment);
         move || {
             let Location { directory, name } = location?;
@@ -169,7 +172,10 @@ impl FileDisk {
     fn tree(&self, path: &str) -> impl Iterator<Item = &UsedDirectory> {
         // '0' is the character after '/'.
         let below = self.directories.range(format!("{path}/")..format!("{path}0"));
-        self.directories.get(path).into_iter().chain(below.map(|(_, used)| used))
+        self.directories
+            .get(path)
+            .into_iter()
+            .chain(below.map(|(_, used)| used))
     }
 
     /// The open files with exactly this path.
@@ -177,11 +183,17 @@ impl FileDisk {
         let (directory, name) = split(path);
         let Some(used) = self.directories.get(directory) else { return Vec::new() };
         let key = |file| (Arc::<str>::from(name), FileId(file));
-        used.open.range(key(0)..=key(u32::MAX)).map(|(_, file)| *file).collect()
+        used.open
+            .range(key(0)..=key(u32::MAX))
+            .map(|(_, file)| *file)
+            .collect()
     }
 
     fn open_below(&self, path: &str) -> Vec<FileId> {
-        self.tree(path).flat_map(|used| &used.open).map(|(_, file)| *file).collect()
+        self.tree(path)
+            .flat_map(|used| &used.open)
+            .map(|(_, file)| *file)
+            .collect()
     }
 
     /// Lets the open files at and below a path outlive their names.
@@ -204,7 +216,11 @@ impl FileDisk {
         if let Some(parent) = self.directories.get(parent) {
             parent.directory.cancel(Some(name));
         }
-        for directory in self.tree(path).map(|used| Arc::clone(&used.directory)).collect::<Vec<_>>() {
+        for directory in self
+            .tree(path)
+            .map(|used| Arc::clone(&used.directory))
+            .collect::<Vec<_>>()
+        {
             directory.cancel(None);
             self.directories.remove(&directory.path());
         }
@@ -214,7 +230,11 @@ impl FileDisk {
     /// Removes without a sync, and returns the directory that needs one, if there was anything to remove.
     fn remove_entry(&mut self, path: &str) -> Result<Option<Arc<Directory>>, DiskError> {
         self.forget(path)?;
-        if !self.environment.remove(path).map_err(|error| disk_error(path, error))? {
+        if !self
+            .environment
+            .remove(path)
+            .map_err(|error| disk_error(path, error))?
+        {
             return Ok(None);
         }
         let parent = self.directory(split(path).0);
@@ -231,12 +251,17 @@ impl FileDisk {
         renamed.iter().try_for_each(|file| self.flush(*file))?;
         self.forget(to)?;
         // Windows does not rename a directory that holds open files.
-        self.open_below(from).into_iter().for_each(|file| self.environment.descriptors.evict(file));
+        self.open_below(from)
+            .into_iter()
+            .for_each(|file| self.environment.descriptors.evict(file));
         let moved: Vec<_> = self.tree(from).map(|used| Arc::clone(&used.directory)).collect();
         let old_paths: Vec<_> = moved.iter().map(|directory| directory.path()).collect();
         let root = &self.environment.root;
         let rename = || Directory::move_all(&moved, (from, to), || os::rename(&root.join(from), &root.join(to)));
-        target.directory.creating(rename).map_err(|error| disk_error(from, error))?;
+        target
+            .directory
+            .creating(rename)
+            .map_err(|error| disk_error(from, error))?;
         for path in old_paths {
             if let Some(used) = self.directories.remove(&path) {
                 self.directories.insert(used.directory.path(), used);
@@ -263,13 +288,17 @@ impl Disk for FileDisk {
         self.next_file += 1;
         let open =
             || if create { directory.creating(|| directory.open(name, true)) } else { directory.open(name, false) };
-        let len = self.environment.descriptors.insert(file, open).and_then(|descriptor| {
-            let len = descriptor.file.metadata()?.len();
-            if len == 0 {
-                self.environment.note_empty(&descriptor.file)?;
-            }
-            Ok(len)
-        });
+        let len = self
+            .environment
+            .descriptors
+            .insert(file, open)
+            .and_then(|descriptor| {
+                let len = descriptor.file.metadata()?.len();
+                if len == 0 {
+                    self.environment.note_empty(&descriptor.file)?;
+                }
+                Ok(len)
+            });
         let len = len.map_err(|error| disk_error(path, error))?;
         self.register(file, OpenFile { location, len, preallocated: Preallocated::default(), removed: None });
         Ok(file)
@@ -305,7 +334,10 @@ impl Disk for FileDisk {
     /// It does not wait for buffered appends: after a crash, recovery rebuilds the indexes that it writes.
     fn write_at(&mut self, file: FileId, position: u64, bytes: &[u8]) -> Result<(), DiskError> {
         let (open, descriptor) = self.handle_mut(file)?;
-        descriptor.file.write_all_at(bytes, position).map_err(|error| open.location.error(error))?;
+        descriptor
+            .file
+            .write_all_at(bytes, position)
+            .map_err(|error| open.location.error(error))?;
         open.len = open.len.max(position + bytes.len() as u64);
         Ok(())
     }
@@ -316,7 +348,10 @@ impl Disk for FileDisk {
         let mut bytes = vec![0; len.min(open.len.saturating_sub(position)) as usize];
         if !bytes.is_empty() {
             let descriptor = descriptor(&self.environment, file, open)?;
-            descriptor.file.read_exact_at(&mut bytes, position).map_err(|error| open.location.error(error))?;
+            descriptor
+                .file
+                .read_exact_at(&mut bytes, position)
+                .map_err(|error| open.location.error(error))?;
         }
         Ok(bytes.into())
     }
@@ -336,7 +371,10 @@ impl Disk for FileDisk {
         self.write_buffered()?;
         let (open, descriptor) = self.handle_mut(file)?;
         // Beyond its end a file grows by a hole, which takes no space.
-        descriptor.file.set_len(len).map_err(|error| open.location.error(error))?;
+        descriptor
+            .file
+            .set_len(len)
+            .map_err(|error| open.location.error(error))?;
         (open.len, open.preallocated) = (len, Preallocated::default());
         Ok(())
     }
@@ -351,7 +389,11 @@ impl Disk for FileDisk {
     }
 
     fn list(&self, directory: &str) -> Result<Vec<String>, DiskError> {
-        let staged = self.directories.get(directory).map(|used| used.directory.staged_names()).unwrap_or_default();
+        let staged = self
+            .directories
+            .get(directory)
+            .map(|used| used.directory.staged_names())
+            .unwrap_or_default();
         let path = self.environment.root.join(directory);
         let entries = match self.environment.descriptors.retry(|| std::fs::read_dir(&path)) {
             Ok(entries) => entries,
@@ -362,7 +404,11 @@ impl Disk for FileDisk {
         for entry in entries {
             let name = entry.map_err(|error| disk_error(directory, error))?.file_name();
             // The lock and the staged files belong to this disk, and no name of ours is invalid UTF-8.
-            names.extend(name.into_string().ok().filter(|name| name != LOCK_FILE && !staged.contains(name)));
+            names.extend(
+                name.into_string()
+                    .ok()
+                    .filter(|name| name != LOCK_FILE && !staged.contains(name)),
+            );
         }
         names.sort();
         Ok(names)
@@ -416,7 +462,8 @@ impl Disk for FileDisk {
         let open = self.handle(file)?;
         if open.removed.is_none() {
             open.location.directory.defer_flush(&open.location.name);
-            self.background.submit(Job::Finish(Arc::clone(&open.location.directory)));
+            self.background
+                .submit(Job::Finish(Arc::clone(&open.location.directory)));
         }
         Ok(())
     }
@@ -450,14 +497,21 @@ impl Disk for FileDisk {
     fn finish_deferred(&mut self, directory: &str) -> Result<(), DiskError> {
         let top = self.directory(directory);
         let is_child = |child: &&Arc<Directory>| child.parent.as_ref().is_some_and(|parent| Arc::ptr_eq(parent, &top));
-        let similar =
-            self.directories.range(directory.to_owned()..).take_while(|(path, _)| path.starts_with(directory));
-        let mut all: Vec<_> = similar.map(|(_, used)| &used.directory).filter(is_child).cloned().collect();
+        let similar = self
+            .directories
+            .range(directory.to_owned()..)
+            .take_while(|(path, _)| path.starts_with(directory));
+        let mut all: Vec<_> = similar
+            .map(|(_, used)| &used.directory)
+            .filter(is_child)
+            .cloned()
+            .collect();
         all.push(top);
         // The second round syncs the renames of the first.
         Directory::finish_together(&all);
         Directory::finish_together(&all);
-        all.iter().try_for_each(|directory| directory.finish_all().and_then(|()| directory.sync_names()))
+        all.iter()
+            .try_for_each(|directory| directory.finish_all().and_then(|()| directory.sync_names()))
     }
 }
 
@@ -467,7 +521,10 @@ fn descriptor(environment: &Environment, file: FileId, open: &OpenFile) -> Resul
         return Ok(descriptor);
     }
     let Location { directory, name } = &open.location;
-    environment.descriptors.insert(file, || directory.open(name, false)).map_err(|error| open.location.error(error))
+    environment
+        .descriptors
+        .insert(file, || directory.open(name, false))
+        .map_err(|error| open.location.error(error))
 }
 
 /// The directory and the name.
@@ -484,7 +541,11 @@ fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 pub(super) fn lock(directory: &Path) -> Result<File, DiskError> {
     let name = directory.display().to_string();
     std::fs::create_dir_all(directory).map_err(|error| disk_error(&name, error))?;
-    let lock = OpenOptions::new().write(true).create(true).truncate(false).open(directory.join(LOCK_FILE));
+    let lock = OpenOptions::new()
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .open(directory.join(LOCK_FILE));
     let lock = lock.map_err(|error| disk_error(&name, error))?;
     match os::try_lock(&lock) {
         Ok(()) => Ok(lock),

@@ -105,12 +105,16 @@ impl SharedFile {
 
     /// Blocks until the file's bytes and its name are on stable storage.
     pub fn flush(&self) -> Result<(), DiskError> {
-        self.location.directory.flush_file(&self.location.name, Some(self.file()))
+        self.location
+            .directory
+            .flush_file(&self.location.name, Some(self.file()))
     }
 }
 
 impl RangeSource for SharedFile {
     fn read_at(&self, position: u64, into: &mut [u8]) -> Result<(), DiskError> {
-        self.file().read_exact_at(into, position).map_err(|error| self.location.error(error))
+        self.file()
+            .read_exact_at(into, position)
+            .map_err(|error| self.location.error(error))
     }
 }

@@ -37,7 +37,12 @@ pub(super) fn of_site(site: &Path, uri: &Uri) -> Response {
     }
 
     let extension = format!(".{}", file.extension().unwrap_or_default().display()).to_ascii_lowercase();
-    read(&file, MEDIA_TYPES.get(extension.as_str()).unwrap_or(&"application/octet-stream"))
+    read(
+        &file,
+        MEDIA_TYPES
+            .get(extension.as_str())
+            .unwrap_or(&"application/octet-stream"),
+    )
 }
 
 /// A `%` without two hexadecimal digits stands for itself, as in a browser.
@@ -61,7 +66,9 @@ fn percent_decoded(path: &str) -> String {
 
 fn redirect(location: &str) -> Response {
     let mut response = text(StatusCode::FOUND, "");
-    response.headers_mut().extend(location.parse().ok().map(|location| (LOCATION, location)));
+    response
+        .headers_mut()
+        .extend(location.parse().ok().map(|location| (LOCATION, location)));
     response
 }
 

@@ -97,8 +97,9 @@ impl LabServer {
                 let server = server.clone();
                 async move { Ok::<_, Infallible>(server.respond(request).await) }
             });
-            let connection =
-                http1::Builder::new().timer(TokioTimer::new()).serve_connection(TokioIo::new(socket), service);
+            let connection = http1::Builder::new()
+                .timer(TokioTimer::new())
+                .serve_connection(TokioIo::new(socket), service);
             tokio::spawn(async move {
                 // An error concerns only this connection.
                 let _ = connection.await;
@@ -141,8 +142,13 @@ impl LabServer {
 
 /// The port may be any: `ssh -L`, a container or an editor may forward another one.
 fn is_loopback(host: &str) -> bool {
-    let name = host.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok()).map_or(host, |(name, _)| name);
-    ["127.0.0.1", "localhost", "[::1]"].iter().any(|loopback| name.eq_ignore_ascii_case(loopback))
+    let name = host
+        .rsplit_once(':')
+        .filter(|(_, port)| port.parse::<u16>().is_ok())
+        .map_or(host, |(name, _)| name);
+    ["127.0.0.1", "localhost", "[::1]"]
+        .iter()
+        .any(|loopback| name.eq_ignore_ascii_case(loopback))
 }
 
 fn equal_in_constant_time(left: &str, right: &str) -> bool {

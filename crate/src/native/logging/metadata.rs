@@ -56,7 +56,10 @@ impl MetadataLog {
                     && !(*kind == BROKER_RESOURCE && is_listener_limit(key))
                     && (STATIC_ONLY.contains(&key.as_str()) || !table.find(key).is_some_and(|key| key.is_acted_on()))
                 {
-                    ignored.entry((label, key)).or_default().push(if name.is_empty() { "<default>" } else { name });
+                    ignored
+                        .entry((label, key))
+                        .or_default()
+                        .push(if name.is_empty() { "<default>" } else { name });
                 }
             }
         }

@@ -77,7 +77,10 @@ impl Options {
     pub fn install(self) {
         let directives = match self.log_level {
             Some(level) => name_of(&level),
-            None => std::env::var("RUST_LOG").ok().filter(|text| !text.trim().is_empty()).unwrap_or("info".to_owned()),
+            None => std::env::var("RUST_LOG")
+                .ok()
+                .filter(|text| !text.trim().is_empty())
+                .unwrap_or("info".to_owned()),
         };
         let parsed = directives.parse::<Targets>();
         let targets = parsed.as_ref().cloned().unwrap_or_default();
@@ -98,12 +101,18 @@ impl Options {
     /// The same options for a child process.
     pub fn arguments(self) -> impl Iterator<Item = OsString> {
         let level = self.log_level.map(|level| format!("--log-level={}", name_of(&level)));
-        level.into_iter().chain([format!("--log-format={}", name_of(&self.log_format))]).map(OsString::from)
+        level
+            .into_iter()
+            .chain([format!("--log-format={}", name_of(&self.log_format))])
+            .map(OsString::from)
     }
 }
 
 fn name_of(value: &impl ValueEnum) -> String {
-    value.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
+    value
+        .to_possible_value()
+        .map(|value| value.get_name().to_owned())
+        .unwrap_or_default()
 }
 
 /// While the guard lives, the lines of this thread name the node.

@@ -44,7 +44,8 @@ impl NoteLog {
 
     pub fn forget_deleted_topics(&mut self, image: &MetadataImage) {
         if self.led.len() > self.prune_at {
-            self.led.retain(|partition, _| image.topic(&partition.topic).is_some());
+            self.led
+                .retain(|partition, _| image.topic(&partition.topic).is_some());
             self.prune_at = 2 * self.led.len();
         }
     }
@@ -138,7 +139,9 @@ impl NoteLog {
                 warn!(target: TRANSACTION, transactional_id, timeout_ms, "Aborting a transaction that timed out");
             }
             Note::InternalTopicNotCreated { topic, error, replication_factor_key } => {
-                let advice = replication_factor_key.as_ref().map(|key| format!(". Start more brokers, or lower {key}"));
+                let advice = replication_factor_key
+                    .as_ref()
+                    .map(|key| format!(". Start more brokers, or lower {key}"));
                 let advice = advice.unwrap_or_default();
                 error!(target: SERVER, topic, error, "No coordinator is available: cannot create its topic{advice}");
             }

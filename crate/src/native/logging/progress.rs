@@ -68,7 +68,11 @@ impl ProgressLog {
         let just_passed = |limit: Duration| before < limit && limit <= lasted;
         match obstacle {
             Some(Obstacle::NoController) if just_passed(NO_CONTROLLER_AFTER) => {
-                let voters: Vec<_> = config.voters.iter().map(|(id, address)| format!("{id}@{address}")).collect();
+                let voters: Vec<_> = config
+                    .voters
+                    .iter()
+                    .map(|(id, address)| format!("{id}@{address}"))
+                    .collect();
                 warn!(
                     target: CONTROLLER,
                     voters = voters.join(","),

@@ -98,7 +98,9 @@ impl RequestLog {
                     peer: peer.clone(),
                     listener: if is_broker { ListenerKind::Broker } else { ListenerKind::Controller },
                     framing: Framing::default(),
-                    frames: self.logs_every_request.then(|| FrameSplitter::new(self.frame_bytes_max)),
+                    frames: self
+                        .logs_every_request
+                        .then(|| FrameSplitter::new(self.frame_bytes_max)),
                 };
                 self.connections.insert(*conn, connection);
             }
@@ -164,11 +166,15 @@ impl RequestLog {
     }
 
     fn begin(&mut self, conn: ConnId, mut request: Request) {
-        let frames = self.connections.get_mut(&conn).and_then(|connection| connection.frames.as_mut());
+        let frames = self
+            .connections
+            .get_mut(&conn)
+            .and_then(|connection| connection.frames.as_mut());
         request.frame = frames.and_then(|frames| RequestFrame::new(frames.next_frame().ok()??).ok());
         let produce = request.frame.as_ref().filter(|_| request.api == ApiKey::PRODUCE);
-        let has_no_response =
-            produce.and_then(|frame| frame.read::<ProduceRequest>()).is_some_and(|body| body.acks == 0);
+        let has_no_response = produce
+            .and_then(|frame| frame.read::<ProduceRequest>())
+            .is_some_and(|body| body.acks == 0);
         let now = request.received;
         self.pending.insert(conn, request);
         if has_no_response {
@@ -208,11 +214,17 @@ impl RequestLog {
     fn close(&mut self, conn: ConnId, (before, after): (&[Effect], &[Effect]), now: Instant) {
         let Some(connection) = self.remove(conn, now) else { return };
         let peer = &connection.peer;
-        if after.get(1).is_some_and(|next| next.kind == EffectKind::Note(Note::ConnectionRefused { conn })) {
+        if after
+            .get(1)
+            .is_some_and(|next| next.kind == EffectKind::Note(Note::ConnectionRefused { conn }))
+        {
             self.closed.run(now, |suppressed| {
                 warn!(target: NETWORK, %peer, reason = refusal_reason(conn, &connection, before), suppressed, "Closed a connection");
             });
-        } else if !after.last().is_some_and(|last| matches!(last.kind, EffectKind::Exit { .. })) {
+        } else if !after
+            .last()
+            .is_some_and(|last| matches!(last.kind, EffectKind::Exit { .. }))
+        {
             self.closed.run(now, |suppressed| {
                 info!(target: NETWORK, %peer, reason = "idle for connections.max.idle.ms", suppressed, "Closed a connection");
             });
@@ -230,10 +242,12 @@ fn first_error(request: &Request, chunks: &[Slice]) -> Option<(ErrorCode, Option
     let (tree, _) = tree::response(&without_size(chunks.to_vec())?, request.api, request.version);
     let mut nodes = tree.nodes.into_iter();
     let code = nodes.find_map(|node| node.error())?;
-    let message = nodes.find(|node| node.label == Label::Field("error_message")).and_then(|node| match node.value {
-        Leaf::Text(text) => Some(text),
-        _ => None,
-    });
+    let message = nodes
+        .find(|node| node.label == Label::Field("error_message"))
+        .and_then(|node| match node.value {
+            Leaf::Text(text) => Some(text),
+            _ => None,
+        });
     Some((code, message))
 }
 

@@ -36,10 +36,12 @@ impl<D: Disk> LoggedServer<D> {
     fn inspect(&mut self, now: Instant) {
         self.next_inspection = now + INSPECT_EVERY;
         let Some(image) = self.server.metadata() else { return };
-        self.progress.check(self.server.config(), image, self.server.broker_state(), now);
+        self.progress
+            .check(self.server.config(), image, self.server.broker_state(), now);
         // Until the node serves, it may be replaying the history of earlier runs.
         if self.progress.is_serving {
-            self.metadata.log_changes(image, self.progress.is_active_controller(self.server.config()));
+            self.metadata
+                .log_changes(image, self.progress.is_active_controller(self.server.config()));
             self.notes.forget_deleted_topics(image);
         }
     }
@@ -58,7 +60,9 @@ impl<D: Disk> Node for LoggedServer<D> {
         let effects = out.get(first..).unwrap_or_default();
         self.requests.observe_effects(effects, now);
         // The notes for all loaded logs come from one input.
-        if effects.iter().any(|effect| matches!(&effect.kind, EffectKind::Note(Note::LogLoaded { .. })))
+        if effects
+            .iter()
+            .any(|effect| matches!(&effect.kind, EffectKind::Note(Note::LogLoaded { .. })))
             && let Some(report) = self.server.load_report()
         {
             log_load_report(report);

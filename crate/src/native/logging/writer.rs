@@ -32,7 +32,13 @@ pub(super) struct Writer;
 pub(super) fn start() -> Writer {
     static THREAD: Once = Once::new();
     // Without a thread the backlog fills up, and the server runs without a log.
-    THREAD.call_once(|| drop(std::thread::Builder::new().name("log".to_owned()).spawn(write_backlog)));
+    THREAD.call_once(|| {
+        drop(
+            std::thread::Builder::new()
+                .name("log".to_owned())
+                .spawn(write_backlog),
+        )
+    });
     Writer
 }
 
@@ -55,8 +61,9 @@ impl Write for Writer {
 
 fn write_backlog() {
     loop {
-        let mut waiting =
-            CHANGED.wait_while(backlog(), |backlog| backlog.bytes.is_empty()).unwrap_or_else(PoisonError::into_inner);
+        let mut waiting = CHANGED
+            .wait_while(backlog(), |backlog| backlog.bytes.is_empty())
+            .unwrap_or_else(PoisonError::into_inner);
         let bytes = std::mem::take(&mut waiting.bytes);
         waiting.is_writing = true;
         drop(waiting);

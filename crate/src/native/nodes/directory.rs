@@ -30,7 +30,11 @@ impl TemporaryDirectory {
             .map_err(|error| io::Error::new(error.kind(), format!("{error}. Set {variable} to another directory.")))?;
 
         // An experiment may be named by a path.
-        let name: String = name.chars().filter(|c| c.is_alphanumeric() || *c == '-').take(40).collect();
+        let name: String = name
+            .chars()
+            .filter(|c| c.is_alphanumeric() || *c == '-')
+            .take(40)
+            .collect();
         let mut attempt = 0;
         loop {
             let path = parent.join(format!("steplog-{name}-{}-{attempt}", std::process::id()));

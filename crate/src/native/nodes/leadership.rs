@@ -76,8 +76,10 @@ fn wait_for(
     let agreed = poll(TIMEOUT, || {
         let mut views = brokers.views(partition);
         let leader = views.values().flatten().next()?.leader;
-        let is_agreed =
-            views.values().all(|view| view.as_ref().is_some_and(|view| view.leader == leader && condition(view)));
+        let is_agreed = views.values().all(|view| {
+            view.as_ref()
+                .is_some_and(|view| view.leader == leader && condition(view))
+        });
         views.remove(&leader)?.filter(|_| is_agreed)
     });
     agreed.ok_or_else(|| brokers.timeout_message(what))

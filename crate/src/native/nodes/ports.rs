@@ -47,8 +47,14 @@ impl Ports {
             numbers.insert(*listener, bound.port);
             held.push(bound);
         }
-        let brokers: Vec<_> = listeners.iter().copied().filter(|(_, role)| *role == Role::Broker).collect();
-        let behind_proxy = has_proxy.then(|| Ports::reserve(&brokers, None).map(Box::new)).transpose()?;
+        let brokers: Vec<_> = listeners
+            .iter()
+            .copied()
+            .filter(|(_, role)| *role == Role::Broker)
+            .collect();
+        let behind_proxy = has_proxy
+            .then(|| Ports::reserve(&brokers, None).map(Box::new))
+            .transpose()?;
         // Only Linux lets the node bind a port that is still reserved.
         held.retain(|_| cfg!(target_os = "linux"));
         Ok(Ports { numbers, clients, behind_proxy, _held: held })
@@ -56,13 +62,19 @@ impl Ports {
 
     /// Where the node itself listens.
     pub fn direct_address(&self, node: i32, role: Role) -> Address {
-        self.behind_proxy.as_deref().filter(|_| role == Role::Broker).unwrap_or(self).bound_address(node, role)
+        self.behind_proxy
+            .as_deref()
+            .filter(|_| role == Role::Broker)
+            .unwrap_or(self)
+            .bound_address(node, role)
     }
 
     /// The routes that bypass the proxy, if there is one.
     pub fn direct_routes(&self) -> Routes {
         let brokers = self.behind_proxy.iter().flat_map(|ports| ports.numbers.keys());
-        brokers.map(|&(node, role)| (self.address(node, role), self.direct_address(node, role))).collect()
+        brokers
+            .map(|&(node, role)| (self.address(node, role), self.direct_address(node, role)))
+            .collect()
     }
 
     /// The advertised address.

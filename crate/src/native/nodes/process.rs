@@ -102,7 +102,9 @@ impl NodeProcess {
     pub fn signal(&self, signal: Signal) {
         if let Some(signaller) = &*self.running.signaller.borrow() {
             let is_stop = matches!(signal, Signal::Kill | Signal::Terminate);
-            self.running.is_stopping.set(self.running.is_stopping.get() || is_stop);
+            self.running
+                .is_stopping
+                .set(self.running.is_stopping.get() || is_stop);
             let _ = signaller.send(signal);
         }
     }

@@ -40,11 +40,16 @@ pub fn roles(brokers: u16, controllers: Option<u16>) -> Roles {
     let broker = if controllers.is_some() { vec![Role::Broker] } else { vec![Role::Broker, Role::Controller] };
     let brokers = (1..).take(brokers.into()).map(|id| (id, broker.clone()));
     let controllers = (FIRST_CONTROLLER..).take(controllers.unwrap_or(0).into());
-    brokers.chain(controllers.map(|id| (id, vec![Role::Controller]))).collect()
+    brokers
+        .chain(controllers.map(|id| (id, vec![Role::Controller])))
+        .collect()
 }
 
 pub fn with_role(roles: &Roles, role: Role) -> impl Iterator<Item = i32> {
-    roles.iter().filter(move |(_, roles)| roles.contains(&role)).map(|(id, _)| *id)
+    roles
+        .iter()
+        .filter(move |(_, roles)| roles.contains(&role))
+        .map(|(id, _)| *id)
 }
 
 /// Every listener, the brokers' first.

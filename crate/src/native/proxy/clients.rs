@@ -57,7 +57,9 @@ impl ClientProxy {
         let (orders, receiver) = mpsc::unbounded_channel();
         let (runtime, shared) = (runtime()?, interception.clone());
         let run = move || LocalSet::new().block_on(&runtime, execute(receiver, shared));
-        let thread = std::thread::Builder::new().name("steplog-proxy".to_owned()).spawn(run)?;
+        let thread = std::thread::Builder::new()
+            .name("steplog-proxy".to_owned())
+            .spawn(run)?;
         Ok(ClientProxy { interception, orders, thread: Some(thread) })
     }
 
@@ -84,7 +86,9 @@ impl BrokerPort {
     pub fn listen(&self) -> Result<Listening, String> {
         let (sender, result) = channel();
         let _ = self.orders.send(Order::Listen(self.clone(), sender));
-        let task = result.recv().unwrap_or_else(|_| Err(io::Error::other("the proxy has stopped")));
+        let task = result
+            .recv()
+            .unwrap_or_else(|_| Err(io::Error::other("the proxy has stopped")));
         let task = task.map_err(|error| format!("cannot listen on {}: {error}", self.address))?;
         Ok(Listening { task: Some(task), orders: self.orders.clone() })
     }

@@ -211,10 +211,17 @@ impl<H: Hooks> Connection<H> {
         let is_response = direction == Direction::Response;
         let correlation_id = correlation_id(direction, &frame);
         if is_response && correlation_id == Some(SUBSTITUTE_CORRELATION_ID) {
-            frame = self.injector.borrow_mut().on_response(frame).ok_or(End::Cut(Duration::ZERO))?;
+            frame = self
+                .injector
+                .borrow_mut()
+                .on_response(frame)
+                .ok_or(End::Cut(Duration::ZERO))?;
         }
-        let (action, failing) =
-            self.hooks.on_frame(direction, &frame).map(|action| (action.kind, action.failing)).unzip();
+        let (action, failing) = self
+            .hooks
+            .on_frame(direction, &frame)
+            .map(|action| (action.kind, action.failing))
+            .unzip();
         if !is_response && let Ok(request) = RequestFrame::new(frame.clone()) {
             let error = if let Some(FrameAction::Error(code)) = action { Some(ErrorCode(code)) } else { None };
             let handled = self.injector.borrow_mut().on_request(request, error.zip(failing));
@@ -235,7 +242,9 @@ impl<H: Hooks> Connection<H> {
                 }
             }
             Some(FrameAction::SendAgain) => {
-                self.duplicated.borrow_mut().extend(correlation_id.map(|id| (id, false)));
+                self.duplicated
+                    .borrow_mut()
+                    .extend(correlation_id.map(|id| (id, false)));
                 write_frame(to, &frame).await?;
             }
             None if is_response && correlation_id.is_some_and(|id| self.is_duplicate_response(id)) => return Ok(()),
@@ -287,7 +296,9 @@ async fn read_frame(from: &mut OwnedReadHalf, bytes_max: u32) -> io::Result<Opti
 
 async fn write_frame(to: &mut OwnedWriteHalf, frame: &[u8]) -> Result<(), End> {
     let size = u32::try_from(frame.len()).map_err(|_| End::Reset)?.to_be_bytes();
-    to.write_all_buf(&mut Buf::chain(&size[..], frame)).await.map_err(|_| End::Reset)
+    to.write_all_buf(&mut Buf::chain(&size[..], frame))
+        .await
+        .map_err(|_| End::Reset)
 }
 
 async fn discard(from: &mut OwnedReadHalf) {

@@ -17,7 +17,10 @@ pub struct CutLinks {
 impl CutLinks {
     pub fn set(&self, [one, other]: &[Party; 2], one_way: bool, is_cut: bool) {
         let mut cut = self.cut.borrow_mut();
-        for link in [(one, other), (other, one)].into_iter().take(if one_way { 1 } else { 2 }) {
+        for link in [(one, other), (other, one)]
+            .into_iter()
+            .take(if one_way { 1 } else { 2 })
+        {
             let link = (link.0.clone(), link.1.clone());
             match is_cut {
                 true => cut.insert(link),

@@ -47,7 +47,9 @@ impl Interception {
 
     pub fn requests(&self, filter: &RequestFilter) -> Vec<LoggedRequest> {
         let state = self.lock();
-        state.interceptor.requests(filter, &|id| state.topic_names.get(&id).cloned())
+        state
+            .interceptor
+            .requests(filter, &|id| state.topic_names.get(&id).cloned())
     }
 
     /// The hooks of a new connection to a broker.
@@ -94,7 +96,10 @@ impl Hooks for ClientHooks {
     fn on_frame(&self, direction: Direction, frame: &Bytes) -> Option<Action> {
         let State { interceptor, topic_names, .. } = &mut *self.interception.lock();
         if direction == Direction::Response {
-            let topics = self.metadata_response(frame).into_iter().flat_map(|response| response.topics);
+            let topics = self
+                .metadata_response(frame)
+                .into_iter()
+                .flat_map(|response| response.topics);
             let found = topics.filter(|topic| topic.error_code == 0 && topic.topic_id != Uuid::default());
             topic_names.extend(found.filter_map(|topic| Some((topic.topic_id, topic.name?))));
             interceptor.on_response(self.conn, frame);
@@ -103,7 +108,9 @@ impl Hooks for ClientHooks {
         if let Ok(request) = RequestFrame::new(frame.clone())
             && request.api_key() == ApiKey::METADATA
         {
-            self.metadata_versions.borrow_mut().push(request.correlation_id(), request.version());
+            self.metadata_versions
+                .borrow_mut()
+                .push(request.correlation_id(), request.version());
         }
         let time_ms = self.clock.now().wall_ms;
         interceptor.on_request(self.conn, self.broker, time_ms, frame, &|id| topic_names.get(&id).cloned())

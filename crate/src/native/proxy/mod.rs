@@ -75,10 +75,14 @@ impl Proxies {
         address: impl Fn(i32, Role) -> Option<Address>,
         clock: Clock,
     ) -> io::Result<Proxies> {
-        let faults = experiment.faults.iter().enumerate().filter_map(|(index, fault)| match &fault.what {
-            FaultKind::Frame(fault) => Some(FaultState { index, fault: fault.clone(), armed: false, seen: 0 }),
-            _ => None,
-        });
+        let faults = experiment
+            .faults
+            .iter()
+            .enumerate()
+            .filter_map(|(index, fault)| match &fault.what {
+                FaultKind::Frame(fault) => Some(FaultState { index, fault: fault.clone(), armed: false, seen: 0 }),
+                _ => None,
+            });
         Proxies::listen(affected_links(experiment), faults.collect(), address, clock).await
     }
 
@@ -109,7 +113,10 @@ impl Proxies {
             let Some(target) = address(node, listener) else { continue };
             let socket = Listener::bind(LOOPBACK, 0)?;
             let proxy = Address { host: LOOPBACK.to_owned(), port: socket.port };
-            routes.entry(client.clone()).or_default().insert(target.clone(), proxy);
+            routes
+                .entry(client.clone())
+                .or_default()
+                .insert(target.clone(), proxy);
             let (injector, cut_links) = (Rc::clone(&injector), Rc::clone(&cut_links));
             let target = Target { address: target, request_bytes_max: REQUEST_BYTES_MAX };
             tokio::task::spawn_local(connection::serve(socket, target, Arc::clone(&permits), move || LinkHooks {
@@ -129,7 +136,13 @@ impl Proxies {
 
     /// Starts counting frames for the fault with this index.
     pub fn arm(&self, index: usize) {
-        for state in self.injector.faults.borrow_mut().iter_mut().filter(|state| state.index == index) {
+        for state in self
+            .injector
+            .faults
+            .borrow_mut()
+            .iter_mut()
+            .filter(|state| state.index == index)
+        {
             state.armed = true;
         }
     }
@@ -137,7 +150,9 @@ impl Proxies {
 
 /// Routes as arguments of `steplog broker`.
 pub fn route_arguments(routes: Routes) -> impl Iterator<Item = OsString> {
-    routes.into_iter().map(|(to, via)| format!("--route={to}={via}").into())
+    routes
+        .into_iter()
+        .map(|(to, via)| format!("--route={to}={via}").into())
 }
 
 /// The links that the experiment's faults affect.
@@ -149,8 +164,12 @@ fn affected_links(experiment: &Experiment) -> BTreeSet<Link> {
             FaultKind::CutLink { between: [one, other], .. } => {
                 for (client, server) in [(one, other), (other, one)] {
                     let Party::Node(id) = server else { continue };
-                    let roles =
-                        experiment.cluster.nodes.iter().filter(|node| node.id == *id).flat_map(|node| &node.roles);
+                    let roles = experiment
+                        .cluster
+                        .nodes
+                        .iter()
+                        .filter(|node| node.id == *id)
+                        .flat_map(|node| &node.roles);
                     pairs.extend(roles.map(|role| (client.clone(), *id, *role)));
                 }
             }
@@ -201,12 +220,17 @@ impl FaultInjector {
     fn count(&self, is_match: impl Fn(&FrameFault) -> bool) -> Option<Action> {
         let mut faults = self.faults.borrow_mut();
         let mut action = None;
-        for state in faults.iter_mut().filter(|state| state.armed && is_match(&state.fault)) {
+        for state in faults
+            .iter_mut()
+            .filter(|state| state.armed && is_match(&state.fault))
+        {
             state.seen += 1;
             if state.seen == state.fault.nth {
                 action = Some(state.fault.action.into());
                 // It fails only after the run has ended.
-                let _ = self.triggered.send(FaultTriggered { at: self.clock.now().mono, index: state.index });
+                let _ = self
+                    .triggered
+                    .send(FaultTriggered { at: self.clock.now().mono, index: state.index });
             }
         }
         action

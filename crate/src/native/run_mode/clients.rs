@@ -54,7 +54,10 @@ impl Clients {
 
     fn spawn(&mut self, index: usize, programs: &Programs, proxies: &Proxies) -> Result<(), RunError> {
         let Some(client) = programs.client_to_start(index) else { return Ok(()) };
-        let seeds = self.seeds.entry(index).or_insert_with(|| Rng::new(self.seed).fork(&client.name));
+        let seeds = self
+            .seeds
+            .entry(index)
+            .or_insert_with(|| Rng::new(self.seed).fork(&client.name));
         let config = ClientConfig::read(programs.experiment(), &client, &self.bootstrap_servers)
             .map_err(|error| RunError::failed(&client.name, error))?;
         let node = config.make(&client.name, seeds.next_u64());
@@ -76,7 +79,9 @@ impl Clients {
             Command::Restart => {
                 self.spawn(client, programs, proxies)?;
                 // This cannot fail: `self` owns the receiver.
-                let _ = self.sender.send(ClientReply { at: self.clock.now().mono, client, call, reply: Reply::Done });
+                let _ = self
+                    .sender
+                    .send(ClientReply { at: self.clock.now().mono, client, call, reply: Reply::Done });
             }
             command => {
                 if let Some(handle) = self.handles.get(&client) {

@@ -42,7 +42,11 @@ pub async fn compare_features(experiment: &Experiment, bootstrap: &str) -> Resul
 
 fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<(), RunError> {
     let known = BROKER_KEYS.find(key);
-    let as_shown = |value: &str| known.as_ref().map_or_else(|| value.to_owned(), |key| described_value(key, value));
+    let as_shown = |value: &str| {
+        known
+            .as_ref()
+            .map_or_else(|| value.to_owned(), |key| described_value(key, value))
+    };
     let wanted = as_shown(wanted);
     let difference = match found.iter().find(|entry| entry.name == key) {
         None => message!("run-mode-unknown-key", key, wanted, node),

@@ -40,7 +40,10 @@ impl Director {
     pub fn new(programs: Programs, seed: u64, clock: Clock) -> Director {
         let experiment = programs.experiment();
         let nodes = experiment.cluster.nodes.iter().map(|node| node.id);
-        let names = experiment.clients.iter().map(|client| Party::Client(client.name.clone()));
+        let names = experiment
+            .clients
+            .iter()
+            .map(|client| Party::Client(client.name.clone()));
         let parties: Vec<Party> = nodes.clone().map(Party::Node).chain(names).collect();
         let mut ids = (0..).map(ProcessId).take(parties.len());
         let servers = nodes.zip(&mut ids).collect();
@@ -69,8 +72,11 @@ impl Director {
         self.programs.begin(begun, &mut self.orders);
         let limit = begun + until.unwrap_or(RUN_MAX);
         while !self.programs.ended() && self.clock.now().mono < limit {
-            let refresh = progress.update(&self.programs, self.clock.now().mono).unwrap_or(limit);
-            self.step(&mut clients, &mut proxies, cluster, events, limit.min(refresh)).await?;
+            let refresh = progress
+                .update(&self.programs, self.clock.now().mono)
+                .unwrap_or(limit);
+            self.step(&mut clients, &mut proxies, cluster, events, limit.min(refresh))
+                .await?;
             self.programs.enforce_limits();
         }
         let elapsed = self.clock.now().mono.since(begun);
@@ -95,7 +101,10 @@ impl Director {
         let (mut signals, mut is_interrupted) = (stop_signals()?, false);
         self.programs.begin(self.clock.now().mono, &mut self.orders);
         loop {
-            self.programs.take_written().iter().for_each(|(stream, text)| print(*stream, text));
+            self.programs
+                .take_written()
+                .iter()
+                .for_each(|(stream, text)| print(*stream, text));
             if self.programs.ended() {
                 return Ok(self.programs);
             }
@@ -124,7 +133,8 @@ impl Director {
         let not_ready = || RunError::Failed(message!("run-mode-topics-not-ready"));
         while !self.programs.is_warm() {
             progress.update(&self.programs, self.clock.now().mono);
-            self.step(&mut clients, proxies, cluster, events, warm_up_limit).await?;
+            self.step(&mut clients, proxies, cluster, events, warm_up_limit)
+                .await?;
             if let ([failure, ..], [what, ..]) =
                 (&self.programs.measures().failures[..], self.programs.failure_messages())
             {
@@ -215,7 +225,9 @@ impl Director {
         let party = |process: ProcessId| self.parties[process.0 as usize].clone();
         if let Fault::CutLink { between, one_way } | Fault::MendLink { between, one_way } = fault {
             let is_cut = matches!(fault, Fault::CutLink { .. });
-            proxies.cut_links.set(&[party(between.0), party(between.1)], one_way, is_cut);
+            proxies
+                .cut_links
+                .set(&[party(between.0), party(between.1)], one_way, is_cut);
         } else if let Some(Party::Node(node)) = fault.process().map(party) {
             cluster.inject(node, fault);
         }

@@ -47,14 +47,19 @@ impl Hooks {
             let verb = if event == "stop" { Verb::Pause } else { Verb::named(event)? };
             (REAL_TIME_VERBS.contains(&verb) && !command.trim().is_empty()).then(|| (verb, command.to_owned()))
         };
-        let hooks = arguments.iter().map(|argument| parse(argument).ok_or_else(|| BadHook(argument.clone())));
+        let hooks = arguments
+            .iter()
+            .map(|argument| parse(argument).ok_or_else(|| BadHook(argument.clone())));
         hooks.collect::<Result<_, _>>().map(Hooks)
     }
 
     /// Replaces `{node}`, and `{batches}` for a power cut. The error says which hook to add.
     fn command(&self, fault: Fault, node: i32) -> Result<String, Message> {
         let name = fault.verb().name();
-        let command = self.0.get(&fault.verb()).map(|command| command.replace("{node}", &node.to_string()));
+        let command = self
+            .0
+            .get(&fault.verb())
+            .map(|command| command.replace("{node}", &node.to_string()));
         let command = command.ok_or_else(|| message!("run-mode-needs-hook", name))?;
         match fault {
             Fault::PowerCut { batches: Some(_), .. } if !command.contains(BATCHES) => {
@@ -201,7 +206,12 @@ impl Cluster for ExternalCluster {
 async fn declared_topics(bootstrap: &str, experiment: &Experiment) -> Result<Vec<String>, RunError> {
     let unreachable = |error| RunError::Failed(message!("run-mode-unreachable", bootstrap, error));
     let existing = probe::topics(bootstrap).await.map_err(unreachable)?;
-    Ok(experiment.topics.iter().map(|topic| topic.name.clone()).filter(|name| existing.contains(name)).collect())
+    Ok(experiment
+        .topics
+        .iter()
+        .map(|topic| topic.name.clone())
+        .filter(|name| existing.contains(name))
+        .collect())
 }
 
 /// Names the topics that a run has left on the cluster, with the command that deletes them. `None` if there are none.
@@ -211,7 +221,10 @@ pub async fn leftovers(bootstrap: &str, experiment: &Experiment, suffix: &str) -
         message!("run-mode-delete-topics", command)
     };
     if suffix.is_empty() {
-        let topics = declared_topics(bootstrap, experiment).await.ok().filter(|topics| !topics.is_empty())?;
+        let topics = declared_topics(bootstrap, experiment)
+            .await
+            .ok()
+            .filter(|topics| !topics.is_empty())?;
         let left = message!("run-mode-plain-topics-left", topics = topics.join(", "));
         return Some(Message::joined(vec![left, delete(topics.join("|").replace('.', "[.]"))], "\n"));
     }

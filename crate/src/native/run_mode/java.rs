@@ -24,7 +24,9 @@ pub(crate) fn on_processes(run: &JavaRun, steplog: &Path, print: Print<'_>) -> R
         let ran = async {
             unless_interrupted(cluster.wait_until_all_serve(&mut events)).await?;
             let director = Director::new(programs, experiment.seed, clock);
-            director.run_java(&mut cluster, proxies, &mut events, progress, print).await
+            director
+                .run_java(&mut cluster, proxies, &mut events, progress, print)
+                .await
         };
         let ran = ran.await;
         cluster.shut_down().await;
@@ -43,6 +45,8 @@ pub(crate) fn on_cluster(run: &JavaRun, address: &str, print: Print<'_>) -> Resu
             unless_interrupted(ExternalCluster::reach(clock, address, Hooks::default())).await?;
         let proxies = proxies(&experiment, |node, _| cluster.address(node), clock).await?;
         let director = Director::new(programs, experiment.seed, clock);
-        director.run_java(&mut cluster, proxies, &mut events, progress, print).await
+        director
+            .run_java(&mut cluster, proxies, &mut events, progress, print)
+            .await
     })
 }

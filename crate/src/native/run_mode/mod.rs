@@ -161,7 +161,10 @@ pub(crate) fn run_on_cluster(
         match (ran, hooks::leftovers(address, &experiment, &suffix).await) {
             (ran, None) => ran,
             (Ok(mut outcome), Some(leftovers)) => {
-                outcome.ran.remarks.extend(leftovers.to_string().lines().map(str::to_owned));
+                outcome
+                    .ran
+                    .remarks
+                    .extend(leftovers.to_string().lines().map(str::to_owned));
                 Ok(outcome)
             }
             (Err(error), Some(leftovers)) => Err(error.with_lines(leftovers)),
@@ -188,8 +191,13 @@ async fn proxies(
 fn node_faults(experiment: &Experiment) -> impl Iterator<Item = (usize, Fault)> {
     (1..).zip(&experiment.faults).flat_map(|(number, fault)| {
         let (start, end) = fault.what.start_and_end(|_| Some(ProcessId(0)), |_| None).unzip();
-        let kill = start.filter(|start| matches!(start, Fault::Die { .. })).map(|_| Fault::Kill(ProcessId(0)));
-        [start, kill, end.flatten()].into_iter().flatten().map(move |fault| (number, fault))
+        let kill = start
+            .filter(|start| matches!(start, Fault::Die { .. }))
+            .map(|_| Fault::Kill(ProcessId(0)));
+        [start, kill, end.flatten()]
+            .into_iter()
+            .flatten()
+            .map(move |fault| (number, fault))
     })
 }
 

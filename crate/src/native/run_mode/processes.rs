@@ -53,7 +53,9 @@ struct Node {
 /// A port for every listener of every node.
 pub fn ports(experiment: &Experiment) -> Result<Ports, RunError> {
     let nodes = experiment.cluster.nodes.iter();
-    let listeners: Vec<(i32, Role)> = nodes.flat_map(|node| node.roles.iter().map(|role| (node.id, *role))).collect();
+    let listeners: Vec<(i32, Role)> = nodes
+        .flat_map(|node| node.roles.iter().map(|role| (node.id, *role)))
+        .collect();
     Ports::reserve(&listeners, None)
         .map_err(|(_, error)| RunError::failed(message!("run-mode-cannot-reserve-ports"), error))
 }
@@ -134,7 +136,10 @@ impl Cluster for Processes {
 
     fn bootstrap_servers(&self) -> String {
         let brokers = self.nodes.values().filter_map(|node| node.broker.as_ref());
-        brokers.map(|Address { host, port }| format!("{host}:{port}")).collect::<Vec<_>>().join(",")
+        brokers
+            .map(|Address { host, port }| format!("{host}:{port}"))
+            .collect::<Vec<_>>()
+            .join(",")
     }
 
     fn inject(&mut self, id: i32, fault: Fault) {
@@ -150,12 +155,17 @@ impl Cluster for Processes {
         }
         if fault.verb() == Verb::PowerCut {
             let how = "killed, and its files were truncated to the flushed data";
-            self.emulated.push(format!("the power cut of node {id} is emulated: it was {how}"));
+            self.emulated
+                .push(format!("the power cut of node {id} is emulated: it was {how}"));
         }
     }
 
     fn on_event(&mut self, event: &NodeEvent) {
-        let Some(node) = self.nodes.get_mut(&event.node).filter(|_| event.change == NodeChange::Stopped) else {
+        let Some(node) = self
+            .nodes
+            .get_mut(&event.node)
+            .filter(|_| event.change == NodeChange::Stopped)
+        else {
             return;
         };
         if let Some(loss) = node.disk_loss.take()
@@ -198,7 +208,9 @@ impl Processes {
     }
 
     fn fail(&self, node: i32, error: RunError) {
-        let _ = self.events.send(NodeEvent { at: self.clock.now().mono, node, change: NodeChange::Failed(error) });
+        let _ = self
+            .events
+            .send(NodeEvent { at: self.clock.now().mono, node, change: NodeChange::Failed(error) });
     }
 
     /// Checks that at least one replica has the fetched batches in its files. The others may lag.
@@ -209,7 +221,12 @@ impl Processes {
     ) -> Result<String, RunError> {
         let name = format!("{topic}-{partition}");
         let has = |node: &Node| log_contains(node.log_of(&name).unwrap_or_default(), batches);
-        let same: Vec<String> = self.nodes.iter().filter(|(_, node)| has(node)).map(|(id, _)| id.to_string()).collect();
+        let same: Vec<String> = self
+            .nodes
+            .iter()
+            .filter(|(_, node)| has(node))
+            .map(|(id, _)| id.to_string())
+            .collect();
         let sizes: Vec<String> = batches.iter().map(|batch| batch.len().to_string()).collect();
         let fetched = message!("run-mode-log-check", name, count = batches.len(), sizes = listed(&sizes));
         match same.as_slice() {
@@ -266,7 +283,10 @@ impl Node {
         if node_faults(experiment).any(|(_, fault)| fault.verb() == Verb::PowerCut) {
             arguments.extend(["--flushes".into(), flushes.clone().into()]);
         }
-        let broker = node.roles.contains(&Role::Broker).then(|| ports.address(node.id, Role::Broker));
+        let broker = node
+            .roles
+            .contains(&Role::Broker)
+            .then(|| ports.address(node.id, Role::Broker));
         arguments.extend(route_arguments(proxies.routes(&Party::Node(node.id))));
         let process = NodeProcess::new(steplog.to_owned(), arguments);
         Ok(Node { process, log_dir, flushes, broker, disk_loss: None, restarts: false })
@@ -283,8 +303,9 @@ impl Node {
     /// A partition's segments, concatenated.
     fn log_of(&self, partition: &str) -> io::Result<Vec<u8>> {
         let entries = std::fs::read_dir(self.log_dir.join(partition))?;
-        let mut segments: Vec<PathBuf> =
-            entries.map(|entry| entry.map(|entry| entry.path())).collect::<io::Result<_>>()?;
+        let mut segments: Vec<PathBuf> = entries
+            .map(|entry| entry.map(|entry| entry.path()))
+            .collect::<io::Result<_>>()?;
         segments.retain(|path| path.to_string_lossy().ends_with(LOG_SUFFIX));
         segments.sort();
         let segments: io::Result<Vec<Vec<u8>>> = segments.iter().map(std::fs::read).collect();

@@ -48,7 +48,11 @@ fn status(programs: &Programs) -> String {
     if faults > 0 {
         parts.push(format!("{} of {faults} faults", measures.fault_at.len()));
     }
-    parts
-        .extend(programs.unfinished().iter().map(|program| format!("{} at line {}", program.client, program.line + 1)));
+    parts.extend(
+        programs
+            .unfinished()
+            .iter()
+            .map(|program| format!("{} at line {}", program.client, program.line + 1)),
+    );
     parts.join(", ")
 }

@@ -65,17 +65,23 @@ impl<'a> Environment<'a> {
         }
         // As in Bitnami's image, a variable without its prefix wins.
         for (variable, value) in of_bitnami.into_iter().chain(others) {
-            let alias = BITNAMI_ALIASES.iter().find(|(alias, _)| is_bitnami && alias == variable);
+            let alias = BITNAMI_ALIASES
+                .iter()
+                .find(|(alias, _)| is_bitnami && alias == variable);
             if let Some(key) = alias.map(|(_, key)| (*key).to_owned()).or_else(|| key_of(variable)) {
                 given.insert(key, (value.clone(), source(variable)));
             }
         }
         let variable = "KAFKA_INITIAL_CONTROLLERS";
         if let Some(controllers) = self.get(variable) {
-            given.entry("controller.quorum.voters".to_owned()).or_insert((voters_for(controllers), source(variable)));
+            given
+                .entry("controller.quorum.voters".to_owned())
+                .or_insert((voters_for(controllers), source(variable)));
         }
         if let Some((advertised, source @ Source::Environment { .. })) = given.get("advertised.listeners").cloned() {
-            given.entry("listeners".to_owned()).or_insert((listeners_for(&advertised), source));
+            given
+                .entry("listeners".to_owned())
+                .or_insert((listeners_for(&advertised), source));
         }
     }
 
@@ -86,20 +92,31 @@ impl<'a> Environment<'a> {
     }
 
     fn get(self, variable: &str) -> Option<&'a str> {
-        self.0.iter().find(|(name, value)| name == variable && !value.is_empty()).map(|(_, value)| value.as_str())
+        self.0
+            .iter()
+            .find(|(name, value)| name == variable && !value.is_empty())
+            .map(|(_, value)| value.as_str())
     }
 }
 
 /// The key that a variable sets: `_` stands for `.`, `__` for `_` and `___` for `-`.
 fn key_of(variable: &str) -> Option<String> {
-    let name = variable.strip_prefix(BITNAMI_PREFIX).or_else(|| variable.strip_prefix("KAFKA_"))?;
-    let key = name.to_lowercase().replace('_', ".").replace("...", "-").replace("..", "_");
+    let name = variable
+        .strip_prefix(BITNAMI_PREFIX)
+        .or_else(|| variable.strip_prefix("KAFKA_"))?;
+    let key = name
+        .to_lowercase()
+        .replace('_', ".")
+        .replace("...", "-")
+        .replace("..", "_");
     (!NOT_KEYS.contains(&name)).then_some(key)
 }
 
 /// The first voters of a dynamic quorum, `ID@HOST:PORT:DIRECTORY`, as a static quorum.
 fn voters_for(controllers: &str) -> String {
-    let voters = controllers.split(',').map(|entry| entry.rsplit_once(':').map_or(entry, |(voter, _)| voter));
+    let voters = controllers
+        .split(',')
+        .map(|entry| entry.rsplit_once(':').map_or(entry, |(voter, _)| voter));
     voters.collect::<Vec<_>>().join(",")
 }
 
@@ -109,7 +126,11 @@ fn listeners_for(advertised: &str) -> String {
         (Some((name, _)), Some((_, port))) => format!("{name}://:{port}"),
         _ => entry.to_owned(),
     };
-    advertised.split(',').map(on_every_interface).collect::<Vec<_>>().join(",")
+    advertised
+        .split(',')
+        .map(on_every_interface)
+        .collect::<Vec<_>>()
+        .join(",")
 }
 
 #[cfg(test)]

@@ -22,7 +22,9 @@ pub(in crate::native) fn sockets_max() -> usize {
 
 /// Whether the key is `listener.name.NAME.max.connections`.
 pub(in crate::native) fn is_listener_limit(key: &str) -> bool {
-    let rest = key.strip_prefix("listener.name.").and_then(|rest| rest.split_once('.'));
+    let rest = key
+        .strip_prefix("listener.name.")
+        .and_then(|rest| rest.split_once('.'));
     rest.is_some_and(|(_, key)| key == "max.connections")
 }
 
@@ -32,7 +34,11 @@ pub(super) fn check_and_store(
     of_listeners: BTreeMap<String, String>,
 ) -> Result<(), ConfigError> {
     for (key, value) in of_listeners {
-        let limit = value.trim().parse::<i32>().ok().and_then(|limit| usize::try_from(limit).ok());
+        let limit = value
+            .trim()
+            .parse::<i32>()
+            .ok()
+            .and_then(|limit| usize::try_from(limit).ok());
         let limit = limit.ok_or_else(|| invalid(&key, &value, "expected a number from 0 to 2147483647"))?;
         config.listener_max_connections.insert(key, limit);
     }
@@ -51,16 +57,22 @@ pub(super) fn check_and_store(
 
 /// `HOST:COUNT,…`. An invalid entry is an error.
 fn entries(overrides: &str) -> impl Iterator<Item = Result<(&str, usize), &str>> {
-    overrides.split(',').map(str::trim).filter(|entry| !entry.is_empty()).map(|entry| {
-        let (host, count) = entry.rsplit_once(':').ok_or(entry)?;
-        Ok((host.trim().trim_matches(['[', ']']), count.trim().parse().map_err(|_| entry)?))
-    })
+    overrides
+        .split(',')
+        .map(str::trim)
+        .filter(|entry| !entry.is_empty())
+        .map(|entry| {
+            let (host, count) = entry.rsplit_once(':').ok_or(entry)?;
+            Ok((host.trim().trim_matches(['[', ']']), count.trim().parse().map_err(|_| entry)?))
+        })
 }
 
 /// The limits for a server's shell. `refresh` must keep those on connections up to date, with [`DynamicLimits`].
 pub(in crate::native) fn shell_limits<N>(config: &ServerConfig, refresh: Refresh<N>) -> Limits<N> {
     let request_bytes_max = config.socket_request_max_bytes.unsigned_abs();
-    let queued_bytes_max = config.queued_request_bytes_max().and_then(|bytes| usize::try_from(bytes).ok());
+    let queued_bytes_max = config
+        .queued_request_bytes_max()
+        .and_then(|bytes| usize::try_from(bytes).ok());
     let listener = |Listener { name, .. }: &Listener, is_controller| ListenerLimits {
         key: format!("listener.name.{}.max.connections", name.to_lowercase()),
         total: usize::MAX,
@@ -99,7 +111,9 @@ impl DynamicLimits {
         limits.per_ip = count(configs.get(broker_key!("max.connections.per.ip" as i32)));
         for ListenerLimits { key, total, .. } in &mut limits.listeners {
             let dynamic = configs.value(key).and_then(|value| value.trim().parse().ok());
-            *total = dynamic.or(configs.server.listener_max_connections.get(key).copied()).unwrap_or(usize::MAX);
+            *total = dynamic
+                .or(configs.server.listener_max_connections.get(key).copied())
+                .unwrap_or(usize::MAX);
         }
         let overrides = configs.value(OVERRIDES).unwrap_or_default();
         if overrides != self.overrides {

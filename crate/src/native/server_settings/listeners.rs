@@ -21,7 +21,11 @@ pub(super) fn check_protocols(config: &ServerConfig, has_own_controller_names: b
     let mut mapped = Vec::new();
     for entry in list(config.value(PROTOCOL_MAP).unwrap_or_default()) {
         match entry.rsplit_once(':') {
-            Some((name, protocol)) if PROTOCOLS.iter().any(|known| known.eq_ignore_ascii_case(protocol.trim())) => {
+            Some((name, protocol))
+                if PROTOCOLS
+                    .iter()
+                    .any(|known| known.eq_ignore_ascii_case(protocol.trim())) =>
+            {
                 mapped.push(name.trim().to_ascii_uppercase());
             }
             _ => {
@@ -30,11 +34,19 @@ pub(super) fn check_protocols(config: &ServerConfig, has_own_controller_names: b
             }
         }
     }
-    let mut names: Vec<_> = config.listeners.iter().map(|listener| ("listeners", listener.name.clone())).collect();
+    let mut names: Vec<_> = config
+        .listeners
+        .iter()
+        .map(|listener| ("listeners", listener.name.clone()))
+        .collect();
     if has_own_controller_names && config.given(PROTOCOL_MAP).is_some() {
         let key = "controller.listener.names";
         let controller_names = list(config.value(key).unwrap_or_default());
-        names.extend(controller_names.into_iter().map(|name| (key, name.to_ascii_uppercase())));
+        names.extend(
+            controller_names
+                .into_iter()
+                .map(|name| (key, name.to_ascii_uppercase())),
+        );
     }
     let Some((key, name)) = names.into_iter().find(|(_, name)| !mapped.contains(name)) else { return Ok(()) };
     let why = format!("No security protocol defined for listener {name}. Add {name}:PLAINTEXT to {PROTOCOL_MAP}.");
@@ -49,9 +61,14 @@ pub(super) fn check_routable(config: &ServerConfig, keys: &BTreeMap<String, Stri
     };
     let is_for_clients = |entry: &&str| {
         let name = entry.split(':').next().unwrap_or_default();
-        config.listeners.iter().any(|listener| listener.name.eq_ignore_ascii_case(name))
+        config
+            .listeners
+            .iter()
+            .any(|listener| listener.name.eq_ignore_ascii_case(name))
     };
-    let implied = literal_in("listeners").filter(is_for_clients).find(|_| config.advertised_listeners.is_empty());
+    let implied = literal_in("listeners")
+        .filter(is_for_clients)
+        .find(|_| config.advertised_listeners.is_empty());
     let (key, entry, advice) = match (literal_in("advertised.listeners").next(), implied) {
         (Some(entry), _) => ("advertised.listeners", entry, String::new()),
         (None, Some(entry)) => {
@@ -72,8 +89,13 @@ pub(super) fn advertise_host_name(config: &mut ServerConfig, host_name: &str) {
     {
         config.advertised_listeners = config.listeners.clone();
     }
-    let advertised = config.advertised_listeners.iter_mut().chain(&mut config.advertised_controller_listeners);
-    let addresses = advertised.map(|listener| &mut listener.address).chain(config.voters.get_mut(&config.node_id));
+    let advertised = config
+        .advertised_listeners
+        .iter_mut()
+        .chain(&mut config.advertised_controller_listeners);
+    let addresses = advertised
+        .map(|listener| &mut listener.address)
+        .chain(config.voters.get_mut(&config.node_id));
     for address in addresses.filter(|address| is_wildcard(address)) {
         address.host = host_name.to_owned();
     }
@@ -81,8 +103,16 @@ pub(super) fn advertise_host_name(config: &mut ServerConfig, host_name: &str) {
 
 /// Replaces port 0 in advertised addresses once the ports are chosen (`ListenerInfo.withEphemeralPortsCorrected`).
 pub(crate) fn advertise_chosen_ports(config: &mut ServerConfig) {
-    let bound: Vec<Listener> = config.listeners.iter().chain(&config.controller_listeners).cloned().collect();
-    let advertised = config.advertised_listeners.iter_mut().chain(&mut config.advertised_controller_listeners);
+    let bound: Vec<Listener> = config
+        .listeners
+        .iter()
+        .chain(&config.controller_listeners)
+        .cloned()
+        .collect();
+    let advertised = config
+        .advertised_listeners
+        .iter_mut()
+        .chain(&mut config.advertised_controller_listeners);
     for Listener { name, address } in advertised.filter(|listener| listener.address.port == 0) {
         if let Some(bound) = bound.iter().find(|listener| listener.name == *name) {
             address.port = bound.address.port;

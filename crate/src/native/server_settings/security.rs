@@ -39,11 +39,16 @@ pub(super) fn reject_unsupported(properties: &BTreeMap<String, String>) -> Resul
 
 /// Splits `NAME`, `NAME:PROTOCOL` or `NAME://host:port` after the name.
 fn split_name(entry: &str) -> (&str, &str) {
-    entry.split_once(':').map_or((entry, ""), |(name, rest)| (name.trim(), rest.trim()))
+    entry
+        .split_once(':')
+        .map_or((entry, ""), |(name, rest)| (name.trim(), rest.trim()))
 }
 
 fn require_plaintext(key: &str, value: &str, protocol: &str) -> Result<(), ConfigError> {
-    let Some(protocol) = SECURE_PROTOCOLS.iter().find(|secure| secure.eq_ignore_ascii_case(protocol)) else {
+    let Some(protocol) = SECURE_PROTOCOLS
+        .iter()
+        .find(|secure| secure.eq_ignore_ascii_case(protocol))
+    else {
         return Ok(());
     };
     let why = format!("steplog does not support {protocol}. Use PLAINTEXT, which has no encryption or authentication.");

@@ -17,14 +17,18 @@ pub(super) fn check(keys: &BTreeMap<String, String>) -> Result<(), ConfigError> 
 }
 
 fn problem_of(path: &str) -> Option<String> {
-    let after_drive = path.strip_prefix(|c: char| c.is_ascii_alphabetic()).and_then(|rest| rest.strip_prefix(':'));
+    let after_drive = path
+        .strip_prefix(|c: char| c.is_ascii_alphabetic())
+        .and_then(|rest| rest.strip_prefix(':'));
     // A second colon would name an alternate data stream.
     let is_invalid = |c: &char| c.is_ascii_control() || "<>:\"|?*".contains(*c);
     if let Some(invalid) = after_drive.unwrap_or(path).chars().find(is_invalid) {
         return Some(format!("a Windows path cannot contain {invalid:?}"));
     }
     // Such a path depends on the drive's current directory. It is what remains of `C:\kafka` in a file.
-    after_drive.filter(|rest| !rest.starts_with(['/', '\\'])).map(|_| "no separator follows the drive".to_owned())
+    after_drive
+        .filter(|rest| !rest.starts_with(['/', '\\']))
+        .map(|_| "no separator follows the drive".to_owned())
 }
 
 #[cfg(test)]

@@ -77,8 +77,10 @@ impl Admission {
 
     fn count_of_role(&self, is_controller: bool) -> usize {
         let counts = self.counts.by_listener.borrow();
-        let of_role =
-            counts.iter().filter(|(id, _)| self.listener(**id).is_some_and(|of| of.is_controller == is_controller));
+        let of_role = counts.iter().filter(|(id, _)| {
+            self.listener(**id)
+                .is_some_and(|of| of.is_controller == is_controller)
+        });
         of_role.map(|(_, count)| count).sum()
     }
 
@@ -120,7 +122,8 @@ impl Admission {
 
     /// Whether other nodes depend on the listener.
     fn has_priority(&self, listener: ListenerId) -> bool {
-        self.listener(listener).is_some_and(|own| own.is_controller || own.is_protected)
+        self.listener(listener)
+            .is_some_and(|own| own.is_controller || own.is_protected)
     }
 }
 

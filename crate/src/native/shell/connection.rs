@@ -66,7 +66,8 @@ impl Connection {
     /// Applies the bound on unsent bytes.
     pub fn apply_backpressure(&self) {
         let unsent = self.writer.outbox.borrow().unsent();
-        self.gate.set_paused_by_peer(self.slot.is_some() && unsent > UNSENT_BYTES_MAX);
+        self.gate
+            .set_paused_by_peer(self.slot.is_some() && unsent > UNSENT_BYTES_MAX);
     }
 }
 
@@ -104,7 +105,9 @@ impl Writer {
     }
 
     pub fn set_unread(&self, bytes: u64) {
-        self.usage.unread_bytes.set(self.usage.unread_bytes.get() - self.unread.replace(bytes) + bytes);
+        self.usage
+            .unread_bytes
+            .set(self.usage.unread_bytes.get() - self.unread.replace(bytes) + bytes);
     }
 }
 

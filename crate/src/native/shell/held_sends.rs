@@ -36,8 +36,12 @@ impl<N: Node + 'static> Shell<N> {
     pub(super) fn release_held_sends(self: &Rc<Self>, core: &mut Core<N>) {
         if let Some(Err(error)) = core.write_buffer.as_ref().map(|buffer| buffer.write()) {
             core.end = Some(End::Exited { code: 1, why: ExitReason::StorageFailed(error.to_string()) });
-            core.connections.drain().for_each(|(_, connection)| connection.abandon());
-            core.held.drain(..).for_each(|(_, writer)| writer.outbox.borrow_mut().clear());
+            core.connections
+                .drain()
+                .for_each(|(_, connection)| connection.abandon());
+            core.held
+                .drain(..)
+                .for_each(|(_, writer)| writer.outbox.borrow_mut().clear());
         }
         for (conn, writer) in std::mem::take(&mut core.held) {
             if !writer.waiting.get() && !writer.outbox.borrow().is_empty() {

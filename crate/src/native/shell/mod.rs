@@ -174,12 +174,19 @@ pub(super) async fn drive_within<N: Node + 'static>(
             read_buffer: BytesMut::new(),
             scratch: SendScratch::default(),
             uses_sendfile: limits.as_ref().is_none_or(|limits| limits.uses_sendfile),
-            listener_ports: limits.as_ref().map(|limits| limits.listener_ports.clone()).unwrap_or_default(),
+            listener_ports: limits
+                .as_ref()
+                .map(|limits| limits.listener_ports.clone())
+                .unwrap_or_default(),
             end: None,
             now: clock.now().mono,
             usage: Rc::default(),
             admission,
-            request_pool: limits.as_ref().and_then(|limits| limits.requests).map(RequestPool::new).map(Rc::new),
+            request_pool: limits
+                .as_ref()
+                .and_then(|limits| limits.requests)
+                .map(RequestPool::new)
+                .map(Rc::new),
             unread_bytes_max: limits.as_ref().map_or(u64::MAX, |limits| limits.unread_bytes_max),
             too_much_unread: Throttle::once_a_minute(),
             write_buffer,
@@ -260,7 +267,9 @@ impl<N: Node + 'static> Shell<N> {
     fn tick(self: &Rc<Self>) {
         let due = {
             let core = self.core.borrow();
-            core.node.next_timeout().is_some_and(|timeout| timeout <= core.clock.now().mono)
+            core.node
+                .next_timeout()
+                .is_some_and(|timeout| timeout <= core.clock.now().mono)
         };
         if due {
             self.feed(Input::Tick);
@@ -300,7 +309,10 @@ impl<N: Node + 'static> Shell<N> {
         }
         core.effects = effects;
         // A later timeout needs no wake-up: a timer that fires too early is set again.
-        let earlier = core.node.next_timeout().is_some_and(|timeout| core.armed.is_none_or(|armed| timeout < armed));
+        let earlier = core
+            .node
+            .next_timeout()
+            .is_some_and(|timeout| core.armed.is_none_or(|armed| timeout < armed));
         if core.end.is_some() || earlier || !core.slices.is_empty() {
             self.changed.notify_one();
         }

@@ -99,7 +99,10 @@ impl Outbox {
         let mut room = scratch.0.as_mut_slice();
         let mut slices = [IoSlice::new(&[]); SLICES_PER_WRITE];
         let (mut count, mut gathered) = (0, 0);
-        let copied = self.chunks.iter().take_while(|chunk| self.zero_copy_range(chunk).is_none());
+        let copied = self
+            .chunks
+            .iter()
+            .take_while(|chunk| self.zero_copy_range(chunk).is_none());
         for (slot, chunk) in slices.iter_mut().zip(copied) {
             *slot = IoSlice::new(match chunk {
                 Slice::Bytes(bytes) => bytes,
@@ -124,7 +127,9 @@ impl Outbox {
         match chunk {
             Slice::File(range) if self.uses_sendfile && range.len > FILE_READ_BYTES as u64 => {
                 let source: &dyn Any = &*range.source;
-                source.downcast_ref::<SharedFile>().map(|shared| (shared.file(), range))
+                source
+                    .downcast_ref::<SharedFile>()
+                    .map(|shared| (shared.file(), range))
             }
             _ => None,
         }
@@ -261,7 +266,9 @@ mod tests {
     fn a_full_socket_leaves_the_rest_for_later() {
         let mut outbox = Outbox::new(true);
         outbox.push(vec![Slice::Bytes(Bytes::from_static(b"abcdef"))]);
-        outbox.write_to(&mut SendScratch::default(), &mut LimitedSink::new(usize::MAX, 4)).unwrap();
+        outbox
+            .write_to(&mut SendScratch::default(), &mut LimitedSink::new(usize::MAX, 4))
+            .unwrap();
         assert_eq!((outbox.sent(), outbox.unsent()), (4, 2));
     }
 }

@@ -111,7 +111,9 @@ impl<'a> Receiver<'a> {
 
     fn record_progress(&mut self, now: Instant) {
         self.bytes_since_progress = 0;
-        self.activity.request_progress.set(self.reservation.is_some().then_some(now));
+        self.activity
+            .request_progress
+            .set(self.reservation.is_some().then_some(now));
     }
 
     /// The size of the current frame, if it still needs a reservation. The node closes the connection for an invalid size.
@@ -137,7 +139,10 @@ impl<N: Node + 'static> Shell<N> {
                 );
             });
             // Boxed, since it would otherwise enlarge the task of every connection.
-            receiver.reservation = Box::pin(tokio::time::timeout(WAIT_MAX, pool.reserve(size))).await.ok().flatten();
+            receiver.reservation = Box::pin(tokio::time::timeout(WAIT_MAX, pool.reserve(size)))
+                .await
+                .ok()
+                .flatten();
         }
         receiver.record_progress(self.core.borrow().clock.now().mono);
         receiver.reservation.is_some()
@@ -146,12 +151,18 @@ impl<N: Node + 'static> Shell<N> {
 
 impl<N> Core<N> {
     pub(super) fn close_stalled_requests(&mut self) {
-        if self.request_pool.as_ref().is_none_or(|pool| Rc::strong_count(&pool.waiters) == 1) {
+        if self
+            .request_pool
+            .as_ref()
+            .is_none_or(|pool| Rc::strong_count(&pool.waiters) == 1)
+        {
             return;
         }
         let is_stalled = |progress: Instant| self.now.since(progress) >= REQUEST_STALLED_AFTER;
-        let stalled =
-            self.connections.iter().filter(|(_, of)| of.activity.request_progress.get().is_some_and(is_stalled));
+        let stalled = self
+            .connections
+            .iter()
+            .filter(|(_, of)| of.activity.request_progress.get().is_some_and(is_stalled));
         for conn in stalled.map(|(conn, _)| *conn).collect::<Vec<_>>() {
             self.disconnect(conn, CloseReason::Reset);
         }
@@ -175,7 +186,9 @@ mod tests {
         let (pool, activity) = (pool(MIB, MIB), Activity::new(Instant::ZERO));
         for length in 1..=stream.len() {
             let mut receiver = Receiver::new(&pool, &activity);
-            stream.chunks(length).for_each(|chunk| receiver.advance(chunk, Instant::ZERO));
+            stream
+                .chunks(length)
+                .for_each(|chunk| receiver.advance(chunk, Instant::ZERO));
             assert_eq!(receiver.unreserved(), Some(size));
             receiver.reservation = pool.try_reserve(size);
             receiver.advance(&vec![0; size as usize - 3], Instant::ZERO);

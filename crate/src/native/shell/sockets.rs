@@ -29,7 +29,12 @@ const READ_BYTES_MAX: usize = 1024 * 1024;
 
 impl<N: Node + 'static> Shell<N> {
     pub(super) fn listen(self: &Rc<Self>, core: &mut Core<N>, listener: ListenerId, address: Address) {
-        let is_shared = core.listener_ports.iter().filter(|port| **port == address.port).count() > 1;
+        let is_shared = core
+            .listener_ports
+            .iter()
+            .filter(|port| **port == address.port)
+            .count()
+            > 1;
         let bound = BoundPort::bind(&address.host, address.port)
             .map(|bound| if is_shared { bound.in_one_family() } else { bound });
         let socket = match bound.and_then(BoundPort::listen) {
@@ -94,7 +99,8 @@ impl<N: Node + 'static> Shell<N> {
         let reader = Rc::clone(self).read(conn, read_half, Rc::clone(&gate), Rc::clone(&activity), pool);
         let reader = tokio::task::spawn_local(reader).abort_handle();
         let writer = Rc::new(Writer::new(write_half, Outbox::new(core.uses_sendfile), Rc::clone(&core.usage)));
-        core.connections.insert(conn, Connection { writer, gate, reader, activity, slot });
+        core.connections
+            .insert(conn, Connection { writer, gate, reader, activity, slot });
         let peer = Address { host: peer.ip().to_canonical().to_string(), port: peer.port() };
         core.inputs.push_back(Input::Opened { conn, by, peer });
         self.drain(&mut core);
@@ -148,7 +154,9 @@ impl<N: Node + 'static> Shell<N> {
         std::future::poll_fn(|context| {
             let buffer = &mut self.core.borrow_mut().read_buffer;
             buffer.reserve(read_size);
-            pin!(half.read_buf(buffer)).poll(context).map_ok(|_| buffer.split().freeze())
+            pin!(half.read_buf(buffer))
+                .poll(context)
+                .map_ok(|_| buffer.split().freeze())
         })
         .await
     }

@@ -23,7 +23,11 @@ struct Scripted<F> {
 impl<F: FnMut(&At, &Input, &mut Option<Instant>) -> Vec<EffectKind>> Node for Scripted<F> {
     fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
         let kinds = (self.rule)(&at, &input, &mut self.timeout);
-        out.extend(kinds.into_iter().map(|kind| Effect { because: at.event.into(), kind }));
+        out.extend(
+            kinds
+                .into_iter()
+                .map(|kind| Effect { because: at.event.into(), kind }),
+        );
         let _ = self.seen.send((at, input));
     }
 
@@ -101,7 +105,9 @@ fn events_are_numbered_without_a_gap() {
     for _ in 0..3 {
         drop(TcpStream::connect(("127.0.0.1", port)).unwrap());
     }
-    let ordinals: Vec<u64> = (0..6).map(|_| inputs.recv_timeout(TIMEOUT).unwrap().0.event.ordinal).collect();
+    let ordinals: Vec<u64> = (0..6)
+        .map(|_| inputs.recv_timeout(TIMEOUT).unwrap().0.event.ordinal)
+        .collect();
     assert_eq!(ordinals, [2, 3, 4, 5, 6, 7]);
 }
 
@@ -156,7 +162,10 @@ fn reads_pause_while_a_peer_does_not_read_its_responses() {
             break;
         }
     }
-    let reads = inputs.try_iter().filter(|(_, input)| matches!(input, Input::Bytes { .. })).count();
+    let reads = inputs
+        .try_iter()
+        .filter(|(_, input)| matches!(input, Input::Bytes { .. }))
+        .count();
     assert!(reads < 100, "{reads} reads were answered with 4 MiB each");
 }
 
@@ -178,7 +187,11 @@ fn ticks_come_when_they_are_due_and_a_slice_comes_after_waiting_inputs() {
     // On a slow machine the tick is due before the slice has run.
     let later = [(); 2].map(|()| inputs.recv_timeout(TIMEOUT).unwrap());
     assert!(later.iter().any(|(_, input)| *input == Input::Slice(SliceToken(1))));
-    assert!(later.iter().any(|(at, input)| *input == Input::Tick && at.now.mono.0 >= 30_000));
+    assert!(
+        later
+            .iter()
+            .any(|(at, input)| *input == Input::Tick && at.now.mono.0 >= 30_000)
+    );
     assert!(inputs.recv_timeout(StdDuration::from_millis(100)).is_err());
 }
 
@@ -207,7 +220,11 @@ fn bytes_that_arrive_during_a_slice_come_before_the_next_slice() {
 
 #[test]
 fn connect_failures_and_flush_results_are_reported() {
-    let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
+    let free = std::net::TcpListener::bind("127.0.0.1:0")
+        .unwrap()
+        .local_addr()
+        .unwrap()
+        .port();
     let connect = |token, host: &str, port| EffectKind::Connect {
         token: ConnectToken(token),
         address: Address { host: host.into(), port },

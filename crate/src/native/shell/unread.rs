@@ -11,7 +11,11 @@ use crate::node::{CloseReason, ConnId};
 
 /// Ranges of files take no memory.
 pub(super) fn bytes_in_memory(chunks: &[Slice]) -> u64 {
-    chunks.iter().filter(|chunk| matches!(chunk, Slice::Bytes(_))).map(Slice::size_in_bytes).sum()
+    chunks
+        .iter()
+        .filter(|chunk| matches!(chunk, Slice::Bytes(_)))
+        .map(Slice::size_in_bytes)
+        .sum()
 }
 
 impl<N> Core<N> {

@@ -16,9 +16,16 @@ pub(super) fn format(event: &Event, lab: &Lab) -> String {
         EffectKind::Reply(call, reply) => Some(format!("reply {} {}", call.0, summarize(reply))),
         _ => None,
     });
-    let process = event.process().and_then(|process| lab.world().spec(process)).map_or("network", |spec| &spec.name);
+    let process = event
+        .process()
+        .and_then(|process| lab.world().spec(process))
+        .map_or("network", |spec| &spec.name);
     let prefix = format!("{} {} {process}", event.id.ordinal, lab.elapsed().as_ms());
-    first.into_iter().chain(effects).map(|line| format!("{prefix} {line}\n")).collect()
+    first
+        .into_iter()
+        .chain(effects)
+        .map(|line| format!("{prefix} {line}\n"))
+        .collect()
 }
 
 /// Leaves out record data.

@@ -124,7 +124,10 @@ impl InSync {
                 return None;
             }
             Note::HighWatermark { partition, .. } => {
-                let leader = self.partitions.get(partition).and_then(|state| self.nodes.get(&state.leader));
+                let leader = self
+                    .partitions
+                    .get(partition)
+                    .and_then(|state| self.nodes.get(&state.leader));
                 if leader != Some(&process) {
                     return None;
                 }
@@ -146,10 +149,16 @@ impl InSync {
     fn check_isr(&self, partition: &TopicPartition, logs: &Invariants) -> Option<Unsafe> {
         let state = self.partitions.get(partition)?;
         let (offset, leader_epoch) = logs.last_committed(partition)?;
-        let leader = self.nodes.get(&state.leader).and_then(|process| state.leaders.get(process));
+        let leader = self
+            .nodes
+            .get(&state.leader)
+            .and_then(|process| state.leaders.get(process));
         let stays = |id: &&i32| leader.is_none_or(|leader| !leader.may_have_left(**id));
         let lacks = |id: &&i32| {
-            let process = self.nodes.get(id).filter(|process| !self.recovering.contains(process));
+            let process = self
+                .nodes
+                .get(id)
+                .filter(|process| !self.recovering.contains(process));
             process.is_some_and(|process| !logs.has(*process, partition, offset, leader_epoch))
         };
         let node = state.isr.iter().filter(stays).find(lacks)?;
@@ -157,7 +166,12 @@ impl InSync {
     }
 
     fn check_append(&self, leader: ProcessId, partition: &TopicPartition, offset: i64) -> Option<Unsafe> {
-        let in_sync = self.partitions.get(partition)?.leaders.get(&leader)?.in_sync_at_most();
+        let in_sync = self
+            .partitions
+            .get(partition)?
+            .leaders
+            .get(&leader)?
+            .in_sync_at_most();
         let min_isr = *self.min_isr.get(&partition.topic)?;
         (in_sync < min_isr).then_some(Unsafe::AppendedBelowMinIsr { leader, offset, in_sync })
     }

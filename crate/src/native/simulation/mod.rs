@@ -116,11 +116,19 @@ struct Checker {
 
 impl Checker {
     fn new(lab: &Lab, log: Option<EventLog>) -> Checker {
-        let topics = lab.experiment().topics.iter().filter(|topic| topic.name == scenario::TOPIC);
+        let topics = lab
+            .experiment()
+            .topics
+            .iter()
+            .filter(|topic| topic.name == scenario::TOPIC);
         let min_isr = |config: &BTreeMap<String, String>| config.get("min.insync.replicas")?.parse().ok();
-        let min_isr = topics.filter_map(|topic| Some((topic.name.clone(), min_isr(&topic.config)?))).collect();
+        let min_isr = topics
+            .filter_map(|topic| Some((topic.name.clone(), min_isr(&topic.config)?)))
+            .collect();
         let in_sync = InSync::new(lab.servers().clone(), min_isr);
-        let disabled = Rule::ALL.iter().filter(|text| lab.experiment().cluster.rules_off.contains(&text.rule));
+        let disabled = Rule::ALL
+            .iter()
+            .filter(|text| lab.experiment().cluster.rules_off.contains(&text.rule));
         Checker {
             invariants: Invariants::default(),
             in_sync,
@@ -135,7 +143,12 @@ impl Checker {
             log(&event_log::format(event, lab));
         }
         self.invariants.observe(event);
-        let broken = self.invariants.take_violations().into_iter().filter(is_guaranteed).map(Failure::Broken);
+        let broken = self
+            .invariants
+            .take_violations()
+            .into_iter()
+            .filter(is_guaranteed)
+            .map(Failure::Broken);
         let found = self.in_sync.observe(event, &self.invariants);
         let found = found.map(|(partition, what)| Failure::Unsafe(event.id.ordinal, partition, what));
         let violations = self.history.observe(event, lab, &self.invariants).into_iter();
@@ -175,7 +188,9 @@ pub fn run_scripted(story: &str, seed: u64, without: Option<Rule>) -> Result<(),
 /// Parses the experiment that [`write`] generated.
 pub(crate) fn read(seed: u64, text: &str) -> Result<Arc<Experiment>, Failure> {
     let experiment = experiment::read(&format!("seed-{seed}"), "experiment.toml", text);
-    experiment.map(Arc::new).map_err(|error| Failure::Stuck(error.to_string()))
+    experiment
+        .map(Arc::new)
+        .map_err(|error| Failure::Stuck(error.to_string()))
 }
 
 /// As [`run`], for any experiment. `seed` overrides the experiment's own.

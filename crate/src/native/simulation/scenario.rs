@@ -387,7 +387,9 @@ config = {{ {config} }}
     }
 
     fn reader(&mut self, producers: u64) {
-        let waits: String = (0..producers).map(|producer| format!("wait for {}\n", producer_name(producer))).collect();
+        let waits: String = (0..producers)
+            .map(|producer| format!("wait for {}\n", producer_name(producer)))
+            .collect();
         let settle_ms = 500 + self.settled_at_ms - FAULTS_END_MS;
         let program = format!("{waits}wait {settle_ms} ms\ndrain({TOPIC})\nclose\n");
         self.client("reader", "consumer", &program, "\"auto.offset.reset\" = \"earliest\"\n");
@@ -426,8 +428,9 @@ config = {{ {config} }}
 
     /// A random broker other than the stable one and `other`.
     fn broker_except(&mut self, other: Option<u64>) -> u64 {
-        let choices: Vec<u64> =
-            (1..=BROKERS).filter(|id| Some(*id) != self.stable_broker && Some(*id) != other).collect();
+        let choices: Vec<u64> = (1..=BROKERS)
+            .filter(|id| Some(*id) != self.stable_broker && Some(*id) != other)
+            .collect();
         self.one_of(&choices)
     }
 

@@ -37,10 +37,15 @@ pub fn any(rng: &mut Rng) -> &'static str {
 
 /// The scenario with its random numbers filled in; empty if the name is unknown.
 pub fn render(name: &str, rng: &mut Rng) -> String {
-    let mut rest = STORIES.iter().find(|(known, _)| *known == name).map_or("", |(_, story)| story);
+    let mut rest = STORIES
+        .iter()
+        .find(|(known, _)| *known == name)
+        .map_or("", |(_, story)| story);
     let mut text = String::new();
     while let Some((before, (range, after))) = rest.split_once('<').and_then(|(a, b)| Some((a, b.split_once('>')?))) {
-        let number = range.split_once("..").and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
+        let number = range
+            .split_once("..")
+            .and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
         let (from, to): (u64, u64) = number.unwrap_or_default();
         text += before;
         text += &(from + rng.below(to - from + 1)).to_string();

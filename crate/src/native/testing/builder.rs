@@ -60,7 +60,8 @@ impl ClusterBuilder {
 
     /// Adds a topic with `default.replication.factor` replicas. [`Cluster::create_topic`] has more options.
     pub fn topic(mut self, name: &str, partitions: i32) -> ClusterBuilder {
-        self.topics.push(NewTopic { name: name.to_owned(), partitions, replication_factor: -1, ..NewTopic::default() });
+        self.topics
+            .push(NewTopic { name: name.to_owned(), partitions, replication_factor: -1, ..NewTopic::default() });
         self
     }
 
@@ -100,7 +101,10 @@ impl ClusterBuilder {
     /// directories), an address that cannot be bound, or a topic that the cluster rejects.
     pub fn start(self) -> Result<Cluster, Error> {
         self.validate()?;
-        let addresses = self.addresses.check(self.brokers, ["port", "bind", "advertise"]).map_err(Error)?;
+        let addresses = self
+            .addresses
+            .check(self.brokers, ["port", "bind", "advertise"])
+            .map_err(Error)?;
         os::raise_open_file_limit();
         let directory = TemporaryDirectory::create("test")
             .map_err(|error| Error(format!("cannot create a temporary directory: {error}")))?;
@@ -118,7 +122,9 @@ impl ClusterBuilder {
         let mut cluster = Cluster { nodes, proxy, ports, _directory: directory };
         cluster.nodes.values_mut().try_for_each(TestNode::start)?;
         cluster.wait_until_ready()?;
-        self.topics.into_iter().try_for_each(|topic| cluster.create_topic(topic))?;
+        self.topics
+            .into_iter()
+            .try_for_each(|topic| cluster.create_topic(topic))?;
         Ok(cluster)
     }
 
@@ -128,7 +134,11 @@ impl ClusterBuilder {
                 return Err(Error(format!("the number of {role} must be from 1 to {NODES_MAX}, not {count}")));
             }
         }
-        match self.keys.keys().find(|key| topology::MANAGED_KEYS.contains(&key.as_str())) {
+        match self
+            .keys
+            .keys()
+            .find(|key| topology::MANAGED_KEYS.contains(&key.as_str()))
+        {
             Some(key) => Err(Error(format!("cannot set {key}: the cluster chooses it for each node"))),
             None => Ok(()),
         }

@@ -96,7 +96,11 @@ impl Cluster {
             value: Some(Bytes::copy_from_slice(value.as_ref())),
             ..ProducerRecord::default()
         });
-        Ok(self.produce_records(records)?.into_iter().map(|metadata| metadata.offset).collect())
+        Ok(self
+            .produce_records(records)?
+            .into_iter()
+            .map(|metadata| metadata.offset)
+            .collect())
     }
 
     /// Sends records to existing topics with one idempotent producer, and returns the partition and offset of each. Keys
@@ -106,7 +110,10 @@ impl Cluster {
         records: impl IntoIterator<Item = ProducerRecord>,
     ) -> Result<Vec<RecordMetadata>, Error> {
         let records: Vec<_> = records.into_iter().collect();
-        let targets: BTreeSet<_> = records.iter().map(|record| (record.topic.as_str(), record.partition)).collect();
+        let targets: BTreeSet<_> = records
+            .iter()
+            .map(|record| (record.topic.as_str(), record.partition))
+            .collect();
         for (topic, partition) in &targets {
             self.leader(topic, partition.unwrap_or(0))?;
         }
@@ -190,7 +197,11 @@ impl Cluster {
         let topic = topic.to_owned();
         self.serving_brokers().next()?.metadata(move |image| {
             let indexes = image.topic(&topic)?.partitions.keys();
-            Some(indexes.map(|index| TopicPartition { topic: topic.clone(), partition: *index }).collect())
+            Some(
+                indexes
+                    .map(|index| TopicPartition { topic: topic.clone(), partition: *index })
+                    .collect(),
+            )
         })?
     }
 
@@ -222,7 +233,11 @@ impl Cluster {
             ("request.timeout.ms", "5000"),
             ("socket.connection.setup.timeout.ms", "2000"),
         ];
-        let keys = common.iter().chain(keys).map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
+        let keys = common
+            .iter()
+            .chain(keys)
+            .map(|(key, value)| ((*key).to_owned(), (*value).to_owned()))
+            .collect();
         let client = build(&keys).map_err(|error| failed(&error))?;
         let client = NativeClient::with_routes(client, self.ports.direct_routes()).map_err(|error| failed(&error))?;
         Ok(Operation { client, action })

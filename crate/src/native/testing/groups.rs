@@ -62,7 +62,11 @@ impl Cluster {
             let lag = reported_lag.or(committed.map(|committed| end_offset - committed));
             offsets.push(GroupOffset { partition, committed, end_offset, lag });
         }
-        let lag = offsets.iter().map(|offset| offset.lag).reduce(|sum, lag| Some(sum?.saturating_add(lag?))).flatten();
+        let lag = offsets
+            .iter()
+            .map(|offset| offset.lag)
+            .reduce(|sum, lag| Some(sum?.saturating_add(lag?)))
+            .flatten();
         Ok(Group { coordinator, protocol, state, members, offsets, lag })
     }
 }

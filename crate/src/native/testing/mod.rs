@@ -115,7 +115,10 @@ impl Cluster {
 
     /// The `HOST:PORT` of one broker.
     pub fn address(&self, broker: i32) -> Option<String> {
-        let node = self.nodes.get(&broker).filter(|node| node.roles.contains(&Role::Broker))?;
+        let node = self
+            .nodes
+            .get(&broker)
+            .filter(|node| node.roles.contains(&Role::Broker))?;
         Some(self.addresses([node].into_iter()))
     }
 
@@ -123,7 +126,9 @@ impl Cluster {
     /// after a fault this waits for the failover.
     pub fn leader(&self, topic: &str, partition: i32) -> Result<i32, Error> {
         let partition = TopicPartition { topic: topic.to_owned(), partition };
-        leadership::leader(self, &partition).map(|view| view.leader).map_err(Error)
+        leadership::leader(self, &partition)
+            .map(|view| view.leader)
+            .map_err(Error)
     }
 
     /// Moves a partition's leadership to a running broker, by a reassignment and a preferred election, and waits until all
@@ -142,7 +147,8 @@ impl Cluster {
     /// skipped if the controllers have no majority.
     pub fn shutdown(&mut self, node: i32) -> Result<(), Error> {
         let has_quorum = self.has_quorum();
-        self.node_in(node, &[State::Running], "shut down")?.request_shutdown(has_quorum);
+        self.node_in(node, &[State::Running], "shut down")?
+            .request_shutdown(has_quorum);
         self.wait(&format!("node {node} to shut down"), || self.nodes.get(&node)?.has_exited().then_some(()))?;
         self.node_in(node, &[State::Running], "shut down")?.join()
     }
@@ -186,11 +192,16 @@ impl Cluster {
     }
 
     fn addresses<'a>(&self, brokers: impl Iterator<Item = &'a TestNode>) -> String {
-        brokers.map(|node| self.ports.address(node.id(), Role::Broker).to_string()).collect::<Vec<_>>().join(",")
+        brokers
+            .map(|node| self.ports.address(node.id(), Role::Broker).to_string())
+            .collect::<Vec<_>>()
+            .join(",")
     }
 
     fn has_quorum(&self) -> bool {
-        let running = self.with_role(Role::Controller).filter(|node| node.state() == State::Running);
+        let running = self
+            .with_role(Role::Controller)
+            .filter(|node| node.state() == State::Running);
         running.count() > self.with_role(Role::Controller).count() / 2
     }
 
@@ -233,7 +244,9 @@ impl Brokers for Cluster {
     }
 
     fn admin(&self) -> Result<NativeClient, String> {
-        self.connect_admin("connect".to_owned()).map(|admin| admin.client).map_err(|error| error.0)
+        self.connect_admin("connect".to_owned())
+            .map(|admin| admin.client)
+            .map_err(|error| error.0)
     }
 
     fn timeout_message(&self, what: &str) -> String {
@@ -253,9 +266,15 @@ impl Brokers for Cluster {
 fn are_in_sync(brokers: &[i32], image: &MetadataImage) -> bool {
     let partitions = image.topics.values().flat_map(|topic| topic.partitions.values());
     brokers.iter().all(|id| image.is_active(*id))
-        && partitions.filter(|partition| partition.leader != NO_LEADER).all(|partition| {
-            partition.replicas.iter().filter(|id| brokers.contains(id)).all(|id| partition.isr.contains(id))
-        })
+        && partitions
+            .filter(|partition| partition.leader != NO_LEADER)
+            .all(|partition| {
+                partition
+                    .replicas
+                    .iter()
+                    .filter(|id| brokers.contains(id))
+                    .all(|id| partition.isr.contains(id))
+            })
 }
 
 fn list(items: impl Iterator<Item = impl ToString>) -> String {

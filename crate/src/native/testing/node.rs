@@ -82,7 +82,9 @@ impl TestNode {
             Err(DiskError::Locked { .. }) => None,
             opened => Some(opened),
         });
-        let disk = disk.ok_or_else(|| failed(&"its directory is locked"))?.map_err(|error| failed(&error))?;
+        let disk = disk
+            .ok_or_else(|| failed(&"its directory is locked"))?
+            .map_err(|error| failed(&error))?;
         let (config, port, routes) = (self.config.clone(), self.port.clone(), self.routes.clone());
         let (jobs, receiver) = channel();
         let handle = shell::spawn_within(&format!("steplog-node-{id}"), move || {
@@ -163,7 +165,9 @@ impl TestNode {
 
     /// Fails if the node serves, but the proxy could not listen on its port.
     pub fn check_port(&self) -> Result<(), Error> {
-        let cause = self.inspect(|server| server.listening.as_ref()?.as_ref().err().cloned()).flatten();
+        let cause = self
+            .inspect(|server| server.listening.as_ref()?.as_ref().err().cloned())
+            .flatten();
         cause.map_or(Ok(()), |cause| Err(Error(format!("node {} failed: {cause}", self.id()))))
     }
 
@@ -218,7 +222,9 @@ impl Node for ControlledServer {
             }
         } else if !self.is_killed {
             self.inner.handle(at, input, out);
-            self.is_serving |= out.iter().any(|effect| matches!(effect.kind, EffectKind::Note(Note::Serving { .. })));
+            self.is_serving |= out
+                .iter()
+                .any(|effect| matches!(effect.kind, EffectKind::Note(Note::Serving { .. })));
             if let Some(port) = self.port.take_if(|_| self.is_serving) {
                 self.listening = Some(port.listen());
             }

@@ -31,14 +31,23 @@ impl InjectedFault {
     }
 
     fn status(&self) -> Option<FaultStatus> {
-        self.interception.faults().into_iter().find(|status| status.id == self.id)
+        self.interception
+            .faults()
+            .into_iter()
+            .find(|status| status.id == self.id)
     }
 }
 
 /// Warns of each fault that has affected no request, unless it was cancelled.
 impl Drop for Cluster {
     fn drop(&mut self) {
-        for fault in self.proxy.interception.faults().iter().filter(|fault| fault.active && fault.hits == 0) {
+        for fault in self
+            .proxy
+            .interception
+            .faults()
+            .iter()
+            .filter(|fault| fault.active && fault.hits == 0)
+        {
             // The test harness would hide the output of `eprintln!` in a test that passes.
             let _ = writeln!(stderr(), "steplog: warning: The injected fault `{}` never happened.", fault.text);
         }
@@ -64,14 +73,18 @@ impl Cluster {
     /// ```
     pub fn inject(&self, fault: RequestFault) -> Result<InjectedFault, Error> {
         let interception = self.proxy.interception.clone();
-        let id = interception.inject(fault).map_err(|cause| Error(format!("cannot inject the fault: {cause}")))?;
+        let id = interception
+            .inject(fault)
+            .map_err(|cause| Error(format!("cannot inject the fault: {cause}")))?;
         Ok(InjectedFault { id, interception })
     }
 
     /// The matching requests of your clients with their results, oldest first. Only the most recent requests are kept.
     /// Fails if no request could match, as with a group and the Fetch API.
     pub fn requests(&self, filter: RequestFilter) -> Result<Vec<LoggedRequest>, Error> {
-        filter.validate().map_err(|cause| Error(format!("cannot list requests: {cause}")))?;
+        filter
+            .validate()
+            .map_err(|cause| Error(format!("cannot list requests: {cause}")))?;
         Ok(self.proxy.interception.requests(&filter))
     }
 }

@@ -21,7 +21,9 @@ macro_rules! split {
             let mut request: $request = failure.request.read()?;
             request.$topics.retain_mut(|$topic| {
                 let (id, name) = $key;
-                $topic.$partitions.retain(|partition| failure.failing.contains(id, name, partition.$index) == fails);
+                $topic
+                    .$partitions
+                    .retain(|partition| failure.failing.contains(id, name, partition.$index) == fails);
                 !$topic.$partitions.is_empty()
             });
             Some(request)
@@ -105,13 +107,22 @@ impl Failure {
 /// A read has no effect, so its result is replaced. The response of a session may not list the partition.
 fn fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     let mut response: FetchResponse = failure.decode(response)?;
-    response.responses.retain_mut(|FetchableTopicResponse { topic, topic_id, partitions, .. }| {
-        partitions.retain(|data| !failure.failing.contains(*topic_id, topic, data.partition_index));
-        !partitions.is_empty()
-    });
+    response
+        .responses
+        .retain_mut(|FetchableTopicResponse { topic, topic_id, partitions, .. }| {
+            partitions.retain(|data| !failure.failing.contains(*topic_id, topic, data.partition_index));
+            !partitions.is_empty()
+        });
     for ((topic_id, topic), indexes) in failure.failing.0.iter().filter(|_| response.error_code == 0) {
-        let partitions = indexes.iter().map(|index| failed_fetch(*index, failure.error.0)).collect();
-        match response.responses.iter_mut().find(|read| (&read.topic_id, &read.topic) == (topic_id, topic)) {
+        let partitions = indexes
+            .iter()
+            .map(|index| failed_fetch(*index, failure.error.0))
+            .collect();
+        match response
+            .responses
+            .iter_mut()
+            .find(|read| (&read.topic_id, &read.topic) == (topic_id, topic))
+        {
             Some(read) => read.partitions.extend(partitions),
             None => response.responses.push(new!(FetchableTopicResponse {
                 topic: topic.clone(),
@@ -126,8 +137,9 @@ fn fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
 fn offset_fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     let (mut response, error_code) = (failure.decode::<OffsetFetchResponse>(response)?, failure.error.0);
     for OffsetFetchResponseTopic { name, partitions, .. } in &mut response.topics {
-        for found in
-            partitions.iter_mut().filter(|found| failure.failing.contains(Uuid::ZERO, name, found.partition_index))
+        for found in partitions
+            .iter_mut()
+            .filter(|found| failure.failing.contains(Uuid::ZERO, name, found.partition_index))
         {
             *found = new!(OffsetFetchResponsePartition {
                 partition_index: found.partition_index,
@@ -139,8 +151,9 @@ fn offset_fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     for OffsetFetchResponseTopics { name, topic_id, partitions, .. } in
         response.groups.iter_mut().flat_map(|group| &mut group.topics)
     {
-        for found in
-            partitions.iter_mut().filter(|found| failure.failing.contains(*topic_id, name, found.partition_index))
+        for found in partitions
+            .iter_mut()
+            .filter(|found| failure.failing.contains(*topic_id, name, found.partition_index))
         {
             *found = new!(OffsetFetchResponsePartitions {
                 partition_index: found.partition_index,
@@ -157,7 +170,10 @@ fn add_partitions_to_txn(failure: &Failure, _: &Bytes) -> Option<Bytes> {
     let mut response: AddPartitionsToTxnResponse = failure.decode(&error_response(&failure.request, failure.error)?)?;
     for topic in &mut response.results_by_topic_v3_and_below {
         for result in &mut topic.results_by_partition {
-            if !failure.failing.contains(Uuid::ZERO, &topic.name, result.partition_index) {
+            if !failure
+                .failing
+                .contains(Uuid::ZERO, &topic.name, result.partition_index)
+            {
                 result.partition_error_code = ErrorCode::OPERATION_NOT_ATTEMPTED.0;
             }
         }
@@ -169,7 +185,10 @@ fn add_partitions_to_txn(failure: &Failure, _: &Bytes) -> Option<Bytes> {
 fn metadata(failure: &Failure) -> Plan {
     fn part(failure: &Failure, fails: bool) -> Option<MetadataRequest> {
         let mut request: MetadataRequest = failure.request.read()?;
-        request.topics.as_mut()?.retain(|topic| failure.has_topic(topic.topic_id, topic.name.as_deref()) == fails);
+        request
+            .topics
+            .as_mut()?
+            .retain(|topic| failure.has_topic(topic.topic_id, topic.name.as_deref()) == fails);
         Some(request)
     }
     if matches!(failure.error, ErrorCode::REPLICA_NOT_AVAILABLE | ErrorCode::LISTENER_NOT_FOUND)
@@ -183,7 +202,9 @@ fn metadata(failure: &Failure) -> Plan {
         if part(failure, false)?.topics?.is_empty() {
             response.topics.clear();
         }
-        response.topics.extend(failure.response_to::<MetadataResponse>(&part(failure, true)?)?.topics);
+        response
+            .topics
+            .extend(failure.response_to::<MetadataResponse>(&part(failure, true)?)?.topics);
         failure.request.response(&response)
     }))
 }
@@ -191,9 +212,15 @@ fn metadata(failure: &Failure) -> Plan {
 fn metadata_of_partitions(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     let mut response: MetadataResponse = failure.decode(response)?;
     for MetadataResponseTopic { topic_id, name, partitions, .. } in &mut response.topics {
-        let Some(indexes) = failure.failing.of_topic(*topic_id, name.as_deref().unwrap_or_default()) else { continue };
-        for partition in
-            partitions.iter_mut().filter(|one| indexes.is_empty() || indexes.contains(&one.partition_index))
+        let Some(indexes) = failure
+            .failing
+            .of_topic(*topic_id, name.as_deref().unwrap_or_default())
+        else {
+            continue;
+        };
+        for partition in partitions
+            .iter_mut()
+            .filter(|one| indexes.is_empty() || indexes.contains(&one.partition_index))
         {
             partition.error_code = failure.error.0;
             if failure.error != ErrorCode::REPLICA_NOT_AVAILABLE {
@@ -207,12 +234,18 @@ fn metadata_of_partitions(failure: &Failure, response: &Bytes) -> Option<Bytes> 
 fn create_topics(failure: &Failure) -> Plan {
     fn part(failure: &Failure, fails: bool) -> Option<CreateTopicsRequest> {
         let mut request: CreateTopicsRequest = failure.request.read()?;
-        request.topics.retain(|topic| failure.has_topic(Uuid::ZERO, Some(&topic.name)) == fails);
+        request
+            .topics
+            .retain(|topic| failure.has_topic(Uuid::ZERO, Some(&topic.name)) == fails);
         Some(request)
     }
     Some((failure.substitute(&part(failure, false)?)?, |failure, response| {
         let mut response: CreateTopicsResponse = failure.decode(response)?;
-        response.topics.extend(failure.response_to::<CreateTopicsResponse>(&part(failure, true)?)?.topics);
+        response.topics.extend(
+            failure
+                .response_to::<CreateTopicsResponse>(&part(failure, true)?)?
+                .topics,
+        );
         failure.request.response(&response)
     }))
 }
@@ -220,13 +253,21 @@ fn create_topics(failure: &Failure) -> Plan {
 fn delete_topics(failure: &Failure) -> Plan {
     fn part(failure: &Failure, fails: bool) -> Option<DeleteTopicsRequest> {
         let mut request: DeleteTopicsRequest = failure.request.read()?;
-        request.topics.retain(|topic| failure.has_topic(topic.topic_id, topic.name.as_deref()) == fails);
-        request.topic_names.retain(|name| failure.has_topic(Uuid::ZERO, Some(name)) == fails);
+        request
+            .topics
+            .retain(|topic| failure.has_topic(topic.topic_id, topic.name.as_deref()) == fails);
+        request
+            .topic_names
+            .retain(|name| failure.has_topic(Uuid::ZERO, Some(name)) == fails);
         Some(request)
     }
     Some((failure.substitute(&part(failure, false)?)?, |failure, response| {
         let mut response: DeleteTopicsResponse = failure.decode(response)?;
-        response.responses.extend(failure.response_to::<DeleteTopicsResponse>(&part(failure, true)?)?.responses);
+        response.responses.extend(
+            failure
+                .response_to::<DeleteTopicsResponse>(&part(failure, true)?)?
+                .responses,
+        );
         failure.request.response(&response)
     }))
 }

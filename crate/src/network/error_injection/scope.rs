@@ -14,11 +14,14 @@ impl Partitions {
     }
 
     pub fn of_topic(&self, id: Uuid, name: &str) -> Option<&BTreeSet<i32>> {
-        self.0.get(&(id, String::new())).or_else(|| self.0.get(&(Uuid::ZERO, name.to_owned())))
+        self.0
+            .get(&(id, String::new()))
+            .or_else(|| self.0.get(&(Uuid::ZERO, name.to_owned())))
     }
 
     pub fn contains(&self, id: Uuid, name: &str, index: i32) -> bool {
-        self.of_topic(id, name).is_some_and(|indexes| indexes.contains(&index))
+        self.of_topic(id, name)
+            .is_some_and(|indexes| indexes.contains(&index))
     }
 
     pub fn insert(&mut self, topic: &(Uuid, String), index: i32) {
@@ -27,7 +30,11 @@ impl Partitions {
 
     /// Also removes the topic with its last partition.
     pub fn remove(&mut self, topic: &(Uuid, String), index: i32) {
-        if self.0.get_mut(topic).is_some_and(|indexes| indexes.remove(&index) && indexes.is_empty()) {
+        if self
+            .0
+            .get_mut(topic)
+            .is_some_and(|indexes| indexes.remove(&index) && indexes.is_empty())
+        {
             self.0.remove(topic);
         }
     }

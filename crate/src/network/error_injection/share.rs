@@ -21,7 +21,11 @@ pub(super) fn is_session_error(error: ErrorCode) -> bool {
 pub(super) fn acknowledged(request: &ShareFetchRequest, partitions: &Partitions) -> Partitions {
     let mut found = Partitions::default();
     for topic in &request.topics {
-        for partition in topic.partitions.iter().filter(|partition| !partition.acknowledgement_batches.is_empty()) {
+        for partition in topic
+            .partitions
+            .iter()
+            .filter(|partition| !partition.acknowledgement_batches.is_empty())
+        {
             if partitions.contains(topic.topic_id, "", partition.partition_index) {
                 found.insert(&(topic.topic_id, String::new()), partition.partition_index);
             }
@@ -34,11 +38,17 @@ pub(super) fn acknowledged(request: &ShareFetchRequest, partitions: &Partitions)
 pub(super) fn resume(frame: &RequestFrame, mut suspended: Partitions) -> Option<RequestFrame> {
     let mut request: ShareFetchRequest = frame.read()?;
     for topic in &request.topics {
-        topic.partitions.iter().for_each(|one| suspended.remove(&(topic.topic_id, String::new()), one.partition_index));
+        topic
+            .partitions
+            .iter()
+            .for_each(|one| suspended.remove(&(topic.topic_id, String::new()), one.partition_index));
     }
     remove_forgotten(&mut suspended, &request);
     for (&(topic_id, _), indexes) in suspended.0.iter().filter(|_| request.share_session_epoch > 0) {
-        let partitions = indexes.iter().map(|&partition_index| new!(FetchPartition { partition_index })).collect();
+        let partitions = indexes
+            .iter()
+            .map(|&partition_index| new!(FetchPartition { partition_index }))
+            .collect();
         request.topics.push(new!(FetchTopic { topic_id, partitions }));
     }
     with_body(frame, frame.version(), frame.correlation_id(), &request)
@@ -46,7 +56,10 @@ pub(super) fn resume(frame: &RequestFrame, mut suspended: Partitions) -> Option<
 
 fn remove_forgotten(partitions: &mut Partitions, request: &ShareFetchRequest) {
     for topic in &request.forgotten_topics_data {
-        topic.partitions.iter().for_each(|index| partitions.remove(&(topic.topic_id, String::new()), *index));
+        topic
+            .partitions
+            .iter()
+            .for_each(|index| partitions.remove(&(topic.topic_id, String::new()), *index));
     }
 }
 
@@ -73,7 +86,9 @@ pub(super) fn fetch(failure: &Failure, suspended: &mut Partitions) -> Plan {
     remove_forgotten(suspended, &request);
     for (&(topic_id, _), indexes) in &suspended.0 {
         let partitions = indexes.iter().copied().collect();
-        request.forgotten_topics_data.push(new!(ForgottenTopic { topic_id, partitions }));
+        request
+            .forgotten_topics_data
+            .push(new!(ForgottenTopic { topic_id, partitions }));
     }
     Some((failure.substitute(&request)?, fetch_response))
 }
@@ -92,9 +107,9 @@ fn fetch_response(failure @ Failure { request, error, failing }: &Failure, respo
         });
         match response.responses.iter_mut().find(|topic| topic.topic_id == topic_id) {
             Some(topic) => topic.partitions.extend(failed),
-            None => {
-                response.responses.push(new!(ShareFetchableTopicResponse { topic_id, partitions: failed.collect() }))
-            }
+            None => response
+                .responses
+                .push(new!(ShareFetchableTopicResponse { topic_id, partitions: failed.collect() })),
         }
     }
     request.response(&response)
@@ -121,9 +136,9 @@ fn acknowledge_response(failure: &Failure, response: &Bytes) -> Option<Bytes> {
         });
         match response.responses.iter_mut().find(|topic| topic.topic_id == topic_id) {
             Some(topic) => topic.partitions.extend(failed),
-            None => {
-                response.responses.push(new!(ShareAcknowledgeTopicResponse { topic_id, partitions: failed.collect() }))
-            }
+            None => response
+                .responses
+                .push(new!(ShareAcknowledgeTopicResponse { topic_id, partitions: failed.collect() })),
         }
     }
     failure.request.response(&response)

@@ -90,7 +90,9 @@ impl<'a> Translator<'a> {
             self.output.push('|');
             self.has_operand = false;
         } else if self.skip(r"\Q") {
-            let quoted = self.take_until(r"\E").unwrap_or_else(|| std::mem::take(&mut self.rest));
+            let quoted = self
+                .take_until(r"\E")
+                .unwrap_or_else(|| std::mem::take(&mut self.rest));
             quoted.chars().for_each(|literal| self.add_literal(literal.into()));
         } else if let Some(operand) = self.take_dot_or_anchor() {
             self.add_operand(operand);
@@ -129,7 +131,10 @@ impl<'a> Translator<'a> {
             (r"\b", r"(?:\b)"),
             (r"\B", r"(?:\B)"),
         ];
-        translations.into_iter().find(|(written, _)| self.skip(written)).map(|(_, translation)| translation)
+        translations
+            .into_iter()
+            .find(|(written, _)| self.skip(written))
+            .map(|(_, translation)| translation)
     }
 
     /// The least and the most repetitions. A brace that begins no such counts is a literal.
@@ -283,7 +288,12 @@ impl<'a> Translator<'a> {
             return Ok(first.into());
         }
 
-        let digits = self.rest.bytes().take(3).take_while(|byte| (b'0'..=b'7').contains(byte)).count();
+        let digits = self
+            .rest
+            .bytes()
+            .take(3)
+            .take_while(|byte| (b'0'..=b'7').contains(byte))
+            .count();
         // A single digit other than 0 would be a backreference.
         if digits > 1 || self.rest.starts_with('0') {
             let (octal, rest) = self.rest.split_at(digits);

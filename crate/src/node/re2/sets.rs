@@ -59,7 +59,13 @@ impl CharacterSet {
 
     /// Each two ASCII characters are the first and the last of a range.
     pub fn of_pairs(pairs: &str) -> CharacterSet {
-        CharacterSet(pairs.as_bytes().chunks_exact(2).map(|pair| (pair[0].into(), pair[1].into())).collect())
+        CharacterSet(
+            pairs
+                .as_bytes()
+                .chunks_exact(2)
+                .map(|pair| (pair[0].into(), pair[1].into()))
+                .collect(),
+        )
     }
 
     /// The class `\d`, `\s` or `\w`.
@@ -73,7 +79,10 @@ impl CharacterSet {
     }
 
     pub fn posix(name: &str) -> Option<CharacterSet> {
-        POSIX_CLASSES.iter().find(|(known, _)| *known == name).map(|(_, pairs)| Self::of_pairs(pairs))
+        POSIX_CLASSES
+            .iter()
+            .find(|(known, _)| *known == name)
+            .map(|(_, pairs)| Self::of_pairs(pairs))
     }
 
     pub fn unicode(name: &str) -> Option<CharacterSet> {
@@ -98,7 +107,11 @@ impl CharacterSet {
     pub fn with_both_cases(mut self) -> CharacterSet {
         for lower in u32::from('a')..=u32::from('z') {
             let upper = lower - u32::from(b'a' - b'A');
-            if self.0.iter().any(|&(first, last)| (first..=last).contains(&lower) || (first..=last).contains(&upper)) {
+            if self
+                .0
+                .iter()
+                .any(|&(first, last)| (first..=last).contains(&lower) || (first..=last).contains(&upper))
+            {
                 self.0.extend([(lower, lower), (upper, upper)]);
             }
         }

@@ -21,7 +21,10 @@ fn patterns_have_the_errors_and_the_matches_of_re2j() {
     let mut differences = Vec::new();
     for (pattern, recorded) in patterns {
         let ours = match compile(&pattern) {
-            Ok(regex) => names.iter().map(|name| if regex.is_match(name) { '1' } else { '0' }).collect(),
+            Ok(regex) => names
+                .iter()
+                .map(|name| if regex.is_match(name) { '1' } else { '0' })
+                .collect(),
             Err(description) => description.to_owned(),
         };
         if ours != recorded {

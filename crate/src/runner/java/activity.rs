@@ -134,9 +134,10 @@ impl Activity {
         let failure = match reply {
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
                 *self.received.get_or_insert(0) += records.len() as u64;
-                return records
-                    .iter()
-                    .for_each(|it| self.done.add_record(Outcome::Received, &it.partition.topic, &it.value));
+                return records.iter().for_each(|it| {
+                    self.done
+                        .add_record(Outcome::Received, &it.partition.topic, &it.value)
+                });
             }
             Reply::Returned | Reply::Extended(ExtendedReply::InBatch { .. }) => return,
             Reply::Failed(exception) | Reply::Threw(exception) => Some(exception),
@@ -161,7 +162,8 @@ impl Activity {
             (Pending::BeginTransaction, None) => _ = self.open_transactions.insert(client, Tallies::default()),
             (Pending::BeginTransaction, Some(_)) => {}
             (Pending::EndTransaction { method, sends }, None) => {
-                self.done.add_all(sends, self.open_transactions.remove(&client).unwrap_or_default());
+                self.done
+                    .add_all(sends, self.open_transactions.remove(&client).unwrap_or_default());
                 self.done.add(Outcome::Succeeded, method, &|| None)
             }
             (Pending::Other { method, topic }, None) => self.done.add(Outcome::Succeeded, method, &|| topic.clone()),
@@ -172,7 +174,9 @@ impl Activity {
     }
 
     pub(super) fn exited(&mut self, now: Instant) {
-        self.first_rebalances.values_mut().for_each(|rebalance| rebalance.stopped(now));
+        self.first_rebalances
+            .values_mut()
+            .for_each(|rebalance| rebalance.stopped(now));
         self.has_exited = true;
         for (_, pending) in std::mem::take(&mut self.pending) {
             match pending {
@@ -208,13 +212,20 @@ impl Activity {
         lines.extend(
             (self.has_exited && !self.open_transactions.is_empty()).then(|| message!("activity-open-transaction")),
         );
-        lines.extend(self.lost_thread.iter().map(|(thread, class)| message!("activity-uncaught", thread, class)));
+        lines.extend(
+            self.lost_thread
+                .iter()
+                .map(|(thread, class)| message!("activity-uncaught", thread, class)),
+        );
         lines
     }
 
     /// What the simulator does differently.
     pub fn notices(&self) -> Vec<Message> {
-        let mut lines = Vec::from_iter(self.has_ignored_security.then(|| message!("activity-security-ignored")));
+        let mut lines = Vec::from_iter(
+            self.has_ignored_security
+                .then(|| message!("activity-security-ignored")),
+        );
         lines.extend((self.may_print_times && self.sent > 0).then(|| message!("activity-times-modelled")));
         let needs_short_delay = self.first_rebalances.values().any(|rebalance| rebalance.is_relied_on);
         lines.extend(needs_short_delay.then(|| message!("activity-rebalance-delay")));
@@ -271,16 +282,23 @@ impl Tallies {
         for other in others.0 {
             let Some(tally) = self.entry(outcome, &other.subject) else { continue };
             tally.count += other.count;
-            other.examples.iter().for_each(|example| tally.add_example(&|| Some(example.clone())));
+            other
+                .examples
+                .iter()
+                .for_each(|example| tally.add_example(&|| Some(example.clone())));
         }
     }
 
     /// `None` if there is no room for another.
     fn entry(&mut self, outcome: Outcome, subject: &str) -> Option<&mut Tally> {
-        let known = self.0.iter().position(|tally| tally.outcome == outcome && tally.subject == subject);
+        let known = self
+            .0
+            .iter()
+            .position(|tally| tally.outcome == outcome && tally.subject == subject);
         let index = known.unwrap_or(self.0.len());
         if known.is_none() && index < TALLIES_MAX {
-            self.0.push(Tally { outcome, subject: subject.to_owned(), count: 0, examples: Vec::new() });
+            self.0
+                .push(Tally { outcome, subject: subject.to_owned(), count: 0, examples: Vec::new() });
         }
         self.0.get_mut(index)
     }
@@ -293,7 +311,8 @@ impl Tallies {
 impl Tally {
     fn add_example(&mut self, example: &dyn Fn() -> Option<String>) {
         if self.examples.len() <= EXAMPLES_MAX {
-            self.examples.extend(example().filter(|example| !self.examples.contains(example)));
+            self.examples
+                .extend(example().filter(|example| !self.examples.contains(example)));
         }
     }
 

@@ -68,7 +68,14 @@ impl Effects<'_, '_> {
     pub fn call(&mut self, method: &str, arguments: &mut Arguments) -> Option<Data> {
         match method {
             "startHandling" => return self.start_handling(arguments),
-            "readRows" => return Some(self.cx.database().visible_rows(&arguments.take::<String>()?).to_data()),
+            "readRows" => {
+                return Some(
+                    self.cx
+                        .database()
+                        .visible_rows(&arguments.take::<String>()?)
+                        .to_data(),
+                );
+            }
             "writeRow" => return Some(Data::Int(self.write_row(arguments)? as i32)),
             "foundRow" => {
                 Operation::FoundRow { table: arguments.take()?, key: arguments.take()? }.note(self.line, self.cx)
@@ -84,7 +91,9 @@ impl Effects<'_, '_> {
             "uncaught" => {
                 let (thread, class): (String, String) = (arguments.take()?, arguments.take()?);
                 if thread != "main" {
-                    self.activity.lost_thread.get_or_insert_with(|| (thread.clone(), class.clone()));
+                    self.activity
+                        .lost_thread
+                        .get_or_insert_with(|| (thread.clone(), class.clone()));
                 }
                 Operation::Uncaught { thread, class, stack_trace: arguments.take()? }.note(None, self.cx);
             }
@@ -109,8 +118,14 @@ impl Effects<'_, '_> {
         if replaces && self.cx.is_row_locked(&table, &key) {
             return Some(WriteResult::Locked);
         }
-        let mut current =
-            || self.cx.database().visible_rows(&table).into_iter().rfind(|row| row.0 == key).map(|row| row.1);
+        let mut current = || {
+            self.cx
+                .database()
+                .visible_rows(&table)
+                .into_iter()
+                .rfind(|row| row.0 == key)
+                .map(|row| row.1)
+        };
         if is_conditional && current() != expected {
             return Some(WriteResult::Mismatch);
         }
@@ -118,7 +133,9 @@ impl Effects<'_, '_> {
         {
             return Some(WriteResult::Failed);
         }
-        self.cx.database().write(&table, key, value, if replaces { Insert::Upsert } else { Insert::Always });
+        self.cx
+            .database()
+            .write(&table, key, value, if replaces { Insert::Upsert } else { Insert::Always });
         Some(WriteResult::Done)
     }
 
@@ -148,7 +165,9 @@ impl Effects<'_, '_> {
         }
         let list = self.cx.handled_list();
         self.cx.recorder.declare_list(list, experiment);
-        self.cx.workers().start(now, Task { record, delivery_count: 0, list: list.to_owned(), output }, duration);
+        self.cx
+            .workers()
+            .start(now, Task { record, delivery_count: 0, list: list.to_owned(), output }, duration);
         Some(Data::Long(duration.0.saturating_mul(1000).try_into().unwrap_or(i64::MAX / 2)))
     }
 }

@@ -27,9 +27,12 @@ pub(super) struct FirstRebalance {
 impl FirstRebalance {
     /// `None` if a consumer with this configuration waits as long here as on Kafka.
     pub fn of(config: &BTreeMap<String, String>, experiment: &Experiment) -> Option<FirstRebalance> {
-        let is_classic = config.get("group.protocol").is_none_or(|protocol| protocol.eq_ignore_ascii_case("classic"));
-        let mut delays =
-            experiment.brokers().filter_map(|node| node.config.get(INITIAL_REBALANCE_DELAY_KEY)?.parse().ok());
+        let is_classic = config
+            .get("group.protocol")
+            .is_none_or(|protocol| protocol.eq_ignore_ascii_case("classic"));
+        let mut delays = experiment
+            .brokers()
+            .filter_map(|node| node.config.get(INITIAL_REBALANCE_DELAY_KEY)?.parse().ok());
         (is_classic && delays.all(|ms: u64| ms < DELAY.as_ms())).then(FirstRebalance::default)
     }
 

@@ -93,10 +93,13 @@ impl Host for RunHost<'_, '_> {
             is_counted_poll: line.is_some_and(|line| self.counted_polls.contains(&line)),
             line,
         };
-        self.state.kafka.call(method, &mut arguments, caller, &mut clients).unwrap_or_else(|why| {
-            self.failure = Some(Exit::Stopped { why, at: caller.line });
-            Data::Null
-        })
+        self.state
+            .kafka
+            .call(method, &mut arguments, caller, &mut clients)
+            .unwrap_or_else(|why| {
+                self.failure = Some(Exit::Stopped { why, at: caller.line });
+                Data::Null
+            })
     }
 }
 
@@ -137,11 +140,15 @@ impl Clients for OwnClients<'_, '_> {
         }
         if kind == ClientKind::Admin {
             // Kafka's default. An experiment's admin client has a shorter one.
-            config.entry("request.timeout.ms".to_owned()).or_insert_with(|| "30000".to_owned());
+            config
+                .entry("request.timeout.ms".to_owned())
+                .or_insert_with(|| "30000".to_owned());
         }
         let rebalance = FirstRebalance::of(&config, self.cx.experiment).filter(|_| kind == ClientKind::Consumer);
         let client = self.cx.create_client(kind, config)?;
-        self.activity.first_rebalances.extend(rebalance.map(|rebalance| (client, rebalance)));
+        self.activity
+            .first_rebalances
+            .extend(rebalance.map(|rebalance| (client, rebalance)));
         Ok(client)
     }
 

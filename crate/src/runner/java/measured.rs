@@ -29,7 +29,11 @@ impl MeasuredCalls {
                 return cx.recorder.add_polled(records, cx.suffix);
             }
             Reply::Returned => {
-                return self.sends.get(&call).into_iter().for_each(|id| cx.recorder.send_returned(cx.now, *id));
+                return self
+                    .sends
+                    .get(&call)
+                    .into_iter()
+                    .for_each(|id| cx.recorder.send_returned(cx.now, *id));
             }
             Reply::Acked(metadata) => {
                 let (partition, offset) = (metadata.partition.partition, metadata.offset);
@@ -41,7 +45,8 @@ impl MeasuredCalls {
             _ => return,
         };
         if let Some(id) = self.sends.remove(&call) {
-            cx.recorder.complete_send(cx.now, id, result, matches!(reply, Reply::Threw(_)));
+            cx.recorder
+                .complete_send(cx.now, id, result, matches!(reply, Reply::Threw(_)));
         }
     }
 }

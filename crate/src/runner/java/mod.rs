@@ -149,7 +149,8 @@ impl Java {
             Some(_) => self.earlier_output.push(self.output.clone()),
             None => {}
         }
-        self.earlier_output.drain(..self.earlier_output.len().saturating_sub(EARLIER_RUNS_MAX));
+        self.earlier_output
+            .drain(..self.earlier_output.len().saturating_sub(EARLIER_RUNS_MAX));
         (self.output, self.activity) = Default::default();
         match self.compiled.clone().and_then(|compiled| compiled.code()) {
             _ if cx.now < begun + self.source.start_at => self.state = State::StartsAt(begun + self.source.start_at),
@@ -165,7 +166,11 @@ impl Java {
                 self.state = State::Running(Box::new(Jvm {
                     machine: Machine::new(code, seeds.next_u64(), self.setup.stops_at_lines),
                     host: HostState { measured, ..HostState::default() },
-                    deadline: self.source.stop_at.map(|stop_at| begun + stop_at).filter(|at| *at >= cx.now),
+                    deadline: self
+                        .source
+                        .stop_at
+                        .map(|stop_at| begun + stop_at)
+                        .filter(|at| *at >= cx.now),
                     is_interrupted: false,
                     is_timed: false,
                     is_paused: false,
@@ -194,8 +199,16 @@ impl Java {
     }
 
     fn restart_later(&mut self, cx: &mut Context<'_>) {
-        let stop = cx.recorder.begun().zip(self.source.stop_at).map(|(begun, stop_at)| begun + stop_at);
-        let start = self.source.restart_after.get(self.errors.len() - 1).map(|pause| cx.now + *pause);
+        let stop = cx
+            .recorder
+            .begun()
+            .zip(self.source.stop_at)
+            .map(|(begun, stop_at)| begun + stop_at);
+        let start = self
+            .source
+            .restart_after
+            .get(self.errors.len() - 1)
+            .map(|pause| cx.now + *pause);
         match start.filter(|start| stop.is_none_or(|stop| *start < stop)) {
             Some(start) => self.state = State::StartsAt(start),
             None => cx.exit(),
@@ -271,9 +284,9 @@ impl Program for Java {
         let State::Running(jvm) = &mut self.state else { return };
         if let Reply::Extended(ExtendedReply::Log(event)) = reply {
             return match jvm.host.kafka.log_line(client, event) {
-                Some(line) if self.setup.is_command => {
-                    cx.recorder.write(Stream::Error, &format!("{}{}\n", line.prefix, line.text))
-                }
+                Some(line) if self.setup.is_command => cx
+                    .recorder
+                    .write(Stream::Error, &format!("{}{}\n", line.prefix, line.text)),
                 Some(line) => self.output.add_to_log(line),
                 None => {}
             };
@@ -285,8 +298,15 @@ impl Program for Java {
         if let Some(operation) = Operation::of_reply(call, reply) {
             operation.note(None, cx);
         }
-        jvm.host.measured.iter_mut().for_each(|measured| measured.reply(call, reply, cx));
-        jvm.host.kafka.reply(client, call, reply).into_iter().for_each(|thread| jvm.machine.wake(thread));
+        jvm.host
+            .measured
+            .iter_mut()
+            .for_each(|measured| measured.reply(call, reply, cx));
+        jvm.host
+            .kafka
+            .reply(client, call, reply)
+            .into_iter()
+            .for_each(|thread| jvm.machine.wake(thread));
     }
 
     fn next_timeout(&self) -> Option<Instant> {
@@ -311,7 +331,10 @@ impl Program for Java {
             State::Running(jvm) if !jvm.is_interrupted => {
                 (jvm.is_interrupted, jvm.deadline) = (true, Some(cx.now + HOOKS_MAX));
                 jvm.machine.signal();
-                self.activity.first_rebalances.values_mut().for_each(|rebalance| rebalance.interrupted());
+                self.activity
+                    .first_rebalances
+                    .values_mut()
+                    .for_each(|rebalance| rebalance.interrupted());
             }
             State::New | State::StartsAt(_) => self.end(Ending::Killed, cx),
             State::Running(_) | State::Ended(_) => {}
@@ -374,7 +397,11 @@ impl Program for Java {
                 Some(Message::joined(vec![Message::verbatim(position), why.clone()], ": "))
             }
             Ending::Exited { code: Some(code), is_timed: false } if *code != 0 && !self.setup.is_command => {
-                let errors = self.output.lines().rev().take_while(|(stream, _)| *stream == Stream::Error);
+                let errors = self
+                    .output
+                    .lines()
+                    .rev()
+                    .take_while(|(stream, _)| *stream == Stream::Error);
                 let mut lines: Vec<_> = errors
                     .take(QUOTED_LINES_MAX)
                     .map(|(_, line)| Message::verbatim(line.replace('\t', "  ")))
@@ -391,11 +418,18 @@ impl Program for Java {
         Some(Inspection {
             files: &self.source.files,
             output: self.output.lines().collect(),
-            earlier_output: self.earlier_output.iter().map(|output| output.lines().collect()).collect(),
+            earlier_output: self
+                .earlier_output
+                .iter()
+                .map(|output| output.lines().collect())
+                .collect(),
             scrollback: &self.output.scrollback,
             log: self.output.log(),
             activity: &self.activity,
-            threads: self.jvm().filter(|_| with_threads).map_or_else(Vec::new, |jvm| jvm.machine.threads()),
+            threads: self
+                .jvm()
+                .filter(|_| with_threads)
+                .map_or_else(Vec::new, |jvm| jvm.machine.threads()),
         })
     }
 

@@ -53,7 +53,10 @@ impl Output {
 
     /// The open lines come last.
     pub fn lines(&self) -> impl DoubleEndedIterator<Item = (Stream, &str)> {
-        let open = [Stream::Out, Stream::Error].into_iter().zip(&self.open).filter(|(_, text)| !text.is_empty());
+        let open = [Stream::Out, Stream::Error]
+            .into_iter()
+            .zip(&self.open)
+            .filter(|(_, text)| !text.is_empty());
         let complete = self.lines.iter().map(|(stream, text)| (*stream, &**text));
         complete.chain(open.map(|(stream, text)| (stream, text.as_str())))
     }

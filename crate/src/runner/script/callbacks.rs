@@ -186,7 +186,9 @@ pub(super) fn run_actions(source: &Source, at: Location, on: On, words: &[(&str,
 
 fn actions(source: &Source, at: Location, on: On) -> impl Iterator<Item = &Action> {
     let callbacks = source.steps.get(at.step).into_iter().flat_map(|step| &step.callbacks);
-    callbacks.filter(move |callback| callback.on == on).map(|callback| &callback.action)
+    callbacks
+        .filter(move |callback| callback.on == on)
+        .map(|callback| &callback.action)
 }
 
 fn print_or_count(source: &Source, at: Location, action: &Action, words: &[(&str, String)], cx: &mut Context<'_>) {
@@ -204,7 +206,10 @@ fn print_or_count(source: &Source, at: Location, action: &Action, words: &[(&str
 
 /// The values of `{class}`, `{message}` and `{cause}`.
 pub(super) fn exception_words(exception: &Exception, cx: &Context<'_>) -> Words {
-    let cause = exception.cause.as_ref().map_or_else(String::new, |cause| cx.without_suffix(&cause.to_string()));
+    let cause = exception
+        .cause
+        .as_ref()
+        .map_or_else(String::new, |cause| cx.without_suffix(&cause.to_string()));
     words_with_cause(exception, cause, cx)
 }
 

@@ -171,7 +171,8 @@ impl Progress {
             }
             (QueryKind::Offsets, Reply::Offset(offset)) => {
                 let is_first = self.result.is_empty();
-                self.result.push((if is_first { Field::Earliest } else { Field::Latest }, Value::Int(*offset)));
+                self.result
+                    .push((if is_first { Field::Earliest } else { Field::Latest }, Value::Int(*offset)));
                 match of {
                     Some(partition) if is_first => {
                         Next::Request(AdminCommand::ListOffset { partition, timestamp: LATEST, of: None })
@@ -219,7 +220,12 @@ impl Progress {
 
     /// Records a replica's log start offset, or on the second call its log end offset.
     fn offset(&mut self, of: Option<TopicPartition>, offset: i64) -> Next {
-        let node = self.logs.len().checked_sub(1).and_then(|at| self.replicas.get(at)).copied();
+        let node = self
+            .logs
+            .len()
+            .checked_sub(1)
+            .and_then(|at| self.replicas.get(at))
+            .copied();
         let (Some(log), Some(of_node), Some(partition)) = (self.logs.last_mut(), node, of.clone()) else {
             return self.next_replica(of);
         };
@@ -234,7 +240,12 @@ impl Progress {
 
     /// Adds one fetch response to the replica's digest and leader epochs.
     fn read(&mut self, of: Option<TopicPartition>, read: &ReplicaRead) -> Next {
-        let node = self.logs.len().checked_sub(1).and_then(|at| self.replicas.get(at)).copied();
+        let node = self
+            .logs
+            .len()
+            .checked_sub(1)
+            .and_then(|at| self.replicas.get(at))
+            .copied();
         let (Some(log), Some(node), Some(partition)) = (self.logs.last_mut(), node, of.clone()) else {
             return self.next_replica(of);
         };

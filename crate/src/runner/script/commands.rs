@@ -17,7 +17,11 @@ use crate::script::suffix::Suffix;
 
 pub(super) fn send(send: &SendRecord, source: &Source, scope: &Scope, cx: &mut Context<'_>) -> InFlight {
     let at = scope.cursor.location();
-    let bytes = |datum: &Option<Datum>| datum.as_ref().map(|datum| Bytes::from(datum.padded(scope.fill(&datum.text))));
+    let bytes = |datum: &Option<Datum>| {
+        datum
+            .as_ref()
+            .map(|datum| Bytes::from(datum.padded(scope.fill(&datum.text))))
+    };
     let record = ProducerRecord {
         topic: cx.suffix.topic(&send.topic),
         partition: send.partition,
@@ -27,13 +31,20 @@ pub(super) fn send(send: &SendRecord, source: &Source, scope: &Scope, cx: &mut C
         }),
         key: bytes(&send.key),
         value: bytes(&send.value),
-        headers: send.headers.iter().map(|(name, value)| (name.clone(), bytes(value))).collect(),
+        headers: send
+            .headers
+            .iter()
+            .map(|(name, value)| (name.clone(), bytes(value)))
+            .collect(),
     };
-    let parts = [&record.key, &record.value].into_iter().chain(record.headers.iter().map(|(_, value)| value));
+    let parts = [&record.key, &record.value]
+        .into_iter()
+        .chain(record.headers.iter().map(|(_, value)| value));
     let size: usize = parts.flatten().map(Bytes::len).sum();
     let topic = cx.experiment.topics.iter().find(|topic| topic.name == send.topic);
     let replicas = topic.map_or(1, |topic| usize::from(topic.replication_factor.unsigned_abs()));
-    cx.recorder.add_bytes(size.saturating_mul(replicas).saturating_add(ITEM_BYTES));
+    cx.recorder
+        .add_bytes(size.saturating_mul(replicas).saturating_add(ITEM_BYTES));
     // The sends in `repeat forever` would make the measures grow without limit.
     let send_id = scope.cursor.endless_head().is_none().then(|| {
         // A consumer will read the value with the interceptors' prefixes.
@@ -52,8 +63,16 @@ pub(super) fn produce_raw(raw: &RawSend, scope: &Scope, cx: &mut Context<'_>) ->
         Number::Is(value) => *value,
         Number::Turn => iteration,
     };
-    let fields = raw.fields.iter().map(|(field, value)| (*field, number(value))).collect();
-    let size = raw.fields.iter().find(|(field, _)| *field == RawField::Size).map_or(0, |(_, size)| number(size));
+    let fields = raw
+        .fields
+        .iter()
+        .map(|(field, value)| (*field, number(value)))
+        .collect();
+    let size = raw
+        .fields
+        .iter()
+        .find(|(field, _)| *field == RawField::Size)
+        .map_or(0, |(_, size)| number(size));
     cx.recorder.add_bytes(ITEM_BYTES + usize::try_from(size).unwrap_or(0));
     cx.order(Command::ProduceRaw(RawProduce { partition, fields }))
 }
@@ -62,7 +81,9 @@ pub(super) fn produce_raw(raw: &RawSend, scope: &Scope, cx: &mut Context<'_>) ->
 pub(super) fn with_suffix(mut command: AdminCommand, suffix: &Suffix) -> AdminCommand {
     match &mut command {
         AdminCommand::CreateTopics { topics } => {
-            topics.iter_mut().for_each(|topic| topic.name = suffix.topic(&topic.name));
+            topics
+                .iter_mut()
+                .for_each(|topic| topic.name = suffix.topic(&topic.name));
         }
         AdminCommand::DeleteTopics { topics } => topics.iter_mut().for_each(|topic| *topic = suffix.topic(topic)),
         AdminCommand::AlterConfigs { resource: ConfigResource::Topic(topic), .. }

@@ -9,13 +9,20 @@ pub(super) fn setting(client: &Client, key: &str) -> Option<String> {
     if let Some(given) = client.config.get(key) {
         return Some(given.clone());
     }
-    client.kind.known_keys().into_iter().find(|known| known.name == key)?.default
+    client
+        .kind
+        .known_keys()
+        .into_iter()
+        .find(|known| known.name == key)?
+        .default
 }
 
 /// Why a client's constructor fails, if it does.
 pub(super) fn construct(kind: ClientKind, config: &BTreeMap<String, Option<String>>) -> Option<ConfigError> {
     let defaults = BTreeMap::from([("bootstrap.servers".to_string(), "localhost:9092".to_string())]);
-    let given = Client { name: String::new(), kind, config: defaults }.with_overrides(config).config;
+    let given = Client { name: String::new(), kind, config: defaults }
+        .with_overrides(config)
+        .config;
     match kind {
         ClientKind::Producer => ProducerSettings::parse(&given).err(),
         ClientKind::Consumer => ConsumerSettings::parse(&given).err(),

@@ -17,7 +17,9 @@ pub(super) fn consumer_calls(
     calls: &mut Calls<'_>,
 ) -> Result<(), Interrupt> {
     let subscribe = |to| {
-        let listener = On::REBALANCE.iter().any(|on| handles(source, scope.cursor.location(), *on));
+        let listener = On::REBALANCE
+            .iter()
+            .any(|on| handles(source, scope.cursor.location(), *on));
         Command::Subscribe { to, listener }
     };
     let explicit = |offsets: &Offsets| (*offsets != Offsets::Polled).then(|| offsets_to_commit(offsets, scope, cx));
@@ -33,7 +35,12 @@ pub(super) fn consumer_calls(
             let partition = cx.suffix.partition(partition);
             let timestamps = vec![(partition.clone(), *timestamp)];
             let found = call!(calls, Command::OffsetsForTimes { timestamps } => Offsets);
-            Command::Seek { partition, to: found.first().map_or(SeekTo::End, |(_, offset)| SeekTo::Offset(*offset)) }
+            Command::Seek {
+                partition,
+                to: found
+                    .first()
+                    .map_or(SeekTo::End, |(_, offset)| SeekTo::Offset(*offset)),
+            }
         }
         ConsumerCall::Acknowledge(kind) => {
             let Some(record) = scope.current_record() else { return Ok(()) };
@@ -86,7 +93,9 @@ fn offsets_to_commit(offsets: &Offsets, scope: &Scope, cx: &Context<'_>) -> Vec<
     for record in records {
         next.insert(&record.partition, record.offset.saturating_add(1));
     }
-    next.iter().map(|(partition, offset)| (cx.suffix.partition(partition), *offset)).collect()
+    next.iter()
+        .map(|(partition, offset)| (cx.suffix.partition(partition), *offset))
+        .collect()
 }
 
 fn is_caught_up(calls: &mut Calls<'_>) -> Result<bool, Interrupt> {

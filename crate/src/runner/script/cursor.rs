@@ -72,7 +72,10 @@ impl Cursor {
 
     /// Continues at `target`, leaving the loops that do not contain it.
     pub fn jump(&mut self, source: &Source, target: usize) {
-        let depth = source.blocks_around(target).filter(|(_, head)| head.is_loop()).count();
+        let depth = source
+            .blocks_around(target)
+            .filter(|(_, head)| head.is_loop())
+            .count();
         self.iterations.truncate(depth);
         self.for_each = self.for_each.filter(|level| *level < depth);
         self.endless_loop = self.endless_loop.filter(|endless| endless.level < depth);

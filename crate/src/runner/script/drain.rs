@@ -139,7 +139,11 @@ impl Drain {
     fn add_polled(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch], cx: &mut Context<'_>) {
         for record in records {
             // Records at or after the end offset were written after the drain started.
-            if self.missing.get(&record.partition).is_none_or(|end| record.offset >= *end) {
+            if self
+                .missing
+                .get(&record.partition)
+                .is_none_or(|end| record.offset >= *end)
+            {
                 continue;
             }
             match cx.recorder.id_of(record, cx.suffix) {
@@ -149,9 +153,14 @@ impl Drain {
             cx.recorder.add_bytes_of(record);
             self.records.push(record.clone());
         }
-        for batch in batches.iter().filter(|batch| self.missing.contains_key(&batch.partition)) {
+        for batch in batches
+            .iter()
+            .filter(|batch| self.missing.contains_key(&batch.partition))
+        {
             let partition = TopicPartition { topic: self.name.clone(), ..batch.partition };
-            self.read.batches.push(FetchedBatch { partition, bytes: batch.bytes.clone() });
+            self.read
+                .batches
+                .push(FetchedBatch { partition, bytes: batch.bytes.clone() });
         }
         if !batches.is_empty() {
             self.last_batch_at = cx.now;
@@ -163,8 +172,9 @@ impl Drain {
     fn remove_finished(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch]) {
         for batch in batches {
             let next = Batch::new(&batch.bytes).map(|batch| batch.next_offset());
-            if let Some(next) =
-                next.ok().filter(|next| self.missing.get(&batch.partition).is_some_and(|end| next >= end))
+            if let Some(next) = next
+                .ok()
+                .filter(|next| self.missing.get(&batch.partition).is_some_and(|end| next >= end))
             {
                 self.last_batches.insert(batch.partition.clone(), next);
             }

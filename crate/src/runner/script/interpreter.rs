@@ -87,9 +87,11 @@ impl<'s, 'a> Interpreter<'s, 'a> {
                 self.script.callbacks.add_send(sent);
                 State::Sending { sent, awaited: send.awaited }
             }
-            StatementKind::Await => {
-                self.script.callbacks.last_send().map_or(State::Ready, |sent| self.await_send(sent))
-            }
+            StatementKind::Await => self
+                .script
+                .callbacks
+                .last_send()
+                .map_or(State::Ready, |sent| self.await_send(sent)),
             StatementKind::Print(text) => {
                 cx.print(scope.fill(text));
                 State::Ready
@@ -308,7 +310,9 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         let Some(list) = self.result_name() else { return State::Ready };
         let scope = &self.script.scope;
         let deliveries = match all {
-            true => (0..scope.records().len()).filter_map(|index| scope.delivery(index)).collect(),
+            true => (0..scope.records().len())
+                .filter_map(|index| scope.delivery(index))
+                .collect(),
             false => Vec::from_iter(scope.current_delivery()),
         };
         // The program of a consumer that the reader has added was not there at the start.
@@ -317,7 +321,13 @@ impl<'s, 'a> Interpreter<'s, 'a> {
             self.cx.add_processed(list, record.clone(), delivery_count);
         }
         sleep(
-            Duration(self.cx.processing_time().unwrap_or_default().0.saturating_mul(deliveries.len() as u64)),
+            Duration(
+                self.cx
+                    .processing_time()
+                    .unwrap_or_default()
+                    .0
+                    .saturating_mul(deliveries.len() as u64),
+            ),
             self.cx,
         )
     }

@@ -107,7 +107,10 @@ impl Script {
         let stream = Stream {
             topic: send.topic.clone(),
             per_second: US_PER_SECOND.div_ceil(every.0.max(1)) as u32,
-            keys: send.key.as_ref().map_or(0, |key| key.text.modulus().and_then(|n| n.try_into().ok()).unwrap_or(1)),
+            keys: send
+                .key
+                .as_ref()
+                .map_or(0, |key| key.text.modulus().and_then(|n| n.try_into().ok()).unwrap_or(1)),
         };
         Some((stream, *every))
     }
@@ -174,7 +177,9 @@ impl Program for Script {
         Position {
             iteration: cursor.iteration(),
             is_endless: cursor.endless_head().is_some(),
-            is_in_iteration: cursor.endless_head().is_some_and(|head| cursor.location().step != head),
+            is_in_iteration: cursor
+                .endless_head()
+                .is_some_and(|head| cursor.location().step != head),
             is_in_call: !matches!(
                 self.state,
                 State::Ready | State::Waiting { .. } | State::WaitingFor { .. } | State::WaitingUntil | State::Ended

@@ -39,7 +39,9 @@ pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Resu
         Query::EndOffsets(topic) => {
             let topic = suffix.topic(topic);
             let count = *call!(calls, Command::PartitionsFor { topic: topic.clone() } => Partitions);
-            let partitions = (0..count).map(|partition| TopicPartition { topic: topic.clone(), partition }).collect();
+            let partitions = (0..count)
+                .map(|partition| TopicPartition { topic: topic.clone(), partition })
+                .collect();
             let mut offsets = call!(calls, Command::EndOffsets { partitions } => Offsets).clone();
             offsets.shared_sort();
             vec![(Field::Offsets, Value::List(offsets.iter().map(|(_, offset)| *offset).collect()))]
@@ -54,7 +56,10 @@ pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Resu
 fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     let description = call!(calls, Admin(AdminCommand::DescribeGroup { group: group.clone() }) => Group);
     let offsets = description.offsets::<Interrupt>(&group, |list| Ok(call!(calls, Admin(list) => Offsets).clone()))?;
-    let mut committed: Vec<_> = offsets.iter().map(|(partition, offset, lag)| (partition, *offset, *lag)).collect();
+    let mut committed: Vec<_> = offsets
+        .iter()
+        .map(|(partition, offset, lag)| (partition, *offset, *lag))
+        .collect();
     committed.shared_sort_by_key(|&(partition, ..)| (suffix.strip(&partition.topic), partition.partition));
     let mut lag = Vec::new();
     for &(partition, offset, reported) in &committed {
@@ -66,7 +71,9 @@ fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryR
     let mut members: Vec<&MemberDescription> = description.members.iter().collect();
     members.shared_sort_by_key(|&member| &member.client_id);
     let assignment = |member: &&MemberDescription| {
-        format!("{}: {}", member.client_id, suffix.labels(&member.assignment).join(" ")).trim_end().to_string()
+        format!("{}: {}", member.client_id, suffix.labels(&member.assignment).join(" "))
+            .trim_end()
+            .to_string()
     };
     Ok(vec![
         (Field::State, Value::Text(description.state.clone())),
@@ -84,13 +91,26 @@ fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryR
 fn markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     let (batches, high_watermark) = read_log(&partition, calls)?;
     let last_stable_offset = *call!(calls, Admin(AdminCommand::LastStableOffset { partition }) => Offset);
-    let markers: Vec<_> = batches.iter().filter_map(|batch| Some((batch, EndTransactionMarker::of(batch)?))).collect();
-    let types = markers.iter().map(|(_, marker)| if marker.committed { "COMMIT" } else { "ABORT" }.to_string());
+    let markers: Vec<_> = batches
+        .iter()
+        .filter_map(|batch| Some((batch, EndTransactionMarker::of(batch)?)))
+        .collect();
+    let types = markers
+        .iter()
+        .map(|(_, marker)| if marker.committed { "COMMIT" } else { "ABORT" }.to_string());
     Ok(vec![
         (Field::Count, Value::Int(markers.len() as i64)),
         (Field::Offsets, Value::List(markers.iter().map(|(batch, _)| batch.base_offset()).collect())),
         (Field::Types, Value::Texts(types.collect())),
-        (Field::ProducerEpochs, Value::List(markers.iter().map(|(batch, _)| batch.producer_epoch().into()).collect())),
+        (
+            Field::ProducerEpochs,
+            Value::List(
+                markers
+                    .iter()
+                    .map(|(batch, _)| batch.producer_epoch().into())
+                    .collect(),
+            ),
+        ),
         (Field::LastStableOffset, Value::Int(last_stable_offset)),
         (Field::HighWatermark, Value::Int(high_watermark)),
     ])
@@ -104,7 +124,11 @@ fn transaction_states(id: &str, calls: &mut Calls<'_>) -> Result<Vec<String>, In
     let mut states = Vec::new();
     for batch in read_log(&partition, calls)?.0 {
         let records = batch.records().into_iter().flatten().map_while(Result::ok);
-        states.extend(records.filter_map(|record| state_of(id, record.key?, record.value?)).map(str::to_string));
+        states.extend(
+            records
+                .filter_map(|record| state_of(id, record.key?, record.value?))
+                .map(str::to_string),
+        );
     }
     Ok(states)
 }
@@ -123,7 +147,10 @@ fn state_of(id: &str, key: &[u8], value: &[u8]) -> Option<&'static str> {
     ];
     let key: TransactionLogKey = decode_key(&Bytes::copy_from_slice(key)).ok()?;
     let value: TransactionLogValue = decode_versioned(&Bytes::copy_from_slice(value)).ok()?;
-    STATES.get(usize::try_from(value.transaction_status).ok()?).copied().filter(|_| key.transactional_id == id)
+    STATES
+        .get(usize::try_from(value.transaction_status).ok()?)
+        .copied()
+        .filter(|_| key.transactional_id == id)
 }
 
 /// A partition's batches, including control batches, and its high watermark.

@@ -8,7 +8,8 @@ use crate::runner::context::Context;
 use crate::script::program::{DatabaseCall, Insert, Row};
 
 pub(super) fn insert(row: &Row, source: &Source, scope: &Scope, cx: &mut Context<'_>) {
-    cx.database().write(source.table(row.table), scope.fill(&row.key), Some(scope.fill(&row.value)), row.how);
+    cx.database()
+        .write(source.table(row.table), scope.fill(&row.key), Some(scope.fill(&row.value)), row.how);
 }
 
 pub(super) fn run(
@@ -22,13 +23,15 @@ pub(super) fn run(
         DatabaseCall::Commit => cx.database().commit()?,
         DatabaseCall::Rollback => cx.database().rollback(),
         DatabaseCall::Delete { table, key } => {
-            cx.database().write(source.table(*table), scope.fill(key), None, Insert::Upsert);
+            cx.database()
+                .write(source.table(*table), scope.fill(key), None, Insert::Upsert);
         }
         DatabaseCall::Select { table } => scope.set_records(select(source.table(*table), cx), cx),
         DatabaseCall::SaveOffset { table } => {
             if let Some(record) = scope.current_record() {
                 let (key, next) = (offset_key(&record.partition, cx), record.offset.saturating_add(1));
-                cx.database().write(source.table(*table), key, Some(next.to_string()), Insert::Upsert);
+                cx.database()
+                    .write(source.table(*table), key, Some(next.to_string()), Insert::Upsert);
             }
         }
     }
@@ -38,7 +41,13 @@ pub(super) fn run(
 /// The offset that `db.save_offset` stored for a partition.
 pub(super) fn saved_offset(table: &str, partition: &TopicPartition, cx: &mut Context<'_>) -> Option<i64> {
     let key = offset_key(partition, cx);
-    cx.database().rows(table).iter().find(|row| row.0 == key)?.1.parse().ok()
+    cx.database()
+        .rows(table)
+        .iter()
+        .find(|row| row.0 == key)?
+        .1
+        .parse()
+        .ok()
 }
 
 fn offset_key(partition: &TopicPartition, cx: &Context<'_>) -> String {

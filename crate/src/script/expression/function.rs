@@ -107,7 +107,10 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
         Some(Value::Int(number)) => Some(number),
         _ => None,
     };
-    let sends = || list.iter().filter_map(|id| measures.sends.get(usize::try_from(*id).ok()?));
+    let sends = || {
+        list.iter()
+            .filter_map(|id| measures.sends.get(usize::try_from(*id).ok()?))
+    };
     let acked_field = |what: fn(&Acked) -> i64| Value::List(sends().filter_map(Sent::acked).map(what).collect());
     let thrown = || sends().filter_map(Sent::thrown);
     let times = |when: fn(&Sent) -> Option<crate::node::Duration>| {
@@ -151,7 +154,11 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
         Function::Timestamps => acked_field(|acked| acked.timestamp),
         Function::InPartition => {
             let partition = number()?;
-            let fits = |id: &i64| measures.acked(*id).is_some_and(|acked| i64::from(acked.partition) == partition);
+            let fits = |id: &i64| {
+                measures
+                    .acked(*id)
+                    .is_some_and(|acked| i64::from(acked.partition) == partition)
+            };
             Value::List(list.iter().copied().filter(fits).collect())
         }
         Function::Classes => Value::Texts(thrown().map(|thrown| thrown.class.clone()).collect()),
@@ -176,12 +183,19 @@ fn of_texts(function: Function, texts: Vec<String>, second: Option<Value>) -> Op
         (Function::First, _) => Value::Text(texts.into_iter().next()?),
         (Function::Last, _) => Value::Text(texts.into_iter().next_back()?),
         (Function::At, Some(Value::Int(n))) => Value::Text(texts.into_iter().nth(usize::try_from(n).ok()?)?),
-        (Function::StartingWith, Some(Value::Text(prefix))) => {
-            Value::Texts(texts.iter().filter_map(|text| text.strip_prefix(&prefix)).map(str::to_string).collect())
-        }
-        (Function::Matching, Some(Value::Text(pattern))) => {
-            Value::Texts(texts.into_iter().filter(|text| matches_pattern(text, &pattern)).collect())
-        }
+        (Function::StartingWith, Some(Value::Text(prefix))) => Value::Texts(
+            texts
+                .iter()
+                .filter_map(|text| text.strip_prefix(&prefix))
+                .map(str::to_string)
+                .collect(),
+        ),
+        (Function::Matching, Some(Value::Text(pattern))) => Value::Texts(
+            texts
+                .into_iter()
+                .filter(|text| matches_pattern(text, &pattern))
+                .collect(),
+        ),
         _ => return None,
     })
 }

@@ -172,7 +172,9 @@ pub(super) type Signature = (&'static str, Observation, &'static [Parameter], Ty
 /// extends the one before it.
 pub(super) fn signatures() -> impl Iterator<Item = Signature> {
     // A digest of the log means nothing to a reader.
-    let fields = Field::ALL.into_iter().filter(|(_, field, ..)| *field != Field::Digest);
+    let fields = Field::ALL
+        .into_iter()
+        .filter(|(_, field, ..)| *field != Field::Digest);
     let cluster = fields.map(|(name, field, asks, result)| {
         let parameters: &[Parameter] = if asks.is_about_a_partition() { &[Parameter::Partition] } else { &[] };
         (name, Observation::Cluster(field), parameters, result)

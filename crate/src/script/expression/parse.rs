@@ -79,18 +79,37 @@ pub fn is_measured(name: &str) -> bool {
 }
 
 fn measures<'a>() -> impl Iterator<Item = &'a str> {
-    Ids::ALL.iter().map(|(name, _)| *name).chain(Texts::ALL.iter().map(|(name, _)| *name))
+    Ids::ALL
+        .iter()
+        .map(|(name, _)| *name)
+        .chain(Texts::ALL.iter().map(|(name, _)| *name))
 }
 
 /// The names of all functions and measures.
 pub(crate) fn vocabulary() -> Vec<String> {
-    let functions =
-        FUNCTIONS.iter().map(|(name, ..)| *name).chain(SPECIAL_FUNCTIONS).chain(SendState::ALL.map(|fate| fate.0));
-    let functions = functions.chain(Field::ALL.map(|field| field.0)).chain(signatures().map(|(name, ..)| name));
-    let batch_fields = BatchField::ALL.iter().map(|(name, _)| *name).chain([CODEC]).map(|name| format!("batch.{name}"));
-    let of_record = RECORD_FIELDS.map(|(name, ..)| name).into_iter().chain([record::HEADER]);
-    let mut names: Vec<String> =
-        functions.chain(measures()).chain(of_record).map(str::to_string).chain(batch_fields).collect();
+    let functions = FUNCTIONS
+        .iter()
+        .map(|(name, ..)| *name)
+        .chain(SPECIAL_FUNCTIONS)
+        .chain(SendState::ALL.map(|fate| fate.0));
+    let functions = functions
+        .chain(Field::ALL.map(|field| field.0))
+        .chain(signatures().map(|(name, ..)| name));
+    let batch_fields = BatchField::ALL
+        .iter()
+        .map(|(name, _)| *name)
+        .chain([CODEC])
+        .map(|name| format!("batch.{name}"));
+    let of_record = RECORD_FIELDS
+        .map(|(name, ..)| name)
+        .into_iter()
+        .chain([record::HEADER]);
+    let mut names: Vec<String> = functions
+        .chain(measures())
+        .chain(of_record)
+        .map(str::to_string)
+        .chain(batch_fields)
+        .collect();
     names.shared_sort();
     names.dedup();
     names
@@ -131,7 +150,9 @@ pub(crate) fn parse_condition_in(cursor: &mut Cursor<'_>, names: &Names<'_>, sco
 
 /// What to write instead, if an operator of another language comes next.
 fn foreign_operator(cursor: &Cursor<'_>) -> Option<Message> {
-    let found = ["=", "/", "&&", "||"].into_iter().find(|found| cursor.clone().take(found))?;
+    let found = ["=", "/", "&&", "||"]
+        .into_iter()
+        .find(|found| cursor.clone().take(found))?;
     Some(match found {
         "=" => message!("expression-single-equals"),
         "/" => message!("expression-single-slash"),
@@ -169,7 +190,9 @@ impl<'t, 'n> Parser<'t, 'n> {
         let typed = self.level(0)?;
         if !self.cursor.is_at_end() {
             let (place, rest) = (self.cursor.place(), excerpt(self.cursor.rest()));
-            return Err(self.cursor.parse_error_at(place, message!("expression-trailing-text", rest)));
+            return Err(self
+                .cursor
+                .parse_error_at(place, message!("expression-trailing-text", rest)));
         }
         Ok(typed)
     }
@@ -193,7 +216,9 @@ impl<'t, 'n> Parser<'t, 'n> {
             let place = self.cursor.place();
             self.operators += 1;
             if self.operators > OPERATORS_MAX {
-                return Err(self.cursor.parse_error(message!("expression-too-many-operators", max = OPERATORS_MAX)));
+                return Err(self
+                    .cursor
+                    .parse_error(message!("expression-too-many-operators", max = OPERATORS_MAX)));
             }
             let mut right = self.level(level + 1)?;
             if matches!(operator, Operator::Equal | Operator::NotEqual) {
@@ -213,7 +238,9 @@ impl<'t, 'n> Parser<'t, 'n> {
                     return Err(self.cursor.parse_error_at(start, message!("expression-not-nullable")));
                 }
                 if level == COMPARISON && is_chained {
-                    return Err(self.cursor.parse_error_at(start, message!("expression-chained-comparison")));
+                    return Err(self
+                        .cursor
+                        .parse_error_at(start, message!("expression-chained-comparison")));
                 }
             }
             is_chained = true;
@@ -238,7 +265,9 @@ impl<'t, 'n> Parser<'t, 'n> {
 
     fn deeper(&mut self, read: impl FnOnce(&mut Self) -> Result<Typed, ParseError>) -> Result<Typed, ParseError> {
         if self.depth == NESTING_MAX {
-            return Err(self.cursor.parse_error(message!("expression-too-deep", max = NESTING_MAX)));
+            return Err(self
+                .cursor
+                .parse_error(message!("expression-too-deep", max = NESTING_MAX)));
         }
         self.depth += 1;
         let typed = read(self)?;
@@ -247,17 +276,22 @@ impl<'t, 'n> Parser<'t, 'n> {
     }
 
     fn operator(&mut self, operators: &[(&'static str, Operator)]) -> Option<(&'static str, Operator)> {
-        operators.iter().copied().find(|(spelt, _)| match spelt.starts_with(is_word) {
-            true => self.cursor.take_word(spelt),
-            false => self.cursor.take(spelt),
-        })
+        operators
+            .iter()
+            .copied()
+            .find(|(spelt, _)| match spelt.starts_with(is_word) {
+                true => self.cursor.take_word(spelt),
+                false => self.cursor.take(spelt),
+            })
     }
 
     fn expect(&self, place: usize, found: Type, wanted: Type, subject: Subject<'_>) -> Result<(), ParseError> {
         if found == wanted {
             return Ok(());
         }
-        Err(self.cursor.parse_error_at(place, message!("type-mismatch", found, subject, wanted)))
+        Err(self
+            .cursor
+            .parse_error_at(place, message!("type-mismatch", found, subject, wanted)))
     }
 
     /// An expression of this level that must have the type `wanted`.
@@ -314,11 +348,19 @@ impl<'t, 'n> Parser<'t, 'n> {
     fn number(&mut self) -> Result<i64, ParseError> {
         let place = self.cursor.place();
         if let Some(duration) = self.cursor.duration() {
-            let ms = i64::try_from(duration.as_ms()).ok().filter(|_| duration.0.is_multiple_of(1000));
-            return ms.ok_or_else(|| self.cursor.parse_error_at(place, message!("expression-fractional-time")));
+            let ms = i64::try_from(duration.as_ms())
+                .ok()
+                .filter(|_| duration.0.is_multiple_of(1000));
+            return ms.ok_or_else(|| {
+                self.cursor
+                    .parse_error_at(place, message!("expression-fractional-time"))
+            });
         }
         let digits = self.cursor.run(|c| is_word(c) || c == '.');
-        digits.parse().map_err(|_| self.cursor.parse_error_at(place, message!("expression-expected-number")))
+        digits.parse().map_err(|_| {
+            self.cursor
+                .parse_error_at(place, message!("expression-expected-number"))
+        })
     }
 
     /// Numbers or texts; without any, a list of numbers.
@@ -326,7 +368,9 @@ impl<'t, 'n> Parser<'t, 'n> {
         let (mut list, mut texts) = (Vec::new(), Vec::new());
         while !self.cursor.take("]") {
             if list.len() + texts.len() > 0 && !self.cursor.take(",") {
-                return Err(self.cursor.parse_error(message!("syntax-expected-either", first = ",", second = "]")));
+                return Err(self
+                    .cursor
+                    .parse_error(message!("syntax-expected-either", first = ",", second = "]")));
             }
             let place = self.cursor.place();
             match self.constant()? {
@@ -345,7 +389,9 @@ impl<'t, 'n> Parser<'t, 'n> {
         if self.cursor.take(bracket) {
             Ok(())
         } else {
-            Err(self.cursor.parse_error(message!("syntax-expected-token", token = bracket)))
+            Err(self
+                .cursor
+                .parse_error(message!("syntax-expected-token", token = bracket)))
         }
     }
 
@@ -494,7 +540,8 @@ impl<'t, 'n> Parser<'t, 'n> {
     }
 
     fn text(&mut self) -> Result<String, ParseError> {
-        self.constant()?.ok_or_else(|| self.cursor.parse_error(message!("syntax-expected-string")))
+        self.constant()?
+            .ok_or_else(|| self.cursor.parse_error(message!("syntax-expected-string")))
     }
 }
 

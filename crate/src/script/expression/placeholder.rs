@@ -31,14 +31,19 @@ pub fn braced(text: &str) -> Option<(&str, &str)> {
 
 /// The `retry` of `header(retry)` and `header("retry")`.
 pub fn header_name(word: &str) -> Option<&str> {
-    let name = word.strip_prefix("header(")?.strip_suffix(')')?.trim_matches([' ', '\\', '"', '\'']);
+    let name = word
+        .strip_prefix("header(")?
+        .strip_suffix(')')?
+        .trim_matches([' ', '\\', '"', '\'']);
     (!name.is_empty()).then_some(name)
 }
 
 /// The field that a placeholder stands for.
 pub fn record_field(word: &str) -> Option<RecordField> {
     let header = header_name(word).map(|name| RecordField::Header(name.to_owned()));
-    header.or(RECORD_FIELDS.into_iter().find_map(|(name, field, _)| (name == word).then_some(field)))
+    header.or(RECORD_FIELDS
+        .into_iter()
+        .find_map(|(name, field, _)| (name == word).then_some(field)))
 }
 
 /// Whether a statement's value can have this placeholder, in a suitable block.

@@ -29,15 +29,22 @@ impl Expr {
     pub(crate) fn never_holds(&self, programs: &[Program]) -> Option<Message> {
         let has_sends = programs.iter().any(Program::has_measured_send);
         let reason = Analysis { has_sends: true }.excludes(self, true);
-        let reason =
-            reason.or_else(|| Analysis { has_sends }.excludes(self, true).map(|_| message!("never-any-sends")))?;
+        let reason = reason.or_else(|| {
+            Analysis { has_sends }
+                .excludes(self, true)
+                .map(|_| message!("never-any-sends"))
+        })?;
         Some(message!("never-true", reason))
     }
 }
 
 impl Program {
     fn has_measured_send(&self) -> bool {
-        let mut sends = self.steps.iter().enumerate().filter(|(_, step)| matches!(step.what, StatementKind::Send(_)));
+        let mut sends = self
+            .steps
+            .iter()
+            .enumerate()
+            .filter(|(_, step)| matches!(step.what, StatementKind::Send(_)));
         self.source().java().is_some()
             || sends.any(|(index, _)| !self.blocks_around(index).any(|(_, head)| head.is_endless()))
     }
@@ -110,9 +117,9 @@ fn is_scripted(list: &Expr) -> bool {
     match list {
         Expr::Ids(ids) => SCRIPTED.contains(ids),
         Expr::By(inner, _) | Expr::Said(inner, _) => is_scripted(inner),
-        Expr::Observed(Observation::Sends(_), arguments) => {
-            arguments.iter().any(|argument| matches!(argument, Argument::Value(inner) if is_scripted(inner)))
-        }
+        Expr::Observed(Observation::Sends(_), arguments) => arguments
+            .iter()
+            .any(|argument| matches!(argument, Argument::Value(inner) if is_scripted(inner))),
         _ => false,
     }
 }

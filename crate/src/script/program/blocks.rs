@@ -95,15 +95,18 @@ impl Program {
 
     /// The first step inside the `catch` that handles an exception from `step`.
     pub(crate) fn catch_body(&self, step: usize) -> Option<usize> {
-        let (_, head) = self.blocks_around(step).rfind(|(_, head)| matches!(head, StatementKind::Try { .. }))?;
+        let (_, head) = self
+            .blocks_around(step)
+            .rfind(|(_, head)| matches!(head, StatementKind::Try { .. }))?;
         Some(head.block_end()? + 2)
     }
 
     /// The next `restart` in the block of `step` or in an enclosing one.
     pub(crate) fn restart_after(&self, step: usize) -> Option<usize> {
         let later = self.steps.iter().enumerate().skip(step);
-        let mut restarts =
-            later.filter(|(_, later)| matches!(later.what, StatementKind::Restart { .. })).map(|(index, _)| index);
+        let mut restarts = later
+            .filter(|(_, later)| matches!(later.what, StatementKind::Restart { .. }))
+            .map(|(index, _)| index);
         restarts.find(|index| self.blocks_around(*index).all(|(head, _)| head < step))
     }
 }

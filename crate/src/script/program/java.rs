@@ -52,7 +52,10 @@ impl Program {
         }
         let alone = Surroundings { programs: std::slice::from_ref(self), ..Surroundings::default() };
         let listing = Writer::translate(self, client, &alone, &[]).listing();
-        listing.into_iter().map(|Line { text, of, .. }| JavaLine { text, of }).collect()
+        listing
+            .into_iter()
+            .map(|Line { text, of, .. }| JavaLine { text, of })
+            .collect()
     }
 }
 
@@ -73,13 +76,18 @@ impl Surroundings<'_> {
     /// `None` for an unknown client, a raw client, or a client without a program.
     pub fn java(&self, client: &str) -> Option<JavaListing> {
         // The first pass finds out which signals and counters the programs share.
-        let first_pass = self.clients.iter().filter_map(|client| self.translate(&client.name, &[]));
+        let first_pass = self
+            .clients
+            .iter()
+            .filter_map(|client| self.translate(&client.name, &[]));
         let peers: Vec<Peer> = first_pass.map(Writer::into_peer).collect();
         let writer = self.translate(client, &peers)?;
         let listing = writer.listing();
         let class_name = file::class_name(self, client);
         Some(JavaListing {
-            line_of: (0..writer.program.lines.len() as u32).map(|line| highlighted(&listing, line)).collect(),
+            line_of: (0..writer.program.lines.len() as u32)
+                .map(|line| highlighted(&listing, line))
+                .collect(),
             lines: listing.into_iter().map(|line| line.text).collect(),
             complete: file::complete(&writer, &class_name),
             class_name,
@@ -96,14 +104,24 @@ impl Surroundings<'_> {
     }
 
     fn program_of(&self, client: &str) -> Option<&Program> {
-        self.programs.iter().find(|program| program.client == client)?.source().script()
+        self.programs
+            .iter()
+            .find(|program| program.client == client)?
+            .source()
+            .script()
     }
 }
 
 /// The Java line that does the work of a program line. A line without one gets the next line that is shown.
 fn highlighted(listing: &[Line], line: u32) -> usize {
-    let next = listing.iter().filter_map(|java| java.of).filter(|of| *of >= line).min();
+    let next = listing
+        .iter()
+        .filter_map(|java| java.of)
+        .filter(|of| *of >= line)
+        .min();
     let Some(next) = next else { return listing.len().saturating_sub(1) };
     let candidates = listing.iter().enumerate().filter(|(_, java)| java.of == Some(next));
-    candidates.min_by_key(|(_, java)| java.is_preamble).map_or(0, |(index, _)| index)
+    candidates
+        .min_by_key(|(_, java)| java.is_preamble)
+        .map_or(0, |(index, _)| index)
 }

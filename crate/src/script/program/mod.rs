@@ -79,7 +79,9 @@ impl Program {
 
     /// That of the first such step.
     pub(crate) fn processing_time(&self) -> Duration {
-        (0..self.steps.len()).find_map(|step| self.processing_time_at(step)).unwrap_or_default()
+        (0..self.steps.len())
+            .find_map(|step| self.processing_time_at(step))
+            .unwrap_or_default()
     }
 
     /// The topic of each statement that sends.
@@ -376,7 +378,11 @@ impl Template {
                 {
                     filled.extend(field.of(record, delivery_count).map(|value| value.to_string()));
                 }
-                None => filled += &modulus(word).map_or(iteration, |modulus| iteration % modulus).to_string(),
+                None => {
+                    filled += &modulus(word)
+                        .map_or(iteration, |modulus| iteration % modulus)
+                        .to_string()
+                }
             }
             rest = after;
         }

@@ -175,7 +175,9 @@ impl Parser<'_> {
         let step = self.program.steps.len() as u32;
         let parsed = match depth > DEPTH_MAX {
             true => Err(cursor.parse_error(message!("program-too-deep", max = DEPTH_MAX))),
-            false => self.statement(cursor).and_then(|what| expect_end(cursor).map(|()| what)),
+            false => self
+                .statement(cursor)
+                .and_then(|what| expect_end(cursor).map(|()| what)),
         };
         self.invalid_at = parsed.is_err().then_some(depth);
         let (what, result) = match parsed {
@@ -185,7 +187,9 @@ impl Parser<'_> {
         if what.block_end().is_some() {
             self.open.push(step);
         }
-        self.program.steps.push(Step { line: index, what, callbacks: Vec::new() });
+        self.program
+            .steps
+            .push(Step { line: index, what, callbacks: Vec::new() });
         self.last = Some((depth, step));
         result
     }
@@ -194,7 +198,11 @@ impl Parser<'_> {
     fn depth_of(&mut self, indent: &str) -> Option<usize> {
         match self.indents.iter().position(|known| known == indent) {
             Some(depth) => self.indents.truncate(depth + 1),
-            None if self.indents.last().is_none_or(|outer| indent.starts_with(outer.as_str())) => {
+            None if self
+                .indents
+                .last()
+                .is_none_or(|outer| indent.starts_with(outer.as_str())) =>
+            {
                 self.indents.push(indent.to_string());
             }
             None => return None,
@@ -214,7 +222,9 @@ impl Parser<'_> {
             }
             what.set_block_end(end);
             let line = *line;
-            self.program.steps.push(Step { line, what: StatementKind::End { head }, callbacks: Vec::new() });
+            self.program
+                .steps
+                .push(Step { line, what: StatementKind::End { head }, callbacks: Vec::new() });
         }
     }
 
@@ -304,7 +314,9 @@ impl Parser<'_> {
 
     fn wait(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, ParseError> {
         if cursor.take_word("until") {
-            return self.condition(cursor, self.kind == ClientKind::Admin).map(StatementKind::WaitUntil);
+            return self
+                .condition(cursor, self.kind == ClientKind::Admin)
+                .map(StatementKind::WaitUntil);
         }
         if !cursor.take_word("for") {
             return span(cursor).map(StatementKind::Wait);
@@ -330,7 +342,10 @@ impl Parser<'_> {
     }
 
     fn has_sent(&self) -> bool {
-        self.program.steps.iter().any(|step| matches!(step.what, StatementKind::Send(_) | StatementKind::Await))
+        self.program
+            .steps
+            .iter()
+            .any(|step| matches!(step.what, StatementKind::Send(_) | StatementKind::Await))
     }
 
     /// `construct producer(acks=1, client.id="a b")`.

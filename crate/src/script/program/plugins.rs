@@ -110,7 +110,10 @@ pub enum Does {
 
 impl Interceptor {
     fn hooks(&self, when: When) -> impl Iterator<Item = &Does> {
-        self.hooks.iter().filter(move |hook| hook.when == when).map(|hook| &hook.does)
+        self.hooks
+            .iter()
+            .filter(move |hook| hook.when == when)
+            .map(|hook| &hook.does)
     }
 
     /// Runs an event's `print` hooks, up to the first `throw`.
@@ -220,7 +223,8 @@ impl ConsumerInterceptor for Interceptor {
         records: Vec<ConsumerRecord>,
         console: &mut Console,
     ) -> Result<Vec<ConsumerRecord>, Exception> {
-        self.run(When::Consume, &[("count", records.len().to_string())], console).map(|()| records)
+        self.run(When::Consume, &[("count", records.len().to_string())], console)
+            .map(|()| records)
     }
 
     fn close(&mut self, console: &mut Console) {

@@ -75,7 +75,13 @@ impl JavaProgram {
     }
 
     pub(crate) fn into_program(self, client: &str) -> Program {
-        let lines = self.files.iter().take(1).flat_map(|file| file.text.lines()).map(str::to_owned).collect();
+        let lines = self
+            .files
+            .iter()
+            .take(1)
+            .flat_map(|file| file.text.lines())
+            .map(str::to_owned)
+            .collect();
         let tables = self.tables.clone();
         let steps = vec![Step { line: 0, what: StatementKind::Java(self), callbacks: Vec::new() }];
         Program { client: client.to_owned(), lines, steps, tables, ..Program::default() }

@@ -62,7 +62,9 @@ pub(super) fn write(control: &Control) -> String {
         Control::Send { client, topic, key, value, partition } => {
             let fields =
                 [("key", key.clone()), ("value", value.clone()), ("partition", partition.map(|p| p.to_string()))];
-            let fields = fields.into_iter().filter_map(|(name, text)| Some((name.to_owned(), text?)));
+            let fields = fields
+                .into_iter()
+                .filter_map(|(name, text)| Some((name.to_owned(), text?)));
             add(&[&"send", client, topic], &fields.collect());
         }
         Control::Stream { client, topic, per_second, keys } => add(&[&"stream", client, topic, per_second, keys], none),
@@ -88,7 +90,10 @@ pub(super) fn write(control: &Control) -> String {
         Control::LoseResponse { node } => add(&[&"lose-response", node], none),
         Control::StopScenario => add(&[&"stop-scenario"], none),
         Control::RunJava { name, files } => {
-            match files.first().filter(|own| !own.supplied.is_empty() || !own.arguments.is_empty()) {
+            match files
+                .first()
+                .filter(|own| !own.supplied.is_empty() || !own.arguments.is_empty())
+            {
                 Some(own) => {
                     add(&[&"run-listing", name], none);
                     for list in [&own.supplied, &own.arguments] {
@@ -98,18 +103,31 @@ pub(super) fn write(control: &Control) -> String {
                 }
                 None => add(&[&"run-java", name], none),
             }
-            files.iter().for_each(|file| add(&[&file.name, &file.text, &file.setup], none));
+            files
+                .iter()
+                .for_each(|file| add(&[&file.name, &file.text, &file.setup], none));
         }
     }
-    let escaped: Vec<String> = arguments.iter().map(|text| text.replace('~', "~0").replace('/', "~1")).collect();
+    let escaped: Vec<String> = arguments
+        .iter()
+        .map(|text| text.replace('~', "~0").replace('/', "~1"))
+        .collect();
     escaped.join("/")
 }
 
 /// `None` if the text is malformed.
 pub(super) fn parse(text: &str) -> Option<Control> {
-    let arguments: Vec<String> = text.split('/').map(|text| text.replace("~1", "/").replace("~0", "~")).collect();
+    let arguments: Vec<String> = text
+        .split('/')
+        .map(|text| text.replace("~1", "/").replace("~0", "~"))
+        .collect();
     let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
-    let config = |pairs: &[&str]| pairs.iter().map(|pair| super::assignment(pair)).collect::<Option<BTreeMap<_, _>>>();
+    let config = |pairs: &[&str]| {
+        pairs
+            .iter()
+            .map(|pair| super::assignment(pair))
+            .collect::<Option<BTreeMap<_, _>>>()
+    };
     let configure =
         |target, pair| super::assignment(pair).map(|(key, value)| Control::Configure { target, key, value });
     Some(match *arguments.as_slice() {
@@ -147,7 +165,11 @@ pub(super) fn parse(text: &str) -> Option<Control> {
         ["send", client, topic, ref pairs @ ..] => {
             let mut fields = config(pairs)?;
             let (key, value) = (fields.remove("key"), fields.remove("value"));
-            let partition = fields.remove("partition").map(|number| number.parse()).transpose().ok()?;
+            let partition = fields
+                .remove("partition")
+                .map(|number| number.parse())
+                .transpose()
+                .ok()?;
             let send = Control::Send { client: client.into(), topic: topic.into(), key, value, partition };
             fields.is_empty().then_some(send)?
         }
@@ -189,12 +211,19 @@ pub(super) fn parse(text: &str) -> Option<Control> {
 }
 
 fn may_have_delays(line: &str) -> bool {
-    [["docker", "podman"], ["kill", "start"]].iter().all(|words| words.iter().any(|word| line.contains(word)))
+    [["docker", "podman"], ["kill", "start"]]
+        .iter()
+        .all(|words| words.iter().any(|word| line.contains(word)))
 }
 
 fn sources(parts: &[&str]) -> Option<Vec<Source>> {
     let (files, []) = parts.as_chunks() else { return None };
-    Some(files.iter().map(|&[name, text, setup]| Source::new(name.into(), text, setup)).collect())
+    Some(
+        files
+            .iter()
+            .map(|&[name, text, setup]| Source::new(name.into(), text, setup))
+            .collect(),
+    )
 }
 
 /// A list that begins with its length, and the parts after it.

@@ -70,7 +70,8 @@ impl Entry {
             }
             "java" => {
                 let Setting { client, key, value: text } = client_setting(rest, experiment)?;
-                key.is_empty().then(|| Entry::from_start(UserAction::Program { client, text }))
+                key.is_empty()
+                    .then(|| Entry::from_start(UserAction::Program { client, text }))
             }
             "error" => {
                 let (code, rest) = rest.split_once('.')?;
@@ -106,7 +107,8 @@ impl Entry {
 
 /// Parses `KEY=VALUE`.
 fn assignment(text: &str) -> Option<(String, String)> {
-    text.split_once('=').map(|(key, value)| (key.to_owned(), value.to_owned()))
+    text.split_once('=')
+        .map(|(key, value)| (key.to_owned(), value.to_owned()))
 }
 
 /// Splits `POSITION.REST`.

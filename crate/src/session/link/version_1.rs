@@ -37,7 +37,9 @@ impl Table {
             table.instants.push(us);
             for word in words {
                 let (effect, name) = word.split_once(':')?;
-                table.frames.push((WriteId { ordinal, effect: effect.parse().ok()? }, name.to_owned()));
+                table
+                    .frames
+                    .push((WriteId { ordinal, effect: effect.parse().ok()? }, name.to_owned()));
             }
         }
         Some(table)
@@ -45,14 +47,18 @@ impl Table {
 
     /// The position after `ordinal` events.
     fn position(&self, ordinal: u64) -> Option<TimePosition> {
-        let happened = self.instants.get(..usize::try_from(ordinal.checked_sub(self.first_ordinal)?).ok()?)?;
+        let happened = self
+            .instants
+            .get(..usize::try_from(ordinal.checked_sub(self.first_ordinal)?).ok()?)?;
         let us = *happened.last()?;
         Some(TimePosition { us, events: happened.iter().rev().take_while(|at| **at == us).count() })
     }
 
     /// Whether the run sends every frame in the event with the same ordinal.
     fn matches(&self, run: &Run) -> bool {
-        self.frames.iter().all(|(write, name)| run.frame_name(*write).as_ref() == Some(name))
+        self.frames
+            .iter()
+            .all(|(write, name)| run.frame_name(*write).as_ref() == Some(name))
     }
 
     fn translate(&self, placement: &Placement) -> Option<Placement> {
@@ -71,7 +77,10 @@ fn parse_action(text: &str, experiment: &Experiment) -> Option<Placement> {
         let setting = client_setting(setting, experiment)?;
         return Some(Placement::AtOrdinal(ordinal.parse().ok()?, Intervention::Reconfigure(setting)));
     }
-    let numbers: Vec<u64> = rest.split('.').map(|number| number.parse().ok()).collect::<Option<_>>()?;
+    let numbers: Vec<u64> = rest
+        .split('.')
+        .map(|number| number.parse().ok())
+        .collect::<Option<_>>()?;
     let [span_us, ordinal, write, effect] = numbers[..] else { return None };
     let write = WriteId { ordinal: write, effect: effect.try_into().ok()? };
     Some(Placement::AtOrdinal(ordinal, Intervention::FrameFault(write, FrameFaultKind::named(kind)?.action(span_us)?)))

@@ -69,12 +69,26 @@ pub(super) fn of(events: &StepEvents<'_>, arrivals: &[Arrival]) -> Vec<Change> {
         }
         add(*event, ChangeKind::Message { api: message.api, is_response: message.is_response }, *importance);
     }
-    for decision in events.story.decisions.iter().filter(|decision| events.ordinals.contains(&decision.event)) {
-        if events.story.partitions.get(decision.partition).is_some_and(|shown| events.draws(&shown.topic)) {
+    for decision in events
+        .story
+        .decisions
+        .iter()
+        .filter(|decision| events.ordinals.contains(&decision.event))
+    {
+        if events
+            .story
+            .partitions
+            .get(decision.partition)
+            .is_some_and(|shown| events.draws(&shown.topic))
+        {
             add(decision.event, ChangeKind::Leadership, Importance::Disruption);
         }
     }
-    for event in events.ordinals.clone().filter_map(|ordinal| events.run.event(ordinal)) {
+    for event in events
+        .ordinals
+        .clone()
+        .filter_map(|ordinal| events.run.event(ordinal))
+    {
         let cleans = |note: &Note| match note {
             Note::SegmentsDeleted { partition, .. } | Note::LogCleaned { partition, .. } => {
                 events.draws(&partition.topic)

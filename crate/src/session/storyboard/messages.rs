@@ -110,7 +110,12 @@ impl Round {
 
 /// In the order of the events.
 pub(super) fn arrivals(events: &StepEvents<'_>) -> Vec<Arrival> {
-    let mut arrivals: Vec<Arrival> = events.story.frames.iter().filter_map(|frame| arrival(events, frame)).collect();
+    let mut arrivals: Vec<Arrival> = events
+        .story
+        .frames
+        .iter()
+        .filter_map(|frame| arrival(events, frame))
+        .collect();
     arrivals.shared_sort_by_key(|arrival| arrival.event);
     arrivals
 }
@@ -118,7 +123,9 @@ pub(super) fn arrivals(events: &StepEvents<'_>) -> Vec<Arrival> {
 fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     let is_lost = frame.ended.is_some_and(|event| events.ordinals.contains(&event)) && frame.outcome != DELIVERED;
     let buffered = if is_lost { None } else { buffered_while_paused(events, frame) };
-    let event = buffered.or(frame.ended).filter(|event| events.ordinals.contains(event) && frame.write().is_some())?;
+    let event = buffered
+        .or(frame.ended)
+        .filter(|event| events.ordinals.contains(event) && frame.write().is_some())?;
     let (from, to) = (events.card(frame.from)?, events.card(frame.to)?);
     let (api, is_response) = (ApiKey(frame.api_key), frame.kind == FrameKind::Response);
     let marks = || events.marks(event..event + 1);
@@ -131,7 +138,14 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
         ApiKey::SHARE_GROUP_HEARTBEAT,
     ]
     .contains(&api);
-    let in_focus = events.run.frontier().experiment().focus.apis.iter().any(|name| name == api.name());
+    let in_focus = events
+        .run
+        .frontier()
+        .experiment()
+        .focus
+        .apis
+        .iter()
+        .any(|name| name == api.name());
     let fetched = if api == ApiKey::FETCH && is_response { fetched(events, event) } else { None };
     let shared = events.run.share_records(frame);
     let importance = match (api, is_response) {
@@ -153,9 +167,9 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
         }
         (ApiKey::FETCH, true) if fetched.is_some() => Some(Importance::Progress),
         // Brokers also fetch metadata and internal topics from each other.
-        (ApiKey::FETCH, true) if !events.is_client(frame.to) => {
-            marks().any(|mark| mark.what.kind() == MarkKind::Truncated).then_some(Importance::Detail)
-        }
+        (ApiKey::FETCH, true) if !events.is_client(frame.to) => marks()
+            .any(|mark| mark.what.kind() == MarkKind::Truncated)
+            .then_some(Importance::Detail),
         // Whether such a request is background traffic depends on its response, which may come after the step.
         (_, false) if is_periodic => has_effect.then_some(Importance::Detail),
         _ => (has_effect || !frame.background).then_some(Importance::Detail),
@@ -176,7 +190,9 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
         records,
         more_records: 0,
         acknowledgement: shared.as_ref().and_then(ShareRecords::acknowledgement),
-        ending: (api == ApiKey::END_TXN && !is_response).then(|| ending_of(events, frame)).flatten(),
+        ending: (api == ApiKey::END_TXN && !is_response)
+            .then(|| ending_of(events, frame))
+            .flatten(),
         delay_us: Some(events.run.at_event(event) - frame.sent).filter(|us| !is_lost && *us >= DELAY_US_MIN),
         error,
         is_lost,
@@ -184,10 +200,20 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
         is_background: false,
     };
     let history = events.run.frontier_snapshot().history;
-    let sends = fetched.or_else(|| Some(events.run.sends_of(&shared?))).unwrap_or_else(|| produced(events, frame));
+    let sends = fetched
+        .or_else(|| Some(events.run.sends_of(&shared?)))
+        .unwrap_or_else(|| produced(events, frame));
     let sends = || sends.iter().filter_map(|id| history.sends.get(*id));
-    let last_append = |send: &Send| send.appends.iter().map(|append| append.event).rfind(|event| *event <= frame.event);
-    let appended = sends().filter_map(last_append).min().filter(|_| is_response && !is_lost && error.is_none());
+    let last_append = |send: &Send| {
+        send.appends
+            .iter()
+            .map(|append| append.event)
+            .rfind(|event| *event <= frame.event)
+    };
+    let appended = sends()
+        .filter_map(last_append)
+        .min()
+        .filter(|_| is_response && !is_lost && error.is_none());
     for send in sends() {
         message.add_record(RecordView {
             record: Some(send.id),
@@ -210,8 +236,9 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
 
 /// The event in which a Produce request reaches a paused broker, which reads it only when it resumes.
 fn buffered_while_paused(events: &StepEvents<'_>, frame: &FrameRow) -> Option<u64> {
-    let write =
-        frame.write().filter(|_| frame.kind == FrameKind::Request && ApiKey(frame.api_key) == ApiKey::PRODUCE)?;
+    let write = frame
+        .write()
+        .filter(|_| frame.kind == FrameKind::Request && ApiKey(frame.api_key) == ApiKey::PRODUCE)?;
     let until = frame.ended.unwrap_or(u64::MAX).min(events.ordinals.end);
     if until < events.ordinals.start {
         return None;
@@ -221,7 +248,10 @@ fn buffered_while_paused(events: &StepEvents<'_>, frame: &FrameRow) -> Option<u6
         matches!(what, Some(EventKind::Buffered { write: buffered, .. }) if *buffered == write)
     };
     let event = (frame.event..until).find(is_buffered)?;
-    let mut own = events.marks(0..event).filter(|mark| mark.lane == frame.to).map(|mark| mark.what.kind());
+    let mut own = events
+        .marks(0..event)
+        .filter(|mark| mark.lane == frame.to)
+        .map(|mark| mark.what.kind());
     let last = own.rfind(|kind| matches!(kind, MarkKind::Dying | MarkKind::Continued | MarkKind::Started))?;
     (last == MarkKind::Dying).then_some(event)
 }
@@ -235,14 +265,20 @@ fn fetched(events: &StepEvents<'_>, event: u64) -> Option<Vec<usize>> {
                 positions.extend((*base_offset..=*last_offset).map(|offset| (partition, *leader_epoch, offset)));
             }
             EffectKind::Reply(_, Reply::Polled { records, .. }) => {
-                positions.extend(records.iter().map(|record| (&record.partition, record.leader_epoch, record.offset)));
+                positions.extend(
+                    records
+                        .iter()
+                        .map(|record| (&record.partition, record.leader_epoch, record.offset)),
+                );
             }
             _ => {}
         }
     }
     positions.retain(|(partition, ..)| events.draws(&partition.topic));
     let history = events.run.frontier_snapshot().history;
-    let sends = positions.iter().filter_map(|(partition, epoch, offset)| history.send_at(partition, *epoch, *offset));
+    let sends = positions
+        .iter()
+        .filter_map(|(partition, epoch, offset)| history.send_at(partition, *epoch, *offset));
     (!positions.is_empty()).then(|| sends.collect())
 }
 
@@ -251,8 +287,14 @@ fn produced(events: &StepEvents<'_>, frame: &FrameRow) -> Vec<usize> {
     if ApiKey(frame.api_key) != ApiKey::PRODUCE {
         return Vec::new();
     }
-    let request = events.story.request_of(frame).and_then(FrameRow::write).and_then(WriteId::of);
-    request.map(|write| events.run.frontier_snapshot().history.sends.ids_in(write)).unwrap_or_default()
+    let request = events
+        .story
+        .request_of(frame)
+        .and_then(FrameRow::write)
+        .and_then(WriteId::of);
+    request
+        .map(|write| events.run.frontier_snapshot().history.sends.ids_in(write))
+        .unwrap_or_default()
 }
 
 fn ending_of(events: &StepEvents<'_>, request: &FrameRow) -> Option<(bool, i16)> {
@@ -261,7 +303,10 @@ fn ending_of(events: &StepEvents<'_>, request: &FrameRow) -> Option<(bool, i16)>
 }
 
 fn error_of(events: &StepEvents<'_>, response: &FrameRow) -> Option<ErrorCode> {
-    tree::response(&events.run.payload(response)?, ApiKey(response.api_key), response.api_version).0.errors().next()
+    tree::response(&events.run.payload(response)?, ApiKey(response.api_key), response.api_version)
+        .0
+        .errors()
+        .next()
 }
 
 /// The messages of these events. Each round is placed where its first message arrives.
@@ -279,7 +324,10 @@ pub(super) fn rounds(arrivals: &[Arrival], ordinals: Range<u64>) -> Vec<Round> {
         };
         match round.messages.iter_mut().find(|other| other.has_route_of(message)) {
             Some(same) => {
-                message.records.iter().for_each(|record| same.add_record(record.clone()));
+                message
+                    .records
+                    .iter()
+                    .for_each(|record| same.add_record(record.clone()));
                 same.more_records += message.more_records;
             }
             None => round.messages.push(message.clone()),

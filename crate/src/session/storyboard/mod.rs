@@ -72,7 +72,10 @@ impl StepEvents<'_> {
             return node.roles.contains(&Role::Broker).then_some(&lane.name);
         };
         let owner = &lab.experiment().clients.get(lab.programs().owner_of(client))?.name;
-        [&lane.name, owner].into_iter().find(|name| self.presentation.clients.contains(name)).map(String::as_str)
+        [&lane.name, owner]
+            .into_iter()
+            .find(|name| self.presentation.clients.contains(name))
+            .map(String::as_str)
     }
 
     fn is_client(&self, lane: usize) -> bool {
@@ -86,9 +89,14 @@ impl StepEvents<'_> {
     /// The marks of these events that are about a card, and not about a topic that is not drawn.
     fn marks(&self, ordinals: Range<u64>) -> impl DoubleEndedIterator<Item = &MarkRow> {
         let index = |ordinal| self.story.mark_rows.partition_point(|mark| mark.event < ordinal);
-        self.story.mark_rows[index(ordinals.start)..index(ordinals.end)].iter().filter(|mark| {
-            self.story.partition_of(mark).is_none_or(|shown| self.draws(&shown.topic)) && self.card(mark.lane).is_some()
-        })
+        self.story.mark_rows[index(ordinals.start)..index(ordinals.end)]
+            .iter()
+            .filter(|mark| {
+                self.story
+                    .partition_of(mark)
+                    .is_none_or(|shown| self.draws(&shown.topic))
+                    && self.card(mark.lane).is_some()
+            })
     }
 }
 
@@ -118,7 +126,9 @@ pub(super) fn shots(
             let rounds = messages::rounds(&arrivals, std::mem::replace(&mut from, event) + 1..event + 1);
             Transition { event, wait, rounds }
         };
-        cuts.filter(|event| *event > first).map(transition).collect::<Vec<_>>()
+        cuts.filter(|event| *event > first)
+            .map(transition)
+            .collect::<Vec<_>>()
     };
     let mut plan = transitions(true);
     if round_count(&plan) > ROUNDS_MAX {
@@ -152,9 +162,18 @@ pub(super) fn shots(
 
 /// A scene shows a fencing once it is committed, even if no broker is up to apply it. Moves the wait before that scene.
 fn place_session_waits(shots: &mut [Shot]) {
-    let leaders = |shot: &Shot| shot.scene.partitions.iter().map(|of| (of.leader, of.isr.clone())).collect::<Vec<_>>();
+    let leaders = |shot: &Shot| {
+        shot.scene
+            .partitions
+            .iter()
+            .map(|of| (of.leader, of.isr.clone()))
+            .collect::<Vec<_>>()
+    };
     for index in 1..shots.len() {
-        if shots[index].wait.as_ref().is_some_and(|wait| wait.kind == WaitKind::BrokerHeartbeat)
+        if shots[index]
+            .wait
+            .as_ref()
+            .is_some_and(|wait| wait.kind == WaitKind::BrokerHeartbeat)
             && let Some(shown) = (1..=index).rfind(|at| leaders(&shots[*at]) != leaders(&shots[at - 1]))
         {
             shots[shown].wait = shots[index].wait.take();
@@ -180,7 +199,12 @@ fn round_count(plan: &[Transition]) -> usize {
 /// Removes a repeat of an earlier round if there is one. Of equally important rounds, it removes the last.
 fn remove_least_round(plan: &mut [Transition]) {
     let rounds: Vec<(usize, usize, &Round)> = (plan.iter().enumerate())
-        .flat_map(|(shot, of)| of.rounds.iter().enumerate().map(move |(index, round)| (shot, index, round)))
+        .flat_map(|(shot, of)| {
+            of.rounds
+                .iter()
+                .enumerate()
+                .map(move |(index, round)| (shot, index, round))
+        })
         .collect();
     let least = rounds.iter().enumerate().rev().min_by_key(|(position, (.., round))| {
         (!rounds[..*position].iter().any(|(.., earlier)| round.repeats(earlier)), round.importance)

@@ -28,7 +28,11 @@ enum Priority {
 pub(super) fn cuts(changes: &[Change], waits: &[Wait], last_event: u64, with_repeats: bool) -> Vec<u64> {
     let mut seen: Vec<ChangeKind> = Vec::new();
     let mut candidates = Vec::new();
-    for (index, change) in changes.iter().enumerate().filter(|(_, change)| change.event < last_event) {
+    for (index, change) in changes
+        .iter()
+        .enumerate()
+        .filter(|(_, change)| change.event < last_event)
+    {
         let next = changes.get(index + 1);
         let is_repeated = next.is_some_and(|next| next.kind == change.kind);
         let is_first = !is_repeated && !seen.contains(&change.kind);
@@ -56,7 +60,11 @@ pub(super) fn cuts(changes: &[Change], waits: &[Wait], last_event: u64, with_rep
             _ if with_repeats => CUTS_WITH_REPEATS_MAX,
             _ => 0,
         };
-        let events: Vec<u64> = candidates.iter().filter(|(of, _)| *of == priority).map(|(_, event)| *event).collect();
+        let events: Vec<u64> = candidates
+            .iter()
+            .filter(|(of, _)| *of == priority)
+            .map(|(_, event)| *event)
+            .collect();
         let count = limit.saturating_sub(cuts.len()).min(events.len());
         // Evenly spaced.
         cuts.extend((0..count).map(|index| events[(2 * index + 1) * events.len() / (2 * count)]));

@@ -116,27 +116,58 @@ pub(super) fn committed_decisions(run: &Run) -> Vec<Decision> {
         let (event, leader) = (snapshot.ordinal.saturating_sub(1), leader.unwrap_or(-1));
         Some(Decision { event, at: run.at(), partition, leader, leader_epoch, in_sync_replicas: isr })
     };
-    snapshot.story.partitions.iter().enumerate().filter_map(decision).collect()
+    snapshot
+        .story
+        .partitions
+        .iter()
+        .enumerate()
+        .filter_map(decision)
+        .collect()
 }
 
 /// The waits that end in the step, which begins at `first_us`. The longest with a setting is first.
 pub(super) fn of(events: &StepEvents<'_>, changes: &[Change], last_decisions: &[Decision], first_us: i64) -> Vec<Wait> {
     let ordinals = &events.ordinals;
-    let decisions = events.story.decisions.iter().filter(|decision| ordinals.contains(&decision.event));
-    let decisions = decisions.chain(last_decisions).filter(|decision| decision.at - first_us > PROPAGATION_US_MAX);
-    let frames = events.story.frames.iter().filter(|frame| frame.ended.is_some_and(|event| ordinals.contains(&event)));
+    let decisions = events
+        .story
+        .decisions
+        .iter()
+        .filter(|decision| ordinals.contains(&decision.event));
+    let decisions = decisions
+        .chain(last_decisions)
+        .filter(|decision| decision.at - first_us > PROPAGATION_US_MAX);
+    let frames = events
+        .story
+        .frames
+        .iter()
+        .filter(|frame| frame.ended.is_some_and(|event| ordinals.contains(&event)));
     let found = (decisions.filter_map(|decision| events.wait_for_decision(decision)))
-        .chain(events.marks(ordinals.clone()).filter_map(|mark| events.wait_for_mark(mark)))
+        .chain(
+            events
+                .marks(ordinals.clone())
+                .filter_map(|mark| events.wait_for_mark(mark)),
+        )
         .chain(frames.filter_map(|frame| events.wait_for_frame(frame)))
-        .chain(ordinals.clone().filter_map(|ordinal| events.wait_for_proposal(ordinal, last_decisions)))
-        .chain(ordinals.clone().filter_map(|ordinal| events.wait_for_retention(ordinal)));
+        .chain(
+            ordinals
+                .clone()
+                .filter_map(|ordinal| events.wait_for_proposal(ordinal, last_decisions)),
+        )
+        .chain(
+            ordinals
+                .clone()
+                .filter_map(|ordinal| events.wait_for_retention(ordinal)),
+        );
     let shown_us = |wait: &Wait| wait.until_us - wait.from_us.max(first_us);
     let mut found: Vec<Wait> = found.filter(|wait| shown_us(wait) >= WAIT_US_MIN).collect();
     found.shared_sort_by_key(|wait| std::cmp::Reverse(shown_us(wait)));
 
     let last_us = events.run.at_event(ordinals.end.saturating_sub(1));
     let instants = || changes.iter().map(|change| change.us);
-    let gaps = [first_us].into_iter().chain(instants()).zip(instants().chain([last_us]));
+    let gaps = [first_us]
+        .into_iter()
+        .chain(instants())
+        .zip(instants().chain([last_us]));
     let idle = gaps.map(|(from_us, until_us)| Wait {
         kind: WaitKind::Idle,
         subject: String::new(),
@@ -165,16 +196,27 @@ fn overlap_us(wait: &Wait, span: &Range<i64>) -> i64 {
 impl StepEvents<'_> {
     /// A broker loses its leadership or is removed from the ISR.
     fn wait_for_decision(&self, decision: &Decision) -> Option<Wait> {
-        let mut earlier = self.story.decisions.iter().rev().filter(|other| other.event < decision.event);
+        let mut earlier = self
+            .story
+            .decisions
+            .iter()
+            .rev()
+            .filter(|other| other.event < decision.event);
         let before = earlier.find(|other| other.partition == decision.partition)?;
-        let mut members = [before.leader].into_iter().chain(before.in_sync_replicas.iter().copied());
+        let mut members = [before.leader]
+            .into_iter()
+            .chain(before.in_sync_replicas.iter().copied());
         let removed = members.find(|node| {
             *node >= 0 && (!decision.in_sync_replicas.contains(node) || *node == before.leader && decision.leader < 0)
         })?;
         let name = removed.to_string();
-        let fault = self.lane_named(&name).and_then(|lane| self.last_fault(lane, decision.event));
+        let fault = self
+            .lane_named(&name)
+            .and_then(|lane| self.last_fault(lane, decision.event));
         let recent = (0..decision.event).rev().map_while(|ordinal| {
-            self.run.event(ordinal).filter(|_| decision.at - self.run.at_event(ordinal) <= ALTER_PARTITION_US_MAX)
+            self.run
+                .event(ordinal)
+                .filter(|_| decision.at - self.run.at_event(ordinal) <= ALTER_PARTITION_US_MAX)
         });
         let requests_removal = |note: &Note| match note {
             Note::IsrChangeAsked { in_sync_replicas, .. } => !in_sync_replicas.contains(&removed),
@@ -198,12 +240,23 @@ impl StepEvents<'_> {
             let Note::IsrChangeAsked { partition, in_sync_replicas } = note else { return None };
             let is_same = |of: &ShownPartition| (&of.topic, of.partition) == (&partition.topic, partition.partition);
             let index = self.story.partitions.iter().position(is_same)?;
-            let before = self.story.decisions.iter().rfind(|of| of.partition == index && of.event < ordinal)?;
-            let is_undecided = self.story.decisions.iter().all(|of| !(ordinal..self.ordinals.end).contains(&of.event))
+            let before = self
+                .story
+                .decisions
+                .iter()
+                .rfind(|of| of.partition == index && of.event < ordinal)?;
+            let is_undecided = self
+                .story
+                .decisions
+                .iter()
+                .all(|of| !(ordinal..self.ordinals.end).contains(&of.event))
                 && last_decisions
                     .iter()
                     .any(|of| of.partition == index && of.in_sync_replicas == before.in_sync_replicas);
-            before.in_sync_replicas.iter().find(|node| is_undecided && !in_sync_replicas.contains(node))
+            before
+                .in_sync_replicas
+                .iter()
+                .find(|node| is_undecided && !in_sync_replicas.contains(node))
         })?;
         let limit = self.node_limit(Role::Broker, "replica.lag.time.max.ms")?;
         Some(limit.expired(WaitKind::Follower, &removed.to_string(), self.run.at_event(ordinal)))
@@ -239,7 +292,9 @@ impl StepEvents<'_> {
                 };
                 let wait = limit.expired(WaitKind::MemberHeartbeat, name, mark.at);
                 Some(Wait {
-                    from_us: wait.from_us.max(self.last_fault(member, mark.event).map_or(0, |fault| fault.at)),
+                    from_us: wait
+                        .from_us
+                        .max(self.last_fault(member, mark.event).map_or(0, |fault| fault.at)),
                     ..wait
                 })
             }
@@ -247,7 +302,9 @@ impl StepEvents<'_> {
                 let member = self.lane_named(name)?;
                 let calls = self.story.calls.get(&self.story.lanes.get(member)?.client?)?;
                 let (called, _) = calls.iter().rfind(|(called, _)| *called < mark.event)?;
-                let wait = self.client_limit(member, "max.poll.interval.ms")?.expired(WaitKind::Poll, name, mark.at);
+                let wait = self
+                    .client_limit(member, "max.poll.interval.ms")?
+                    .expired(WaitKind::Poll, name, mark.at);
                 (self.run.at_event(*called) <= wait.from_us + WAIT_US_MIN).then_some(wait)
             }
             MarkEvent::GroupState { state: GroupState::CompletingRebalance, generation: 1, .. } => {
@@ -284,12 +341,19 @@ impl StepEvents<'_> {
     /// A follower resumes while it is still in the ISR, and a record that the leader has appended is not acknowledged.
     fn wait_for_resumed_follower(&self, mark: &MarkRow) -> Option<Wait> {
         let node = node_of(self.run.frontier(), self.story.lanes.get(mark.lane)?.process)?;
-        let decision = self.story.decisions.iter().rfind(|decision| decision.event < mark.event)?;
+        let decision = self
+            .story
+            .decisions
+            .iter()
+            .rfind(|decision| decision.event < mark.event)?;
         if decision.leader == node || !decision.in_sync_replicas.contains(&node) {
             return None;
         }
         let mut waiting = self.story.records.iter().filter(|record| {
-            let completed = record.ok.map(|(event, _)| event).or(record.failed.map(|(event, _)| event));
+            let completed = record
+                .ok
+                .map(|(event, _)| event)
+                .or(record.failed.map(|(event, _)| event));
             record.partition == Some(decision.partition) && completed.is_none_or(|event| event > mark.event)
         });
         let appended = waiting.find_map(|record| record.landing(mark.event))?;
@@ -321,7 +385,9 @@ impl StepEvents<'_> {
                 ))
             }
             (ApiKey::HEARTBEAT, false) if !frame.background => {
-                let began = self.marks(0..frame.event).rfind(|mark| mark.what.kind() == MarkKind::GroupState)?;
+                let began = self
+                    .marks(0..frame.event)
+                    .rfind(|mark| mark.what.kind() == MarkKind::GroupState)?;
                 let limit = self.client_limit(client, "heartbeat.interval.ms")?;
                 (frame.sent - began.at <= limit.us() + WAIT_US_MIN)
                     .then(|| limit.wait(WaitKind::NextHeartbeat, name, began.at, frame.sent))
@@ -331,7 +397,9 @@ impl StepEvents<'_> {
                 let is_automatic = matches!(input, Input::Tick | Input::Command(_, Command::Poll { .. }));
                 let arrival = frame.ended?;
                 let is_new = self.marks(arrival..arrival + 1).any(|mark| !mark.background);
-                let limit = self.client_limit(client, "auto.commit.interval.ms").filter(|_| is_automatic && is_new)?;
+                let limit = self
+                    .client_limit(client, "auto.commit.interval.ms")
+                    .filter(|_| is_automatic && is_new)?;
                 Some(limit.expired(WaitKind::AutoCommit, name, frame.sent))
             }
             _ => None,
@@ -341,7 +409,9 @@ impl StepEvents<'_> {
     /// A response that the leader has held, and that moves the follower's high watermark.
     fn wait_for_follower_fetch(&self, frame: &FrameRow) -> Option<Wait> {
         let is_shown = self.presentation.shows(Detail::FetchWait) && frame.kind == FrameKind::Response;
-        let arrival = frame.delivered_in().filter(|_| is_shown && ApiKey(frame.api_key) == ApiKey::FETCH)?;
+        let arrival = frame
+            .delivered_in()
+            .filter(|_| is_shown && ApiKey(frame.api_key) == ApiKey::FETCH)?;
         self.run
             .event(arrival)?
             .notes()
@@ -367,18 +437,27 @@ impl StepEvents<'_> {
 
     /// The lane's latest fault before an event.
     fn last_fault(&self, lane: usize, before: u64) -> Option<&MarkRow> {
-        let mut faults = self.story.mark_rows.iter().filter(|mark| mark.event < before && is_fault(mark.what.kind()));
+        let mut faults = self
+            .story
+            .mark_rows
+            .iter()
+            .filter(|mark| mark.event < before && is_fault(mark.what.kind()));
         let is_peer =
             |what: &MarkEvent| matches!(what, MarkEvent::Fault { fault, .. } if fault.peer_lane == Some(lane));
         faults.rfind(|mark| mark.lane == lane || is_peer(&mark.what))
     }
 
     fn client(&self, lane: usize) -> Option<&Client> {
-        self.run.frontier().experiment().clients.get(self.story.lanes.get(lane)?.client?)
+        self.run
+            .frontier()
+            .experiment()
+            .clients
+            .get(self.story.lanes.get(lane)?.client?)
     }
 
     fn configures(&self, lane: usize, keys: &[&str]) -> bool {
-        self.client(lane).is_some_and(|client| keys.iter().any(|key| client.config.contains_key(*key)))
+        self.client(lane)
+            .is_some_and(|client| keys.iter().any(|key| client.config.contains_key(*key)))
     }
 
     /// As at the start of the step.
@@ -399,8 +478,19 @@ impl StepEvents<'_> {
 
     /// Of the first node with this role.
     fn node_limit(&self, role: Role, key: &'static str) -> Option<Limit> {
-        let node = self.run.frontier().experiment().cluster.nodes.iter().find(|node| node.roles.contains(&role))?;
-        let value = node.config.get(key).cloned().or_else(|| default(SettingKind::Broker, key))?;
+        let node = self
+            .run
+            .frontier()
+            .experiment()
+            .cluster
+            .nodes
+            .iter()
+            .find(|node| node.roles.contains(&role))?;
+        let value = node
+            .config
+            .get(key)
+            .cloned()
+            .or_else(|| default(SettingKind::Broker, key))?;
         Some(Limit(key, value.trim().parse().ok()?))
     }
 }

@@ -45,9 +45,16 @@ impl Parser {
         };
 
         // Bash joins continued lines before it looks for the end of a name.
-        let joins_name = self.rest().strip_prefix("\\\n").is_some_and(|next| !split_name(next).0.is_empty());
+        let joins_name = self
+            .rest()
+            .strip_prefix("\\\n")
+            .is_some_and(|next| !split_name(next).0.is_empty());
         let written = &self.source.text[start..self.source.at];
-        if joins_name && written.strip_prefix('$').is_some_and(|name| name.is_empty() || is_name(name)) {
+        if joins_name
+            && written
+                .strip_prefix('$')
+                .is_some_and(|name| name.is_empty() || is_name(name))
+        {
             self.refuse(&format!("{written}\\"), message!("sh-use-variable"));
         }
 
@@ -76,7 +83,9 @@ impl Parser {
 
     fn backticks(&mut self, is_quoted: bool) -> Parsed<Part> {
         // A single backtick is more often pasted Markdown than the start of several lines of commands.
-        let text = self.until_unescaped('`').map_err(|_| SyntaxError::Invalid(message!("sh-not-closed")))?;
+        let text = self
+            .until_unescaped('`')
+            .map_err(|_| SyntaxError::Invalid(message!("sh-not-closed")))?;
 
         // Bash removes these backslashes before it parses the commands.
         let has_escape = [r"\\", r"\$", r"\`"].iter().any(|escape| text.contains(escape));
@@ -152,7 +161,8 @@ impl Parser {
             _ => {
                 self.next();
                 let name = "HOME".to_owned();
-                word.parts.push(Part::Variable { name, written: "~".to_owned(), default: None, is_quoted: true });
+                word.parts
+                    .push(Part::Variable { name, written: "~".to_owned(), default: None, is_quoted: true });
                 true
             }
         }

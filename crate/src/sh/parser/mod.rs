@@ -66,7 +66,10 @@ struct Parser {
 pub fn parse(line: &str) -> Parsed<Line> {
     let text = without_prompt(line).replace("\r\n", "\n");
     let mut parser = Parser { source: Source { text, origin: Some(0), ..Source::default() }, ..Parser::default() };
-    if line.strip_suffix(&parser.source.text).is_some_and(|indent| indent.trim().is_empty() && !indent.is_ascii()) {
+    if line
+        .strip_suffix(&parser.source.text)
+        .is_some_and(|indent| indent.trim().is_empty() && !indent.is_ascii())
+    {
         parser.repair(Repair::Space, 0..0, "");
     }
 
@@ -85,7 +88,8 @@ impl Parser {
     fn repair(&mut self, kind: Repair, range: Range<usize>, replacement: &str) {
         self.repairs.add(kind);
         if let Some(origin) = self.source.origin {
-            self.repairs.edit(origin + range.start..origin + range.end, replacement);
+            self.repairs
+                .edit(origin + range.start..origin + range.end, replacement);
         }
     }
 
@@ -106,14 +110,24 @@ impl Parser {
 
     fn next(&mut self) -> Option<char> {
         let c = self.rest().chars().next()?;
-        let skipped = self.source.documents.take_if(|documents| documents.start == self.source.at);
+        let skipped = self
+            .source
+            .documents
+            .take_if(|documents| documents.start == self.source.at);
         self.source.at = skipped.map_or(self.source.at + c.len_utf8(), |documents| documents.end);
         Some(c)
     }
 
     fn is_at_keyword(&self, keyword: &str) -> bool {
-        let ends = |after: &str| after.chars().next().is_none_or(|c| c.is_whitespace() || ";&|<>)".contains(c));
-        self.rest().strip_prefix(keyword).is_some_and(|after| keyword == ")" || ends(after))
+        let ends = |after: &str| {
+            after
+                .chars()
+                .next()
+                .is_none_or(|c| c.is_whitespace() || ";&|<>)".contains(c))
+        };
+        self.rest()
+            .strip_prefix(keyword)
+            .is_some_and(|after| keyword == ")" || ends(after))
     }
 
     fn keyword(&mut self, keyword: &str) -> bool {
@@ -151,8 +165,10 @@ impl Parser {
 
     /// The same for text that was quoted in the line. No further line can complete it.
     fn within<T>(&mut self, text: String, parse: impl FnOnce(&mut Parser) -> Parsed<T>) -> Parsed<T> {
-        let origin =
-            self.source.origin.and_then(|outer| Some(outer + self.source.text[..self.source.at].rfind(&text)?));
+        let origin = self
+            .source
+            .origin
+            .and_then(|outer| Some(outer + self.source.text[..self.source.at].rfind(&text)?));
         let outer = std::mem::replace(&mut self.source, Source { text, origin, ..Source::default() });
         let parsed = self.nested(false, parse).map_err(|error| match error {
             SyntaxError::Incomplete => SyntaxError::Invalid(message!("sh-not-closed")),
@@ -271,14 +287,19 @@ impl Parser {
 
     /// Takes back the commands of a group that reads input, with the group's redirections.
     fn only_pipeline_since(&mut self, start: usize, redirections: Vec<Redirection>) -> Vec<Command> {
-        let others = self.script[start..].iter().filter(|operation| !matches!(operation, Operation::Jump(_))).count();
+        let others = self.script[start..]
+            .iter()
+            .filter(|operation| !matches!(operation, Operation::Jump(_)))
+            .count();
         let (1, Some(Operation::Pipeline(mut commands))) = (others, self.script.pop()) else {
             self.note_limit(message!("sh-group-input"));
             return Vec::new();
         };
         for redirection in redirections {
             let command = if redirection.is_input() { commands.first_mut() } else { commands.last_mut() };
-            command.into_iter().for_each(|command| command.redirections.push(redirection.clone()));
+            command
+                .into_iter()
+                .for_each(|command| command.redirections.push(redirection.clone()));
         }
         commands
     }
@@ -301,7 +322,10 @@ impl Parser {
     }
 
     fn for_loop(&mut self) -> Parsed {
-        let variable = self.written_word(Role::Text)?.map(|written| written.word.source).unwrap_or_default();
+        let variable = self
+            .written_word(Role::Text)?
+            .map(|written| written.word.source)
+            .unwrap_or_default();
         self.skip_blanks()?;
         if !is_name(&variable) || !self.keyword("in") {
             self.refuse("for", message!("sh-use-for"));
@@ -354,7 +378,9 @@ impl Parser {
         command.range = self.source.origin.map(|origin| origin + start..origin + end);
         if !command.words.is_empty() {
             command.words.splice(..0, self.inline_script.prefix.iter().cloned());
-            command.inherited_variables.clone_from(&self.inline_script.inherited_variables);
+            command
+                .inherited_variables
+                .clone_from(&self.inline_script.inherited_variables);
         }
         Ok(command)
     }
@@ -467,7 +493,12 @@ fn hides_variable(script: &str, name: &str) -> bool {
 
 fn sets_variable(script: &str, name: &str) -> bool {
     script.split([';', '&', '\n']).any(|statement| {
-        let (first, after) = split_name(statement.trim_start().trim_start_matches("do ").trim_start_matches("export "));
+        let (first, after) = split_name(
+            statement
+                .trim_start()
+                .trim_start_matches("do ")
+                .trim_start_matches("export "),
+        );
         first == name && after.starts_with('=') && after.len() > 1
             || first == "for" && split_name(after.trim_start()).0 == name
     })
@@ -484,7 +515,9 @@ fn inherited_variables(script: &str, word: &Word, prefix: &[Word]) -> Vec<String
         for after_dollar in text.split('$').skip(1) {
             let (name, _) = split_name(after_dollar.trim_start_matches('{'));
             // As in `docker exec -e NAME=…`.
-            let is_passed = prefix.iter().any(|word| word.source.split(['=', '"', '\'']).any(|piece| piece == name));
+            let is_passed = prefix
+                .iter()
+                .any(|word| word.source.split(['=', '"', '\'']).any(|piece| piece == name));
             if !is_passed && !sets_variable(script, name) {
                 names.push(name.to_owned());
             }

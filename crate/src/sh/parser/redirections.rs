@@ -40,7 +40,8 @@ impl Parser {
     }
 
     fn operand(&mut self, role: Role) -> Parsed<WrittenWord> {
-        self.written_word(role)?.ok_or_else(|| SyntaxError::Invalid(message!("sh-missing-file-name")))
+        self.written_word(role)?
+            .ok_or_else(|| SyntaxError::Invalid(message!("sh-missing-file-name")))
     }
 
     fn path(&mut self) -> Parsed<Word> {
@@ -56,8 +57,9 @@ impl Parser {
         let end = marker.unexpanded().unwrap_or_default();
         let Source { text, at, documents, .. } = &mut self.source;
         let mut breaks = text[*at..].match_indices('\n').map(|(index, _)| *at + index);
-        let line_end =
-            breaks.find(|index| !text[..*index].trim_end().ends_with('\\')).ok_or(SyntaxError::Incomplete)?;
+        let line_end = breaks
+            .find(|index| !text[..*index].trim_end().ends_with('\\'))
+            .ok_or(SyntaxError::Incomplete)?;
         let mut lines = text[documents.clone().map_or(line_end + 1, |earlier| earlier.end)..].split_inclusive('\n');
         let (mut position, mut body) = (text.len() - lines.clone().map(str::len).sum::<usize>(), Vec::new());
         let last = loop {
@@ -73,7 +75,9 @@ impl Parser {
         let written = last.trim_end_matches('\n');
         let is_exact = has_prompts || written.trim_start_matches(|c| strips_tabs && c == '\t') == end;
         let written = position - last.len()..position - last.len() + written.len();
-        let body = body.into_iter().map(|line| line.strip_prefix("> ").filter(|_| has_prompts).unwrap_or(line));
+        let body = body
+            .into_iter()
+            .map(|line| line.strip_prefix("> ").filter(|_| has_prompts).unwrap_or(line));
         let body: String = body.collect();
         *documents = Some(line_end..position);
         if !is_exact {

@@ -32,7 +32,10 @@ impl Parser {
     /// Whether a compound command that the console lacks came next.
     pub(super) fn unsupported_compound(&mut self) -> Parsed<bool> {
         let advice = || message!("sh-use-for");
-        if let Some(command) = CONTROL_COMMANDS.into_iter().find(|command| self.is_at_keyword(command)) {
+        if let Some(command) = CONTROL_COMMANDS
+            .into_iter()
+            .find(|command| self.is_at_keyword(command))
+        {
             self.refuse(command, advice());
             return Ok(false);
         }
@@ -54,7 +57,9 @@ impl Parser {
             return Ok(true);
         }
 
-        let header = BODY_HEADER.as_ref().and_then(|header| header.captures(self.rest())?.get(1));
+        let header = BODY_HEADER
+            .as_ref()
+            .and_then(|header| header.captures(self.rest())?.get(1));
         if let Some(header) = header.map(|header| header.as_str().to_owned()) {
             self.refuse(&format!("{header} {{…}}"), advice());
             self.source.at += header.len();
@@ -83,7 +88,10 @@ impl Parser {
 
     /// Reads on in a line that will be refused. Only the keywords that begin and end compound commands still matter.
     pub(super) fn skip_statement(&mut self) -> Parsed {
-        if ["then", "elif", "else", "!"].iter().any(|keyword| self.keyword(keyword)) {
+        if ["then", "elif", "else", "!"]
+            .iter()
+            .any(|keyword| self.keyword(keyword))
+        {
             return Ok(());
         }
 

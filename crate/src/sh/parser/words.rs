@@ -61,7 +61,10 @@ fn is_blank(c: char) -> bool {
 
 /// Whether a line begins with an option, as one does whose command a narrow page has wrapped.
 pub(super) fn starts_with_option(line: &str) -> bool {
-    let name = line.trim_start_matches(is_blank).strip_prefix(is_dash).map(|name| name.trim_start_matches(is_dash));
+    let name = line
+        .trim_start_matches(is_blank)
+        .strip_prefix(is_dash)
+        .map(|name| name.trim_start_matches(is_dash));
     name.is_some_and(|name| name.starts_with(|c: char| c.is_ascii_lowercase()))
 }
 
@@ -109,7 +112,10 @@ impl Parser {
 
     /// `\ ` is a pasted continuation whose line break became a space.
     fn is_at_joined_continuation(&self) -> bool {
-        let after = self.rest().strip_prefix(['\\', '^']).and_then(|after| after.strip_prefix(' '));
+        let after = self
+            .rest()
+            .strip_prefix(['\\', '^'])
+            .and_then(|after| after.strip_prefix(' '));
         after.is_some_and(|after| after.trim_start_matches(is_blank).starts_with(|c| c != '\n'))
     }
 
@@ -125,7 +131,11 @@ impl Parser {
             true => (written.len() > 1).then_some(Repair::TextAfterBackslash),
             false => (!self.source.text.contains(".bat")).then_some(Repair::WindowsContinuation),
         };
-        let line = line.trim_start().strip_prefix(['>', '$']).filter(|line| starts_with_option(line)).unwrap_or(line);
+        let line = line
+            .trim_start()
+            .strip_prefix(['>', '$'])
+            .filter(|line| starts_with_option(line))
+            .unwrap_or(line);
         self.source.at = self.source.text.len() - line.len();
         if let Some(repair) = repair {
             self.repair(repair, written, "\\");
@@ -303,7 +313,11 @@ impl Parser {
     }
 
     pub(super) fn until(&mut self, closers: &str) -> Parsed<String> {
-        let text = self.rest()[..self.rest().find(|c| closers.contains(c)).ok_or(SyntaxError::Incomplete)?].to_owned();
+        let text = self.rest()[..self
+            .rest()
+            .find(|c| closers.contains(c))
+            .ok_or(SyntaxError::Incomplete)?]
+            .to_owned();
         self.source.at += text.len();
         self.next().into_iter().for_each(|closer| self.straighten(closer));
         Ok(text)

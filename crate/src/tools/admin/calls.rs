@@ -36,7 +36,10 @@ pub struct Topic {
 impl Topic {
     fn new(topic: MetadataResponseTopic) -> Topic {
         let MetadataResponseTopic { name, topic_id, is_internal, partitions, .. } = topic;
-        let by_index: BTreeMap<_, _> = partitions.into_iter().map(|entry| (entry.partition_index, entry)).collect();
+        let by_index: BTreeMap<_, _> = partitions
+            .into_iter()
+            .map(|entry| (entry.partition_index, entry))
+            .collect();
         Topic {
             name: name.unwrap_or_default(),
             id: topic_id,
@@ -74,8 +77,11 @@ impl Admin<'_> {
     /// All topics, sorted by name.
     pub fn list_topics(&mut self) -> Step<Vec<Topic>> {
         self.call("listTopics", |attempt| {
-            let topics =
-                attempt.metadata(None)?.topics.into_iter().map(|topic| (topic.name.clone(), Topic::new(topic)));
+            let topics = attempt
+                .metadata(None)?
+                .topics
+                .into_iter()
+                .map(|topic| (topic.name.clone(), Topic::new(topic)));
             Ok(topics.collect::<BTreeMap<_, _>>().into_values().collect())
         })
     }
@@ -83,8 +89,13 @@ impl Admin<'_> {
     /// Fails if a topic does not exist.
     pub fn describe_topics(&mut self, names: &[&str]) -> Step<Vec<Topic>> {
         self.call("describeTopics", |attempt| {
-            let topics = attempt.metadata(Some(names.iter().copied().collect()))?.topics.into_iter();
-            topics.map(|topic| check(topic.error_code, None).map(|()| Topic::new(topic))).collect()
+            let topics = attempt
+                .metadata(Some(names.iter().copied().collect()))?
+                .topics
+                .into_iter();
+            topics
+                .map(|topic| check(topic.error_code, None).map(|()| Topic::new(topic)))
+                .collect()
         })
     }
 
@@ -124,7 +135,10 @@ impl Admin<'_> {
             let request = requests::alter_configs(resource_type, name, changes, Some(""));
             let broker = broker.map(|id| attempt.broker(id)).transpose()?;
             let response: IncrementalAlterConfigsResponse = attempt.send(broker.as_ref(), request)?;
-            response.responses.iter().try_for_each(|entry| check(entry.error_code, entry.error_message.as_deref()))
+            response
+                .responses
+                .iter()
+                .try_for_each(|entry| check(entry.error_code, entry.error_message.as_deref()))
         })
     }
 
@@ -173,7 +187,12 @@ impl Admin<'_> {
             for broker in attempt.brokers()?.values() {
                 let response: ListGroupsResponse = attempt.send(Some(broker), ListGroupsRequest::default())?;
                 check(response.error_code, None)?;
-                groups.extend(response.groups.into_iter().map(|group| (group.group_id.clone(), group)));
+                groups.extend(
+                    response
+                        .groups
+                        .into_iter()
+                        .map(|group| (group.group_id.clone(), group)),
+                );
             }
             Ok(groups.into_values().collect())
         });

@@ -52,7 +52,10 @@ impl Admin<'_> {
         attempt: impl Fn(&mut Attempt<'_>) -> Attempted<T>,
     ) -> Step<T> {
         let result = self.call_erased(name, &|requests| Ok(Arc::new(attempt(requests)?)))?;
-        result.downcast_ref().cloned().ok_or_else(|| Stop::error(format!("The call {name} is out of order.")))
+        result
+            .downcast_ref()
+            .cloned()
+            .ok_or_else(|| Stop::error(format!("The call {name} is out of order.")))
     }
 
     /// The wall clock when the script first got here.
@@ -64,7 +67,10 @@ impl Admin<'_> {
     fn call_erased(&mut self, name: &str, attempt: &dyn Fn(&mut Attempt<'_>) -> Attempted<Value>) -> Step<Value> {
         if self.next_result == self.progress.results.len() {
             let (id, timeout, at) = (CallId(self.next_result as u64), self.timeout_ms.map(Duration::from_ms), self.at);
-            let result = self.client()?.poll(id, name, timeout, attempt, at).ok_or(Stop::Pending)?;
+            let result = self
+                .client()?
+                .poll(id, name, timeout, attempt, at)
+                .ok_or(Stop::Pending)?;
             self.progress.results.push(result);
             self.console.muted = false;
         }

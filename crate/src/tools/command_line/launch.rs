@@ -116,7 +116,9 @@ fn after_options(mut words: &[String]) -> &[String] {
     while let [word, rest @ ..] = words
         && (word.starts_with('-') || word == "compose" || word == "container")
     {
-        words = rest.get(usize::from(OPTIONS_WITH_VALUE.contains(&word.as_str()))..).unwrap_or_default();
+        words = rest
+            .get(usize::from(OPTIONS_WITH_VALUE.contains(&word.as_str()))..)
+            .unwrap_or_default();
     }
     words
 }
@@ -146,7 +148,12 @@ fn script_of(class: &str) -> Option<String> {
         "DeleteTopicCommand" => "kafka-delete-topic",
         "JmxTool" => "kafka-jmx",
         "EndToEndLatency" => "kafka-e2e-latency",
-        class => return ToolKind::KINDS.iter().find(|kind| kind.class() == Some(class)).map(|kind| kind.script()),
+        class => {
+            return ToolKind::KINDS
+                .iter()
+                .find(|kind| kind.class() == Some(class))
+                .map(|kind| kind.script());
+        }
     };
     Some(name.to_owned())
 }

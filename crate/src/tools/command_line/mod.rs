@@ -77,8 +77,15 @@ impl DockerVerb {
 
 /// For completion.
 pub fn command_names() -> Vec<String> {
-    let others = OTHER_COMMANDS.split(' ').chain(FILTERS.map(|(name, ..)| name)).map(str::to_owned);
-    ToolKind::KINDS.iter().map(|kind| kind.script()).chain(others).collect()
+    let others = OTHER_COMMANDS
+        .split(' ')
+        .chain(FILTERS.map(|(name, ..)| name))
+        .map(str::to_owned);
+    ToolKind::KINDS
+        .iter()
+        .map(|kind| kind.script())
+        .chain(others)
+        .collect()
 }
 
 #[cfg(test)]

@@ -111,7 +111,9 @@ pub fn given_config(invocation: &Invocation, old_file_flag: &str) -> Step<Proper
     let mut config =
         invocation.client_properties(&ConsumerSettings::known_keys(), &["command-property", "consumer-property"])?;
     if let Some(flag) = invocation.options.value("group")
-        && let Some(property) = config.insert("group.id".into(), flag.into()).filter(|property| property != flag)
+        && let Some(property) = config
+            .insert("group.id".into(), flag.into())
+            .filter(|property| property != flag)
     {
         let ids = hash_order([flag.to_owned(), property], |id| id).join("', '");
         return Err(Stop::from(format!(
@@ -126,20 +128,28 @@ pub fn config(invocation: &Invocation) -> Step<Properties> {
     let options = &invocation.options;
     let mut config = given_config(invocation, "consumer.config")?;
     if !config.contains_key("group.id") {
-        config.entry("enable.auto.commit".into()).or_insert_with(|| "false".into());
+        config
+            .entry("enable.auto.commit".into())
+            .or_insert_with(|| "false".into());
         let number = Rng::new(invocation.environment.seed).fork("group").below(100_000);
         config.insert("group.id".into(), format!("console-consumer-{number}"));
     } else if options.has("partition") {
         return Err("Options group and partition cannot be specified together.".into());
     }
     if options.has("from-beginning") {
-        let reset = config.entry("auto.offset.reset".into()).or_insert_with(|| "earliest".into());
+        let reset = config
+            .entry("auto.offset.reset".into())
+            .or_insert_with(|| "earliest".into());
         if reset != "earliest" {
             return Err(Stop::error(format!(
                 "Can't simultaneously specify --from-beginning and 'auto.offset.reset={reset}', please remove one option"
             )));
         }
     }
-    config.extend(options.value("isolation-level").map(|level| ("isolation.level".into(), level.into())));
+    config.extend(
+        options
+            .value("isolation-level")
+            .map(|level| ("isolation.level".into(), level.into())),
+    );
     invocation.client_config(config, "console-consumer")
 }

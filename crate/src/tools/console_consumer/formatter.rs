@@ -37,7 +37,9 @@ impl Formatter {
             }
         }
         let class = invocation.options.value("formatter");
-        let name = class.and_then(|class| class.rsplit(['.', '$']).next()).unwrap_or("DefaultMessageFormatter");
+        let name = class
+            .and_then(|class| class.rsplit(['.', '$']).next())
+            .unwrap_or("DefaultMessageFormatter");
         let records = |coordinator, types| Formatter::Coordinator(CoordinatorRecords(coordinator, types));
         let formatter = match name {
             "DefaultMessageFormatter" => Formatter::Default(Box::new(DefaultFormatter::new(properties, console)?)),
@@ -102,7 +104,9 @@ enum Deserializer {
 impl Deserializer {
     fn new(class: Option<String>) -> Result<Deserializer, Message> {
         let Some(class) = class else { return Ok(Deserializer::Raw) };
-        let name = class.strip_prefix("org.apache.kafka.common.serialization.").unwrap_or_default();
+        let name = class
+            .strip_prefix("org.apache.kafka.common.serialization.")
+            .unwrap_or_default();
         let integers = [("ShortDeserializer", 2), ("IntegerDeserializer", 4), ("LongDeserializer", 8)];
         match integers.into_iter().find(|(class, _)| *class == name) {
             Some((class, size)) => Ok(Deserializer::Integer { class, size }),
@@ -120,7 +124,11 @@ impl Deserializer {
             Deserializer::Integer { size, .. } if bytes.len() == size => {
                 let sign = if bytes[0] < 0x80 { 0 } else { -1 };
                 out.extend(
-                    bytes.iter().fold(sign, |number: i64, byte| (number << 8) | i64::from(*byte)).to_string().bytes(),
+                    bytes
+                        .iter()
+                        .fold(sign, |number: i64, byte| (number << 8) | i64::from(*byte))
+                        .to_string()
+                        .bytes(),
                 );
             }
             Deserializer::Integer { class, size } => {
@@ -148,9 +156,16 @@ pub struct DefaultFormatter {
 
 impl DefaultFormatter {
     fn new(mut properties: Properties, console: &mut Console) -> Result<DefaultFormatter, Message> {
-        let mut is_printed =
-            |name: &str| properties.remove(name).map_or(name == "print.value", |value| is_true(&value));
-        let columns = COLUMNS.into_iter().filter(|(name, _)| is_printed(name)).map(|(_, column)| column).collect();
+        let mut is_printed = |name: &str| {
+            properties
+                .remove(name)
+                .map_or(name == "print.value", |value| is_true(&value))
+        };
+        let columns = COLUMNS
+            .into_iter()
+            .filter(|(name, _)| is_printed(name))
+            .map(|(_, column)| column)
+            .collect();
         let [key, value, headers] = ["key.deserializer", "value.deserializer", "headers.deserializer"]
             .map(|name| Deserializer::new(properties.remove(name)));
         let mut text = |name, default: &str| properties.remove(name).unwrap_or_else(|| default.to_owned());

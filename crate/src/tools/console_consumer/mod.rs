@@ -75,7 +75,9 @@ impl ConsoleConsumer {
         }
         let consumer =
             ConsoleConsumer::with_client(client, config.get("group.id").cloned(), None, invocation, console)?;
-        let is_classic = config.get("group.protocol").is_none_or(|protocol| protocol.eq_ignore_ascii_case("classic"));
+        let is_classic = config
+            .get("group.protocol")
+            .is_none_or(|protocol| protocol.eq_ignore_ascii_case("classic"));
         if is_classic && !options.has("partition") {
             console.eprintln(
                 "The consumer rebalance protocol (KIP-848) is production-ready! Set group.protocol=consumer to try it \
@@ -94,7 +96,11 @@ impl ConsoleConsumer {
     ) -> Step<ConsoleConsumer> {
         let options = &invocation.options;
         let formatter = Formatter::new(invocation, console)?;
-        let limit = |flag| options.number::<i64>(flag).map(|limit| limit.and_then(|limit| u64::try_from(limit).ok()));
+        let limit = |flag| {
+            options
+                .number::<i64>(flag)
+                .map(|limit| limit.and_then(|limit| u64::try_from(limit).ok()))
+        };
         let (max_messages, timeout_ms) = (limit("max-messages")?, limit("timeout-ms")?);
         Ok(ConsoleConsumer {
             client,
@@ -153,9 +159,11 @@ impl ConsoleConsumer {
                 (State::Ready, None) => {
                     let idle_since = *self.idle_since.get_or_insert(at.now.mono);
                     // The client counts in whole milliseconds, so round up.
-                    let left =
-                        self.timeout.map(|timeout| (idle_since + timeout).since(at.now.mono) + Duration::from_ms(1));
-                    self.client.call(Command::Poll { timeout: left.unwrap_or(POLL_TIMEOUT_MAX).min(POLL_TIMEOUT_MAX) });
+                    let left = self
+                        .timeout
+                        .map(|timeout| (idle_since + timeout).since(at.now.mono) + Duration::from_ms(1));
+                    self.client
+                        .call(Command::Poll { timeout: left.unwrap_or(POLL_TIMEOUT_MAX).min(POLL_TIMEOUT_MAX) });
                     State::Polling
                 }
                 _ => return,
@@ -177,7 +185,11 @@ impl ConsoleConsumer {
             }
             (State::Polling, Reply::Polled { records, .. } | Reply::Acquired { records, .. }) if records.is_empty() => {
                 self.state = State::Ready;
-                if self.timeout.zip(self.idle_since).is_some_and(|(timeout, since)| now >= since + timeout) {
+                if self
+                    .timeout
+                    .zip(self.idle_since)
+                    .is_some_and(|(timeout, since)| now >= since + timeout)
+                {
                     self.terminate(&Exception::new("TimeoutException", String::new()), console);
                 }
             }
@@ -299,6 +311,8 @@ impl ConsoleConsumer {
 }
 
 fn first_offsets(records: &[ConsumerRecord]) -> BTreeMap<TopicPartition, i64> {
-    let runs = records.chunk_by(|first, second| first.partition == second.partition).rev();
+    let runs = records
+        .chunk_by(|first, second| first.partition == second.partition)
+        .rev();
     runs.map(|run| (run[0].partition.clone(), run[0].offset)).collect()
 }

@@ -54,7 +54,10 @@ impl LineReader {
                 return Err(error(format!("{} and {} may not be equal", first.0, second.0)).into());
             }
         }
-        if let Some((name, _)) = separators.iter().find(|(_, separator)| Some(separator) == null_marker.as_ref()) {
+        if let Some((name, _)) = separators
+            .iter()
+            .find(|(_, separator)| Some(separator) == null_marker.as_ref())
+        {
             return Err(error(format!("null.marker and {name} may not be equal")).into());
         }
         let [key_separator, headers_delimiter, headers_separator, headers_key_separator] =
@@ -87,7 +90,9 @@ impl LineReader {
         };
         let headers = field(&self.headers_delimiter, "headers delimiter")?.filter(|headers| !self.is_null(headers));
         let key = field(&self.key_separator, "key separator")?;
-        let headers = headers.into_iter().flat_map(|headers| headers.split_terminator(&self.headers_separator));
+        let headers = headers
+            .into_iter()
+            .flat_map(|headers| headers.split_terminator(&self.headers_separator));
         Ok(ProducerRecord {
             topic: self.topic.clone(),
             key: key.and_then(|key| self.bytes(key)),

@@ -132,12 +132,17 @@ pub fn committed_offsets(admin: &mut Admin<'_>, ids: &[String]) -> Step<BTreeMap
             let all_topics = |group_id| OffsetFetchRequestGroup { group_id, topics: None, ..Default::default() };
             let request =
                 OffsetFetchRequest { groups: ids.into_iter().map(all_topics).collect(), ..Default::default() };
-            for group in attempt.send::<OffsetFetchResponse>(Some(&coordinator), request)?.groups {
+            for group in attempt
+                .send::<OffsetFetchResponse>(Some(&coordinator), request)?
+                .groups
+            {
                 check(group.error_code, None)?;
                 let offsets = groups.entry(group.group_id).or_default();
                 for topic in &group.topics {
-                    for entry in
-                        topic.partitions.iter().filter(|entry| entry.error_code == 0 && entry.committed_offset >= 0)
+                    for entry in topic
+                        .partitions
+                        .iter()
+                        .filter(|entry| entry.error_code == 0 && entry.committed_offset >= 0)
                     {
                         let partition = TopicPartition { topic: topic.name.clone(), partition: entry.partition_index };
                         let leader_epoch = Some(entry.committed_leader_epoch).filter(|epoch| *epoch >= 0);
@@ -151,11 +156,18 @@ pub fn committed_offsets(admin: &mut Admin<'_>, ids: &[String]) -> Step<BTreeMap
 }
 
 pub fn alter_offsets(admin: &mut Admin<'_>, group: &str, offsets: &BTreeMap<TopicPartition, i64>) -> Step<()> {
-    let offsets: Vec<_> = offsets.iter().map(|(partition, offset)| (partition.clone(), *offset)).collect();
+    let offsets: Vec<_> = offsets
+        .iter()
+        .map(|(partition, offset)| (partition.clone(), *offset))
+        .collect();
     admin.call("alterConsumerGroupOffsets", |attempt| {
         let coordinator = attempt.group_coordinator(group)?;
         let request = requests::alter_group_offsets(group, &offsets);
         let response: OffsetCommitResponse = attempt.send(Some(&coordinator), request)?;
-        response.topics.iter().flat_map(|topic| &topic.partitions).try_for_each(|entry| check(entry.error_code, None))
+        response
+            .topics
+            .iter()
+            .flat_map(|topic| &topic.partitions)
+            .try_for_each(|entry| check(entry.error_code, None))
     })
 }

@@ -39,8 +39,12 @@ pub fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, Message
         if fields.len() != columns {
             return Err(invalid(message!("tool-csv-other-columns", count = fields.len(), first_number, columns)));
         }
-        let partition = partition.parse().map_err(|_| invalid(message!("tool-csv-partition", partition)))?;
-        let offset = offset.parse().map_err(|_| invalid(message!("tool-csv-offset", offset)))?;
+        let partition = partition
+            .parse()
+            .map_err(|_| invalid(message!("tool-csv-partition", partition)))?;
+        let offset = offset
+            .parse()
+            .map_err(|_| invalid(message!("tool-csv-offset", offset)))?;
         if applies {
             plan.insert(TopicPartition { topic: topic.clone(), partition }, offset);
         }

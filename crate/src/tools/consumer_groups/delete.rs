@@ -28,7 +28,10 @@ pub fn delete_groups(
         let mut results = Vec::new();
         for (coordinator, groups_names) in attempt.group_coordinators(ids)? {
             let request = DeleteGroupsRequest { groups_names, ..Default::default() };
-            for group in attempt.send::<DeleteGroupsResponse>(Some(&coordinator), request)?.results {
+            for group in attempt
+                .send::<DeleteGroupsResponse>(Some(&coordinator), request)?
+                .results
+            {
                 retry_if_possible(group.error_code)?;
                 results.push((group.group_id, result(group.error_code, None).err()));
             }
@@ -36,17 +39,32 @@ pub fn delete_groups(
         Ok(results)
     })?);
     let (kind, results) = (kind.name(), hash_order(results, |(id, _)| id));
-    let deleted = join(results.iter().filter(|(_, failure)| failure.is_none()).map(|(id, _)| format!("'{id}'")), ", ");
+    let deleted = join(
+        results
+            .iter()
+            .filter(|(_, failure)| failure.is_none())
+            .map(|(id, _)| format!("'{id}'")),
+        ", ",
+    );
     if results.iter().all(|(_, failure)| failure.is_none()) {
-        admin.console.println(format!("Deletion of requested {kind} groups ({deleted}) was successful."));
+        admin
+            .console
+            .println(format!("Deletion of requested {kind} groups ({deleted}) was successful."));
         return Ok(());
     }
     print_error(admin.console, &format!("Deletion of some {kind} groups failed:"));
-    for (id, failure) in results.iter().filter_map(|(id, failure)| Some((id, failure.as_ref()?))) {
-        admin.console.println(format!("* Group '{id}' could not be deleted due to: {}", java::to_string(failure)));
+    for (id, failure) in results
+        .iter()
+        .filter_map(|(id, failure)| Some((id, failure.as_ref()?)))
+    {
+        admin
+            .console
+            .println(format!("* Group '{id}' could not be deleted due to: {}", java::to_string(failure)));
     }
     if !deleted.is_empty() {
-        admin.console.println(format!("\nThese {kind} groups were deleted successfully: {deleted}"));
+        admin
+            .console
+            .println(format!("\nThese {kind} groups were deleted successfully: {deleted}"));
     }
     Ok(())
 }
@@ -68,7 +86,9 @@ pub fn delete_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     match catch(offset_delete(admin, group, &partitions))? {
         Ok(deleted) => {
             if deleted.values().all(Result::is_ok) {
-                admin.console.println(format!("Request succeeded for deleting offsets from group {group}."));
+                admin
+                    .console
+                    .println(format!("Request succeeded for deleting offsets from group {group}."));
             } else {
                 print_error(admin.console, "Encountered some partition-level error, see the follow-up details.");
             }
@@ -76,7 +96,11 @@ pub fn delete_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         }
         Err(exception) => {
             print_error(admin.console, &exception.message);
-            results.extend(partitions.into_iter().map(|partition| (partition, Err(exception.clone()))));
+            results.extend(
+                partitions
+                    .into_iter()
+                    .map(|partition| (partition, Err(exception.clone()))),
+            );
         }
     }
     let mut rows = Vec::new();

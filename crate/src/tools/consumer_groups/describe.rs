@@ -16,17 +16,29 @@ use crate::tools::table::{Width, join, row, spaced};
 pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let ids = selected_groups(GroupKind::Consumer, options, admin)?;
     let groups = rethrow(calls::describe_groups(admin, &ids), |exception| java::execution(exception).into())?;
-    let groups = groups.into_iter().map(|(id, group)| group.map(|group| (id, group)).map_err(java::execution));
+    let groups = groups
+        .into_iter()
+        .map(|(id, group)| group.map(|group| (id, group)).map_err(java::execution));
     let groups: BTreeMap<String, Group> = groups.collect::<Result<_, _>>()?;
     let verbose = options.has("verbose");
     if options.has("members") {
-        groups.iter().for_each(|(id, group)| print_members(id, group, verbose, admin.console));
+        groups
+            .iter()
+            .for_each(|(id, group)| print_members(id, group, verbose, admin.console));
     } else if options.has("state") {
-        groups.iter().for_each(|(id, group)| print_state(id, group, verbose, admin.console));
+        groups
+            .iter()
+            .for_each(|(id, group)| print_state(id, group, verbose, admin.console));
     } else {
         let mut committed = rethrow(calls::committed_offsets(admin, &ids), unchecked)?;
-        let assigned = groups.values().flat_map(|group| &group.members).flat_map(|member| &member.assignment);
-        let partitions: BTreeSet<_> = assigned.chain(committed.values().flat_map(Offsets::keys)).cloned().collect();
+        let assigned = groups
+            .values()
+            .flat_map(|group| &group.members)
+            .flat_map(|member| &member.assignment);
+        let partitions: BTreeSet<_> = assigned
+            .chain(committed.values().flat_map(Offsets::keys))
+            .cloned()
+            .collect();
         let ends = rethrow(admin.list_offsets(&Vec::from_iter(partitions), LATEST), unchecked)?;
         for (id, group) in &groups {
             print_offsets(id, group, &committed.remove(id).unwrap_or_default(), &ends, verbose, admin.console);
@@ -56,8 +68,11 @@ pub fn table(columns: &[(&str, Width, bool)], mut rows: Vec<Vec<String>>) -> Str
         let mut shown = columns.iter().map(|(.., shown)| *shown);
         row.retain(|_| shown.next() == Some(true));
     }
-    let shown: Vec<_> =
-        columns.iter().filter(|(.., shown)| *shown).map(|(header, width, _)| (*header, *width)).collect();
+    let shown: Vec<_> = columns
+        .iter()
+        .filter(|(.., shown)| *shown)
+        .map(|(header, width, _)| (*header, *width))
+        .collect();
     format!("\n{}", spaced(&shown, &rows))
 }
 
@@ -93,7 +108,10 @@ fn print_offsets(
         rows.extend(member.assignment.iter().map(|partition| row(partition, Some(member))));
     }
     rows.extend(
-        committed.keys().filter(|partition| !assigned.contains(partition)).map(|partition| row(partition, None)),
+        committed
+            .keys()
+            .filter(|partition| !assigned.contains(partition))
+            .map(|partition| row(partition, None)),
     );
     let columns = [
         ("GROUP", AtLeast(15), true),

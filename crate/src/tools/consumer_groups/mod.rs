@@ -97,7 +97,9 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         _ => {
             let regex = options.required("validate-regex")?;
             let verdict = re2::compile(regex).map_or_else(|error| format!("invalid: {error}"), |_| "valid".to_owned());
-            admin.console.println(format!("The regular expression `{regex}` is {verdict}."));
+            admin
+                .console
+                .println(format!("The regular expression `{regex}` is {verdict}."));
             Ok(())
         }
     };
@@ -182,7 +184,10 @@ pub fn selected_groups(kind: GroupKind, options: &Options, admin: &mut Admin<'_>
 
 /// Kafka's spelling of a state or type.
 fn canonical(known: &[&'static str], name: &str) -> Option<&'static str> {
-    known.iter().copied().find(|known| known.eq_ignore_ascii_case(name.trim()))
+    known
+        .iter()
+        .copied()
+        .find(|known| known.eq_ignore_ascii_case(name.trim()))
 }
 
 /// The states or types that a flag lists.
@@ -193,7 +198,10 @@ pub fn name_filter(
     label: &str,
 ) -> Result<Vec<&'static str>, String> {
     let list = options.value(flag).unwrap_or_default();
-    let names: Option<Vec<_>> = list.split_terminator(',').map(|name| canonical(known, name)).collect();
+    let names: Option<Vec<_>> = list
+        .split_terminator(',')
+        .map(|name| canonical(known, name))
+        .collect();
     names.ok_or_else(|| format!("Invalid {label} list '{list}'. Valid {flag}s are: {}", join(known, ", ")))
 }
 
@@ -211,7 +219,11 @@ fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
             rows.push(row);
         }
     }
-    let width = rows.iter().map(|row| row[0].encode_utf16().count()).fold(15, usize::max) + 10;
+    let width = rows
+        .iter()
+        .map(|row| row[0].encode_utf16().count())
+        .fold(15, usize::max)
+        + 10;
     let mut columns = vec![("GROUP", Width::Fixed(width))];
     columns.extend(options.has("type").then_some(("TYPE", Width::Fixed(20))));
     columns.extend(options.has("state").then_some(("STATE", Width::Fixed(20))));

@@ -53,7 +53,9 @@ pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 
 pub fn plan_rows(group: &str, plan: Plan) -> Vec<Vec<String>> {
     let plan = hash_order(plan, |(partition, _)| partition);
-    plan.iter().map(|(partition, offset)| row![group, partition.topic, partition.partition, offset]).collect()
+    plan.iter()
+        .map(|(partition, offset)| row![group, partition.topic, partition.partition, offset])
+        .collect()
 }
 
 pub fn plan_table(rows: &[Vec<String>]) -> String {
@@ -101,8 +103,9 @@ fn plan(invocation: &Invocation, scenario: &str, group: &str, admin: &mut Admin<
         }
         return clamp(plan, admin);
     }
-    let committed =
-        rethrow(calls::committed_offsets(admin, &[group.to_owned()]), unchecked)?.remove(group).unwrap_or_default();
+    let committed = rethrow(calls::committed_offsets(admin, &[group.to_owned()]), unchecked)?
+        .remove(group)
+        .unwrap_or_default();
     let partitions = if options.has("all-topics") {
         scope(committed.keys().cloned().collect(), &[], admin)?
     } else {
@@ -123,13 +126,15 @@ fn plan(invocation: &Invocation, scenario: &str, group: &str, admin: &mut Admin<
         }
         "shift-by" => {
             let shift = options.required_number(scenario)?;
-            let shifted = partitions.into_iter().map(|partition| match committed.get(&partition) {
-                Some(current) => Ok((partition, current.offset.saturating_add(shift))),
-                None => Err(format!(
-                    "Cannot shift offset for partition {} since there is no current committed offset",
-                    display(&partition)
-                )),
-            });
+            let shifted = partitions
+                .into_iter()
+                .map(|partition| match committed.get(&partition) {
+                    Some(current) => Ok((partition, current.offset.saturating_add(shift))),
+                    None => Err(format!(
+                        "Cannot shift offset for partition {} since there is no current committed offset",
+                        display(&partition)
+                    )),
+                });
             clamp(shifted.collect::<Result<_, _>>()?, admin)
         }
         _ => plan_from_log(options, scenario, &partitions, admin),
@@ -151,7 +156,9 @@ pub fn plan_from_log(
             let (timestamp, format) = match scenario {
                 "to-datetime" => (datetime::parse(text), "YYYY-MM-DDThh:mm:ss.sss"),
                 _ => (
-                    duration_ms(text).zip(Some(admin.wall_ms()?)).map(|(ago, now)| now.saturating_sub(ago)),
+                    duration_ms(text)
+                        .zip(Some(admin.wall_ms()?))
+                        .map(|(ago, now)| now.saturating_sub(ago)),
                     "PnDTnHnMnS",
                 ),
             };
@@ -186,18 +193,35 @@ pub fn scope(
             None => whole_topics.push(argument),
         }
     }
-    let names: Vec<&str> =
-        partitions.iter().map(|partition| &*partition.topic).chain(whole_topics.iter().copied()).collect();
+    let names: Vec<&str> = partitions
+        .iter()
+        .map(|partition| &*partition.topic)
+        .chain(whole_topics.iter().copied())
+        .collect();
     let mut leaders = BTreeMap::new();
     for topic in admin.describe_topics(&names)? {
-        leaders.extend(topic.topic_partitions().zip(topic.partitions.iter().map(|partition| partition.leader_id)));
-        partitions.extend(topic.topic_partitions().filter(|_| whole_topics.contains(&&*topic.name)));
+        leaders.extend(
+            topic
+                .topic_partitions()
+                .zip(topic.partitions.iter().map(|partition| partition.leader_id)),
+        );
+        partitions.extend(
+            topic
+                .topic_partitions()
+                .filter(|_| whole_topics.contains(&&*topic.name)),
+        );
     }
     for (leader, class, problem) in [
         (None, "UnknownTopicOrPartitionException", "do not exist"),
         (Some(&-1), "LeaderNotAvailableException", "have no leader"),
     ] {
-        let affected = join(partitions.iter().filter(|partition| leaders.get(partition) == leader).map(display), ",");
+        let affected = join(
+            partitions
+                .iter()
+                .filter(|partition| leaders.get(partition) == leader)
+                .map(display),
+            ",",
+        );
         if !affected.is_empty() {
             return Err(Exception::new(class, format!("The partitions \"{affected}\" {problem}")).into());
         }
@@ -207,15 +231,21 @@ pub fn scope(
 
 fn offsets(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>) -> Step<Plan> {
     let results = rethrow(admin.list_offsets(partitions, timestamp), unchecked)?;
-    results.into_iter().map(|(partition, offset)| Ok((partition, offset.map_err(unchecked)?))).collect()
+    results
+        .into_iter()
+        .map(|(partition, offset)| Ok((partition, offset.map_err(unchecked)?)))
+        .collect()
 }
 
 fn at_time(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>) -> Step<Plan> {
     let mut plan = offsets(partitions, timestamp, admin)?;
-    let without_record =
-        hash_order(partitions.iter().filter(|partition| plan.get(partition) == Some(&-1)).cloned(), |partition| {
-            partition
-        });
+    let without_record = hash_order(
+        partitions
+            .iter()
+            .filter(|partition| plan.get(partition) == Some(&-1))
+            .cloned(),
+        |partition| partition,
+    );
     for TopicPartition { topic, partition } in &without_record {
         admin.console.println(format!(
             "\nWarn: Partition {partition} from topic {topic} is empty. Falling back to latest known offset."

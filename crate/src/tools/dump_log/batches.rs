@@ -110,8 +110,12 @@ pub(super) fn for_each_record(
     mut visit: impl FnMut(&Record<'_>) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
     let damage = |error| Failure::at(path, position, error);
-    let bytes = batch.decompressed_records(decompressed_bytes_max(batch.size_in_bytes())).map_err(damage)?;
-    batch.records_in(&bytes).try_for_each(|record| visit(&record.map_err(damage)?))
+    let bytes = batch
+        .decompressed_records(decompressed_bytes_max(batch.size_in_bytes()))
+        .map_err(damage)?;
+    batch
+        .records_in(&bytes)
+        .try_for_each(|record| visit(&record.map_err(damage)?))
 }
 
 fn print_record(

@@ -21,7 +21,8 @@ pub(super) struct Index {
 
 impl Index {
     fn offset(&self, entry: &[u8], at: usize) -> i64 {
-        self.base_offset.wrapping_add(i32::from_be_bytes(field(entry, at)).into())
+        self.base_offset
+            .wrapping_add(i32::from_be_bytes(field(entry, at)).into())
     }
 
     /// The check by which a starting broker decides whether to rebuild the index. `offset_at` is the position of the
@@ -40,7 +41,9 @@ impl Index {
             }
         }
         if extra > 0 {
-            return Err(self.file.damage(self.file.len - extra, "the file ends inside an entry"));
+            return Err(self
+                .file
+                .damage(self.file.len - extra, "the file ends inside an entry"));
         }
         out.line(format_args!("{} passed sanity check.", self.file.path))
     }
@@ -164,7 +167,11 @@ pub(super) fn dump_producer_snapshot(mut file: Input, out: &mut Output<'_, '_>) 
     let bytes = file.read(0, u64::MAX)?;
     let Some(producers) = decode_producer_snapshot(bytes) else {
         let stored = u32::from_be_bytes(field(bytes, 2));
-        return match bytes.get(6..).map(crate::checksum::crc32c).filter(|computed| *computed != stored) {
+        return match bytes
+            .get(6..)
+            .map(crate::checksum::crc32c)
+            .filter(|computed| *computed != stored)
+        {
             Some(computed) => out.warn(format_args!(
                 "Snapshot is corrupt (CRC is no longer valid). Stored crc: {stored}. Computed crc: {computed}"
             )),

@@ -59,7 +59,9 @@ impl Input {
                 (&self.window, self.window_start)
             }
         };
-        Ok(bytes.get((position - start) as usize..(position - start + len) as usize).unwrap_or_default())
+        Ok(bytes
+            .get((position - start) as usize..(position - start + len) as usize)
+            .unwrap_or_default())
     }
 
     /// An entry of an index; `None` beyond the last whole one.

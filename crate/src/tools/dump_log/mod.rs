@@ -66,7 +66,8 @@ pub(crate) fn try_run(arguments: &[String], files: &mut dyn Files, sink: &mut Si
         out.text += &options::USAGE.help();
         out.flush()
     } else if given.has("version") {
-        out.line(format_args!("4.3.0 (steplog {})", env!("CARGO_PKG_VERSION"))).and_then(|()| out.flush())
+        out.line(format_args!("4.3.0 (steplog {})", env!("CARGO_PKG_VERSION")))
+            .and_then(|()| out.flush())
     } else {
         dump_all(&Options::of(&given)?, files, &mut out)
     };
@@ -75,7 +76,8 @@ pub(crate) fn try_run(arguments: &[String], files: &mut dyn Files, sink: &mut Si
 
 /// Whether the tool reads a file of this name. It ignores any other.
 pub(crate) fn is_dumped(path: &str) -> bool {
-    path.rsplit_once('.').is_some_and(|(_, extension)| EXTENSIONS.contains(&extension))
+    path.rsplit_once('.')
+        .is_some_and(|(_, extension)| EXTENSIONS.contains(&extension))
 }
 
 fn dump_all(options: &Options, files: &mut dyn Files, out: &mut Output<'_, '_>) -> Result<(), Failure> {
@@ -102,7 +104,9 @@ fn dump_file(path: &str, options: &Options, files: &mut dyn Files, out: &mut Out
     match extension {
         "log" | "checkpoint" => {
             let file = Input::open(files, path)?;
-            let snapshot_id = name.split_once('-').map(|(offset, epoch)| (offset.parse::<i64>(), epoch.parse::<i32>()));
+            let snapshot_id = name
+                .split_once('-')
+                .map(|(offset, epoch)| (offset.parse::<i64>(), epoch.parse::<i32>()));
             match (extension, base_offset, snapshot_id) {
                 ("log", Some(offset), _) => out.line(format_args!("Log starting offset: {offset}"))?,
                 ("checkpoint", _, Some((Ok(offset), Ok(epoch)))) => {

@@ -52,7 +52,11 @@ pub(super) fn parse(arguments: &[String]) -> Result<options::Options, Message> {
     let arguments = arguments.iter().map(|argument| {
         let name = argument.trim_start_matches('-');
         let is_flag = name != argument;
-        let takes_value = is_flag && USAGE.flags.iter().any(|flag| flag.0.starts_with(name) && !flag.1.is_empty());
+        let takes_value = is_flag
+            && USAGE
+                .flags
+                .iter()
+                .any(|flag| flag.0.starts_with(name) && !flag.1.is_empty());
         let follows_flag = std::mem::replace(&mut is_value, takes_value);
         if is_flag || follows_flag { argument.clone() } else { format!("--files={argument}") }
     });
@@ -80,7 +84,10 @@ impl Options {
         }
         given.required("files").map_err(Message::verbatim)?;
         let files = given.values("files").into_iter().flat_map(|list| list.split(','));
-        let decoder = DECODERS.into_iter().find(|(flag, _)| given.has(flag)).map(|(_, decoder)| decoder);
+        let decoder = DECODERS
+            .into_iter()
+            .find(|(flag, _)| given.has(flag))
+            .map(|(_, decoder)| decoder);
         Ok(Options {
             files: files.filter(|path| !path.is_empty()).map(str::to_owned).collect(),
             deep_iteration: given.has("deep-iteration") || decoder.is_some(),

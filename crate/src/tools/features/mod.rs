@@ -49,7 +49,10 @@ const KNOWN_METADATA_LEVELS: std::ops::RangeInclusive<i16> = 7..=31;
 
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
-    match options.subcommand.ok_or("Missing command: describe, upgrade, downgrade or disable")? {
+    match options
+        .subcommand
+        .ok_or("Missing command: describe, upgrade, downgrade or disable")?
+    {
         "describe" => describe(options, admin),
         verb => update::update(verb, options, admin),
     }
@@ -77,7 +80,10 @@ fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let mut lines = BTreeSet::new();
     for feature in &response.supported_features {
         let name = &feature.name;
-        let finalized = response.finalized_features.iter().find(|finalized| finalized.name == *name);
+        let finalized = response
+            .finalized_features
+            .iter()
+            .find(|finalized| finalized.name == *name);
         let finalized = finalized.map_or(0, |finalized| finalized.max_version_level);
         let [min, max, finalized] = [feature.min_version, feature.max_version, finalized].map(|n| level_name(name, n));
         lines.insert(format!(

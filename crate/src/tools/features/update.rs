@@ -69,7 +69,14 @@ fn updates(verb: &str, options: &Options) -> Result<Vec<FeatureUpdateKey>, Strin
 
 fn name_and_level(argument: &str) -> Result<(&str, i16), String> {
     let invalid = |why: &str| format!("Can't parse feature=level string {argument}: {why}.");
-    let (name, level) = argument.split_once('=').ok_or_else(|| invalid("equals sign not found"))?;
+    let (name, level) = argument
+        .split_once('=')
+        .ok_or_else(|| invalid("equals sign not found"))?;
     let level = level.trim();
-    Ok((name.trim(), level.parse().map_err(|_| invalid(&format!("unable to parse {level} as a short")))?))
+    Ok((
+        name.trim(),
+        level
+            .parse()
+            .map_err(|_| invalid(&format!("unable to parse {level} as a short")))?,
+    ))
 }

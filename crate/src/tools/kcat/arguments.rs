@@ -81,7 +81,10 @@ impl Arguments {
     }
 
     pub fn values(&self, letter: char) -> impl Iterator<Item = &str> {
-        self.options.iter().filter(move |(given, _)| *given == letter).map(|(_, value)| value.as_str())
+        self.options
+            .iter()
+            .filter(move |(given, _)| *given == letter)
+            .map(|(_, value)| value.as_str())
     }
 
     pub fn value(&self, letter: char) -> Option<&str> {
@@ -97,7 +100,10 @@ impl Arguments {
     }
 
     fn number(&self, letter: char) -> Step<Option<i32>> {
-        let parse = |text: &str| text.parse().map_err(|_| error(format!("-{letter} expects a number, not {text}")));
+        let parse = |text: &str| {
+            text.parse()
+                .map_err(|_| error(format!("-{letter} expects a number, not {text}")))
+        };
         self.value(letter).map(parse).transpose()
     }
 
@@ -107,7 +113,10 @@ impl Arguments {
 
     /// How many records to produce or consume at most.
     pub fn count(&self) -> Step<u64> {
-        Ok(self.number('c')?.filter(|count| *count > 0).map_or(u64::MAX, |count| count.unsigned_abs().into()))
+        Ok(self
+            .number('c')?
+            .filter(|count| *count > 0)
+            .map_or(u64::MAX, |count| count.unsigned_abs().into()))
     }
 
     /// The value with its escape sequences replaced.
@@ -145,7 +154,11 @@ pub fn unescape(text: &str) -> Vec<u8> {
 }
 
 pub fn flags() -> Vec<String> {
-    SWITCHES.chars().chain(WITH_VALUE.chars()).map(|letter| format!("-{letter}")).collect()
+    SWITCHES
+        .chars()
+        .chain(WITH_VALUE.chars())
+        .map(|letter| format!("-{letter}"))
+        .collect()
 }
 
 /// Includes standard input, which selects the mode if none is given.

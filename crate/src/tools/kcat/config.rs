@@ -60,7 +60,9 @@ pub fn properties(arguments: &Arguments, environment: &Environment) -> Step<Prop
     {
         return Err(invalid("compression.codec", codec));
     }
-    let given = config.get("bootstrap.servers").ok_or_else(|| missing("-b <broker,..>"))?;
+    let given = config
+        .get("bootstrap.servers")
+        .ok_or_else(|| missing("-b <broker,..>"))?;
     let with_port = |one: &str| if one.contains(':') { one.to_owned() } else { format!("{one}:9092") };
     let given = given.split(',').map(with_port).collect::<Vec<_>>().join(",");
     config.insert("bootstrap.servers".into(), environment.bootstrap.clone().unwrap_or(given));

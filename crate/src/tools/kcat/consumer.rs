@@ -79,7 +79,9 @@ impl Consumer {
             let message = "Error: file/topic list only allowed in producer(-P)/kafkaconsumer(-G) mode";
             return Err(Stop::error(message.to_owned()));
         }
-        let offset = arguments.value('o').unwrap_or(if is_member { "stored" } else { "beginning" });
+        let offset = arguments
+            .value('o')
+            .unwrap_or(if is_member { "stored" } else { "beginning" });
         let start = match (offset, offset.strip_prefix("s@").unwrap_or(offset).parse::<i64>()) {
             ("stored", _) => Start::Stored,
             ("beginning", _) => Start::Beginning,
@@ -148,7 +150,9 @@ impl Consumer {
                 let Some(metadata) = lookup.last_result::<MetadataResponse>() else { return Ok(()) };
                 console.take_exit();
                 (self.metadata, self.lookup) = (metadata.clone(), None);
-                connections.iter().for_each(|conn| Outbox::new(at, out).emit(EffectKind::Close(*conn)));
+                connections
+                    .iter()
+                    .for_each(|conn| Outbox::new(at, out).emit(EffectKind::Close(*conn)));
                 self.subscribe(console)?;
             }
             (Input::Command(..), None) => {}
@@ -175,13 +179,18 @@ impl Consumer {
     }
 
     fn partitions_of(&self, topic: &str) -> &[MetadataResponsePartition] {
-        let found = self.metadata.topics.iter().find(|entry| entry.name.as_deref() == Some(topic));
+        let found = self
+            .metadata
+            .topics
+            .iter()
+            .find(|entry| entry.name.as_deref() == Some(topic));
         found.map_or(&[], |entry| &entry.partitions)
     }
 
     fn subscribe(&mut self, console: &mut Console) -> Step<()> {
         if self.group.is_some() {
-            self.arguments.inform(console, "Waiting for group rebalance".to_owned());
+            self.arguments
+                .inform(console, "Waiting for group rebalance".to_owned());
         }
         let (wanted, mut partitions) = (self.arguments.partition()?, Vec::new());
         for topic in &self.topics {
@@ -203,23 +212,29 @@ impl Consumer {
             }
         }
         if self.group.is_some() {
-            self.planned.push(Command::Subscribe { to: SubscribeTo::Topics(self.topics.clone()), listener: true });
+            self.planned
+                .push(Command::Subscribe { to: SubscribeTo::Topics(self.topics.clone()), listener: true });
         } else {
-            self.planned.push(Command::EndOffsets { partitions: partitions.clone() });
+            self.planned
+                .push(Command::EndOffsets { partitions: partitions.clone() });
             self.planned.push(Command::Assign { partitions });
         }
         Ok(())
     }
 
     fn on_reply(&mut self, call: CallId, reply: Reply, console: &mut Console) -> Step<()> {
-        let command = self.current.take_if(|(current, _)| *current == call).map(|(_, command)| command);
+        let command = self
+            .current
+            .take_if(|(current, _)| *current == call)
+            .map(|(_, command)| command);
         match (command, reply) {
             (_, Reply::Rebalance { event, partitions }) => self.on_rebalance(event, partitions),
             _ if self.closing == Some(call) => console.exit(0),
             (_, Reply::Failed(exception)) => return Err(error(format!("Consumer error: {}", exception.message))),
             (_, Reply::GroupMetadata(member)) => {
                 let (group, id) = (member.group_id, member.member_id);
-                self.arguments.inform(console, format!("Group {group} rebalanced (memberid {id}): {}", self.rebalance));
+                self.arguments
+                    .inform(console, format!("Group {group} rebalanced (memberid {id}): {}", self.rebalance));
             }
             (_, Reply::Polled { records, batches }) => {
                 self.is_polling = false;
@@ -233,7 +248,8 @@ impl Consumer {
                     if let (Start::BeforeEnd(count), Some(assigned)) = (self.start, assigned) {
                         offset = offset.max(assigned.end.saturating_sub(count));
                     }
-                    self.planned.push(Command::Seek { partition, to: SeekTo::Offset(offset) });
+                    self.planned
+                        .push(Command::Seek { partition, to: SeekTo::Offset(offset) });
                 }
             }
             (Some(Command::Position { partition }), Reply::Offset(offset)) => {
@@ -245,7 +261,10 @@ impl Consumer {
     }
 
     fn on_rebalance(&mut self, event: RebalanceEvent, partitions: Vec<TopicPartition>) {
-        let names: Vec<_> = partitions.iter().map(|one| format!("{} [{}]", one.topic, one.partition)).collect();
+        let names: Vec<_> = partitions
+            .iter()
+            .map(|one| format!("{} [{}]", one.topic, one.partition))
+            .collect();
         let is_assigned = event == RebalanceEvent::Assigned;
         self.rebalance = format!("{}: {}", if is_assigned { "assigned" } else { "revoked" }, names.join(", "));
         self.assigned.clear();
@@ -259,18 +278,21 @@ impl Consumer {
     /// Plans the seeks for -o.
     fn on_assigned(&mut self, ends: Vec<(TopicPartition, i64)>) {
         for (partition, end) in ends {
-            self.assigned.push(Assigned { partition: partition.clone(), end, reported: None, has_records: false });
+            self.assigned
+                .push(Assigned { partition: partition.clone(), end, reported: None, has_records: false });
             let to = match self.start {
                 Start::Stored => continue,
                 Start::Beginning => SeekTo::Beginning,
                 Start::Offset(offset) => SeekTo::Offset(offset),
                 Start::BeforeEnd(0) => SeekTo::Offset(end),
                 Start::BeforeEnd(_) => {
-                    self.planned.push(Command::BeginningOffsets { partitions: vec![partition] });
+                    self.planned
+                        .push(Command::BeginningOffsets { partitions: vec![partition] });
                     continue;
                 }
                 Start::Time(time) => {
-                    self.planned.push(Command::OffsetsForTimes { timestamps: vec![(partition.clone(), time)] });
+                    self.planned
+                        .push(Command::OffsetsForTimes { timestamps: vec![(partition.clone(), time)] });
                     SeekTo::Offset(end)
                 }
             };
@@ -291,7 +313,10 @@ impl Consumer {
             }
             self.records_left -= 1;
             text.append(&mut if self.arguments.has('J') {
-                let entry = self.partitions_of(topic).iter().find(|entry| entry.partition_index == *partition);
+                let entry = self
+                    .partitions_of(topic)
+                    .iter()
+                    .find(|entry| entry.partition_index == *partition);
                 format::json(&self.arguments, record, batches, entry.map_or(-1, |entry| entry.leader_id))
             } else {
                 format::text(&self.arguments, record)?
@@ -303,7 +328,8 @@ impl Consumer {
         self.is_done |= self.records_left == 0;
         for assigned in self.assigned.iter_mut().rev().filter(|_| !self.is_done) {
             assigned.has_records = records.iter().any(|record| record.partition == assigned.partition);
-            self.planned.push(Command::Position { partition: assigned.partition.clone() });
+            self.planned
+                .push(Command::Position { partition: assigned.partition.clone() });
         }
         Ok(())
     }
@@ -311,7 +337,13 @@ impl Consumer {
     /// Past its first end offset, a partition is at its end when a poll returns none of its records.
     fn report_end(&mut self, partition: &TopicPartition, offset: i64, console: &mut Console) {
         let exits = self.arguments.has('e');
-        let Some(assigned) = self.assigned.iter_mut().find(|assigned| assigned.partition == *partition) else { return };
+        let Some(assigned) = self
+            .assigned
+            .iter_mut()
+            .find(|assigned| assigned.partition == *partition)
+        else {
+            return;
+        };
         let is_at_end = offset == assigned.end || offset > assigned.end && (exits || !assigned.has_records);
         if self.is_done || !is_at_end || assigned.reported.replace(offset) == Some(offset) {
             return;
@@ -328,7 +360,9 @@ impl Consumer {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        self.lookup.as_deref().map_or_else(|| self.client.next_timeout(), Script::next_timeout)
+        self.lookup
+            .as_deref()
+            .map_or_else(|| self.client.next_timeout(), Script::next_timeout)
     }
 }
 

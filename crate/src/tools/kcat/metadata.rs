@@ -17,7 +17,10 @@ const TIMEOUT_MS: u64 = 5000;
 /// Passes the configuration to a script as Kafka's tools do, with `--command-config`.
 pub fn script(main: Main, args: &[String], mut config: Properties, mut environment: Environment) -> Step<Box<Script>> {
     // Scripts never create a topic.
-    if config.get("allow.auto.create.topics").is_some_and(|allow| allow == "false") {
+    if config
+        .get("allow.auto.create.topics")
+        .is_some_and(|allow| allow == "false")
+    {
         config.remove("allow.auto.create.topics");
     }
     AdminConfig::parse(&config).map_err(error)?;
@@ -83,7 +86,11 @@ pub fn list(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         text += &format!("  topic \"{name}\" with {} partitions:{error}\n", topic.partitions.len());
         json += &format!(r#"{}{{"topic":{},{error}"partitions":["#, comma(index), json_string(Some(name.as_bytes())));
         for index in 0..topic.partitions.len() {
-            let Some(entry) = topic.partitions.iter().find(|entry| entry.partition_index as usize == index) else {
+            let Some(entry) = topic
+                .partitions
+                .iter()
+                .find(|entry| entry.partition_index as usize == index)
+            else {
                 continue;
             };
             let (leader, replicas, isrs) = (entry.leader_id, ids(&entry.replica_nodes), ids(&entry.isr_nodes));
@@ -96,7 +103,9 @@ pub fn list(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         }
         json += "]}";
     }
-    admin.console.write(if is_json { json + "]}" } else { text }.into_bytes());
+    admin
+        .console
+        .write(if is_json { json + "]}" } else { text }.into_bytes());
     Ok(())
 }
 
@@ -106,7 +115,9 @@ fn comma(index: usize) -> &'static str {
 
 pub fn query(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let arguments = Arguments::parse(&invocation.args)?;
-    arguments.value('t').ok_or_else(|| missing("-t <topic>:<partition>:<offset_or_timestamp>"))?;
+    arguments
+        .value('t')
+        .ok_or_else(|| missing("-t <topic>:<partition>:<offset_or_timestamp>"))?;
     if arguments.has('J') {
         return Err(error("-J is not supported with -Q here"));
     }

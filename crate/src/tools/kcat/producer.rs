@@ -131,7 +131,11 @@ impl Producer {
                 continue;
             }
             self.records_left -= 1;
-            if self.template.partition.is_none_or(|partition| (0..count).contains(&partition)) {
+            if self
+                .template
+                .partition
+                .is_none_or(|partition| (0..count).contains(&partition))
+            {
                 return Some(Command::Send(self.record(message, count)));
             }
             self.fail("Local: Unknown partition", console);
@@ -143,11 +147,19 @@ impl Producer {
     fn record(&self, message: Bytes, partitions: i32) -> ProducerRecord {
         let mut record = self.template.clone();
         let unless_null = |bytes: Bytes| Some(bytes).filter(|bytes| !(bytes.is_empty() && self.empty_is_null));
-        match self.key_delimiter.as_ref().and_then(|delimiter| split(&message, delimiter)) {
+        match self
+            .key_delimiter
+            .as_ref()
+            .and_then(|delimiter| split(&message, delimiter))
+        {
             Some((key, value)) => (record.key, record.value) = (unless_null(key).or(record.key), unless_null(value)),
             None => record.value = Some(message),
         }
-        if let Some(key) = record.key.as_ref().filter(|key| self.hashes_with_crc && !key.is_empty()) {
+        if let Some(key) = record
+            .key
+            .as_ref()
+            .filter(|key| self.hashes_with_crc && !key.is_empty())
+        {
             let hashed = crc32(key).checked_rem(partitions.unsigned_abs());
             record.partition = record.partition.or(hashed.map(u32::cast_signed));
         }
@@ -166,12 +178,16 @@ impl Producer {
 
 /// What is before and after the first delimiter. An empty delimiter is never found.
 fn split(bytes: &Bytes, delimiter: &[u8]) -> Option<(Bytes, Bytes)> {
-    let index = bytes.windows(delimiter.len().max(1)).position(|window| window == delimiter)?;
+    let index = bytes
+        .windows(delimiter.len().max(1))
+        .position(|window| window == delimiter)?;
     Some((bytes.slice(..index), bytes.slice(index + delimiter.len()..)))
 }
 
 /// CRC-32 (IEEE). The engine's wasm does not link crc32fast.
 fn crc32(bytes: &[u8]) -> u32 {
     let shift = |crc: u32, _| (crc >> 1) ^ ((crc & 1) * 0xEDB8_8320);
-    !bytes.iter().fold(!0, |crc, byte| (0..8).fold(crc ^ u32::from(*byte), shift))
+    !bytes
+        .iter()
+        .fold(!0, |crc, byte| (0..8).fold(crc ^ u32::from(*byte), shift))
 }

@@ -81,7 +81,9 @@ impl ConsumerPerfTest {
         };
         let mut records_wanted = options.required_number(one_of(options, ["messages", "num-records"])?)?;
         options.exclude("consumer.config", &["command-config"])?;
-        let reporting_ms = options.number("reporting-interval")?.unwrap_or(DEFAULT_REPORTING_INTERVAL_MS);
+        let reporting_ms = options
+            .number("reporting-interval")?
+            .unwrap_or(DEFAULT_REPORTING_INTERVAL_MS);
         if reporting_ms == 0 {
             return Err("Reporting interval must be greater than 0.".into());
         }
@@ -171,7 +173,10 @@ impl ConsumerPerfTest {
                 counts.records += 1;
                 counts.bytes += bytes as u64;
             }
-            if self.reporting_interval.is_some_and(|interval| now.mono >= self.window.start + interval) {
+            if self
+                .reporting_interval
+                .is_some_and(|interval| now.mono >= self.window.start + interval)
+            {
                 let time = datetime::format_as(&self.date_format, now.wall_ms);
                 console.println(format!("{time}, 0, {}", self.columns(&self.window, now.mono)));
                 self.window = Counts { start: now.mono, ..Counts::default() };
@@ -181,7 +186,8 @@ impl ConsumerPerfTest {
         if !is_complete && now.mono < deadline {
             // The client counts in whole milliseconds, so round up.
             let left = deadline.since(now.mono) + Duration::from_ms(1);
-            self.client.call(Command::Poll { timeout: left.min(POLL_TIMEOUT_MAX) });
+            self.client
+                .call(Command::Poll { timeout: left.min(POLL_TIMEOUT_MAX) });
             return;
         }
         if !is_complete {

@@ -59,7 +59,10 @@ impl Payloads {
     pub fn next(&mut self, index: u64) -> Bytes {
         let seed = &mut self.seed;
         match &self.source {
-            Source::Letters(size) => (0..*size).map(|_| b'A' + next_int(seed, 26) as u8).collect::<Vec<_>>().into(),
+            Source::Letters(size) => (0..*size)
+                .map(|_| b'A' + next_int(seed, 26) as u8)
+                .collect::<Vec<_>>()
+                .into(),
             Source::File(entries) => entries[next_int(seed, entries.len() as u32) as usize].clone(),
             Source::Monotonic => index.to_string().into(),
         }
@@ -70,13 +73,18 @@ fn read_file(invocation: &Invocation, console: &mut Console) -> Step<Vec<Bytes>>
     let options = &invocation.options;
     console.println(format!("Reading payloads from: {}", options.required("payload-file")?));
     let text = invocation.text_file("payload-file")?;
-    let delimiter = options.value("payload-delimiter").filter(|delimiter| *delimiter != "\\n").unwrap_or("\n");
+    let delimiter = options
+        .value("payload-delimiter")
+        .filter(|delimiter| *delimiter != "\\n")
+        .unwrap_or("\n");
     let text = text.strip_prefix(delimiter).unwrap_or(text);
     if text.is_empty() {
         return Err(Stop::error("File does not exist or empty file provided.".to_owned()));
     }
     let entries = text.strip_suffix(delimiter).unwrap_or(text).split(delimiter);
-    let entries: Vec<_> = entries.map(|entry| Bytes::copy_from_slice(entry.as_bytes())).collect();
+    let entries: Vec<_> = entries
+        .map(|entry| Bytes::copy_from_slice(entry.as_bytes()))
+        .collect();
     console.println(format!("Number of records read: {}", entries.len()));
     Ok(entries)
 }

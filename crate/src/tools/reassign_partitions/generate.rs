@@ -56,7 +56,12 @@ fn check_unique(what: &str, items: Vec<String>) -> Result<(), Exception> {
 /// Like Kafka's tool, this ignores ids that no running broker has.
 fn usable_brokers(ids: &[i32], is_rack_aware: bool, admin: &mut Admin<'_>) -> Step<Vec<UsableBroker>> {
     let mut brokers = Vec::new();
-    for broker in admin.describe_cluster(false)?.brokers.iter().filter(|broker| ids.contains(&broker.broker_id)) {
+    for broker in admin
+        .describe_cluster(false)?
+        .brokers
+        .iter()
+        .filter(|broker| ids.contains(&broker.broker_id))
+    {
         let rack = broker.rack.clone().filter(|_| is_rack_aware);
         brokers.push(UsableBroker { id: broker.broker_id, rack, fenced: false });
     }

@@ -37,7 +37,11 @@ fn replica_name(topic: &str, partition: i32, broker: i32) -> String {
 pub fn moves(plan: &[Assignment]) -> Vec<Move> {
     let mut moves: Vec<Move> = Vec::new();
     for Assignment { partition, replicas, log_dirs } in plan {
-        for (&broker, log_dir) in replicas.iter().zip(log_dirs).filter(|(_, log_dir)| *log_dir != ANY_LOG_DIR) {
+        for (&broker, log_dir) in replicas
+            .iter()
+            .zip(log_dirs)
+            .filter(|(_, log_dir)| *log_dir != ANY_LOG_DIR)
+        {
             let index = moves.partition_point(|earlier| earlier.broker <= broker);
             moves.insert(index, Move { broker, partition: partition.clone(), log_dir: log_dir.clone() });
         }
@@ -111,7 +115,10 @@ impl Locations {
     /// For each of the moves that is in progress, the move that cancels it.
     pub fn reversals(&self, moves: &[Move]) -> Vec<Move> {
         let mut reversals = Vec::new();
-        for target in moves.iter().filter(|target| self.future.contains_key(&target.replica())) {
+        for target in moves
+            .iter()
+            .filter(|target| self.future.contains_key(&target.replica()))
+        {
             if let Some(log_dir) = self.current.get(&target.replica()).cloned() {
                 reversals.push(Move { broker: target.broker, partition: target.partition.clone(), log_dir });
             }
@@ -124,11 +131,19 @@ impl Locations {
 pub fn fill_in(current: &mut [Assignment], admin: &mut Admin<'_>) -> Step<()> {
     let running = admin.brokers()?;
     let mut brokers = BTreeSet::new();
-    brokers.extend(current.iter().flat_map(|entry| &entry.replicas).filter(|id| running.contains_key(id)));
+    brokers.extend(
+        current
+            .iter()
+            .flat_map(|entry| &entry.replicas)
+            .filter(|id| running.contains_key(id)),
+    );
     let locations = Locations::describe(&brokers, admin)?;
     for Assignment { partition, replicas, log_dirs } in current {
         for (broker, log_dir) in replicas.iter().zip(log_dirs) {
-            if let Some(path) = locations.current.get(&replica_name(&partition.topic, partition.partition, *broker)) {
+            if let Some(path) = locations
+                .current
+                .get(&replica_name(&partition.topic, partition.partition, *broker))
+            {
                 log_dir.clone_from(path);
             }
         }
@@ -167,7 +182,9 @@ fn alter_log_dirs(moves: &[Move], attempt: &mut Attempt<'_>) -> Attempted<()> {
     let mut request = AlterReplicaLogDirsRequest::default();
     for Move { partition, log_dir, .. } in moves {
         if request.dirs.iter().all(|dir| dir.path != *log_dir) {
-            request.dirs.push(AlterReplicaLogDir { path: log_dir.clone(), ..Default::default() });
+            request
+                .dirs
+                .push(AlterReplicaLogDir { path: log_dir.clone(), ..Default::default() });
         }
         let Some(dir) = request.dirs.iter_mut().find(|dir| dir.path == *log_dir) else { continue };
         match dir.topics.last_mut() {

@@ -98,7 +98,10 @@ fn action(options: &Options) -> Step<&'static Action> {
         return Err("Please specify either --bootstrap-server or --bootstrap-controller".into());
     }
     action.required.iter().try_for_each(|flag| options.require(flag))?;
-    for flag in ACTIONS.iter().flat_map(|other| other.required.iter().chain(other.optional)) {
+    for flag in ACTIONS
+        .iter()
+        .flat_map(|other| other.required.iter().chain(other.optional))
+    {
         if options.has(flag) && !action.required.contains(flag) && !action.optional.contains(flag) {
             return Err(format!("Option \"[{flag}]\" can't be used with action \"[{}]\"", action.flag).into());
         }
@@ -136,7 +139,10 @@ fn ongoing<'a>(active: &'a Reassignments, partition: &TopicPartition) -> Option<
 fn current_assignment(topics: &BTreeSet<String>, admin: &mut Admin<'_>) -> Step<Vec<Assignment>> {
     let mut all = cluster_assignment(admin)?;
     all.retain(|current| topics.contains(&current.partition.topic));
-    match topics.iter().find(|topic| !all.iter().any(|current| current.partition.topic == **topic)) {
+    match topics
+        .iter()
+        .find(|topic| !all.iter().any(|current| current.partition.topic == **topic))
+    {
         Some(topic) => Err(not_found(format!("Topic {topic} not found."))),
         None => Ok(all),
     }
@@ -218,12 +224,18 @@ fn execute(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 /// Where the plan's partitions are now, in the plan's order. Fails if it names an unknown broker or partition.
 fn rollback_plan(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<Vec<Assignment>> {
     let brokers = admin.brokers()?;
-    if let Some(id) = plan.iter().flat_map(|target| &target.replicas).find(|id| !brokers.contains_key(id)) {
+    if let Some(id) = plan
+        .iter()
+        .flat_map(|target| &target.replicas)
+        .find(|id| !brokers.contains_key(id))
+    {
         return Err(command_failed(format!("Unknown broker id {id}")).into());
     }
     let mut current = current_assignment(&plan::topics(plan), admin)?;
     current.retain(|current| plan::find(plan, &current.partition).is_some());
-    let missing = plan.iter().filter(|target| plan::find(&current, &target.partition).is_none());
+    let missing = plan
+        .iter()
+        .filter(|target| plan::find(&current, &target.partition).is_none());
     let missing = join(missing.map(|target| display(&target.partition)), ", ");
     if !missing.is_empty() {
         return Err(not_found(format!("Unable to find partition: {missing}")));
@@ -234,8 +246,9 @@ fn rollback_plan(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<Vec<Assignm
 
 /// Starts each reassignment, or cancels it if it has no replicas. Returns a line for each rejected partition.
 fn alter(plan: &[Assignment], allow_replication_factor_change: bool, admin: &mut Admin<'_>) -> Step<Vec<String>> {
-    let targets =
-        plan.iter().map(|target| (&target.partition, (!target.replicas.is_empty()).then_some(&target.replicas)));
+    let targets = plan
+        .iter()
+        .map(|target| (&target.partition, (!target.replicas.is_empty()).then_some(&target.replicas)));
     let request = requests::reassign(&targets.collect::<Vec<_>>(), REQUEST_TIMEOUT_MS);
     let request = AlterPartitionReassignmentsRequest { allow_replication_factor_change, ..request };
     admin.call("alterPartitionReassignments", |attempt| {
@@ -261,21 +274,25 @@ fn verify(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     for target in &plan {
         let name = display(&target.partition);
         let replicas = plan::find(&current, &target.partition).map_or(&[][..], |current| &current.replicas);
-        admin.console.println(if ongoing(&active, &target.partition).is_some() {
-            format!("Reassignment of partition {name} is still in progress.")
-        } else if replicas == target.replicas {
-            format!("Reassignment of partition {name} is completed.")
-        } else {
-            format!(
-                "There is no active reassignment of partition {name}, but replica set is {} rather than {}.",
-                join(replicas, ","),
-                join(&target.replicas, ",")
-            )
-        });
+        admin
+            .console
+            .println(if ongoing(&active, &target.partition).is_some() {
+                format!("Reassignment of partition {name} is still in progress.")
+            } else if replicas == target.replicas {
+                format!("Reassignment of partition {name} is completed.")
+            } else {
+                format!(
+                    "There is no active reassignment of partition {name}, but replica set is {} rather than {}.",
+                    join(replicas, ","),
+                    join(&target.replicas, ",")
+                )
+            });
     }
     let moves = log_dirs::moves(&plan);
     let locations = Locations::describe(&log_dirs::brokers(&moves), admin)?;
-    admin.console.println(join(moves.iter().map(|target| locations.status(target)), "\n"));
+    admin
+        .console
+        .println(join(moves.iter().map(|target| locations.status(target)), "\n"));
     let is_done = active.is_empty() && moves.iter().all(|target| locations.is_settled(target));
     if is_done && !invocation.options.has("preserve-throttles") {
         throttles::clear(&plan, admin)?;
@@ -288,11 +305,16 @@ fn cancel(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let plan = plan::parse(invocation.text_file(PLAN)?)?;
     let active = admin.list_reassignments()?;
     let mut cancelled = Vec::new();
-    for target in plan.iter().filter(|target| ongoing(&active, &target.partition).is_some()) {
+    for target in plan
+        .iter()
+        .filter(|target| ongoing(&active, &target.partition).is_some())
+    {
         cancelled.push(Assignment::new(target.partition.clone(), Vec::new()));
     }
     if cancelled.is_empty() {
-        admin.console.println("None of the specified partition reassignments are active.");
+        admin
+            .console
+            .println("None of the specified partition reassignments are active.");
     } else {
         let errors = alter(&cancelled, true, admin)?;
         if !errors.is_empty() {
@@ -300,13 +322,17 @@ fn cancel(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
             return Err(fail(format!("Error cancelling partition reassignment{ending} for:\n{errors}"), admin));
         }
         let (ending, names) = (plural(cancelled.len()), names(&cancelled));
-        admin.console.println(format!("Successfully cancelled partition reassignment{ending} for: {names}"));
+        admin
+            .console
+            .println(format!("Successfully cancelled partition reassignment{ending} for: {names}"));
     }
     let moves = log_dirs::moves(&plan);
     let reversals = Locations::describe(&log_dirs::brokers(&moves), admin)?.reversals(&moves);
     if reversals.is_empty() {
         // Kafka prints no line break here.
-        admin.console.write("None of the specified partition moves are active.".into());
+        admin
+            .console
+            .write("None of the specified partition moves are active.".into());
     }
     log_dirs::start(&reversals, timeout_ms, admin)?;
     if !invocation.options.has("preserve-throttles") {

@@ -52,7 +52,10 @@ fn list<'a>(json: &'a Value, field: &str) -> Result<&'a [Value], Exception> {
 /// Reads `{"topics": [{"topic": "t"}]}`.
 pub fn parse_topics(text: &str) -> Result<Vec<String>, Exception> {
     let json = partitions_json::document(text).map_err(invalid)?;
-    list(&json, "topics")?.iter().map(|entry| partitions_json::topic(entry).map_err(invalid)).collect()
+    list(&json, "topics")?
+        .iter()
+        .map(|entry| partitions_json::topic(entry).map_err(invalid))
+        .collect()
 }
 
 pub fn parse(text: &str) -> Result<Vec<Assignment>, Exception> {
@@ -69,14 +72,25 @@ fn parse_assignment(entry: &Value) -> Result<Assignment, Exception> {
     let partition = partitions_json::partition(entry).map_err(invalid)?;
     let expected = |what: &str, field: &str| invalid(format!("Expected {what} in the field `{field}` of {entry}"));
     let mut replicas = Vec::new();
-    for id in entry["replicas"].as_array().ok_or_else(|| expected("a list", "replicas"))? {
-        replicas.push(id.as_i64().and_then(|id| id.try_into().ok()).ok_or_else(|| expected("integers", "replicas"))?);
+    for id in entry["replicas"]
+        .as_array()
+        .ok_or_else(|| expected("a list", "replicas"))?
+    {
+        replicas.push(
+            id.as_i64()
+                .and_then(|id| id.try_into().ok())
+                .ok_or_else(|| expected("integers", "replicas"))?,
+        );
     }
     let mut target = Assignment::new(partition, replicas);
     if entry.get("log_dirs").is_some() {
         target.log_dirs.clear();
         for path in list(entry, "log_dirs")? {
-            target.log_dirs.push(path.as_str().ok_or_else(|| expected("strings", "log_dirs"))?.to_owned());
+            target.log_dirs.push(
+                path.as_str()
+                    .ok_or_else(|| expected("strings", "log_dirs"))?
+                    .to_owned(),
+            );
         }
     }
     if target.log_dirs.len() != target.replicas.len() {

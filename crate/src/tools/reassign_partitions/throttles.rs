@@ -36,8 +36,9 @@ pub fn set_between_brokers(
     for ((topic, partition), entry) in active {
         let mut sources = entry.replicas.clone();
         sources.retain(|id| !entry.adding_replicas.contains(id));
-        let target =
-            plan.iter().find(|target| (&target.partition.topic, &target.partition.partition) == (topic, partition));
+        let target = plan
+            .iter()
+            .find(|target| (&target.partition.topic, &target.partition.partition) == (topic, partition));
         let replicas = target.map_or(&entry.replicas, |target| &target.replicas);
         transfers.push(Transfer { topic, partition: *partition, sources, replicas });
     }
@@ -65,29 +66,46 @@ pub fn set_between_brokers(
     }
     let rate = rate.to_string();
     alter_brokers(&brokers, &[(LEADER_RATE, Some(&rate)), (FOLLOWER_RATE, Some(&rate))], admin)?;
-    admin.console.println(format!("The inter-broker throttle limit was set to {rate} B/s"));
+    admin
+        .console
+        .println(format!("The inter-broker throttle limit was set to {rate} B/s"));
     Ok(())
 }
 
 pub fn set_between_log_dirs(rate: i64, moves: &[Move], admin: &mut Admin<'_>) -> Step<()> {
     alter_brokers(&log_dirs::brokers(moves), &[(LOG_DIR_RATE, Some(&rate.to_string()))], admin)?;
-    admin.console.println(format!("The replica-alter-dir throttle limit was set to {rate} B/s"));
+    admin
+        .console
+        .println(format!("The replica-alter-dir throttle limit was set to {rate} B/s"));
     Ok(())
 }
 
 pub fn clear(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<()> {
     let mut brokers = BTreeSet::new();
-    brokers.extend(admin.brokers()?.keys().chain(plan.iter().flat_map(|target| &target.replicas)));
+    brokers.extend(
+        admin
+            .brokers()?
+            .keys()
+            .chain(plan.iter().flat_map(|target| &target.replicas)),
+    );
     let (ending, ids) = (plural(brokers.len()), join(&brokers, ","));
-    admin.console.println(format!("Clearing broker-level throttles on broker{ending} {ids}"));
+    admin
+        .console
+        .println(format!("Clearing broker-level throttles on broker{ending} {ids}"));
     alter_brokers(&brokers, &[(LEADER_RATE, None), (FOLLOWER_RATE, None), (LOG_DIR_RATE, None)], admin)?;
     let topics = hash_order(plan::topics(plan), |topic| topic);
     let (ending, names) = (plural(topics.len()), topics.join(","));
-    admin.console.println(format!("Clearing topic-level throttles on topic{ending} {names}"));
+    admin
+        .console
+        .println(format!("Clearing topic-level throttles on topic{ending} {names}"));
     let changes = [(LEADER_REPLICAS, None), (FOLLOWER_REPLICAS, None)];
-    topics.iter().try_for_each(|topic| admin.alter_configs(None, TOPIC, topic, &changes))
+    topics
+        .iter()
+        .try_for_each(|topic| admin.alter_configs(None, TOPIC, topic, &changes))
 }
 
 fn alter_brokers(brokers: &BTreeSet<i32>, changes: &[ConfigChange<'_>], admin: &mut Admin<'_>) -> Step<()> {
-    brokers.iter().try_for_each(|id| admin.alter_configs(Some(*id), BROKER, &id.to_string(), changes))
+    brokers
+        .iter()
+        .try_for_each(|id| admin.alter_configs(Some(*id), BROKER, &id.to_string(), changes))
 }

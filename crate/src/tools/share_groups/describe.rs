@@ -29,7 +29,9 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
             continue;
         }
         if group.group_state == "Empty" {
-            admin.console.eprintln(format!("\nShare group '{id}' has no active members."));
+            admin
+                .console
+                .eprintln(format!("\nShare group '{id}' has no active members."));
         }
         if options.has("state") {
             admin.console.println(state_table(&coordinator, &group, verbose));
@@ -52,10 +54,12 @@ fn offsets_table(id: &str, offsets: &[ShareOffset], verbose: bool) -> String {
         ("START-OFFSET", Fixed(13), true),
         ("LAG", Fixed(0), true),
     ];
-    let rows = offsets.iter().map(|&ShareOffset { ref partition, start_offset, leader_epoch, lag }| {
-        let known = |value: i64| cell((start_offset >= 0 && value >= 0).then_some(value));
-        row![id, partition.topic, partition.partition, known(leader_epoch.into()), known(start_offset), known(lag)]
-    });
+    let rows = offsets
+        .iter()
+        .map(|&ShareOffset { ref partition, start_offset, leader_epoch, lag }| {
+            let known = |value: i64| cell((start_offset >= 0 && value >= 0).then_some(value));
+            row![id, partition.topic, partition.partition, known(leader_epoch.into()), known(start_offset), known(lag)]
+        });
     table(&columns, rows.collect())
 }
 

@@ -76,7 +76,9 @@ fn validate(options: &Options) -> Step<&'static str> {
 
 /// Returns the scenario.
 fn validate_reset(options: &Options) -> Result<&'static str, String> {
-    options.exclude("execute", &["dry-run"]).map_err(|_| reset::BOTH_MODES)?;
+    options
+        .exclude("execute", &["dry-run"])
+        .map_err(|_| reset::BOTH_MODES)?;
     let lacks = |flags: &[&str]| options.among(flags).is_empty();
     let needed = match options.among(&SCENARIOS).first() {
         _ if lacks(&["execute", "dry-run"]) => "the option: [execute] or [dry-run]",
@@ -94,8 +96,13 @@ fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let mut groups = GroupKind::Share.list(admin)?;
     groups.retain(|group| states.is_empty() || states.contains(&group.group_state.as_str()));
     if options.has("state") {
-        let rows: Vec<_> = groups.iter().map(|group| row![group.group_id, group.group_state]).collect();
-        admin.console.println(spaced(&[("GROUP", Width::AtLeast(15)), ("STATE", Width::Fixed(0))], &rows));
+        let rows: Vec<_> = groups
+            .iter()
+            .map(|group| row![group.group_id, group.group_state])
+            .collect();
+        admin
+            .console
+            .println(spaced(&[("GROUP", Width::AtLeast(15)), ("STATE", Width::Fixed(0))], &rows));
     } else {
         groups.iter().for_each(|group| admin.console.println(&group.group_id));
     }

@@ -36,7 +36,11 @@ pub fn delete(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     }
     let failure = |topic: &str| match &results {
         Ok(results) => match results.iter().find(|entry| entry.topic_name == topic) {
-            Some(entry) => Some(result(entry.error_code, entry.error_message.as_deref()).err()?.message),
+            Some(entry) => Some(
+                result(entry.error_code, entry.error_message.as_deref())
+                    .err()?
+                    .message,
+            ),
             None => Some(format!("Offset deletion result for topic \"{topic}\" was not included in the response")),
         },
         Err(exception) => Some(exception.message.clone()),

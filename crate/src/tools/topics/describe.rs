@@ -46,7 +46,10 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         let partitions = described.remove(name).unwrap_or_else(|| from_metadata(&topic));
         let mut config = configs.remove(name).unwrap_or_default();
         config.shared_sort_by_key(|entry| {
-            FIRST_IN_BUCKET.iter().position(|name| *name == entry.name).unwrap_or(usize::MAX)
+            FIRST_IN_BUCKET
+                .iter()
+                .position(|name| *name == entry.name)
+                .unwrap_or(usize::MAX)
         });
         let config = hash_order(config, |entry| &entry.name);
         let reassignment = |partition: &Partition| reassignments.get(&(name.clone(), partition.partition_index));
@@ -56,7 +59,9 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
                 .len()
                 .saturating_sub(reassignment(partition).map_or(0, |ongoing| ongoing.adding_replicas.len()))
         };
-        let overrides = config.iter().filter(|entry| entry.config_source != ConfigSource::Default as i8);
+        let overrides = config
+            .iter()
+            .filter(|entry| entry.config_source != ConfigSource::Default as i8);
         let overrides =
             join(overrides.map(|entry| format!("{}={}", entry.name, entry.value.as_deref().unwrap_or("null"))), ",");
         if filters.is_empty() && !(options.has("topics-with-overrides") && overrides.is_empty()) {
@@ -68,7 +73,9 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
             ));
         }
         let min_isr = config.iter().find(|entry| entry.name == "min.insync.replicas");
-        let min_isr: usize = min_isr.and_then(|entry| entry.value.as_ref()?.parse().ok()).unwrap_or(1);
+        let min_isr: usize = min_isr
+            .and_then(|entry| entry.value.as_ref()?.parse().ok())
+            .unwrap_or(1);
         for partition in partitions.iter().filter(|_| !options.has("topics-with-overrides")) {
             let (has_leader, isr) = (brokers.contains_key(&partition.leader_id), partition.isr_nodes.len());
             let applies = |filter: &&str| match *filter {
@@ -78,7 +85,9 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
                 _ => isr == min_isr,
             };
             if filters.is_empty() || filters.iter().any(applies) {
-                admin.console.println(partition_line(name, partition, has_leader, reassignment(partition)));
+                admin
+                    .console
+                    .println(partition_line(name, partition, has_leader, reassignment(partition)));
             }
         }
     }
@@ -146,7 +155,10 @@ fn describe_partitions(names: &[String], limit: i32, admin: &mut Admin<'_>) -> S
         {
             for topic in response.topics {
                 check(topic.error_code, None)?;
-                described.entry(topic.name.unwrap_or_default()).or_default().extend(topic.partitions);
+                described
+                    .entry(topic.name.unwrap_or_default())
+                    .or_default()
+                    .extend(topic.partitions);
             }
             if response.next_cursor.is_none() || response.next_cursor == request.cursor {
                 break;

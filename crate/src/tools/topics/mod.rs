@@ -54,15 +54,22 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     let result = match validate(options)? {
         "create" => create(options, admin),
-        "list" => matching(options, admin)
-            .map(|topics| admin.console.println(join(topics.iter().map(|topic| &topic.name), "\n"))),
+        "list" => matching(options, admin).map(|topics| {
+            admin
+                .console
+                .println(join(topics.iter().map(|topic| &topic.name), "\n"))
+        }),
         "describe" => describe::describe(options, admin),
         "alter" => alter(options, admin),
         _ => delete(options, admin),
     };
     rethrow(result, |exception| {
-        admin.console.println(format!("Error while executing topic command : {}", exception.message));
-        admin.console.log("ERROR", "tools.TopicCommand", java::stack_trace(&exception) + "\n");
+        admin
+            .console
+            .println(format!("Error while executing topic command : {}", exception.message));
+        admin
+            .console
+            .log("ERROR", "tools.TopicCommand", java::stack_trace(&exception) + "\n");
         Stop::Reported
     })
 }
@@ -126,7 +133,12 @@ fn existing(options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
 
 fn replica_assignment(options: &Options) -> Result<Vec<Vec<i32>>, Exception> {
     let mut assignment: Vec<Vec<i32>> = Vec::new();
-    for (index, list) in options.value("replica-assignment").unwrap_or_default().split_terminator(',').enumerate() {
+    for (index, list) in options
+        .value("replica-assignment")
+        .unwrap_or_default()
+        .split_terminator(',')
+        .enumerate()
+    {
         let mut brokers = Vec::new();
         for id in list.split(':').map(str::trim) {
             let id = java::parse_int(id)?;
@@ -148,7 +160,9 @@ fn replica_assignment(options: &Options) -> Result<Vec<Vec<i32>>, Exception> {
 fn topic_configs(options: &Options) -> Result<Vec<(String, String)>, Exception> {
     let mut configs = BTreeMap::new();
     for pair in options.values("config") {
-        let Some((name, value)) = pair.split_once('=').filter(|(_, value)| !value.is_empty() && !value.contains('='))
+        let Some((name, value)) = pair
+            .split_once('=')
+            .filter(|(_, value)| !value.is_empty() && !value.contains('='))
         else {
             return Err(illegal_argument(
                 "requirement failed: Invalid topic config: all configs to be added must be in the format \"key=val\".",
@@ -190,7 +204,10 @@ fn create(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let created = admin.call("createTopics", |attempt| {
         let request = requests::create_topics(&topics, REQUEST_TIMEOUT_MS);
         let response: CreateTopicsResponse = attempt.send(None, request)?;
-        response.topics.iter().try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
+        response
+            .topics
+            .iter()
+            .try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
     });
     match catch(created)? {
         Ok(()) => admin.console.println(format!("Created topic {name}.")),
@@ -216,17 +233,26 @@ fn alter(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     }
     admin.call("createPartitions", |attempt| {
         let response: CreatePartitionsResponse = attempt.send(None, request.clone())?;
-        response.results.iter().try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
+        response
+            .results
+            .iter()
+            .try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
     })
 }
 
 fn delete(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
-    let names: Vec<String> = existing(options, admin)?.into_iter().map(|topic| topic.name).collect();
+    let names: Vec<String> = existing(options, admin)?
+        .into_iter()
+        .map(|topic| topic.name)
+        .collect();
     if names.is_empty() {
         return Ok(());
     }
     admin.call("deleteTopics", |attempt| {
         let response: DeleteTopicsResponse = attempt.send(None, requests::delete_topics(&names, REQUEST_TIMEOUT_MS))?;
-        response.responses.iter().try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
+        response
+            .responses
+            .iter()
+            .try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
     })
 }

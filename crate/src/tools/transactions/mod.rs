@@ -78,7 +78,12 @@ fn list_transactions(
         for broker in attempt.brokers()?.values() {
             let response: ListTransactionsResponse = attempt.send(Some(broker), request.clone())?;
             check(response.error_code, None)?;
-            listed.extend(response.transaction_states.into_iter().map(|state| (broker.id, state)));
+            listed.extend(
+                response
+                    .transaction_states
+                    .into_iter()
+                    .map(|state| (broker.id, state)),
+            );
         }
         Ok(listed)
     });
@@ -98,12 +103,19 @@ fn describe_transaction(
             .transaction_states
             .pop()
             .filter(|state| ErrorCode(state.error_code) != ErrorCode::TRANSACTIONAL_ID_NOT_FOUND);
-        state.map(|state| check(state.error_code, None).map(|()| (coordinator.id, state))).transpose()
+        state
+            .map(|state| check(state.error_code, None).map(|()| (coordinator.id, state)))
+            .transpose()
     })
 }
 
 fn partitions(state: &describe_transactions::TransactionState) -> Vec<TopicPartition> {
-    flatten(state.topics.iter().map(|topic| (topic.topic.clone(), topic.partitions.clone())))
+    flatten(
+        state
+            .topics
+            .iter()
+            .map(|topic| (topic.topic.clone(), topic.partitions.clone())),
+    )
 }
 
 fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
@@ -133,7 +145,12 @@ fn describe(id: &str, admin: &mut Admin<'_>) -> Step<()> {
         ..0 => ("None".to_owned(), "None".to_owned()),
         start_ms => (start_ms.to_string(), (admin.console.wall_ms - start_ms).to_string()),
     };
-    let partitions = join(hash_order(partitions(&state), |partition| partition).iter().map(display), ",");
+    let partitions = join(
+        hash_order(partitions(&state), |partition| partition)
+            .iter()
+            .map(display),
+        ",",
+    );
     let headers = [
         "CoordinatorId",
         "TransactionalId",
@@ -169,7 +186,12 @@ fn terminate(id: &str, admin: &mut Admin<'_>) -> Step<()> {
             transaction_timeout_ms: REQUEST_TIMEOUT_MS,
             ..Default::default()
         };
-        check(attempt.send::<InitProducerIdResponse>(Some(&coordinator), request)?.error_code, None)
+        check(
+            attempt
+                .send::<InitProducerIdResponse>(Some(&coordinator), request)?
+                .error_code,
+            None,
+        )
     });
     rethrow(fenced, |cause| failed_to(&format!("force terminate transactionalId `{id}`"), &cause))
 }

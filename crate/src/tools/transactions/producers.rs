@@ -118,8 +118,9 @@ fn abort(partition: &TopicPartition, start_offset: i64, admin: &mut Admin<'_>) -
     let producers = rethrow(producers(partitions, None, admin), |cause| {
         failed_to(&format!("validate producer state for partition {name}"), &cause)
     })?;
-    let Some((_, state)) =
-        producers.iter().find(|(_, state)| start_offset >= 0 && state.current_txn_start_offset == start_offset)
+    let Some((_, state)) = producers
+        .iter()
+        .find(|(_, state)| start_offset >= 0 && state.current_txn_start_offset == start_offset)
     else {
         return Err(Stop::error(format!(
             "Could not find any open transactions starting at offset {start_offset} on partition {name}"
@@ -141,8 +142,14 @@ fn abort(partition: &TopicPartition, start_offset: i64, admin: &mut Admin<'_>) -
         let results = attempt.on_leaders(partitions, |attempt, leader, _| {
             let request = WriteTxnMarkersRequest { markers: vec![marker.clone()], ..Default::default() };
             let response: WriteTxnMarkersResponse = attempt.send(Some(leader), request)?;
-            let entries = response.markers.iter().flat_map(|marker| &marker.topics).flat_map(|topic| &topic.partitions);
-            Ok(entries.map(|entry| (partition.clone(), entry.error_code, ())).collect())
+            let entries = response
+                .markers
+                .iter()
+                .flat_map(|marker| &marker.topics)
+                .flat_map(|topic| &topic.partitions);
+            Ok(entries
+                .map(|entry| (partition.clone(), entry.error_code, ()))
+                .collect())
         })?;
         Ok(results.into_values().collect::<Result<(), _>>()?)
     });
@@ -163,7 +170,9 @@ fn search_scope(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -
         (None, None) => admin.list_topics(),
     };
     let topics = rethrow(topics, |cause| failed_to("describe topics", &cause))?;
-    let partitions = topics.iter().flat_map(|topic| topic.topic_partitions().zip(&topic.partitions));
+    let partitions = topics
+        .iter()
+        .flat_map(|topic| topic.topic_partitions().zip(&topic.partitions));
     let hosted = partitions.filter(|(_, state)| broker.is_none_or(|broker| state.replica_nodes.contains(&broker)));
     Ok(hosted.map(|(partition, _)| partition).collect())
 }

@@ -46,7 +46,11 @@ impl Layout {
 
     /// The whole entries before the first that is all zeros, which is where an index's preallocated space begins.
     pub fn entries<'a>(&self, file: &'a File) -> impl Iterator<Item = &'a [u8]> + use<'a> {
-        let entries = file.bytes.get(size_of(self.header)..).unwrap_or_default().chunks_exact(size_of(self.entry));
+        let entries = file
+            .bytes
+            .get(size_of(self.header)..)
+            .unwrap_or_default()
+            .chunks_exact(size_of(self.entry));
         entries.take_while(|entry| entry.iter().any(|byte| *byte != 0))
     }
 
@@ -59,7 +63,9 @@ impl Layout {
 
     /// The offset that an entry refers to.
     pub fn offset(&self, file: &File, entry: &[u8]) -> Option<i64> {
-        let relative = self.value(entry, "relative_offset").map(|relative| file.info.base_offset + relative);
+        let relative = self
+            .value(entry, "relative_offset")
+            .map(|relative| file.info.base_offset + relative);
         relative.or_else(|| self.value(entry, "last_offset")).map(js_safe)
     }
 }
@@ -74,7 +80,10 @@ pub(super) fn index(file: &File) -> Vec<IndexEntry> {
 }
 
 pub(super) fn time_index(file: &File) -> Vec<TimeIndexEntry> {
-    pairs(file, "timestamp").into_iter().map(|(offset, timestamp)| TimeIndexEntry { timestamp, offset }).collect()
+    pairs(file, "timestamp")
+        .into_iter()
+        .map(|(offset, timestamp)| TimeIndexEntry { timestamp, offset })
+        .collect()
 }
 
 /// The offset and one more field of each entry.

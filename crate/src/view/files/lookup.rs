@@ -55,10 +55,16 @@ pub struct Found {
 impl Directory {
     /// Finds the first batch that ends at or after `offset`. `None` if the offset is outside the segments.
     pub fn find_offset(&self, offset: i64) -> Option<Lookup> {
-        let first = self.segments().filter(|segment| segment.info.base_offset <= offset).count().checked_sub(1)?;
+        let first = self
+            .segments()
+            .filter(|segment| segment.info.base_offset <= offset)
+            .count()
+            .checked_sub(1)?;
         self.segments().skip(first).find_map(|segment| {
             let index_entry = self.index_entry(segment, offset);
-            let mut scan = segment.scan(index_entry.map_or(0, |entry| entry.position)).enumerate();
+            let mut scan = segment
+                .scan(index_entry.map_or(0, |entry| entry.position))
+                .enumerate();
             let (skipped, (position, batch)) = scan.find(|(_, (_, batch))| batch.last_offset() >= offset)?;
             let found = Found { position, offset: js_safe(offset.max(batch.base_offset())) };
             Some(Lookup::new(segment, None, index_entry, skipped + 1, found))
@@ -68,12 +74,18 @@ impl Directory {
     /// Finds the first record whose timestamp is at least `timestamp`.
     pub fn find_timestamp(&self, timestamp: i64) -> Option<Lookup> {
         // A broker keeps each segment's largest timestamp in memory.
-        let segment =
-            self.segments().find(|segment| segment.scan(0).any(|(_, batch)| batch.max_timestamp() >= timestamp))?;
-        let time_index = self.sibling(segment, FileKind::TimeIndex).map(entries::time_index).unwrap_or_default();
+        let segment = self
+            .segments()
+            .find(|segment| segment.scan(0).any(|(_, batch)| batch.max_timestamp() >= timestamp))?;
+        let time_index = self
+            .sibling(segment, FileKind::TimeIndex)
+            .map(entries::time_index)
+            .unwrap_or_default();
         let time_index_entry = time_index.into_iter().rfind(|entry| entry.timestamp <= timestamp);
         let index_entry = self.index_entry(segment, time_index_entry.map_or(segment.info.base_offset, |at| at.offset));
-        let mut scan = segment.scan(index_entry.map_or(0, |entry| entry.position)).enumerate();
+        let mut scan = segment
+            .scan(index_entry.map_or(0, |entry| entry.position))
+            .enumerate();
         let (skipped, (position, batch)) = scan.find(|(_, (_, batch))| batch.max_timestamp() >= timestamp)?;
         let mut offset = batch.base_offset();
         visit_records(&batch, &mut |record| {
@@ -85,7 +97,9 @@ impl Directory {
     }
 
     fn index_entry(&self, segment: &File, offset: i64) -> Option<IndexEntry> {
-        entries::index(self.sibling(segment, FileKind::Index)?).into_iter().rfind(|entry| entry.offset <= offset)
+        entries::index(self.sibling(segment, FileKind::Index)?)
+            .into_iter()
+            .rfind(|entry| entry.offset <= offset)
     }
 }
 

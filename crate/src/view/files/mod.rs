@@ -67,7 +67,10 @@ impl Directory {
     }
 
     fn insert(&mut self, file: File) {
-        match self.files.binary_search_by(|other| other.info.name.cmp(&file.info.name)) {
+        match self
+            .files
+            .binary_search_by(|other| other.info.name.cmp(&file.info.name))
+        {
             Ok(index) => self.files[index] = file,
             Err(index) => self.files.insert(index, file),
         }
@@ -89,20 +92,30 @@ impl Directory {
 
     /// The `.log` files, in offset order.
     fn segments(&self) -> impl Iterator<Item = &File> {
-        self.files.iter().filter(|file| file.info.kind == FileKind::Log && !file.info.is_temporary)
+        self.files
+            .iter()
+            .filter(|file| file.info.kind == FileKind::Log && !file.info.is_temporary)
     }
 
     /// The file of this kind that belongs to the same segment.
     fn sibling(&self, file: &File, kind: FileKind) -> Option<&File> {
         let segment = |info: &FileInfo| (info.base_offset, info.is_temporary);
-        self.files.iter().find(|other| other.info.kind == kind && segment(&other.info) == segment(&file.info))
+        self.files
+            .iter()
+            .find(|other| other.info.kind == kind && segment(&other.info) == segment(&file.info))
     }
 }
 
 impl FileInfo {
     fn new(name: &str, size: u64, flushed: u64) -> FileInfo {
-        let original = [".deleted", ".cleaned", ".swap"].iter().find_map(|suffix| name.strip_suffix(suffix));
-        let kind = match original.unwrap_or(name).rsplit_once('.').map(|(_, extension)| extension) {
+        let original = [".deleted", ".cleaned", ".swap"]
+            .iter()
+            .find_map(|suffix| name.strip_suffix(suffix));
+        let kind = match original
+            .unwrap_or(name)
+            .rsplit_once('.')
+            .map(|(_, extension)| extension)
+        {
             Some("log") => FileKind::Log,
             Some("index") => FileKind::Index,
             Some("timeindex") => FileKind::TimeIndex,
@@ -110,7 +123,10 @@ impl FileInfo {
             Some("snapshot") => FileKind::Snapshot,
             _ => FileKind::Other,
         };
-        let base_offset = name.get(..20).and_then(|digits| digits.parse().ok()).map_or(0, js_safe);
+        let base_offset = name
+            .get(..20)
+            .and_then(|digits| digits.parse().ok())
+            .map_or(0, js_safe);
         let is_temporary = original.is_some();
         FileInfo { name: name.to_owned(), kind, base_offset, is_temporary, size, flushed }
     }

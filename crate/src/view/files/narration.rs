@@ -27,9 +27,18 @@ pub(crate) fn observe(observer: &Observer<'_>, wanted: FileObservation, argument
     };
     let each = |of: &dyn Fn(&File) -> Vec<i64>| directory.segments().flat_map(of).collect::<Vec<_>>();
     let sum = |of: &dyn Fn(&File) -> u64| Value::Int(directory.segments().map(of).sum::<u64>() as i64);
-    let index = |segment: &File| directory.sibling(segment, FileKind::Index).map(entries::index).unwrap_or_default();
-    let time_index =
-        |segment: &File| directory.sibling(segment, FileKind::TimeIndex).map(entries::time_index).unwrap_or_default();
+    let index = |segment: &File| {
+        directory
+            .sibling(segment, FileKind::Index)
+            .map(entries::index)
+            .unwrap_or_default()
+    };
+    let time_index = |segment: &File| {
+        directory
+            .sibling(segment, FileKind::TimeIndex)
+            .map(entries::time_index)
+            .unwrap_or_default()
+    };
     Some(match wanted {
         FileObservation::Segments => Value::List(each(&|segment| vec![segment.info.base_offset])),
         FileObservation::SegmentSizes => Value::List(each(&|segment| vec![segment.info.size as i64])),
@@ -50,9 +59,12 @@ pub(crate) fn observe(observer: &Observer<'_>, wanted: FileObservation, argument
             Value::List(each(&|file| time_index(file).iter().map(|at| at.timestamp).collect()))
         }
         FileObservation::LookupSegment => Value::Int(directory.find_offset(number()?)?.base_offset),
-        FileObservation::LookupStart => {
-            Value::Int(directory.find_offset(number()?)?.index_entry.map_or(0, |entry| entry.position as i64))
-        }
+        FileObservation::LookupStart => Value::Int(
+            directory
+                .find_offset(number()?)?
+                .index_entry
+                .map_or(0, |entry| entry.position as i64),
+        ),
         FileObservation::LookupScanned => Value::Int(directory.find_offset(number()?)?.scanned as i64),
         FileObservation::LookupPosition => Value::Int(directory.find_offset(number()?)?.found.position as i64),
         FileObservation::OffsetForTime => Value::Int(directory.find_timestamp(number()?)?.found.offset),
@@ -91,14 +103,25 @@ pub(crate) fn check(observer: &Observer<'_>, focus: &FilesFocus) -> Result<(), M
         directory(observer, &focus.partition, focus.broker).ok_or_else(|| message!("narration-no-partition"))?;
     let mut part = None;
     if let Some(name) = &focus.file {
-        part = Some(directory.part(name, 0).ok_or_else(|| message!("narration-no-file", name))?);
+        part = Some(
+            directory
+                .part(name, 0)
+                .ok_or_else(|| message!("narration-no-file", name))?,
+        );
     }
     if let Some(offset) = focus.batch {
-        let lookup = directory.find_offset(offset).ok_or_else(|| message!("narration-no-batch", offset))?;
+        let lookup = directory
+            .find_offset(offset)
+            .ok_or_else(|| message!("narration-no-batch", offset))?;
         part = directory.part(&lookup.segment, lookup.found.position);
     }
     match &focus.field {
-        Some(name) if !part.iter().flat_map(|part| &part.fields).any(|field| field.name == *name) => {
+        Some(name)
+            if !part
+                .iter()
+                .flat_map(|part| &part.fields)
+                .any(|field| field.name == *name) =>
+        {
             Err(message!("narration-no-field", name))
         }
         _ => Ok(()),

@@ -80,7 +80,8 @@ impl FilePart {
     }
 
     fn push(&mut self, name: String, value: String, start: usize, length: usize, depth: u8) {
-        self.fields.push(Field { name, value, start, end: start + length, depth });
+        self.fields
+            .push(Field { name, value, start, end: start + length, depth });
     }
 
     fn push_integers(&mut self, integers: Integers, mut start: usize, depth: u8) {
@@ -129,7 +130,12 @@ fn entries(file: &File, layout: &Layout, position: usize) -> FilePart {
     let end = header + count * size;
     let after = end.min(header + (first + PAGE_ENTRIES) * size);
     // A file that ends inside an entry keeps those bytes on its last page.
-    let incomplete = file.bytes.len().checked_sub(after).filter(|rest| *rest < size).unwrap_or(0);
+    let incomplete = file
+        .bytes
+        .len()
+        .checked_sub(after)
+        .filter(|rest| *rest < size)
+        .unwrap_or(0);
     let mut part = FilePart::new(file, start, after + incomplete - start, end.min(file.bytes.len()));
     if first == 0 {
         part.push_integers(layout.header, 0, 0);
@@ -138,7 +144,10 @@ fn entries(file: &File, layout: &Layout, position: usize) -> FilePart {
         let (at, offset) = (header + index * size - start, layout.offset(file, entry).filter(|offset| *offset >= 0));
         part.push(format!("entry [{index}]"), format!("{size} B"), at, size, 0);
         part.push_integers(layout.entry, at, 1);
-        let timestamp = layout.value(entry, "timestamp").filter(|_| file.info.kind == FileKind::TimeIndex).map(js_safe);
+        let timestamp = layout
+            .value(entry, "timestamp")
+            .filter(|_| file.info.kind == FileKind::TimeIndex)
+            .map(js_safe);
         part.links.extend(offset.map(|offset| LogLink {
             offset,
             position: layout.value(entry, "position"),
@@ -152,8 +161,9 @@ fn entries(file: &File, layout: &Layout, position: usize) -> FilePart {
 fn lines(file: &File, position: usize) -> FilePart {
     let mut part = FilePart::page(file, 0, position);
     let bytes = part.bytes.clone();
-    let text =
-        std::str::from_utf8(&bytes).ok().filter(|text| text.chars().all(|c| !c.is_control() || c.is_whitespace()));
+    let text = std::str::from_utf8(&bytes)
+        .ok()
+        .filter(|text| text.chars().all(|c| !c.is_control() || c.is_whitespace()));
     let entry = match file.info.name.as_str() {
         "leader-epoch-checkpoint" => Some("leader_epoch start_offset"),
         name if name.ends_with("-offset-checkpoint") => Some("topic partition offset"),

@@ -53,17 +53,30 @@ pub(crate) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
     let mut replicas = Vec::new();
     for (node, server) in servers(snapshot.lab) {
         let disk = readable(server);
-        let lane = snapshot.story.lanes.iter().find(|lane| node_of(snapshot.lab, lane.process) == Some(node));
+        let lane = snapshot
+            .story
+            .lanes
+            .iter()
+            .find(|lane| node_of(snapshot.lab, lane.process) == Some(node));
         let now_ms = lane.map(|lane| js_safe(snapshot.lab.world().clock(lane.process).wall_ms));
         for name in log_dirs(server).flat_map(|log_dir| disk.list(log_dir).unwrap_or_default()) {
             let Some((topic, partition)) = parse_log_directory_name(&name) else { continue };
             let ends = server.partition_ends(topic, partition);
             let is_leader = ends.is_some_and(|ends| ends.registration.leader == node);
-            let configs = server.metadata().map(|image| image.topic_configs(topic, server.config()));
-            let policies = configs.as_ref().map(|configs| configs.get(topic_key!("cleanup.policy" as Vec<String>)));
+            let configs = server
+                .metadata()
+                .map(|image| image.topic_configs(topic, server.config()));
+            let policies = configs
+                .as_ref()
+                .map(|configs| configs.get(topic_key!("cleanup.policy" as Vec<String>)));
             let is_compacted = policies.iter().flatten().any(|policy| policy == "compact");
-            let history = snapshot.history.partitions.get(&TopicPartition { topic: topic.to_owned(), partition });
-            let truncated_bytes = history.and_then(|of| of.replicas.get(&node)).map_or(0, |of| of.truncated_bytes);
+            let history = snapshot
+                .history
+                .partitions
+                .get(&TopicPartition { topic: topic.to_owned(), partition });
+            let truncated_bytes = history
+                .and_then(|of| of.replicas.get(&node))
+                .map_or(0, |of| of.truncated_bytes);
             let deletes = policies.iter().flatten().any(|policy| policy == "delete");
             let limits = configs.zip(now_ms).map(|(configs, now_ms)| SegmentLimits {
                 now_ms,
@@ -91,7 +104,10 @@ pub(crate) fn read(lab: &Lab, node: i32, name: &str) -> Option<Directory> {
             // A subdirectory cannot be opened.
             let Ok(file) = written.open(&path, false) else { continue };
             let size = written.len(file).ok()?;
-            let durable = flushed.open(&path, false).and_then(|file| flushed.len(file)).unwrap_or(0);
+            let durable = flushed
+                .open(&path, false)
+                .and_then(|file| flushed.len(file))
+                .unwrap_or(0);
             let info = FileInfo::new(&format!("{prefix}{name}"), size, durable.min(size));
             let length = match info.kind {
                 FileKind::Index | FileKind::TimeIndex => used_length(&written, file),

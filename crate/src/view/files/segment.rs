@@ -159,11 +159,23 @@ impl Directory {
         let mut scan = file.scan(0);
         let positions: Vec<usize> = scan.by_ref().map(|(position, _)| position).collect();
         let skipped = match position < scan.position {
-            true => positions.partition_point(|start| *start <= position).saturating_sub(1) / length * length,
+            true => {
+                positions
+                    .partition_point(|start| *start <= position)
+                    .saturating_sub(1)
+                    / length
+                    * length
+            }
             false => positions.len().saturating_sub(length),
         };
-        let index = self.sibling(file, FileKind::Index).map(entries::index).unwrap_or_default();
-        let time_index = self.sibling(file, FileKind::TimeIndex).map(entries::time_index).unwrap_or_default();
+        let index = self
+            .sibling(file, FileKind::Index)
+            .map(entries::index)
+            .unwrap_or_default();
+        let time_index = self
+            .sibling(file, FileKind::TimeIndex)
+            .map(entries::time_index)
+            .unwrap_or_default();
         let batches = file.scan(positions.get(skipped).copied().unwrap_or(0)).take(length);
         let batches = batches.map(|(position, batch)| BatchInfo {
             position,

@@ -101,7 +101,12 @@ impl Snapshot<'_> {
         // Only the records that get a row are converted.
         let mut order = Vec::new();
         for (index, found) in all.iter().enumerate() {
-            order.extend(found.offsets.iter().map(|offset| (found.history.append_times.get(*offset), index, *offset)));
+            order.extend(
+                found
+                    .offsets
+                    .iter()
+                    .map(|offset| (found.history.append_times.get(*offset), index, *offset)),
+            );
         }
         order.shared_sort_by_key(|key| Reverse(*key));
         order.truncate(query.rows);
@@ -159,13 +164,17 @@ impl<'a> Found<'a> {
         let mut rows = Vec::new();
         let entries = if self.offsets.is_empty() { Vec::new() } else { self.log.entries(self.history) };
         for batch in &self.log.batches {
-            let next = self.offsets.get(self.offsets.partition_point(|offset| *offset < batch.base_offset()));
+            let next = self
+                .offsets
+                .get(self.offsets.partition_point(|offset| *offset < batch.base_offset()));
             if next.is_none_or(|offset| *offset >= batch.next_offset()) {
                 continue;
             }
             visit_records(batch, &mut |record| {
                 let (offset, is_wanted) = (record.offset, self.offsets.binary_search(&record.offset).is_ok());
-                let entry = usize::try_from(offset - self.log.read_from).ok().and_then(|index| entries.get(index));
+                let entry = usize::try_from(offset - self.log.read_from)
+                    .ok()
+                    .and_then(|index| entries.get(index));
                 // The picture's entries also have the marks that compare sends.
                 let Some(entry) = self.partition.entry_at(offset).or(entry).filter(|_| is_wanted) else { return };
                 let is_explained = |id: &usize| {
@@ -193,10 +202,16 @@ impl<'a> Found<'a> {
         RecordRow {
             partition: self.name.clone(),
             offset: record.offset,
-            us: self.history.append_times.get(record.offset).map_or(0, |at| since(begun, at)),
+            us: self
+                .history
+                .append_times
+                .get(record.offset)
+                .map_or(0, |at| since(begun, at)),
             timestamp: record.timestamp as f64,
             key: payload(record.key),
-            value: record.value.map(|bytes| Payload::new(bytes, bytes_max.max(ROW_VALUE_BYTES_MAX))),
+            value: record
+                .value
+                .map(|bytes| Payload::new(bytes, bytes_max.max(ROW_VALUE_BYTES_MAX))),
             headers: record.headers().take(ROW_HEADERS_MAX).map(header).collect(),
             header_count: record.headers().count(),
             view,

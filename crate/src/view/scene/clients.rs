@@ -41,23 +41,42 @@ pub(super) fn client(
     let acks = (client.kind == ClientKind::Producer).then(|| acks(&config));
     let is_running = status == Status::Running;
     let card = Card { observer, sender: Sender::Client(index), history, is_drawn, options };
-    let lane = observer.snapshot.story.lanes.iter().position(|lane| lane.client == Some(index));
+    let lane = observer
+        .snapshot
+        .story
+        .lanes
+        .iter()
+        .position(|lane| lane.client == Some(index));
     let shows_id = presentation.shows(Detail::SequenceNumbers)
         || presentation.shows(Detail::Epochs)
             && config.contains_key("transactional.id")
             && !observer.snapshot.is_live();
     Some(ClientView {
-        producer_id_and_epoch: lab.running_client(index).filter(|_| shows_id).and_then(|of| of.producer_id_and_epoch()),
+        producer_id_and_epoch: lab
+            .running_client(index)
+            .filter(|_| shows_id)
+            .and_then(|of| of.producer_id_and_epoch()),
         status,
         line: if status == Status::Crashed && owner == index {
-            history
-                .crash_line
-                .or_else(|| Some(observer.snapshot.story.line_before_end(index, observer.snapshot.ordinal, 0)? - 1))
+            history.crash_line.or_else(|| {
+                Some(
+                    observer
+                        .snapshot
+                        .story
+                        .line_before_end(index, observer.snapshot.ordinal, 0)?
+                        - 1,
+                )
+            })
         } else {
             lab.programs().line_of(index)
         },
         blocked: is_running && is_blocked(observer, index),
-        owner: lab.experiment().clients.get(owner).filter(|_| owner != index).map(|owner| owner.name.clone()),
+        owner: lab
+            .experiment()
+            .clients
+            .get(owner)
+            .filter(|_| owner != index)
+            .map(|owner| owner.name.clone()),
         acks: acks.map(str::to_string),
         group: config.get("group.id").cloned(),
         is_member: match observer.group_of(index) {
@@ -67,7 +86,9 @@ pub(super) fn client(
         gauges: gauges::of(observer, index, presentation),
         key_paths: if presentation.shows(Detail::Partitioner) { key_paths::of(observer, index) } else { Vec::new() },
         transactional_id: config.get("transactional.id").cloned(),
-        read_committed: config.get("isolation.level").is_some_and(|level| level == "read_committed"),
+        read_committed: config
+            .get("isolation.level")
+            .is_some_and(|level| level == "read_committed"),
         processed: observer.consumed(index).map(|mut records| {
             // A row that the program has selected from its database is in no topic.
             records.retain(|record| {
@@ -78,7 +99,9 @@ pub(super) fn client(
         threads: threads(observer, index),
         assignment: observer.assignment(index),
         uncommitted_rows: state::uncommitted_rows(lab, index),
-        network: lane.filter(|_| is_running).and_then(|lane| network(observer, lane, acks == Some("0"))),
+        network: lane
+            .filter(|_| is_running)
+            .and_then(|lane| network(observer, lane, acks == Some("0"))),
         ..card.records(&client.name, client.kind)
     })
 }
@@ -94,7 +117,12 @@ pub(super) struct Card<'a, 'b> {
 
 impl Card<'_, '_> {
     fn limits(&self, count: fn(&OlderRecords) -> usize) -> ListLimits {
-        let older = self.history.records.older.iter().filter(|(topic, _)| (self.is_drawn)(topic));
+        let older = self
+            .history
+            .records
+            .older
+            .iter()
+            .filter(|(topic, _)| (self.is_drawn)(topic));
         ListLimits {
             chips: self.options.chips,
             is_narrowable: self.options.is_narrowable,
@@ -110,7 +138,11 @@ impl Card<'_, '_> {
                 |send: &Send| send.sender == Some(sender) && states.contains(&send.state) && is_drawn(&send.topic);
             sends(observer, &is_listed, self.limits(older))
         };
-        let polled = history.records.received.iter().filter(|record| is_drawn(&record.partition.topic));
+        let polled = history
+            .records
+            .received
+            .iter()
+            .filter(|record| is_drawn(&record.partition.topic));
         ClientView {
             name: name.to_owned(),
             role: kind.into(),
@@ -149,7 +181,12 @@ pub(super) fn acks_text(acks: i16) -> String {
 
 pub(super) fn is_blocked(observer: &Observer<'_>, client: usize) -> bool {
     let ordinal = observer.snapshot.ordinal;
-    let calls = observer.snapshot.story.calls.get(&client).map_or(&[][..], Vec::as_slice);
+    let calls = observer
+        .snapshot
+        .story
+        .calls
+        .get(&client)
+        .map_or(&[][..], Vec::as_slice);
     let last = calls[..calls.partition_point(|(called, _)| *called < ordinal)].last();
     last.is_some_and(|(_, returned)| returned.is_none_or(|returned| returned >= ordinal))
 }
@@ -173,10 +210,12 @@ fn list<T>(
     let elide_to = |width| elide(0..records.len() as i64, width, &interest);
     let ranges = elide_to(chips.saturating_sub(usize::from(older > 0)));
     let narrower = is_narrowable.then(|| narrower(&ranges, elide_to)).flatten();
-    let items = ranges.into_iter().map(|range| match &records[range.start as usize..range.end as usize] {
-        [(record, mark)] => ListItem::Record { record: Box::new(RecordView { mark: *mark, ..view(record) }) },
-        gap => ListItem::Gap { gap: gap.len(), mark: shared_mark(gap.iter().map(|(_, mark)| *mark)) },
-    });
+    let items = ranges
+        .into_iter()
+        .map(|range| match &records[range.start as usize..range.end as usize] {
+            [(record, mark)] => ListItem::Record { record: Box::new(RecordView { mark: *mark, ..view(record) }) },
+            gap => ListItem::Gap { gap: gap.len(), mark: shared_mark(gap.iter().map(|(_, mark)| *mark)) },
+        });
     let mut items: Vec<_> = items.collect();
     match items.first_mut() {
         _ if older == 0 => {}
@@ -199,13 +238,22 @@ fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, limits: Lis
         }
         Presence::Absent | Presence::Deleted => None,
     };
-    let sends = observer.history.sends.recent().iter().filter(|send| !send.is_extra_attempt && is_listed(send));
+    let sends = observer
+        .history
+        .sends
+        .recent()
+        .iter()
+        .filter(|send| !send.is_extra_attempt && is_listed(send));
     let mut records: Vec<_> = sends.map(|send| (send, mark(send))).collect();
     // Without sequence numbers, a failed batch returns to the front of its queue.
     if let Some((first, _)) = records.first()
         && matches!(first.state, SendState::Buffered | SendState::InFlight)
         && let Some(Sender::Client(client)) = first.sender
-        && observer.snapshot.lab.running_client(client).is_some_and(|of| of.producer_id_and_epoch().is_none())
+        && observer
+            .snapshot
+            .lab
+            .running_client(client)
+            .is_some_and(|of| of.producer_id_and_epoch().is_none())
     {
         records.shared_sort_by_key(|(send, _)| Reverse(send.last_retry));
     }
@@ -228,14 +276,20 @@ fn mark_in_log(
 ) -> Option<RecordMark> {
     let logs = observer.logs();
     match logs.partitions.get(partition)?.entry(leader_epoch, offset) {
-        Some(entry) => entry.mark.filter(|mark| !matches!(mark, RecordMark::Written | RecordMark::Compacted)),
-        None => logs.is_lost(observer.history.send_at(partition, leader_epoch, offset)?).then_some(RecordMark::Lost),
+        Some(entry) => entry
+            .mark
+            .filter(|mark| !matches!(mark, RecordMark::Written | RecordMark::Compacted)),
+        None => logs
+            .is_lost(observer.history.send_at(partition, leader_epoch, offset)?)
+            .then_some(RecordMark::Lost),
     }
 }
 
 fn received_view(observer: &Observer<'_>, record: &Received) -> RecordView {
     RecordView {
-        record: observer.history.send_at(&record.partition, record.leader_epoch, record.offset),
+        record: observer
+            .history
+            .send_at(&record.partition, record.leader_epoch, record.offset),
         key: record.key.as_deref().map(display_text),
         value: record.value.as_deref().map(value_text),
         partition: Some(record.partition.clone()),
@@ -260,7 +314,12 @@ fn threads(observer: &Observer<'_>, client: usize) -> Vec<ThreadView> {
         ThreadView { records: list(&unmarked, THREAD_LIMITS, view), percent }
     };
     let lab = observer.snapshot.lab;
-    lab.programs().worker_threads(client, lab.world().now()).into_iter().take(THREADS_MAX).map(thread).collect()
+    lab.programs()
+        .worker_threads(client, lab.world().now())
+        .into_iter()
+        .take(THREADS_MAX)
+        .map(thread)
+        .collect()
 }
 
 fn processed(observer: &Observer<'_>, consumed: Vec<Consumed<'_>>, limits: ListLimits) -> RecordList {
@@ -271,7 +330,10 @@ fn processed(observer: &Observer<'_>, consumed: Vec<Consumed<'_>>, limits: ListL
             mark_in_log(observer, &record.partition, (*leader_epoch)?, record.offset)
         }
     };
-    let marked: Vec<_> = consumed.into_iter().map(|consumed| (consumed, mark(consumed))).collect();
+    let marked: Vec<_> = consumed
+        .into_iter()
+        .map(|consumed| (consumed, mark(consumed)))
+        .collect();
     list(&marked, limits, |consumed| match *consumed {
         Consumed::Skipped(record) => received_view(observer, record),
         Consumed::Processed(Processed { record, leader_epoch, .. }) => RecordView {
@@ -289,7 +351,11 @@ fn processed(observer: &Observer<'_>, consumed: Vec<Consumed<'_>>, limits: ListL
 pub(super) fn network(observer: &Observer<'_>, lane: usize, expects_no_response: bool) -> Option<NetworkView> {
     let (story, ordinal) = (observer.snapshot.story, observer.snapshot.ordinal);
     let is_own = |frame: &&FrameRow| frame.from == lane || frame.to == lane;
-    let mut faulty = observer.history.frame_faults.iter().filter_map(|write| story.frame_of(*write));
+    let mut faulty = observer
+        .history
+        .frame_faults
+        .iter()
+        .filter_map(|write| story.frame_of(*write));
     let first = faulty.find(|id| story.frame(*id).is_some_and(|frame| is_own(&frame)))?;
     let frames = (first..).map_while(|id| story.frame(id)).filter(is_own);
     let has_arrived = |frame: &FrameRow| frame.delivered_in().is_some_and(|event| event < ordinal);
@@ -299,7 +365,11 @@ pub(super) fn network(observer: &Observer<'_>, lane: usize, expects_no_response:
     for frame in frames {
         if !has_arrived(frame) {
             let write = frame.write().and_then(WriteId::of);
-            affected.extend(write.is_some_and(|write| observer.history.frame_faults.contains(&write)).then_some(frame));
+            affected.extend(
+                write
+                    .is_some_and(|write| observer.history.frame_faults.contains(&write))
+                    .then_some(frame),
+            );
         } else if frame.to == lane || expects_no_response {
             succeeded.insert(frame.api_key, frame.event);
         }

@@ -38,7 +38,11 @@ impl Interest {
     /// The first and last position of each run of markers, or of each other run. The latest run is first.
     fn run_ends(&self, markers: bool) -> impl Iterator<Item = i64> {
         let is_marker = |mark| matches!(mark, RecordMark::CommitMarker | RecordMark::AbortMarker);
-        let runs = self.runs.iter().rev().filter(move |(_, mark)| is_marker(*mark) == markers);
+        let runs = self
+            .runs
+            .iter()
+            .rev()
+            .filter(move |(_, mark)| is_marker(*mark) == markers);
         runs.flat_map(|(run, _)| [run.start, run.end - 1])
     }
 }
@@ -50,7 +54,10 @@ pub(super) fn elide(all: Range<i64>, width: usize, interest: &Interest) -> Vec<R
     if allowed == all && usize::try_from(all.end - all.start).is_ok_and(|len| len <= width) {
         return all.map(|position| position..position + 1).collect();
     }
-    let opened = interest.opened.into_iter().flat_map(|first| (first..all.end).take(width / 2));
+    let opened = interest
+        .opened
+        .into_iter()
+        .flat_map(|first| (first..all.end).take(width / 2));
     let newest = || all.clone().rev();
     let candidates = newest()
         .take(1)
@@ -75,7 +82,9 @@ pub(super) fn elide(all: Range<i64>, width: usize, interest: &Interest) -> Vec<R
 pub(super) fn narrower(wide: &[Range<i64>], elide_to: impl Fn(usize) -> Vec<Range<i64>>) -> Option<Vec<Vec<usize>>> {
     let starts = |width| {
         let narrow = elide_to(width);
-        (0..wide.len()).filter(|index| narrow.iter().any(|range| range.start == wide[*index].start)).collect()
+        (0..wide.len())
+            .filter(|index| narrow.iter().any(|range| range.start == wide[*index].start))
+            .collect()
     };
     (wide.len() > WIDTH_MIN).then(|| (WIDTH_MIN..wide.len()).map(starts).collect())
 }

@@ -78,7 +78,9 @@ pub(super) fn of(observer: &Observer<'_>, client: usize, presentation: &Presenta
 
 /// How much of its interval has passed.
 pub(super) fn elapsed(setting: &'static str, Timer { due_ms, interval_ms }: Timer, now: Instant) -> Level {
-    let left_ms = due_ms.saturating_sub((now.0 / 1000).cast_signed()).clamp(0, interval_ms);
+    let left_ms = due_ms
+        .saturating_sub((now.0 / 1000).cast_signed())
+        .clamp(0, interval_ms);
     level(setting, (interval_ms - left_ms).min(i32::MAX.into()), interval_ms)
 }
 
@@ -87,11 +89,18 @@ fn commit(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
     let consumer = observer.running(Sender::Client(client))?.consumer_state()?;
     let history = observer.history.clients.get(client)?;
     let now = observer.snapshot.lab.world().now();
-    let last = history.records.received.last().filter(|record| record.restarts == history.restarts);
+    let last = history
+        .records
+        .received
+        .last()
+        .filter(|record| record.restarts == history.restarts);
     let mut offsets = observer.group_of(client)?.offsets.iter();
     let is_committed =
         last.is_some_and(|last| offsets.any(|it| it.partition == last.partition && it.committed > Some(last.offset)));
-    let (kind, ms) = match consumer.auto_commit.map(|timer| elapsed("auto.commit.interval.ms", timer, now)) {
+    let (kind, ms) = match consumer
+        .auto_commit
+        .map(|timer| elapsed("auto.commit.interval.ms", timer, now))
+    {
         None => (GaugeKind::ManualCommit, None),
         Some(level) if !is_committed => (GaugeKind::AutoCommit, Some(level)),
         Some(_) if history.is_closing() => (GaugeKind::CommittedByClose, None),
@@ -102,7 +111,12 @@ fn commit(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
 
 pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detail) -> Option<Gauge> {
     let lab = observer.snapshot.lab;
-    let send = observer.history.sends.recent().iter().rfind(|send| send.sender == Some(sender))?;
+    let send = observer
+        .history
+        .sends
+        .recent()
+        .iter()
+        .rfind(|send| send.sender == Some(sender))?;
     // A lesson also shows the last batch of a producer that has closed.
     let client =
         if let Sender::Client(client) = sender { lab.running_client(client) } else { observer.running(sender) };
@@ -125,7 +139,11 @@ pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detai
         _ => {
             let mut bytes = vec![level("max.request.size", send.bytes as i64, config.max_request_size)];
             // The topic's limit applies to a record that has reached a batch, after compression.
-            if let Some(at) = send.partition.as_ref().filter(|_| config.compression == Compression::NONE) {
+            if let Some(at) = send
+                .partition
+                .as_ref()
+                .filter(|_| config.compression == Compression::NONE)
+            {
                 let configs = servers(lab)
                     .find_map(|(_, server)| Some(server.metadata()?.topic_configs(&at.topic, server.config())));
                 let limit = configs.map(|configs| configs.get(topic_key!("max.message.bytes" as i32)));
@@ -148,10 +166,12 @@ pub(super) fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
     };
     let request =
         fetches().find(|frame| frame.kind == FrameKind::Request && frame.from == lane && has_arrived(frame))?;
-    let response = fetches().take_while(|frame| frame.event > request.event).find(|frame| {
-        frame.kind == FrameKind::Response
-            && (frame.conn, frame.correlation_id) == (request.conn, request.correlation_id)
-    });
+    let response = fetches()
+        .take_while(|frame| frame.event > request.event)
+        .find(|frame| {
+            frame.kind == FrameKind::Response
+                && (frame.conn, frame.correlation_id) == (request.conn, request.correlation_id)
+        });
     let unread = unread_bytes(observer, client, story.lanes.get(request.to)?.process);
     let (kind, bytes, until_us) = match response {
         None if observer.client_status(client) != Status::Running => return None,
@@ -160,12 +180,17 @@ pub(super) fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
             let payload = without_prefix(&snapshot.frame_bytes(frame)?);
             let (_, body) = decode_response::<FetchResponse>(&payload, frame.api_version).ok()?;
             let partitions = body.responses.iter().flat_map(|topic| &topic.partitions);
-            let bytes = partitions.flat_map(|partition| &partition.records).map(Records::size_in_bytes).sum();
+            let bytes = partitions
+                .flat_map(|partition| &partition.records)
+                .map(Records::size_in_bytes)
+                .sum();
             let is_unpolled = unread > 0 && !is_blocked(observer, client);
             (if is_unpolled { GaugeKind::UnpolledFetch } else { GaugeKind::CompletedFetch }, bytes, frame.sent)
         }
     };
-    let body: FetchRequest = RequestFrame::new(without_prefix(&snapshot.frame_bytes(request)?)).ok()?.read()?;
+    let body: FetchRequest = RequestFrame::new(without_prefix(&snapshot.frame_bytes(request)?))
+        .ok()?
+        .read()?;
     Some(Gauge {
         kind,
         partition: None,
@@ -176,12 +201,17 @@ pub(super) fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
 
 /// Of the batches that the consumer can read next in the partitions that this broker leads.
 fn unread_bytes(observer: &Observer<'_>, client: usize, broker: ProcessId) -> u64 {
-    let is_read_committed =
-        observer.config(client).get("isolation.level").is_some_and(|level| level == "read_committed");
+    let is_read_committed = observer
+        .config(client)
+        .get("isolation.level")
+        .is_some_and(|level| level == "read_committed");
     let in_partition = |(partition, position): (TopicPartition, i64)| {
         let log = observer.logs().partitions.get(&partition)?.reference();
         let end = if is_read_committed { log.last_stable_offset() } else { log.high_watermark };
-        let batches = log.batches.iter().filter(|batch| (position..end).contains(&batch.last_offset()));
+        let batches = log
+            .batches
+            .iter()
+            .filter(|batch| (position..end).contains(&batch.last_offset()));
         let bytes: u64 = batches.map(|batch| batch.size_in_bytes()).sum();
         (node_of(observer.snapshot.lab, broker) == Some(log.node)).then_some(bytes)
     };

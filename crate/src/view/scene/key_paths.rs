@@ -45,21 +45,31 @@ pub(super) fn of(observer: &Observer<'_>, client: usize) -> Vec<KeyPath> {
         if send.sender != Some(Sender::Client(client)) || send.key.is_none() || send.partition.is_none() {
             continue;
         }
-        match latest.iter().position(|known| (&known.topic, &known.key) == (&send.topic, &send.key)) {
+        match latest
+            .iter()
+            .position(|known| (&known.topic, &known.key) == (&send.topic, &send.key))
+        {
             Some(index) => latest[index] = send,
             None if latest.len() < KEYS_MAX => latest.push(send),
             None => {}
         }
     }
-    latest.into_iter().filter_map(|send| path(observer, client, send)).collect()
+    latest
+        .into_iter()
+        .filter_map(|send| path(observer, client, send))
+        .collect()
 }
 
 fn path(observer: &Observer<'_>, client: usize, send: &Send) -> Option<KeyPath> {
     let lab = observer.snapshot.lab;
     // The history has only the start of a longer key.
     let key = send.key.as_deref().filter(|key| key.len() < KEPT_BYTES_MAX)?;
-    let producer = lab.running_client(client)?.producer_state(&send.topic, lab.world().now())?;
-    let script = lab.experiment().program_of(&lab.experiment().clients.get(client)?.name);
+    let producer = lab
+        .running_client(client)?
+        .producer_state(&send.topic, lab.world().now())?;
+    let script = lab
+        .experiment()
+        .program_of(&lab.experiment().clients.get(client)?.name);
     let mut partition = send.partition.clone()?;
     let rule = match script.and_then(|script| script.partitioner.as_ref()?.rule_for(Some(key))) {
         _ if send.has_partition => KeyRule::Program,

@@ -42,7 +42,9 @@ impl Snapshot<'_> {
     pub fn scene(&self, presentation: &Presentation, options: &SceneOptions) -> Scene {
         let mut observer = Observer::new(*self);
         let names = partitions::names(self);
-        observer.opened = options.around.and_then(|around| Some((names.get(around.partition)?.clone(), around.offset)));
+        observer.opened = options
+            .around
+            .and_then(|around| Some((names.get(around.partition)?.clone(), around.offset)));
         let topics = if options.topics.is_empty() && !self.is_live() { &presentation.topics } else { &options.topics };
         let is_drawn = |topic: &str| topics.is_empty() || topics.iter().any(|drawn| drawn == topic);
         // In a live run the topics are the reader's filter. It changes the cards only if it selects clients too.
@@ -52,8 +54,9 @@ impl Snapshot<'_> {
         let output = self.lab.programs().output();
         let older = output.len().saturating_sub(OUTPUT_LINES_MAX);
         let tools = tools::drawn(&observer, options);
-        let declared =
-            clients.iter().map(|client| (&self.lab.experiment().clients[*client].name, Sender::Client(*client)));
+        let declared = clients
+            .iter()
+            .map(|client| (&self.lab.experiment().clients[*client].name, Sender::Client(*client)));
         let cards = declared.chain(tools.iter().map(|it| (&it.name, it.tool.sender())));
         let cards = Vec::from_iter(cards.filter(|(name, _)| options.has_card(name)));
         Scene {
@@ -65,7 +68,11 @@ impl Snapshot<'_> {
                 .into_iter()
                 .filter_map(|client| clients::client(&observer, client, presentation, &is_on_cards, options))
                 .chain(real_clients::cards(&observer, &is_on_cards, options))
-                .chain(tools.iter().filter_map(|tool| tool.card(&observer, &is_on_cards, options)))
+                .chain(
+                    tools
+                        .iter()
+                        .filter_map(|tool| tool.card(&observer, &is_on_cards, options)),
+                )
                 .filter(|card| options.has_card(&card.name))
                 .collect(),
             cut_links: observer.cut_links(),
@@ -73,7 +80,10 @@ impl Snapshot<'_> {
             transactions: state::transactions(self.lab),
             begun_transactions: observer.history.begun_transactions.iter().cloned().collect(),
             database: state::database(self.lab),
-            output: output.skip(older).map(|(at, text)| OutputLine { us: at.0, text: text.to_string() }).collect(),
+            output: output
+                .skip(older)
+                .map(|(at, text)| OutputLine { us: at.0, text: text.to_string() })
+                .collect(),
             counters,
             bars: presentation
                 .bars
@@ -107,13 +117,21 @@ impl Observer<'_> {
     /// admin client.
     fn drawn_clients(&self, presentation: &Presentation) -> Vec<usize> {
         let (clients, programs) = (&self.snapshot.lab.experiment().clients, self.snapshot.lab.programs());
-        let listed =
-            presentation.clients.iter().filter_map(|name| clients.iter().position(|client| client.name == *name));
+        let listed = presentation
+            .clients
+            .iter()
+            .filter_map(|name| clients.iter().position(|client| client.name == *name));
         let others = clients.iter().enumerate().filter(|(index, client)| {
             let is_shown = self.snapshot.is_live() || presentation.clients.contains(programs.declared_name(*index));
             is_shown && client.kind != ClientKind::Admin && !presentation.clients.contains(&client.name)
         });
-        listed.chain(others.map(|(index, _)| index).filter(|client| !self.is_replaced(*client))).collect()
+        listed
+            .chain(
+                others
+                    .map(|(index, _)| index)
+                    .filter(|client| !self.is_replaced(*client)),
+            )
+            .collect()
     }
 
     /// Whether a Java program has ended this further client and created another of its kind. A program that does so for
@@ -130,7 +148,12 @@ impl Observer<'_> {
 
     fn lag_charts(&self) -> Vec<LagChart> {
         let chart = |group: &GroupView| {
-            let mut points: Vec<_> = self.snapshot.lag_samples(&group.id).rev().take(LAG_POINTS_MAX).collect();
+            let mut points: Vec<_> = self
+                .snapshot
+                .lag_samples(&group.id)
+                .rev()
+                .take(LAG_POINTS_MAX)
+                .collect();
             points.reverse();
             LagChart { group: group.id.clone(), points }
         };
@@ -150,7 +173,11 @@ impl Observer<'_> {
                 responses_to_lose: Some(lab.world().responses_to_lose(*lab.servers().get(&node.id)?))
                     .filter(|it| *it > 0),
                 recovered_from: self.recovered_from(node.id),
-                expiring_session: self.snapshot.is_live().then(|| self.expiring_session(node.id)).flatten(),
+                expiring_session: self
+                    .snapshot
+                    .is_live()
+                    .then(|| self.expiring_session(node.id))
+                    .flatten(),
             })
         });
         nodes.collect()
@@ -160,8 +187,12 @@ impl Observer<'_> {
         let lab = self.snapshot.lab;
         let (_, controller) = state::servers(lab).find(|(id, _)| self.active_controller() == Some(*id))?;
         let last_heartbeat = controller.last_heartbeat_of(broker)?;
-        let timeout = controller.config().get(broker_key!("broker.session.timeout.ms" as Duration));
-        let interval = controller.config().get(broker_key!("broker.heartbeat.interval.ms" as Duration));
+        let timeout = controller
+            .config()
+            .get(broker_key!("broker.session.timeout.ms" as Duration));
+        let interval = controller
+            .config()
+            .get(broker_key!("broker.heartbeat.interval.ms" as Duration));
         let is_overdue = lab.world().now() > last_heartbeat + interval + HEARTBEAT_DELAY_MAX;
         let until_us = (last_heartbeat + timeout).since(lab.begun()?).0;
         (is_overdue || self.node_status(broker)? != Status::Running)
@@ -174,7 +205,11 @@ impl Observer<'_> {
             Some(client) => Some(lab.experiment().clients.get(client)?.name.clone()),
             None => Some(node_of(lab, process)?.to_string()),
         };
-        self.history.cut_links.iter().filter_map(|(one, other)| name(*one).zip(name(*other))).collect()
+        self.history
+            .cut_links
+            .iter()
+            .filter_map(|(one, other)| name(*one).zip(name(*other)))
+            .collect()
     }
 
     fn reading(
@@ -186,7 +221,9 @@ impl Observer<'_> {
         alarm: bool,
     ) -> Reading {
         let value = expression.evaluate(self);
-        let labeled = value.as_ref().and_then(|value| with_labels(expression, value, presentation));
+        let labeled = value
+            .as_ref()
+            .and_then(|value| with_labels(expression, value, presentation));
         let value = value.map(|value| match value {
             Value::Int(number) => ReadingValue::Number(number),
             // A reading is the same in every language, so an empty list is not a word.
@@ -202,15 +239,36 @@ impl Observer<'_> {
     pub(super) fn totals(&self, drawn: &[usize]) -> Totals {
         let history = self.history;
         let (acknowledged, failed) = history.sends.results();
-        let real = history.undeclared.iter().filter(|(sender, _)| matches!(sender, Sender::Real(..))).map(|(_, it)| it);
-        let clients = || drawn.iter().filter_map(|client| history.clients.get(*client)).chain(real.clone());
+        let real = history
+            .undeclared
+            .iter()
+            .filter(|(sender, _)| matches!(sender, Sender::Real(..)))
+            .map(|(_, it)| it);
+        let clients = || {
+            drawn
+                .iter()
+                .filter_map(|client| history.clients.get(*client))
+                .chain(real.clone())
+        };
         let older = |count: fn(&OlderRecords) -> usize| {
-            clients().flat_map(|client| client.records.older.values()).map(count).sum::<usize>()
+            clients()
+                .flat_map(|client| client.records.older.values())
+                .map(count)
+                .sum::<usize>()
         };
         let received = clients().map(|client| client.records.received.len());
-        let consumed: Vec<_> = drawn.iter().filter_map(|client| self.consumed(*client)).flatten().collect();
-        let skipped = consumed.iter().filter(|record| matches!(record, Consumed::Skipped(_))).count();
-        let repeated = consumed.iter().filter(|record| matches!(record, Consumed::Processed(of) if of.is_repeated));
+        let consumed: Vec<_> = drawn
+            .iter()
+            .filter_map(|client| self.consumed(*client))
+            .flatten()
+            .collect();
+        let skipped = consumed
+            .iter()
+            .filter(|record| matches!(record, Consumed::Skipped(_)))
+            .count();
+        let repeated = consumed
+            .iter()
+            .filter(|record| matches!(record, Consumed::Processed(of) if of.is_repeated));
         let logs = self.logs().totals(self.snapshot.lab);
         Totals {
             sent: history.sends.count(),
@@ -226,8 +284,17 @@ impl Observer<'_> {
             processed: consumed.len() - skipped + older(|older| older.processed),
             skipped,
             repeated: repeated.count() + older(|older| older.repeated),
-            missed: self.missed_offsets(drawn).into_values().flatten().map(Iterator::count).sum(),
-            lag: self.groups().iter().filter_map(|group| group.lag()).reduce(i64::saturating_add),
+            missed: self
+                .missed_offsets(drawn)
+                .into_values()
+                .flatten()
+                .map(Iterator::count)
+                .sum(),
+            lag: self
+                .groups()
+                .iter()
+                .filter_map(|group| group.lag())
+                .reduce(i64::saturating_add),
         }
     }
 }

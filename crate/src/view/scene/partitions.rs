@@ -29,8 +29,9 @@ type DecodedBatches = BTreeMap<(i32, i64), Vec<Decoded>>;
 /// Every partition, by its index in a scene: first those of the story, in its order.
 pub(super) fn names(snapshot: &Snapshot<'_>) -> Vec<TopicPartition> {
     let of_story = snapshot.story.partitions.iter();
-    let mut names: Vec<_> =
-        of_story.map(|of| TopicPartition { topic: of.topic.clone(), partition: of.partition }).collect();
+    let mut names: Vec<_> = of_story
+        .map(|of| TopicPartition { topic: of.topic.clone(), partition: of.partition })
+        .collect();
     for name in snapshot.history.partitions.keys() {
         if !names.contains(name) {
             names.push(name.clone());
@@ -53,13 +54,23 @@ impl Partitions<'_, '_> {
     /// Those of the drawn topics.
     pub fn all(&self, names: &[TopicPartition], is_drawn: TopicFilter<'_>) -> Vec<PartitionView> {
         let mut positions: BTreeMap<TopicPartition, Vec<PositionView>> = BTreeMap::new();
-        for client in self.clients.iter().filter(|_| self.presentation.shows(Detail::Positions)) {
+        for client in self
+            .clients
+            .iter()
+            .filter(|_| self.presentation.shows(Detail::Positions))
+        {
             for (partition, offset) in self.observer.positions(*client) {
                 let client = self.observer.snapshot.lab.experiment().clients[*client].name.clone();
-                positions.entry(partition).or_default().push(PositionView { client, offset });
+                positions
+                    .entry(partition)
+                    .or_default()
+                    .push(PositionView { client, offset });
             }
         }
-        for DrawnTool { name, consumer, .. } in self.tools.iter().filter(|_| self.presentation.shows(Detail::Positions))
+        for DrawnTool { name, consumer, .. } in self
+            .tools
+            .iter()
+            .filter(|_| self.presentation.shows(Detail::Positions))
         {
             for (partition, offset) in consumer.iter().flat_map(|consumer| &consumer.positions) {
                 let position = offset.map(|offset| PositionView { client: name.clone(), offset });
@@ -91,13 +102,24 @@ impl Partitions<'_, '_> {
         let last_stable_offset = last_stable_offset(observer, name, log, history);
 
         let offsets = observer.groups().iter().flat_map(|group| &group.offsets);
-        let committed = offsets.filter(|offset| offset.partition == *name).filter_map(|offset| offset.committed);
-        let of_replicas = log.replicas.iter().flat_map(|replica| [replica.high_watermark, replica.end, replica.start]);
-        let boundaries = [log.reference().high_watermark].into_iter().chain(last_stable_offset).chain(committed);
+        let committed = offsets
+            .filter(|offset| offset.partition == *name)
+            .filter_map(|offset| offset.committed);
+        let of_replicas = log
+            .replicas
+            .iter()
+            .flat_map(|replica| [replica.high_watermark, replica.end, replica.start]);
+        let boundaries = [log.reference().high_watermark]
+            .into_iter()
+            .chain(last_stable_offset)
+            .chain(committed);
         let boundaries = boundaries.chain(positions.iter().map(|position| position.offset));
         let shares = shares::of_partition(observer, name, log.reference().high_watermark);
         let mut interest = Interest {
-            opened: options.around.filter(|around| around.partition == index).map(|around| around.offset),
+            opened: options
+                .around
+                .filter(|around| around.partition == index)
+                .map(|around| around.offset),
             runs: Vec::new(),
             first_cell: log.shown_from,
             boundaries: boundaries
@@ -107,10 +129,14 @@ impl Partitions<'_, '_> {
         };
         for entries in &entries {
             // The records that compaction has kept matter more than the offsets that it has removed.
-            let marks = entries.iter().filter(|entry| entry.mark != Some(RecordMark::Compacted));
+            let marks = entries
+                .iter()
+                .filter(|entry| entry.mark != Some(RecordMark::Compacted));
             interest.add_marks(marks.map(|entry| (entry.offset, entry.mark)));
         }
-        interest.runs.extend(missed.iter().map(|offsets| (offsets.clone(), RecordMark::Missed)));
+        interest
+            .runs
+            .extend(missed.iter().map(|offsets| (offsets.clone(), RecordMark::Missed)));
         let starts = log.replicas.iter().map(|replica| replica.start);
         let start = starts.chain(missed.iter().map(|offsets| offsets.start)).min()?;
         let end = log.replicas.iter().map(|replica| replica.end).max()?;
@@ -119,12 +145,19 @@ impl Partitions<'_, '_> {
 
         let mut decoded = DecodedBatches::new();
         let replicas = log.replicas.iter().zip(&entries);
-        let mut replicas: Vec<_> =
-            replicas.map(|(log, entries)| replica(name, log, history, entries, &columns, &mut decoded)).collect();
-        if let Some(reference) = replicas.iter_mut().find(|replica| replica.node == log.reference().node) {
+        let mut replicas: Vec<_> = replicas
+            .map(|(log, entries)| replica(name, log, history, entries, &columns, &mut decoded))
+            .collect();
+        if let Some(reference) = replicas
+            .iter_mut()
+            .find(|replica| replica.node == log.reference().node)
+        {
             self.mark_missed(name, reference, &columns, missed);
         }
-        for view in replicas.iter_mut().filter(|_| self.presentation.shows(Detail::FlushedOffsets)) {
+        for view in replicas
+            .iter_mut()
+            .filter(|_| self.presentation.shows(Detail::FlushedOffsets))
+        {
             let directory = directory(observer, name, Some(view.node));
             view.flushed_offset = directory.as_ref().and_then(flushed_offset);
         }
@@ -140,19 +173,28 @@ impl Partitions<'_, '_> {
             elr: if self.presentation.shows(Detail::Elr) { leadership.elr } else { Vec::new() },
             min_isr: log.metadata.min_isr,
             reassignment: (!adding.is_empty() || !removing.is_empty()).then_some(ReassignmentView { adding, removing }),
-            columns: columns.iter().map(|column| Column { from: column.start, to: column.end }).collect(),
+            columns: columns
+                .iter()
+                .map(|column| Column { from: column.start, to: column.end })
+                .collect(),
             last_stable_offset,
             replicas,
             shares,
             positions,
-            rejection: history.rejection.filter(|_| self.presentation.shows(Detail::SequenceNumbers)),
+            rejection: history
+                .rejection
+                .filter(|_| self.presentation.shows(Detail::SequenceNumbers)),
             narrower: options.is_narrowable.then(|| narrower(&columns, elide_to)).flatten(),
         })
     }
 
     /// The log no longer has these records, so their texts are those of their sends.
     fn mark_missed(&self, name: &TopicPartition, log: &mut ReplicaView, columns: &[Range<i64>], missed: &[Range<i64>]) {
-        let is_missed = |column: &Range<i64>| missed.iter().any(|of| of.start <= column.start && column.end <= of.end);
+        let is_missed = |column: &Range<i64>| {
+            missed
+                .iter()
+                .any(|of| of.start <= column.start && column.end <= of.end)
+        };
         for (index, column) in columns.iter().enumerate().filter(|(_, column)| is_missed(column)) {
             if column.end - column.start > 1 {
                 log.gap_marks[index] = Some(RecordMark::Missed);
@@ -180,7 +222,11 @@ fn last_stable_offset(
     history: &PartitionHistory,
 ) -> Option<i64> {
     let log = log.reference();
-    let in_batches = log.batches.iter().any(Batch::is_transactional).then(|| log.last_stable_offset());
+    let in_batches = log
+        .batches
+        .iter()
+        .any(Batch::is_transactional)
+        .then(|| log.last_stable_offset());
     if log.read_from == log.start {
         return in_batches;
     }
@@ -199,7 +245,9 @@ fn columns(all: Range<i64>, width: usize, interest: &Interest) -> Vec<Range<i64>
     let Some(&boundary) = interest.boundaries.iter().find(|boundary| inside.contains(boundary)) else {
         return elide(all, width, interest);
     };
-    std::iter::once(all.start..boundary).chain(elide(boundary..all.end, width.saturating_sub(1), interest)).collect()
+    std::iter::once(all.start..boundary)
+        .chain(elide(boundary..all.end, width.saturating_sub(1), interest))
+        .collect()
 }
 
 fn replica(
@@ -223,16 +271,26 @@ fn replica(
                 None,
             );
         }
-        (entries.first().and_then(|entry| Some(cell(name, entry, log.batch_at(entry.offset)?, decoded))), None)
+        (
+            entries
+                .first()
+                .and_then(|entry| Some(cell(name, entry, log.batch_at(entry.offset)?, decoded))),
+            None,
+        )
     });
     let (cells, gap_marks) = contents.unzip();
     let ReplicaLog { node, start: log_start, end: log_end, high_watermark, .. } = *log;
-    let is_truncated = history.replicas.get(&node).is_some_and(|replica| replica.is_truncated);
+    let is_truncated = history
+        .replicas
+        .get(&node)
+        .is_some_and(|replica| replica.is_truncated);
     ReplicaView { node, log_start, log_end, high_watermark, is_truncated, flushed_offset: None, cells, gap_marks }
 }
 
 fn cell(name: &TopicPartition, entry: &Entry, batch: &Batch<Bytes>, decoded: &mut DecodedBatches) -> RecordView {
-    let records = decoded.entry((entry.leader_epoch, batch.base_offset())).or_insert_with(|| decode(batch));
+    let records = decoded
+        .entry((entry.leader_epoch, batch.base_offset()))
+        .or_insert_with(|| decode(batch));
     let record = records.iter().find(|(offset, ..)| *offset == entry.offset);
     RecordView {
         record: entry.send,

@@ -40,7 +40,9 @@ pub(super) fn voters(lab: &Lab) -> Vec<VoterView> {
             voted_for: state.voted_for,
             votes: state.votes,
             first_offset,
-            log: (first_offset..quorum.end_offset()).map_while(|offset| quorum.epoch_at(offset)).collect(),
+            log: (first_offset..quorum.end_offset())
+                .map_while(|offset| quorum.epoch_at(offset))
+                .collect(),
             high_watermark: quorum.high_watermark(),
         })
     };

@@ -18,11 +18,24 @@ const SAFE_INTEGER_MAX: i64 = (1 << 53) - 1;
 pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options: &SceneOptions) -> Vec<ClientView> {
     let (lab, empty) = (observer.snapshot.lab, ClientHistory::default());
     let (mut cards, mut disconnected) = (Vec::new(), 0);
-    for (lane, process) in observer.snapshot.story.lanes.iter().map(|lane| lane.process).enumerate().rev() {
+    for (lane, process) in observer
+        .snapshot
+        .story
+        .lanes
+        .iter()
+        .map(|lane| lane.process)
+        .enumerate()
+        .rev()
+    {
         let Some(frames) = lab.frame_observer(process) else { continue };
         let admin = [RealClient::new(frames.client_id().to_owned(), ClientKind::Admin)];
         let clients = if frames.clients().is_empty() { &admin } else { frames.clients() };
-        for (index, client) in clients.iter().enumerate().rev().filter(|(_, client)| options.has_card(&client.name)) {
+        for (index, client) in clients
+            .iter()
+            .enumerate()
+            .rev()
+            .filter(|(_, client)| options.has_card(&client.name))
+        {
             // Some connections carry only requests that name no producer or member.
             let is_connected = if clients.len() == 1 { frames.is_connected() } else { !client.connections.is_empty() };
             disconnected += usize::from(!is_connected);
@@ -41,14 +54,19 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
                 acks: client.acks.map(acks_text),
                 group: client.group.clone(),
                 is_member: match client.group.as_ref().and_then(|id| observer.group(id)) {
-                    Some(group) => group.members.iter().any(|member| client.member_id.as_ref() == Some(&member.id)),
+                    Some(group) => group
+                        .members
+                        .iter()
+                        .any(|member| client.member_id.as_ref() == Some(&member.id)),
                     None => client.member_id.is_some() && is_connected,
                 },
                 transactional_id: client.transactional_id.clone(),
                 read_committed: client.is_read_committed,
                 assignment: client.assignment.iter().filter(|_| is_connected).cloned().collect(),
                 error: client.error.map(|(_, error)| error.name()),
-                network: has_own_lane.then(|| network(observer, lane, client.acks == Some(0))).flatten(),
+                network: has_own_lane
+                    .then(|| network(observer, lane, client.acks == Some(0)))
+                    .flatten(),
                 real: Some(RealClientView {
                     client_id: frames.client_id().to_owned(),
                     producer_id: client.producer_id.map(|id| id.min(SAFE_INTEGER_MAX)),

@@ -52,10 +52,22 @@ pub(super) fn all(observer: &Observer<'_>, cards: &[(&String, Sender)], is_drawn
         let reason = finder.of_consumer(*sender).or_else(|| finder.of_producer(*sender));
         reasons.extend(reason.map(|reason| Reason { subject: name.to_string(), ..reason }));
     }
-    for partition in observer.history.partitions.keys().filter(|partition| is_drawn(&partition.topic)) {
-        if reasons.last().is_none_or(|last| !last.is_topic || last.subject != partition.topic) {
+    for partition in observer
+        .history
+        .partitions
+        .keys()
+        .filter(|partition| is_drawn(&partition.topic))
+    {
+        if reasons
+            .last()
+            .is_none_or(|last| !last.is_topic || last.subject != partition.topic)
+        {
             let subject = partition.topic.clone();
-            reasons.extend(finder.of_log(partition).map(|reason| Reason { subject, is_topic: true, ..reason }));
+            reasons.extend(
+                finder
+                    .of_log(partition)
+                    .map(|reason| Reason { subject, is_topic: true, ..reason }),
+            );
         }
     }
     reasons
@@ -69,7 +81,12 @@ struct Finder<'a, 'b> {
 
 impl Finder<'_, '_> {
     fn partition_count(&self, topic: &str) -> i32 {
-        self.observer.logs().partitions.keys().filter(|partition| partition.topic == topic).count() as i32
+        self.observer
+            .logs()
+            .partitions
+            .keys()
+            .filter(|partition| partition.topic == topic)
+            .count() as i32
     }
 
     fn until_refresh(&self, why: Message, refresh: Timer) -> Option<Reason> {
@@ -84,15 +101,25 @@ impl Finder<'_, '_> {
         if let Some(topic) = observer.undiscovered_topic(&consumer) {
             return self.until_refresh(message!("idle-undiscovered", topic), consumer.metadata_refresh);
         }
-        self.unassigned(&consumer).or_else(idle).or_else(|| self.held_fetch(sender, &consumer))
+        self.unassigned(&consumer)
+            .or_else(idle)
+            .or_else(|| self.held_fetch(sender, &consumer))
     }
 
     /// With any other protocol, the broker assigns a new partition.
     fn unassigned(&self, consumer: &ConsumerState) -> Option<Reason> {
         let group = self.observer.group(consumer.group.as_ref()?)?;
         let is_settled = group.protocol == "classic" && group.state == GroupState::Stable;
-        group.members.iter().find(|member| is_settled && Some(&member.id) == consumer.member_id.as_ref())?;
-        let subscribed = self.observer.logs().partitions.keys().filter(|it| consumer.topics.contains(&it.topic));
+        group
+            .members
+            .iter()
+            .find(|member| is_settled && Some(&member.id) == consumer.member_id.as_ref())?;
+        let subscribed = self
+            .observer
+            .logs()
+            .partitions
+            .keys()
+            .filter(|it| consumer.topics.contains(&it.topic));
         let mut unread = subscribed.filter(|it| group.members.iter().all(|member| !member.assignment.contains(it)));
         let first = topics::display(unread.next()?);
         let last = unread.next_back();
@@ -104,7 +131,8 @@ impl Finder<'_, '_> {
         let gauge = || if let Sender::Client(client) = sender { gauges::fetch(self.observer, client) } else { None };
         let is_behind = |(partition, position): &(TopicPartition, Option<i64>)| {
             let log = self.observer.logs().partitions.get(partition);
-            log.zip(*position).is_some_and(|(log, position)| position < log.reference().high_watermark)
+            log.zip(*position)
+                .is_some_and(|(log, position)| position < log.reference().high_watermark)
         };
         let is_held = consumer.fetch_min_bytes > 1 && consumer.positions.iter().any(is_behind);
         is_held.then(|| Reason::gauged(message!("reason-fetch-wait"), gauge()))
@@ -120,9 +148,19 @@ impl Finder<'_, '_> {
                 gauges::of_producer(observer, sender, Detail::Batching).filter(|_| lingers),
             ));
         }
-        let sends = observer.history.sends.recent().iter().rev().filter(|send| send.sender == Some(sender));
+        let sends = observer
+            .history
+            .sends
+            .recent()
+            .iter()
+            .rev()
+            .filter(|send| send.sender == Some(sender));
         let sends = Vec::from_iter(sends.take(STICKY_RECORDS_MIN));
-        let partition = sends.first()?.partition.as_ref().filter(|partition| (self.is_drawn)(&partition.topic))?;
+        let partition = sends
+            .first()?
+            .partition
+            .as_ref()
+            .filter(|partition| (self.is_drawn)(&partition.topic))?;
         let (topic, count) = (&partition.topic, self.partition_count(&partition.topic));
         if let Some(producer) = client.and_then(|client| client.producer_state(topic, self.now)) {
             if let Some(known) = producer.partition_count.filter(|known| *known < count) {
@@ -131,8 +169,9 @@ impl Finder<'_, '_> {
             }
             producer.sticky?;
         }
-        let sticky =
-            sends.iter().filter(|it| it.key.is_none() && !it.has_partition && it.partition.as_ref() == Some(partition));
+        let sticky = sends
+            .iter()
+            .filter(|it| it.key.is_none() && !it.has_partition && it.partition.as_ref() == Some(partition));
         (count > 1 && sticky.count() == STICKY_RECORDS_MIN).then(|| {
             let why = message!("reason-sticky", partition = topics::display(partition));
             Reason::gauged(why, gauges::of_producer(observer, sender, Detail::Partitioner))

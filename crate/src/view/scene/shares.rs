@@ -49,26 +49,48 @@ pub struct LockView {
 
 fn lane_of<'a>(observer: &Observer<'a>, member_id: &str) -> Option<&'a Lane> {
     let process = observer.history.shares.process_of(member_id)?;
-    observer.snapshot.story.lanes.iter().find(|lane| lane.process == process)
+    observer
+        .snapshot
+        .story
+        .lanes
+        .iter()
+        .find(|lane| lane.process == process)
 }
 
 pub(super) fn of_partition(observer: &Observer<'_>, name: &TopicPartition, high_watermark: i64) -> Vec<ShareView> {
     let lab = observer.snapshot.lab;
     let lock = |(id, until): (String, _)| LockView {
-        holder: real_member(lab, &id).or_else(|| Some(&lane_of(observer, &id)?.name)).cloned().unwrap_or(id),
+        holder: real_member(lab, &id)
+            .or_else(|| Some(&lane_of(observer, &id)?.name))
+            .cloned()
+            .unwrap_or(id),
         until_us: since(lab.begun().unwrap_or_default(), until),
     };
-    let shares = observer.history.shares.partitions.iter().filter(|share| share.partition == *name);
+    let shares = observer
+        .history
+        .shares
+        .partitions
+        .iter()
+        .filter(|share| share.partition == *name);
     let views = shares.map(|share| {
-        let ranges = share.states(high_watermark).into_iter().map(|(offsets, of)| ShareRange {
-            from: offsets.start,
-            to: offsets.end,
-            state: of.state,
-            delivery_count: of.delivery_count,
-            lock: of.lock.map(lock),
-        });
+        let ranges = share
+            .states(high_watermark)
+            .into_iter()
+            .map(|(offsets, of)| ShareRange {
+                from: offsets.start,
+                to: offsets.end,
+                state: of.state,
+                delivery_count: of.delivery_count,
+                lock: of.lock.map(lock),
+            });
         let delivery_count_limit = servers(lab).find_map(|(_, server)| {
-            Some(server.metadata()?.group_configs(&share.group, server.config()).share().delivery_count_limit)
+            Some(
+                server
+                    .metadata()?
+                    .group_configs(&share.group, server.config())
+                    .share()
+                    .delivery_count_limit,
+            )
         });
         ShareView {
             delivery_count_limit,
@@ -83,6 +105,11 @@ pub(super) fn of_partition(observer: &Observer<'_>, name: &TopicPartition, high_
 /// The first offsets of the ranges that a shortened log should show: locks first, then the newest failed deliveries.
 pub(super) fn notable_offsets(shares: &[ShareView]) -> impl Iterator<Item = i64> {
     let ranges = || shares.iter().flat_map(|share| &share.ranges);
-    let failed = ranges().rev().filter(|range| range.delivery_count > 1 || range.state == RecordState::Archived);
-    ranges().filter(|range| range.lock.is_some()).chain(failed).map(|range| range.from)
+    let failed = ranges()
+        .rev()
+        .filter(|range| range.delivery_count > 1 || range.state == RecordState::Archived);
+    ranges()
+        .filter(|range| range.lock.is_some())
+        .chain(failed)
+        .map(|range| range.from)
 }

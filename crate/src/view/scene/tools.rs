@@ -45,7 +45,10 @@ impl DrawnTool<'_> {
         let group = tool.group.as_ref().and_then(|id| observer.group(id));
         let mut members = group.into_iter().flat_map(|group| &group.members);
         let member = members.find(|member| Some(&member.id) == member_id);
-        let assigned = consumer.iter().flat_map(|consumer| &consumer.positions).map(|(partition, _)| partition.clone());
+        let assigned = consumer
+            .iter()
+            .flat_map(|consumer| &consumer.positions)
+            .map(|(partition, _)| partition.clone());
         Some(ClientView {
             status: if is_running { Status::Running } else { Status::Closed },
             acks: tool.acks.map(acks_text),
@@ -54,7 +57,9 @@ impl DrawnTool<'_> {
             is_member: member.is_some(),
             read_committed: tool.is_read_committed,
             assignment: member.map_or_else(|| assigned.collect(), |member| member.assignment.clone()),
-            network: is_running.then(|| network(observer, *lane, tool.acks == Some(0))).flatten(),
+            network: is_running
+                .then(|| network(observer, *lane, tool.acks == Some(0)))
+                .flatten(),
             ..Card { observer, sender, history: observer.history_of(sender)?, is_drawn, options }
                 .records(name, tool.kind)
         })

@@ -507,7 +507,9 @@ impl SceneOptions {
     }
 
     pub(super) fn has_card(&self, name: &str) -> bool {
-        self.cards.as_ref().is_none_or(|cards| cards.iter().any(|card| card == name))
+        self.cards
+            .as_ref()
+            .is_none_or(|cards| cards.iter().any(|card| card == name))
     }
 }
 

@@ -129,11 +129,16 @@ impl From<ClientRequest> for Command {
             }
             ClientRequest::Send { topic, partition, timestamp, key, value, headers } => {
                 let timestamp = timestamp.map(|ms| ms as i64);
-                let headers = headers.into_iter().map(|header| (header.name, header.value)).collect();
+                let headers = headers
+                    .into_iter()
+                    .map(|header| (header.name, header.value))
+                    .collect();
                 Command::Send(ProducerRecord { topic, partition, timestamp, key, value, headers })
             }
             ClientRequest::EndOffsets { topic, partitions } => {
-                let named = partitions.into_iter().map(|partition| TopicPartition { topic: topic.clone(), partition });
+                let named = partitions
+                    .into_iter()
+                    .map(|partition| TopicPartition { topic: topic.clone(), partition });
                 Command::EndOffsets { partitions: named.collect() }
             }
             ClientRequest::Assign { topic, partition } => {
@@ -188,7 +193,11 @@ impl From<ConsumerRecord> for FetchedRecord {
             timestamp: record.timestamp as f64,
             key: record.key,
             value: record.value,
-            headers: record.headers.into_iter().map(|(name, value)| RecordHeader { name, value }).collect(),
+            headers: record
+                .headers
+                .into_iter()
+                .map(|(name, value)| RecordHeader { name, value })
+                .collect(),
         }
     }
 }
@@ -234,17 +243,27 @@ impl From<Reply> for ClientReply {
             }
             Reply::Offsets(mut offsets) => {
                 offsets.shared_sort();
-                let offsets = offsets.into_iter().map(|(TopicPartition { topic, partition }, offset)| {
-                    PartitionOffset { topic, partition, offset: offset as f64 }
-                });
+                let offsets = offsets
+                    .into_iter()
+                    .map(|(TopicPartition { topic, partition }, offset)| PartitionOffset {
+                        topic,
+                        partition,
+                        offset: offset as f64,
+                    });
                 ClientReply::Offsets { offsets: offsets.collect() }
             }
             Reply::Offset(offset) => ClientReply::Offset { offset: offset as f64 },
             Reply::Group(group) => {
                 let offsets =
-                    group.share_offsets.into_iter().map(|(TopicPartition { topic, partition }, offset, lag)| {
-                        ShareOffset { topic, partition, offset: offset as f64, lag: (lag >= 0).then_some(lag as f64) }
-                    });
+                    group
+                        .share_offsets
+                        .into_iter()
+                        .map(|(TopicPartition { topic, partition }, offset, lag)| ShareOffset {
+                            topic,
+                            partition,
+                            offset: offset as f64,
+                            lag: (lag >= 0).then_some(lag as f64),
+                        });
                 ClientReply::ShareOffsets { offsets: offsets.collect() }
             }
             _ => ClientReply::Done,

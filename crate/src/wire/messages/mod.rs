@@ -192,5 +192,10 @@ static SCHEMAS: &[&Schema] = &[
 
 /// The schema of a request, a response or a metadata record.
 pub fn schema(kind: Kind) -> Option<&'static Schema> {
-    SCHEMAS.iter().chain(administration::SCHEMAS).chain(share::SCHEMAS).copied().find(|schema| schema.kind == kind)
+    SCHEMAS
+        .iter()
+        .chain(administration::SCHEMAS)
+        .chain(share::SCHEMAS)
+        .copied()
+        .find(|schema| schema.kind == kind)
 }

@@ -9,6 +9,11 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         return Err("usage: xtask-bind MODULE NAME DIRECTORY".into());
     };
     let mut bindgen = Bindgen::new();
-    bindgen.input_path(module).out_name(name).web(true)?.typescript(true).remove_producers_section(true);
+    bindgen
+        .input_path(module)
+        .out_name(name)
+        .web(true)?
+        .typescript(true)
+        .remove_producers_section(true);
     Ok(bindgen.generate(directory)?)
 }

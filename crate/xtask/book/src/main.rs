@@ -29,7 +29,8 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     book.config.build.build_dir = std::path::absolute(destination)?;
     for insertion in serde_json::from_slice::<Vec<Insertion>>(&std::fs::read(insertions)?)? {
         let mut found = 0;
-        book.book.for_each_chapter_mut(|chapter| found += usize::from(insert(&insertion, chapter)));
+        book.book
+            .for_each_chapter_mut(|chapter| found += usize::from(insert(&insertion, chapter)));
         if found != 1 {
             return Err(format!("{source}: {found} chapters have {}, expected one", insertion.placeholder).into());
         }
@@ -46,7 +47,10 @@ fn insert(insertion: &Insertion, chapter: &mut Chapter) -> bool {
     for (Page { title, path, text }, number) in insertion.pages.iter().zip(1..) {
         let mut page = Chapter::new(title, text.clone(), path, vec![chapter.name.clone()]);
         // The section number tells mdBook where the page belongs.
-        page.number = chapter.number.as_deref().map(|above| SectionNumber::new([above.as_slice(), &[number]].concat()));
+        page.number = chapter
+            .number
+            .as_deref()
+            .map(|above| SectionNumber::new([above.as_slice(), &[number]].concat()));
         chapter.sub_items.push(BookItem::Chapter(page));
     }
     true

@@ -65,8 +65,9 @@ fn replay(file: &str) {
     let text =
         std::fs::read_to_string(format!("{}/tests/fixtures/transactions/{file}", env!("CARGO_MANIFEST_DIR"))).unwrap();
     assert!(scenarios(&text).next().is_some());
-    let differences: Vec<String> =
-        scenarios(&text).filter_map(|(title, steps)| Some(format!("{title}, {}", first_difference(&steps)?))).collect();
+    let differences: Vec<String> = scenarios(&text)
+        .filter_map(|(title, steps)| Some(format!("{title}, {}", first_difference(&steps)?)))
+        .collect();
     assert!(differences.is_empty(), "{differences:#?}");
 }
 
@@ -143,7 +144,11 @@ fn record() {
         let topic = format!("t{}", broker.wall_ms());
         let mut session = Session::new(broker, &topic);
         recorded.push(format!("# {title}"));
-        recorded.extend(steps.iter().map(|(step, _)| format!("{step} => {}", session.run(step))));
+        recorded.extend(
+            steps
+                .iter()
+                .map(|(step, _)| format!("{step} => {}", session.run(step))),
+        );
         recorded.push(String::new());
     }
     std::fs::write(path, recorded.join("\n")).unwrap();

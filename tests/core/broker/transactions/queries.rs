@@ -73,8 +73,9 @@ impl<B: Broker> Session<B> {
         if data.error_code != 0 {
             return error_name(data.error_code);
         }
-        let offsets: Vec<i64> =
-            Batches::new(data.records.unwrap().to_bytes().unwrap()).map(|batch| batch.unwrap().base_offset()).collect();
+        let offsets: Vec<i64> = Batches::new(data.records.unwrap().to_bytes().unwrap())
+            .map(|batch| batch.unwrap().base_offset())
+            .collect();
         let aborted: Vec<String> = data
             .aborted_transactions
             .unwrap()
@@ -110,7 +111,10 @@ impl<B: Broker> Session<B> {
     fn state(&mut self, step: &Step<'_>) -> String {
         let request =
             DescribeTransactionsRequest { transactional_ids: vec![self.transactional_id(step)], ..Default::default() };
-        let state = self.call::<DescribeTransactionsResponse>(0, &request).transaction_states.remove(0);
+        let state = self
+            .call::<DescribeTransactionsResponse>(0, &request)
+            .transaction_states
+            .remove(0);
         if state.error_code == 0 {
             format!("{} epoch {}", state.transaction_state, state.producer_epoch)
         } else {

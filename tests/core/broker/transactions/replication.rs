@@ -29,7 +29,8 @@ impl Broker for Leader {
             let fetch_offset = self.shell.server.partition_ends(topic, 0).unwrap().log_end_offset;
             let partitions = vec![FetchPartition { fetch_offset, ..Default::default() }];
             let topics = vec![FetchTopic { topic: topic.to_string(), partitions, ..Default::default() }];
-            self.shell.request::<FetchResponse>(12, &FetchRequest { replica_id: 2, topics, ..Default::default() });
+            self.shell
+                .request::<FetchResponse>(12, &FetchRequest { replica_id: 2, topics, ..Default::default() });
         }
         self.shell.next_frame(conn).expect("a response")
     }
@@ -73,7 +74,16 @@ fn a_transaction_is_unstable_until_its_marker_is_replicated() {
     assert_eq!(session.run("produce a v=11"), "offset 0");
     session.broker.replicated_topics = &TOPICS[..1];
     assert_eq!(session.request(&Step("end a commit v=4")), "NONE");
-    assert_eq!(session.broker.shell.server.partition_ends("t", 0).unwrap().log_end_offset, 2);
+    assert_eq!(
+        session
+            .broker
+            .shell
+            .server
+            .partition_ends("t", 0)
+            .unwrap()
+            .log_end_offset,
+        2
+    );
     assert_eq!(["ends", "max-timestamp"].map(|step| session.run(step)), ["1/0", "-1/-1"]);
     assert_eq!(session.query(&Step("state a")).unwrap(), "PrepareCommit epoch 0");
     session.broker.replicated_topics = &TOPICS;

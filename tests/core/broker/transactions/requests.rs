@@ -52,7 +52,8 @@ impl<B: Broker> Session<B> {
         if response.error_code != 0 {
             return error_name(response.error_code);
         }
-        self.producer_ids.insert(step.word(1).to_owned(), response.producer_id);
+        self.producer_ids
+            .insert(step.word(1).to_owned(), response.producer_id);
         format!("epoch {}", response.producer_epoch)
     }
 
@@ -122,7 +123,10 @@ impl<B: Broker> Session<B> {
             group_id: self.topic.clone(),
             ..Default::default()
         };
-        error_name(self.call::<AddOffsetsToTxnResponse>(step.get("v", 4), &request).error_code)
+        error_name(
+            self.call::<AddOffsetsToTxnResponse>(step.get("v", 4), &request)
+                .error_code,
+        )
     }
 
     fn commit_offset(&mut self, step: &Step<'_>) -> String {
@@ -138,7 +142,12 @@ impl<B: Broker> Session<B> {
             topics,
             ..Default::default()
         };
-        error_name(self.call::<TxnOffsetCommitResponse>(step.get("v", 5), &request).topics[0].partitions[0].error_code)
+        error_name(
+            self.call::<TxnOffsetCommitResponse>(step.get("v", 5), &request)
+                .topics[0]
+                .partitions[0]
+                .error_code,
+        )
     }
 
     fn end(&mut self, step: &Step<'_>) -> String {

@@ -24,7 +24,13 @@ pub trait Broker {
 pub fn scenarios(text: &str) -> impl Iterator<Item = (&str, Vec<(&str, &str)>)> {
     text.split("# ").skip(1).map(|scenario| {
         let (title, steps) = scenario.trim().split_once('\n').unwrap();
-        (title, steps.lines().map(|line| line.split_once(" => ").unwrap_or((line, ""))).collect())
+        (
+            title,
+            steps
+                .lines()
+                .map(|line| line.split_once(" => ").unwrap_or((line, "")))
+                .collect(),
+        )
     })
 }
 
@@ -41,7 +47,10 @@ impl Step<'_> {
     }
 
     pub fn get<T: FromStr>(&self, key: &str, default: T) -> T {
-        let value = self.0.split(' ').find_map(|word| word.strip_prefix(key)?.strip_prefix('='));
+        let value = self
+            .0
+            .split(' ')
+            .find_map(|word| word.strip_prefix(key)?.strip_prefix('='));
         value.map_or(default, |value| value.parse().ok().expect(self.0))
     }
 }
@@ -88,7 +97,9 @@ impl<B: Broker> Session<B> {
     }
 
     pub fn call<R: Message>(&mut self, version: i16, request: &impl Message) -> R {
-        decode_response(&self.broker.round_trip(frame(version, 1, request)), version).unwrap().1
+        decode_response(&self.broker.round_trip(frame(version, 1, request)), version)
+            .unwrap()
+            .1
     }
 
     pub fn run(&mut self, line: &str) -> String {

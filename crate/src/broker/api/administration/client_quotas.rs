@@ -44,7 +44,11 @@ fn quotas_that_match(
         };
         (!strict || entity.len() == wanted.len()) && wanted.iter().all(fits)
     };
-    let found = metadata.image.client_quotas.iter().filter(|(entity, _)| matches(entity));
+    let found = metadata
+        .image
+        .client_quotas
+        .iter()
+        .filter(|(entity, _)| matches(entity));
     let entries = found.map(|(entity, quotas)| QuotaEntry {
         entity: entity
             .iter()

@@ -136,7 +136,9 @@ impl Configured<'_> {
             let key = TOPIC_KEYS.find(name)?;
             let own = (source == ConfigSource::Topic)
                 .then(|| synonym(name, &described_value(&key, &value), ConfigSource::Topic));
-            let brokers = broker_name_of(name).map(|name| layers.broker.synonyms(name)).unwrap_or_default();
+            let brokers = broker_name_of(name)
+                .map(|name| layers.broker.synonyms(name))
+                .unwrap_or_default();
             Some(entry(&key, Some(&value), own.into_iter().chain(brokers).collect()))
         });
         all.collect()
@@ -211,8 +213,11 @@ pub(crate) fn handle_list_config_resources(
     request: RequestId,
     body: &ListConfigResourcesRequest,
 ) -> ListConfigResourcesResponse {
-    let known: Vec<i8> =
-        LISTED.iter().filter(|(_, first)| *first <= request.api_version).map(|(kind, _)| *kind).collect();
+    let known: Vec<i8> = LISTED
+        .iter()
+        .filter(|(_, first)| *first <= request.api_version)
+        .map(|(kind, _)| *kind)
+        .collect();
     let mut response = ListConfigResourcesResponse::default();
     if !body.resource_types.iter().all(|kind| known.contains(kind)) {
         response.error_code = ErrorCode::UNSUPPORTED_VERSION.0;
@@ -229,17 +234,20 @@ pub(crate) fn handle_list_config_resources(
                 of_kind.map(|(_, name)| name.clone()).collect()
             }
         };
-        response.config_resources.extend(names.into_iter().map(|resource_name| ConfigResource {
-            resource_name,
-            resource_type: kind,
-            ..Default::default()
-        }));
+        response
+            .config_resources
+            .extend(names.into_iter().map(|resource_name| ConfigResource {
+                resource_name,
+                resource_type: kind,
+                ..Default::default()
+            }));
     }
     response
 }
 
 fn broker_id(name: &str) -> Result<i32, Rejection> {
-    name.parse().map_err(|_| (ErrorCode::INVALID_REQUEST, format!("Broker id must be an integer, but it is: {name}")))
+    name.parse()
+        .map_err(|_| (ErrorCode::INVALID_REQUEST, format!("Broker id must be an integer, but it is: {name}")))
 }
 
 fn synonym(name: &str, value: &str, source: ConfigSource) -> Synonym {
@@ -251,7 +259,9 @@ fn entry(key: &Key, value: Option<&str>, synonyms: Vec<Synonym>) -> DescribeConf
     let is_sensitive = key.kind.is_sensitive();
     DescribeConfigsResourceResult {
         name: key.name.to_string(),
-        value: value.filter(|_| !is_sensitive).map(|value| described_value(key, value)),
+        value: value
+            .filter(|_| !is_sensitive)
+            .map(|value| described_value(key, value)),
         config_source: synonyms.first().map_or(ConfigSource::Default, |first| first.source) as i8,
         is_sensitive,
         synonyms: synonyms

@@ -52,14 +52,18 @@ fn producers_of(
         Ok(partition) => partition,
         Err(error) => return refused(error, None),
     };
-    let producers = partition.log.producers().iter().map(|(producer_id, state)| ProducerState {
-        producer_id,
-        producer_epoch: i32::from(state.producer_epoch),
-        last_sequence: state.last_sequence(),
-        last_timestamp: state.last_timestamp,
-        coordinator_epoch: state.coordinator_epoch,
-        current_txn_start_offset: state.current_txn_first_offset.unwrap_or(-1),
-        ..Default::default()
-    });
+    let producers = partition
+        .log
+        .producers()
+        .iter()
+        .map(|(producer_id, state)| ProducerState {
+            producer_id,
+            producer_epoch: i32::from(state.producer_epoch),
+            last_sequence: state.last_sequence(),
+            last_timestamp: state.last_timestamp,
+            coordinator_epoch: state.coordinator_epoch,
+            current_txn_start_offset: state.current_txn_first_offset.unwrap_or(-1),
+            ..Default::default()
+        });
     PartitionResponse { partition_index, active_producers: producers.collect(), ..Default::default() }
 }

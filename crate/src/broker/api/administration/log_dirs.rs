@@ -22,15 +22,25 @@ pub(crate) fn handle_describe_log_dirs(
 ) -> DescribeLogDirsResponse {
     let requested: Option<BTreeSet<(&str, i32)>> = body.topics.as_ref().map(|topics| {
         let partitions = |topic| move |index: &i32| (topic, *index);
-        topics.iter().flat_map(|topic| topic.partitions.iter().map(partitions(topic.topic.as_str()))).collect()
+        topics
+            .iter()
+            .flat_map(|topic| topic.partitions.iter().map(partitions(topic.topic.as_str())))
+            .collect()
     });
     let is_requested = |partition: &Partition| {
-        requested.as_ref().is_none_or(|requested| requested.contains(&(partition.topic.as_str(), partition.index)))
+        requested
+            .as_ref()
+            .is_none_or(|requested| requested.contains(&(partition.topic.as_str(), partition.index)))
     };
-    let held = replicas.partitions().iter().filter(|(_, partition)| is_requested(partition));
+    let held = replicas
+        .partitions()
+        .iter()
+        .filter(|(_, partition)| is_requested(partition));
     let logs: Vec<(&Partition, &Log)> = held
         .flat_map(|(key, partition)| {
-            let logs = [Some(&partition.log), replicas.future_logs.get(key)].into_iter().flatten();
+            let logs = [Some(&partition.log), replicas.future_logs.get(key)]
+                .into_iter()
+                .flatten();
             logs.map(move |log| (partition.as_ref(), log))
         })
         .collect();
@@ -65,19 +75,24 @@ pub(crate) fn handle_alter_replica_log_dirs(
         for topic in &directory.topics {
             for index in &topic.partitions {
                 let error = alter_log_dir(metadata, replicas, cx, &directory.path, &topic.name, *index);
-                topics.entry(&topic.name).or_default().push(AlterReplicaLogDirPartitionResult {
-                    partition_index: *index,
-                    error_code: error.0,
-                    ..Default::default()
-                });
+                topics
+                    .entry(&topic.name)
+                    .or_default()
+                    .push(AlterReplicaLogDirPartitionResult {
+                        partition_index: *index,
+                        error_code: error.0,
+                        ..Default::default()
+                    });
             }
         }
     }
-    let results = topics.into_iter().map(|(name, partitions)| AlterReplicaLogDirTopicResult {
-        topic_name: name.to_string(),
-        partitions,
-        ..Default::default()
-    });
+    let results = topics
+        .into_iter()
+        .map(|(name, partitions)| AlterReplicaLogDirTopicResult {
+            topic_name: name.to_string(),
+            partitions,
+            ..Default::default()
+        });
     AlterReplicaLogDirsResponse { results: results.collect(), ..Default::default() }
 }
 
@@ -92,7 +107,12 @@ fn alter_log_dir(
     let Some(dir_index) = replicas.logs.dirs.all.iter().position(|log_dir| log_dir.path == path) else {
         return ErrorCode::LOG_DIR_NOT_FOUND;
     };
-    if replicas.logs.dirs.all.get(dir_index).is_some_and(|log_dir| replicas.logs.is_cordoned(&metadata.image, log_dir))
+    if replicas
+        .logs
+        .dirs
+        .all
+        .get(dir_index)
+        .is_some_and(|log_dir| replicas.logs.is_cordoned(&metadata.image, log_dir))
     {
         return ErrorCode::INVALID_REPLICA_ASSIGNMENT;
     }
@@ -118,13 +138,16 @@ fn describe_log_dir<'a>(
         // is 0 on a leader.
         let ahead = if is_future_key { partition.log.log_end_offset() } else { partition.high_watermark() };
         let offset_lag = (ahead - log.log_end_offset()).max(0);
-        topics.entry(&partition.topic).or_default().push(DescribeLogDirsPartition {
-            partition_index: partition.index,
-            partition_size: i64::try_from(log.size_in_bytes()).unwrap_or(i64::MAX),
-            offset_lag,
-            is_future_key,
-            ..Default::default()
-        });
+        topics
+            .entry(&partition.topic)
+            .or_default()
+            .push(DescribeLogDirsPartition {
+                partition_index: partition.index,
+                partition_size: i64::try_from(log.size_in_bytes()).unwrap_or(i64::MAX),
+                offset_lag,
+                is_future_key,
+                ..Default::default()
+            });
     }
     let topics = topics.into_iter().map(|(name, partitions)| DescribeLogDirsTopic {
         name: name.to_string(),

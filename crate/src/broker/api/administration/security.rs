@@ -129,7 +129,10 @@ pub(crate) fn handle_describe_user_scram_credentials(
             let text = "Cannot describe SCRAM credentials for the same user twice in a single request: ";
             return failed(ErrorCode::DUPLICATE_RESOURCE, text);
         }
-        let of_user = metadata.image.scram.range((user.to_string(), i8::MIN)..=(user.to_string(), i8::MAX));
+        let of_user = metadata
+            .image
+            .scram
+            .range((user.to_string(), i8::MIN)..=(user.to_string(), i8::MAX));
         let infos: Vec<CredentialInfo> = of_user
             .map(|((_, mechanism), iterations)| CredentialInfo {
                 mechanism: *mechanism,
@@ -192,7 +195,10 @@ fn is_reserved(id: Uuid) -> bool {
 fn subscription_id(id: Uuid) -> i32 {
     let metrics = Bytes::from(format!("[]{TELEMETRY_INTERVAL_MS}"));
     let [a, b, c, d] = [0, 4, 8, 12].map(|at| {
-        let word = id.0.get(at..at + 4).and_then(|word| word.try_into().ok()).unwrap_or_default();
+        let word =
+            id.0.get(at..at + 4)
+                .and_then(|word| word.try_into().ok())
+                .unwrap_or_default();
         i32::from_be_bytes(word)
     });
     // Java's `Uuid.hashCode` is the XOR of the four 32-bit words.

@@ -16,12 +16,16 @@ use crate::wire::messages::list_groups::{ListGroupsRequest, ListGroupsResponse};
 pub(super) const ALL_GROUP_OPERATIONS: i32 = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
 
 fn each_group(api: &GroupApi<'_>, ids: &[String], operation: fn(String) -> Operation) -> Vec<Part<GroupShard>> {
-    ids.iter().map(|id| api.part(api.shard_of(id), operation(id.clone()))).collect()
+    ids.iter()
+        .map(|id| api.part(api.shard_of(id), operation(id.clone())))
+        .collect()
 }
 
 /// `shards` are the partitions that this broker coordinates.
 pub fn list_groups(api: &GroupApi<'_>, shards: Vec<i32>, body: &ListGroupsRequest) -> GroupCall {
-    let parts = shards.into_iter().map(|shard| api.part(shard, Operation::List(body.clone())));
+    let parts = shards
+        .into_iter()
+        .map(|shard| api.part(shard, Operation::List(body.clone())));
     Call::many(parts.collect(), |results, _| {
         let mut response = ListGroupsResponse::default();
         for result in results {
@@ -37,13 +41,16 @@ pub fn list_groups(api: &GroupApi<'_>, shards: Vec<i32>, body: &ListGroupsReques
 
 pub fn describe_groups(api: &GroupApi<'_>, body: DescribeGroupsRequest) -> GroupCall {
     Call::many(each_group(api, &body.groups, |group_id| Operation::Describe { group_id }), move |results, _| {
-        let groups = results.into_iter().zip(&body.groups).map(|(result, id)| match result {
-            Ok(GroupResponse::Describe(group)) if body.include_authorized_operations && group.error_code == 0 => {
-                DescribedGroup { authorized_operations: ALL_GROUP_OPERATIONS, ..group }
-            }
-            Ok(GroupResponse::Describe(group)) => group,
-            other => DescribedGroup { group_id: id.clone(), error_code: error_code(&other), ..Default::default() },
-        });
+        let groups = results
+            .into_iter()
+            .zip(&body.groups)
+            .map(|(result, id)| match result {
+                Ok(GroupResponse::Describe(group)) if body.include_authorized_operations && group.error_code == 0 => {
+                    DescribedGroup { authorized_operations: ALL_GROUP_OPERATIONS, ..group }
+                }
+                Ok(GroupResponse::Describe(group)) => group,
+                other => DescribedGroup { group_id: id.clone(), error_code: error_code(&other), ..Default::default() },
+            });
         DescribeGroupsResponse { groups: groups.collect(), ..Default::default() }
     })
 }
@@ -52,30 +59,42 @@ pub fn consumer_group_describe(api: &GroupApi<'_>, body: ConsumerGroupDescribeRe
     let enabled = api.check_consumer_protocol();
     let parts = each_group(api, &body.group_ids, |group_id| Operation::DescribeConsumerGroup { group_id });
     Call::many(parts.into_iter().map(|part| enabled.and(part)).collect(), move |results, _| {
-        let groups = results.into_iter().zip(&body.group_ids).map(|(result, id)| match result {
-            Ok(GroupResponse::DescribeConsumerGroup(mut group)) => {
-                if body.include_authorized_operations && group.error_code == 0 {
-                    group.authorized_operations = ALL_GROUP_OPERATIONS;
+        let groups = results
+            .into_iter()
+            .zip(&body.group_ids)
+            .map(|(result, id)| match result {
+                Ok(GroupResponse::DescribeConsumerGroup(mut group)) => {
+                    if body.include_authorized_operations && group.error_code == 0 {
+                        group.authorized_operations = ALL_GROUP_OPERATIONS;
+                    }
+                    group
                 }
-                group
-            }
-            other => {
-                DescribedConsumerGroup { group_id: id.clone(), error_code: error_code(&other), ..Default::default() }
-            }
-        });
+                other => DescribedConsumerGroup {
+                    group_id: id.clone(),
+                    error_code: error_code(&other),
+                    ..Default::default()
+                },
+            });
         ConsumerGroupDescribeResponse { groups: groups.collect(), ..Default::default() }
     })
 }
 
 pub fn delete_groups(api: &GroupApi<'_>, body: DeleteGroupsRequest) -> GroupCall {
     let mut seen = BTreeSet::new();
-    let ids: Vec<String> = body.groups_names.into_iter().filter(|id| seen.insert(id.clone())).collect();
+    let ids: Vec<String> = body
+        .groups_names
+        .into_iter()
+        .filter(|id| seen.insert(id.clone()))
+        .collect();
     Call::many(each_group(api, &ids, |group_id| Operation::Delete { group_id }), move |results, _| {
-        let results = results.into_iter().zip(&ids).map(|(result, id)| DeletableGroupResult {
-            group_id: id.clone(),
-            error_code: result.err().unwrap_or(ErrorCode::NONE).0,
-            ..Default::default()
-        });
+        let results = results
+            .into_iter()
+            .zip(&ids)
+            .map(|(result, id)| DeletableGroupResult {
+                group_id: id.clone(),
+                error_code: result.err().unwrap_or(ErrorCode::NONE).0,
+                ..Default::default()
+            });
         DeleteGroupsResponse { results: results.collect(), ..Default::default() }
     })
 }

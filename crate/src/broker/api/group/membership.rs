@@ -65,9 +65,10 @@ pub fn leave_group(api: &GroupApi<'_>, mut body: LeaveGroupRequest) -> GroupCall
     Call::one(api.part(api.shard_of(&body.group_id), Operation::Leave(body)), move |result| {
         let error_code = match result {
             Ok(GroupResponse::Leave(response)) if is_batched => return response,
-            Ok(GroupResponse::Leave(response)) => {
-                response.members.first().map_or(response.error_code, |member| member.error_code)
-            }
+            Ok(GroupResponse::Leave(response)) => response
+                .members
+                .first()
+                .map_or(response.error_code, |member| member.error_code),
             other => error_code(&other),
         };
         LeaveGroupResponse { error_code, ..Default::default() }

@@ -56,8 +56,12 @@ impl GroupApi<'_> {
 
     /// Checks that the cluster has the KIP-848 protocol enabled.
     fn check_consumer_protocol(&self) -> Result<(), ErrorCode> {
-        let protocols = self.config.get(broker_key!("group.coordinator.rebalance.protocols" as Vec<String>));
-        let is_listed = protocols.iter().any(|protocol| protocol.eq_ignore_ascii_case("consumer"));
+        let protocols = self
+            .config
+            .get(broker_key!("group.coordinator.rebalance.protocols" as Vec<String>));
+        let is_listed = protocols
+            .iter()
+            .any(|protocol| protocol.eq_ignore_ascii_case("consumer"));
         if is_listed && self.image.feature_level("group.version") > 0 {
             Ok(())
         } else {

@@ -79,7 +79,11 @@ impl Partitions {
     /// The response when the whole operation fails.
     fn failed(&self, error: i16) -> Vec<TopicErrors> {
         let with_error = |indexes: &[i32]| indexes.iter().map(|index| (*index, error)).collect();
-        self.merged(self.known.iter().map(|(topic, indexes)| (topic.clone(), with_error(indexes))))
+        self.merged(
+            self.known
+                .iter()
+                .map(|(topic, indexes)| (topic.clone(), with_error(indexes))),
+        )
     }
 }
 
@@ -99,7 +103,11 @@ pub fn offset_commit(api: &GroupApi<'_>, mut body: OffsetCommitRequest) -> Group
             Ok(GroupResponse::CommitOffsets(response)) => partitions.merged(response.topics.into_iter().map(|topic| {
                 (
                     (topic.name, topic.topic_id),
-                    topic.partitions.iter().map(|one| (one.partition_index, one.error_code)).collect(),
+                    topic
+                        .partitions
+                        .iter()
+                        .map(|one| (one.partition_index, one.error_code))
+                        .collect(),
                 )
             })),
             other => partitions.failed(error_code(&other)),
@@ -109,12 +117,14 @@ pub fn offset_commit(api: &GroupApi<'_>, mut body: OffsetCommitRequest) -> Group
             error_code,
             ..Default::default()
         };
-        let topics = topics.into_iter().map(|((name, topic_id), errors)| OffsetCommitResponseTopic {
-            name,
-            topic_id,
-            partitions: errors.into_iter().map(partition).collect(),
-            ..Default::default()
-        });
+        let topics = topics
+            .into_iter()
+            .map(|((name, topic_id), errors)| OffsetCommitResponseTopic {
+                name,
+                topic_id,
+                partitions: errors.into_iter().map(partition).collect(),
+                ..Default::default()
+            });
         OffsetCommitResponse { topics: topics.collect(), ..Default::default() }
     })
 }
@@ -134,7 +144,11 @@ pub fn txn_offset_commit(api: &GroupApi<'_>, mut body: TxnOffsetCommitRequest) -
                 partitions.merged(response.topics.into_iter().map(|topic| {
                     (
                         (topic.name, Uuid::ZERO),
-                        topic.partitions.iter().map(|one| (one.partition_index, one.error_code)).collect(),
+                        topic
+                            .partitions
+                            .iter()
+                            .map(|one| (one.partition_index, one.error_code))
+                            .collect(),
                     )
                 }))
             }
@@ -148,11 +162,13 @@ pub fn txn_offset_commit(api: &GroupApi<'_>, mut body: TxnOffsetCommitRequest) -
             error_code,
             ..Default::default()
         };
-        let topics = topics.into_iter().map(|((name, _), errors)| TxnOffsetCommitResponseTopic {
-            name,
-            partitions: errors.into_iter().map(partition).collect(),
-            ..Default::default()
-        });
+        let topics = topics
+            .into_iter()
+            .map(|((name, _), errors)| TxnOffsetCommitResponseTopic {
+                name,
+                partitions: errors.into_iter().map(partition).collect(),
+                ..Default::default()
+            });
         TxnOffsetCommitResponse { topics: topics.collect(), ..Default::default() }
     })
 }
@@ -170,7 +186,11 @@ pub fn offset_delete(api: &GroupApi<'_>, mut body: OffsetDeleteRequest) -> Group
             Ok(GroupResponse::DeleteOffsets(response)) => partitions.merged(response.topics.into_iter().map(|topic| {
                 (
                     (topic.name, Uuid::ZERO),
-                    topic.partitions.iter().map(|one| (one.partition_index, one.error_code)).collect(),
+                    topic
+                        .partitions
+                        .iter()
+                        .map(|one| (one.partition_index, one.error_code))
+                        .collect(),
                 )
             })),
             other => return OffsetDeleteResponse { error_code: error_code(&other), ..Default::default() },
@@ -180,11 +200,13 @@ pub fn offset_delete(api: &GroupApi<'_>, mut body: OffsetDeleteRequest) -> Group
             error_code,
             ..Default::default()
         };
-        let topics = topics.into_iter().map(|((name, _), errors)| OffsetDeleteResponseTopic {
-            name,
-            partitions: errors.into_iter().map(partition).collect(),
-            ..Default::default()
-        });
+        let topics = topics
+            .into_iter()
+            .map(|((name, _), errors)| OffsetDeleteResponseTopic {
+                name,
+                partitions: errors.into_iter().map(partition).collect(),
+                ..Default::default()
+            });
         OffsetDeleteResponse { topics: topics.collect(), ..Default::default() }
     })
 }

@@ -26,21 +26,26 @@ pub fn offset_fetch(api: &GroupApi<'_>, body: OffsetFetchRequest) -> GroupCall {
         parts.push(api.part(api.shard_of(&group.group_id), Operation::FetchOffsets { group, require_stable }));
     }
     Call::many(parts, move |results, image| {
-        let mut groups = results.into_iter().zip(&requested).map(|(result, (request, unknown))| match result {
-            Ok(GroupResponse::FetchOffsets(group)) if group.error_code != 0 => {
-                failed_group(request, group.error_code, version)
-            }
-            Ok(GroupResponse::FetchOffsets(mut group)) => {
-                if by_id {
-                    add_topic_ids(&mut group, image);
+        let mut groups = results
+            .into_iter()
+            .zip(&requested)
+            .map(|(result, (request, unknown))| match result {
+                Ok(GroupResponse::FetchOffsets(group)) if group.error_code != 0 => {
+                    failed_group(request, group.error_code, version)
                 }
-                group.topics.extend(unknown.iter().cloned());
-                group
-            }
-            // Older Java consumers treat COORDINATOR_NOT_AVAILABLE as fatal in this response.
-            Err(ErrorCode::COORDINATOR_NOT_AVAILABLE) => failed_group(request, ErrorCode::NOT_COORDINATOR.0, version),
-            other => failed_group(request, error_code(&other), version),
-        });
+                Ok(GroupResponse::FetchOffsets(mut group)) => {
+                    if by_id {
+                        add_topic_ids(&mut group, image);
+                    }
+                    group.topics.extend(unknown.iter().cloned());
+                    group
+                }
+                // Older Java consumers treat COORDINATOR_NOT_AVAILABLE as fatal in this response.
+                Err(ErrorCode::COORDINATOR_NOT_AVAILABLE) => {
+                    failed_group(request, ErrorCode::NOT_COORDINATOR.0, version)
+                }
+                other => failed_group(request, error_code(&other), version),
+            });
         if version >= FIRST_BATCHED {
             OffsetFetchResponse { groups: groups.collect(), ..Default::default() }
         } else {
@@ -53,10 +58,15 @@ pub fn offset_fetch(api: &GroupApi<'_>, body: OffsetFetchRequest) -> GroupCall {
 fn resolve_topic_ids(group: &mut OffsetFetchRequestGroup, image: &MetadataImage) -> Vec<OffsetFetchResponseTopics> {
     let Some(topics) = &mut group.topics else { return Vec::new() };
     for topic in topics.iter_mut() {
-        topic.name = image.topic_by_id(topic.topic_id).map(|known| known.name.clone()).unwrap_or_default();
+        topic.name = image
+            .topic_by_id(topic.topic_id)
+            .map(|known| known.name.clone())
+            .unwrap_or_default();
     }
     let unknown = topics.extract_if(.., |topic| topic.name.is_empty());
-    unknown.map(|topic| failed_topic(&topic, ErrorCode::UNKNOWN_TOPIC_ID.0)).collect()
+    unknown
+        .map(|topic| failed_topic(&topic, ErrorCode::UNKNOWN_TOPIC_ID.0))
+        .collect()
 }
 
 /// Looks up the ids that older commits did not store, and drops the topics that no longer exist.
@@ -70,18 +80,26 @@ fn add_topic_ids(group: &mut OffsetFetchResponseGroup, image: &MetadataImage) {
 fn failed_group(request: &OffsetFetchRequestGroup, error_code: i16, version: i16) -> OffsetFetchResponseGroup {
     let mut group = OffsetFetchResponseGroup { group_id: request.group_id.clone(), error_code, ..Default::default() };
     if version < FIRST_WITH_GROUP_ERROR {
-        group.topics = request.topics.iter().flatten().map(|topic| failed_topic(topic, error_code)).collect();
+        group.topics = request
+            .topics
+            .iter()
+            .flatten()
+            .map(|topic| failed_topic(topic, error_code))
+            .collect();
     }
     group
 }
 
 fn failed_topic(topic: &OffsetFetchRequestTopics, error_code: i16) -> OffsetFetchResponseTopics {
-    let partitions = topic.partition_indexes.iter().map(|&partition_index| OffsetFetchResponsePartitions {
-        partition_index,
-        committed_offset: -1,
-        error_code,
-        ..Default::default()
-    });
+    let partitions = topic
+        .partition_indexes
+        .iter()
+        .map(|&partition_index| OffsetFetchResponsePartitions {
+            partition_index,
+            committed_offset: -1,
+            error_code,
+            ..Default::default()
+        });
     OffsetFetchResponseTopics {
         name: topic.name.clone(),
         topic_id: topic.topic_id,

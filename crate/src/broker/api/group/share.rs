@@ -56,16 +56,19 @@ pub fn share_group_heartbeat(api: &GroupApi<'_>, body: ShareGroupHeartbeatReques
 pub fn share_group_describe(api: &GroupApi<'_>, body: ShareGroupDescribeRequest) -> GroupCall {
     let describe = |id: &String| part(api, api.shard_of(id), Operation::DescribeShareGroup { group_id: id.clone() });
     Call::many(body.group_ids.iter().map(describe).collect(), move |results, _| {
-        let groups = results.into_iter().zip(&body.group_ids).map(|(result, id)| match result {
-            Ok(GroupResponse::DescribeShareGroup(group)) if body.include_authorized_operations => {
-                DescribedGroup { authorized_operations: ALL_GROUP_OPERATIONS, ..group }
-            }
-            Ok(GroupResponse::DescribeShareGroup(group)) => group,
-            other => {
-                let (error_code, error_message) = describe_failure(other);
-                DescribedGroup { group_id: id.clone(), error_code, error_message, ..Default::default() }
-            }
-        });
+        let groups = results
+            .into_iter()
+            .zip(&body.group_ids)
+            .map(|(result, id)| match result {
+                Ok(GroupResponse::DescribeShareGroup(group)) if body.include_authorized_operations => {
+                    DescribedGroup { authorized_operations: ALL_GROUP_OPERATIONS, ..group }
+                }
+                Ok(GroupResponse::DescribeShareGroup(group)) => group,
+                other => {
+                    let (error_code, error_message) = describe_failure(other);
+                    DescribedGroup { group_id: id.clone(), error_code, error_message, ..Default::default() }
+                }
+            });
         ShareGroupDescribeResponse { groups: groups.collect(), ..Default::default() }
     })
 }

@@ -66,14 +66,16 @@ impl ProduceHandler<'_> {
             let mut result =
                 TopicProduceResponse { name: topic.name.clone(), topic_id: topic.topic_id, ..Default::default() };
             for (partition_at, partition) in topic.partitions.iter().enumerate() {
-                result.partition_responses.push(match self.append(cx, produce, topic, partition) {
-                    Ok((required_offset, result)) => {
-                        let slot = Waiting { topic: topic_at, partition: partition_at, required_offset };
-                        waiting.insert((topic.topic_id, partition.index), slot);
-                        result
-                    }
-                    Err(rejection) => reject(cx, &topic.name, partition.index, rejection),
-                });
+                result
+                    .partition_responses
+                    .push(match self.append(cx, produce, topic, partition) {
+                        Ok((required_offset, result)) => {
+                            let slot = Waiting { topic: topic_at, partition: partition_at, required_offset };
+                            waiting.insert((topic.topic_id, partition.index), slot);
+                            result
+                        }
+                        Err(rejection) => reject(cx, &topic.name, partition.index, rejection),
+                    });
             }
             response.responses.push(result);
         }
@@ -107,7 +109,12 @@ impl ProduceHandler<'_> {
             return Err(Rejection::of(ErrorCode::INVALID_TOPIC_EXCEPTION));
         }
         let key = (topic.topic_id, partition.index);
-        let log_start_offset = self.replicas.partition(key).map_err(Rejection::of)?.log.log_start_offset();
+        let log_start_offset = self
+            .replicas
+            .partition(key)
+            .map_err(Rejection::of)?
+            .log
+            .log_start_offset();
         let origin = AppendOrigin::Client { acks: produce.acks, guard: partition.guard };
         let appended = self.replicas.append(cx, &self.metadata.image, key, origin, batch);
         let appended = appended.map_err(|error| Rejection::of_append(&error, log_start_offset))?;
@@ -129,7 +136,12 @@ impl ProduceHandler<'_> {
         let mut leaders = BTreeMap::new();
         for topic in &mut response.responses {
             let id = if topic.topic_id.is_zero() {
-                self.metadata.image.topic_ids.get(&topic.name).copied().unwrap_or_default()
+                self.metadata
+                    .image
+                    .topic_ids
+                    .get(&topic.name)
+                    .copied()
+                    .unwrap_or_default()
             } else {
                 topic.topic_id
             };
@@ -146,13 +158,15 @@ impl ProduceHandler<'_> {
                 }
             }
         }
-        response.node_endpoints.extend(leaders.into_iter().map(|(node_id, (address, rack))| NodeEndpoint {
-            node_id,
-            host: address.host,
-            port: i32::from(address.port),
-            rack,
-            ..Default::default()
-        }));
+        response
+            .node_endpoints
+            .extend(leaders.into_iter().map(|(node_id, (address, rack))| NodeEndpoint {
+                node_id,
+                host: address.host,
+                port: i32::from(address.port),
+                rack,
+                ..Default::default()
+            }));
     }
 
     /// acks=0 has no response, so an error is signalled by closing the connection.
@@ -204,7 +218,8 @@ impl ProduceHandler<'_> {
             return Some(produce);
         }
         let causes = std::mem::take(&mut produce.causes);
-        self.connections.respond(&mut cx.because(causes), produce.request, &produce.response);
+        self.connections
+            .respond(&mut cx.because(causes), produce.request, &produce.response);
         None
     }
 
@@ -215,7 +230,8 @@ impl ProduceHandler<'_> {
         for slot in std::mem::take(&mut produce.waiting).into_values() {
             set_error(&mut produce.response, slot, ErrorCode::REQUEST_TIMED_OUT);
         }
-        self.connections.respond(&mut cx.because(produce.causes), produce.request, &produce.response);
+        self.connections
+            .respond(&mut cx.because(produce.causes), produce.request, &produce.response);
     }
 }
 
@@ -228,7 +244,8 @@ fn set_error(response: &mut ProduceResponse, slot: Waiting, error: ErrorCode) {
 
 fn reject(cx: &mut Context<'_>, topic: &str, index: i32, rejection: Rejection) -> PartitionProduceResponse {
     let partition = TopicPartition { topic: topic.to_owned(), partition: index };
-    cx.out.note(Note::Refused { partition, error_code: rejection.error.0 });
+    cx.out
+        .note(Note::Refused { partition, error_code: rejection.error.0 });
     PartitionProduceResponse {
         index,
         error_code: rejection.error.0,

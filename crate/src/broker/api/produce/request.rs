@@ -59,7 +59,10 @@ pub(super) struct PartitionBatch {
 
 impl PartitionBatch {
     pub fn transactional_batch(&self) -> Option<&Batch<Bytes>> {
-        self.batch.as_ref().ok().filter(|batch| batch.is_transactional() && batch.has_producer_id())
+        self.batch
+            .as_ref()
+            .ok()
+            .filter(|batch| batch.is_transactional() && batch.has_producer_id())
     }
 }
 
@@ -73,7 +76,9 @@ impl PendingProduce {
             topics: Vec::new(),
         };
         let mut positions = BTreeMap::new();
-        body.topic_data.iter().for_each(|data| produce.add_topic(image, data, &mut positions));
+        body.topic_data
+            .iter()
+            .for_each(|data| produce.add_topic(image, data, &mut positions));
         produce.topics.iter_mut().for_each(TopicBatches::remove_duplicates);
         let producer = produce.transactional_producers().next();
         if body.transactional_id.is_none() && has_transactional_records(body) {
@@ -87,8 +92,11 @@ impl PendingProduce {
 
     /// The producer id and epoch of each transactional batch.
     pub fn transactional_producers(&self) -> impl Iterator<Item = (i64, i16)> {
-        let batches =
-            self.topics.iter().flat_map(|topic| &topic.partitions).filter_map(PartitionBatch::transactional_batch);
+        let batches = self
+            .topics
+            .iter()
+            .flat_map(|topic| &topic.partitions)
+            .filter_map(PartitionBatch::transactional_batch);
         batches.map(|batch| (batch.producer_id(), batch.producer_epoch()))
     }
 
@@ -102,11 +110,20 @@ impl PendingProduce {
         let version = self.request.api_version;
         let known = if version >= FIRST_BY_ID { image.topic_by_id(data.topic_id) } else { image.topic(&data.name) };
         let (name, topic_id) = known.map_or((&data.name, data.topic_id), |topic| (&topic.name, topic.id));
-        let is_first = self.topics.first().is_none_or(|first| first.topic_id == topic_id && first.name == *name);
-        let position =
-            if is_first { 0 } else { *positions.entry((topic_id, name.as_str())).or_insert(self.topics.len()) };
+        let is_first = self
+            .topics
+            .first()
+            .is_none_or(|first| first.topic_id == topic_id && first.name == *name);
+        let position = if is_first {
+            0
+        } else {
+            *positions
+                .entry((topic_id, name.as_str()))
+                .or_insert(self.topics.len())
+        };
         if position == self.topics.len() {
-            self.topics.push(TopicBatches { name: name.clone(), topic_id, partitions: Vec::new() });
+            self.topics
+                .push(TopicBatches { name: name.clone(), topic_id, partitions: Vec::new() });
         }
         let partitions = &mut self.topics[position].partitions;
         for data in &data.partition_data {
@@ -129,7 +146,9 @@ impl PendingProduce {
 fn has_transactional_records(body: &ProduceRequest) -> bool {
     let partitions = body.topic_data.iter().flat_map(|topic| &topic.partition_data);
     let first_batch = |records: &Records| Batches::new(records.to_bytes().ok()?).next()?.ok();
-    partitions.filter_map(|data| data.records.as_ref().and_then(first_batch)).any(|batch| batch.is_transactional())
+    partitions
+        .filter_map(|data| data.records.as_ref().and_then(first_batch))
+        .any(|batch| batch.is_transactional())
 }
 
 /// The error response for one partition.
@@ -186,7 +205,11 @@ fn single_batch(records: &Option<Records>, version: i16) -> Result<Batch<Bytes>,
         }
         BatchError::TooShort { .. } | BatchError::Length { .. } => Rejection::of(ErrorCode::CORRUPT_MESSAGE),
     };
-    let bytes = records.as_ref().ok_or_else(invalid)?.to_bytes().map_err(|_| invalid())?;
+    let bytes = records
+        .as_ref()
+        .ok_or_else(invalid)?
+        .to_bytes()
+        .map_err(|_| invalid())?;
     let mut batches = Batches::new(bytes);
     let batch = batches.next().ok_or_else(invalid)?.map_err(unreadable)?;
     if version < FIRST_WITH_ZSTD && batch.compression_type() == CompressionType::Packed(Codec::Zstd) {

@@ -69,7 +69,11 @@ impl ProduceHandler<'_> {
 
     fn verify(&mut self, cx: &mut Context<'_>, mut unverified: Unverified) {
         let partitions = self.take_guards(cx.wall_ms(), &mut unverified.produce);
-        let producer = unverified.produce.transactional_producers().next().filter(|_| !partitions.is_empty());
+        let producer = unverified
+            .produce
+            .transactional_producers()
+            .next()
+            .filter(|_| !partitions.is_empty());
         let Some((producer_id, producer_epoch)) = producer else { return self.append_all(cx, &unverified.produce) };
         let (id, request) = (self.verifications.next_id, unverified.produce.request);
         self.verifications.next_id += 1;
@@ -96,7 +100,10 @@ impl ProduceHandler<'_> {
                 let key = (topic.topic_id, partition.index);
                 let (producer_id, epoch, sequence) =
                     (batch.producer_id(), batch.producer_epoch(), batch.base_sequence());
-                match self.replicas.start_verification(key, producer_id, epoch, sequence, bumps_epoch, now_ms) {
+                match self
+                    .replicas
+                    .start_verification(key, producer_id, epoch, sequence, bumps_epoch, now_ms)
+                {
                     Ok(None) => {}
                     Ok(guard) => {
                         partition.guard = guard;
@@ -112,16 +119,24 @@ impl ProduceHandler<'_> {
     /// Resumes a Produce with the coordinator's error code for each partition.
     pub fn complete_verification(&mut self, cx: &mut Context<'_>, id: u64, results: &[(TopicPartition, ErrorCode)]) {
         let Some(mut unverified) = self.verifications.in_flight.remove(&id) else { return };
-        if results.iter().any(|(_, error)| *error == ErrorCode::CONCURRENT_TRANSACTIONS)
+        if results
+            .iter()
+            .any(|(_, error)| *error == ErrorCode::CONCURRENT_TRANSACTIONS)
             && let Some(due) = self.retry_time(cx.now(), &unverified)
         {
             return self.verifications.retries.push_back((due, unverified));
         }
         let request = unverified.produce.request;
-        let results: BTreeMap<(&str, i32), ErrorCode> =
-            results.iter().map(|(name, error)| ((name.topic.as_str(), name.partition), *error)).collect();
+        let results: BTreeMap<(&str, i32), ErrorCode> = results
+            .iter()
+            .map(|(name, error)| ((name.topic.as_str(), name.partition), *error))
+            .collect();
         for topic in &mut unverified.produce.topics {
-            for partition in topic.partitions.iter_mut().filter(|partition| partition.guard.is_some()) {
+            for partition in topic
+                .partitions
+                .iter_mut()
+                .filter(|partition| partition.guard.is_some())
+            {
                 let error = results
                     .get(&(topic.name.as_str(), partition.index))
                     .copied()

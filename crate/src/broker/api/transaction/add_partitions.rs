@@ -24,11 +24,16 @@ pub fn add_partitions_to_txn(api: &TransactionApi<'_>, body: AddPartitionsToTxnR
         let topics = transaction.topics.iter();
         let partitions: Vec<_> = topics
             .flat_map(|topic| {
-                topic.partitions.iter().map(|&partition| TopicPartition { topic: topic.name.clone(), partition })
+                topic
+                    .partitions
+                    .iter()
+                    .map(|&partition| TopicPartition { topic: topic.name.clone(), partition })
             })
             .collect();
-        let rejected: BTreeMap<_, _> =
-            partitions.iter().filter_map(|one| Some((one.clone(), rejection(api, one)?))).collect();
+        let rejected: BTreeMap<_, _> = partitions
+            .iter()
+            .filter_map(|one| Some((one.clone(), rejection(api, one)?)))
+            .collect();
         let producer = Producer { id: transaction.producer_id, epoch: transaction.producer_epoch };
         let operation = if transaction.verify_only {
             Operation::Verify { producer, partitions }
@@ -42,16 +47,19 @@ pub fn add_partitions_to_txn(api: &TransactionApi<'_>, body: AddPartitionsToTxnR
     }
     let translate = api.error_translation(FIRST_WITH_PRODUCER_FENCED);
     Call::many(parts, move |results, _| {
-        let results = results.iter().zip(&requested).map(|(result, (transaction, rejected))| {
-            transaction_result(transaction, |partition| match (rejected.get(partition), result) {
-                (Some(error), _) => error.0,
-                (_, Ok(TransactionResponse::Missing(missing))) if missing.contains(partition) => {
-                    ErrorCode::TRANSACTION_ABORTABLE.0
-                }
-                (_, Ok(_)) => ErrorCode::NONE.0,
-                (_, other) => translate(error_code(other)),
-            })
-        });
+        let results = results
+            .iter()
+            .zip(&requested)
+            .map(|(result, (transaction, rejected))| {
+                transaction_result(transaction, |partition| match (rejected.get(partition), result) {
+                    (Some(error), _) => error.0,
+                    (_, Ok(TransactionResponse::Missing(missing))) if missing.contains(partition) => {
+                        ErrorCode::TRANSACTION_ABORTABLE.0
+                    }
+                    (_, Ok(_)) => ErrorCode::NONE.0,
+                    (_, other) => translate(error_code(other)),
+                })
+            });
         let mut response = AddPartitionsToTxnResponse::default();
         if is_from_broker {
             response.results_by_transaction = results.collect();
@@ -82,8 +90,10 @@ fn rejection(api: &TransactionApi<'_>, partition: &TopicPartition) -> Option<Err
     if api.version < FIRST_FROM_BROKER && InternalTopic::named(&partition.topic).is_some() {
         return Some(ErrorCode::TOPIC_AUTHORIZATION_FAILED);
     }
-    let exists =
-        api.image.topic(&partition.topic).is_some_and(|topic| topic.partitions.contains_key(&partition.partition));
+    let exists = api
+        .image
+        .topic(&partition.topic)
+        .is_some_and(|topic| topic.partitions.contains_key(&partition.partition));
     (!exists).then_some(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
 }
 
@@ -102,11 +112,14 @@ fn transaction_result(
     error_of: impl Fn(&TopicPartition) -> i16,
 ) -> AddPartitionsToTxnResult {
     let topics = transaction.topics.iter().map(|topic| {
-        let partitions = topic.partitions.iter().map(|&partition| AddPartitionsToTxnPartitionResult {
-            partition_index: partition,
-            partition_error_code: error_of(&TopicPartition { topic: topic.name.clone(), partition }),
-            ..Default::default()
-        });
+        let partitions = topic
+            .partitions
+            .iter()
+            .map(|&partition| AddPartitionsToTxnPartitionResult {
+                partition_index: partition,
+                partition_error_code: error_of(&TopicPartition { topic: topic.name.clone(), partition }),
+                ..Default::default()
+            });
         AddPartitionsToTxnTopicResult {
             name: topic.name.clone(),
             results_by_partition: partitions.collect(),

@@ -16,27 +16,35 @@ use crate::wire::messages::list_transactions::{
 };
 
 pub fn describe_transactions(api: &TransactionApi<'_>, body: DescribeTransactionsRequest) -> TransactionCall {
-    let parts = body.transactional_ids.iter().map(|id| api.part(id.clone(), Operation::Describe));
+    let parts = body
+        .transactional_ids
+        .iter()
+        .map(|id| api.part(id.clone(), Operation::Describe));
     Call::many(parts.collect(), move |results, _| {
-        let states = results.into_iter().zip(&body.transactional_ids).map(|(result, id)| match result {
-            Ok(TransactionResponse::Described(snapshot)) => TransactionState {
-                transactional_id: snapshot.transactional_id,
-                transaction_state: snapshot.state.to_owned(),
-                transaction_timeout_ms: snapshot.timeout_ms,
-                transaction_start_time_ms: snapshot.start_ms,
-                producer_id: snapshot.producer_id,
-                producer_epoch: snapshot.producer_epoch,
-                topics: by_topic(&snapshot.partitions, |topic, partitions| TopicData {
-                    topic,
-                    partitions,
+        let states = results
+            .into_iter()
+            .zip(&body.transactional_ids)
+            .map(|(result, id)| match result {
+                Ok(TransactionResponse::Described(snapshot)) => TransactionState {
+                    transactional_id: snapshot.transactional_id,
+                    transaction_state: snapshot.state.to_owned(),
+                    transaction_timeout_ms: snapshot.timeout_ms,
+                    transaction_start_time_ms: snapshot.start_ms,
+                    producer_id: snapshot.producer_id,
+                    producer_epoch: snapshot.producer_epoch,
+                    topics: by_topic(&snapshot.partitions, |topic, partitions| TopicData {
+                        topic,
+                        partitions,
+                        ..Default::default()
+                    }),
                     ..Default::default()
-                }),
-                ..Default::default()
-            },
-            other => {
-                TransactionState { transactional_id: id.clone(), error_code: error_code(&other), ..Default::default() }
-            }
-        });
+                },
+                other => TransactionState {
+                    transactional_id: id.clone(),
+                    error_code: error_code(&other),
+                    ..Default::default()
+                },
+            });
         DescribeTransactionsResponse { transaction_states: states.collect(), ..Default::default() }
     })
 }
@@ -50,7 +58,10 @@ pub fn list_transactions(
     if runtime.next_load().is_some() {
         return failed(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS);
     }
-    let pattern = body.transactional_id_pattern.as_deref().filter(|pattern| !pattern.is_empty());
+    let pattern = body
+        .transactional_id_pattern
+        .as_deref()
+        .filter(|pattern| !pattern.is_empty());
     let Ok(pattern) = pattern.map(re2::compile).transpose() else {
         return failed(ErrorCode::INVALID_REGULAR_EXPRESSION);
     };
@@ -58,17 +69,27 @@ pub fn list_transactions(
         (body.producer_id_filters.is_empty() || body.producer_id_filters.contains(&one.producer_id))
             && (body.state_filters.is_empty() || body.state_filters.iter().any(|state| state == one.state))
             && (body.duration_filter < 0 || now_ms.saturating_sub(one.start_ms) > body.duration_filter)
-            && pattern.as_ref().is_none_or(|pattern| pattern.is_match(&one.transactional_id))
+            && pattern
+                .as_ref()
+                .is_none_or(|pattern| pattern.is_match(&one.transactional_id))
     };
-    let listed =
-        runtime.loaded_shards().flat_map(TransactionShard::snapshots).filter(matches).map(|one| ListedTransaction {
+    let listed = runtime
+        .loaded_shards()
+        .flat_map(TransactionShard::snapshots)
+        .filter(matches)
+        .map(|one| ListedTransaction {
             transactional_id: one.transactional_id,
             producer_id: one.producer_id,
             transaction_state: one.state.to_owned(),
             ..Default::default()
         });
     Call::ready(ListTransactionsResponse {
-        unknown_state_filters: body.state_filters.iter().filter(|state| !is_state_name(state)).cloned().collect(),
+        unknown_state_filters: body
+            .state_filters
+            .iter()
+            .filter(|state| !is_state_name(state))
+            .cloned()
+            .collect(),
         transaction_states: listed.collect(),
         ..Default::default()
     })

@@ -23,7 +23,10 @@ pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owne
     let mut groups: BTreeMap<(Vec<usize>, usize), Vec<Topic<'a>>> = BTreeMap::new();
     for of_topic in partitions.chunk_by(|(a, _), (b, _)| a.topic == b.topic) {
         let topic = Topic::new(of_topic, &order, members);
-        groups.entry((topic.subscribers.clone(), of_topic.len())).or_default().push(topic);
+        groups
+            .entry((topic.subscribers.clone(), of_topic.len()))
+            .or_default()
+            .push(topic);
     }
     let rack_aware = groups.values().flatten().any(|topic| topic.rack_aware);
     let mut owners = Owners::new();
@@ -45,7 +48,9 @@ fn assign_by_rack(topics: &mut [Topic<'_>], subscribers: &[usize], partition_cou
     }
     for index in 0..partition_count {
         let fits = |member: &usize| {
-            topics.iter().all(|topic| topic.has_room(*member) && members[*member].matches(topic.partitions[index].1))
+            topics
+                .iter()
+                .all(|topic| topic.has_room(*member) && members[*member].matches(topic.partitions[index].1))
         };
         if let Some(member) = subscribers.iter().copied().find(fits) {
             topics.iter_mut().for_each(|topic| topic.assign(index, member));
@@ -56,8 +61,11 @@ fn assign_by_rack(topics: &mut [Topic<'_>], subscribers: &[usize], partition_cou
 impl<'a> Topic<'a> {
     fn new(partitions: &[(&'a TopicPartition, &'a Racks)], order: &[usize], members: &[Member]) -> Topic<'a> {
         let name = &partitions[0].0.topic;
-        let subscribers: Vec<usize> =
-            order.iter().copied().filter(|member| members[*member].topics.contains(name)).collect();
+        let subscribers: Vec<usize> = order
+            .iter()
+            .copied()
+            .filter(|member| members[*member].topics.contains(name))
+            .collect();
         let racks = partitions.iter().map(|(_, racks)| *racks);
         Topic {
             rack_aware: is_rack_aware(subscribers.iter().map(|member| &members[*member]), racks),

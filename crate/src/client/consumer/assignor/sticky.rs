@@ -15,18 +15,25 @@ const INITIAL_MASK: u32 = 15;
 pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owners<'a> {
     let Some(first) = members.first() else { return Owners::new() };
     let claims = claims(members);
-    let previous = partitions.keys().filter_map(|partition| Some((partition, claims.get(&partition)?.owner?)));
+    let previous = partitions
+        .keys()
+        .filter_map(|partition| Some((partition, claims.get(&partition)?.owner?)));
     let rack_aware = is_rack_aware(members.iter(), partitions.values());
     if members.iter().any(|member| member.topics != first.topics) {
         return sticky_general::assign(members, partitions, previous.collect(), rack_aware);
     }
     let mut quotas = Quotas::new(members.len(), partitions.len());
     let in_rack = |(partition, owner): &(&TopicPartition, usize)| {
-        !rack_aware || partitions.get(*partition).is_some_and(|racks| members[*owner].matches(racks))
+        !rack_aware
+            || partitions
+                .get(*partition)
+                .is_some_and(|racks| members[*owner].matches(racks))
     };
     quotas.keep(members, previous.filter(in_rack).collect());
-    let mut unassigned: Vec<_> =
-        partitions.iter().filter(|(partition, _)| !quotas.owners.contains_key(partition)).collect();
+    let mut unassigned: Vec<_> = partitions
+        .iter()
+        .filter(|(partition, _)| !quotas.owners.contains_key(partition))
+        .collect();
     // The partitions with the fewest local members choose first.
     unassigned.shared_sort_by_key(|(_, racks)| members.iter().filter(|member| member.is_in(racks)).count());
     if rack_aware {
@@ -108,8 +115,15 @@ impl<'a> Quotas<'a> {
         }
         let mut by_id: Vec<usize> = (0..members.len()).collect();
         by_id.shared_sort_by_key(|member| &members[*member].id);
-        self.below_quota = by_id.iter().copied().filter(|member| self.counts[*member] < self.quota).collect();
-        self.at_quota = by_id.into_iter().filter(|member| self.counts[*member] == self.quota).collect();
+        self.below_quota = by_id
+            .iter()
+            .copied()
+            .filter(|member| self.counts[*member] < self.quota)
+            .collect();
+        self.at_quota = by_id
+            .into_iter()
+            .filter(|member| self.counts[*member] == self.quota)
+            .collect();
     }
 
     /// Assigns round-robin to the members below the quota, then the extras. Leaves what no member is allowed to take.
@@ -128,7 +142,10 @@ impl<'a> Quotas<'a> {
                 }
                 return false;
             }
-            let turn = self.at_quota.iter().position(|member| self.extras > 0 && allowed(*member, racks));
+            let turn = self
+                .at_quota
+                .iter()
+                .position(|member| self.extras > 0 && allowed(*member, racks));
             let Some(member) = turn.and_then(|turn| self.at_quota.remove(turn)) else { return true };
             self.assign(partition, member);
             false

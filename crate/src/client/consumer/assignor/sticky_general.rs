@@ -23,7 +23,10 @@ pub(super) fn assign<'a>(
     rack_aware: bool,
 ) -> Owners<'a> {
     let in_rack = |partition: &TopicPartition, member: usize| {
-        !rack_aware || partitions.get(partition).is_some_and(|racks| members[member].matches(racks))
+        !rack_aware
+            || partitions
+                .get(partition)
+                .is_some_and(|racks| members[member].matches(racks))
     };
     let mut balancer =
         Balancer { members, owners: Owners::new(), counts: vec![0; members.len()], moved_from: BTreeMap::new() };
@@ -36,7 +39,11 @@ pub(super) fn assign<'a>(
     // The partitions with the fewest subscribers choose first.
     let mut all: Vec<&TopicPartition> = partitions.keys().collect();
     all.shared_sort_by_key(|partition| balancer.subscribers(partition).count());
-    let unowned: Vec<_> = all.iter().copied().filter(|partition| !balancer.owners.contains_key(partition)).collect();
+    let unowned: Vec<_> = all
+        .iter()
+        .copied()
+        .filter(|partition| !balancer.owners.contains_key(partition))
+        .collect();
     balancer.place(&unowned, in_rack);
     balancer.place(&unowned, |_, _| true);
     if all_kept {
@@ -66,7 +73,10 @@ impl<'a> Balancer<'a, '_> {
 
     fn place(&mut self, partitions: &[&'a TopicPartition], allowed: impl Fn(&TopicPartition, usize) -> bool) {
         for partition in partitions {
-            let member = self.least_loaded(self.subscribers(partition).filter(|member| allowed(partition, *member)));
+            let member = self.least_loaded(
+                self.subscribers(partition)
+                    .filter(|member| allowed(partition, *member)),
+            );
             if let Some(member) = member.filter(|_| !self.owners.contains_key(partition)) {
                 self.assign(partition, member);
             }
@@ -92,13 +102,18 @@ impl<'a> Balancer<'a, '_> {
 
     /// Prefers a member that owned the partition in an older generation.
     fn better_owner(&self, partition: &TopicPartition, owner: usize) -> Option<usize> {
-        let candidates = || self.subscribers(partition).filter(|member| self.counts[*member] + 1 < self.counts[owner]);
+        let candidates = || {
+            self.subscribers(partition)
+                .filter(|member| self.counts[*member] + 1 < self.counts[owner])
+        };
         let newest = self.members.iter().map(|member| member.generation).max()?;
         let owned_earlier = |member: &usize| {
             let member = &self.members[*member];
             member.generation < newest && member.owned.contains(partition)
         };
-        let earlier = candidates().filter(owned_earlier).min_by_key(|member| Reverse(self.members[*member].generation));
+        let earlier = candidates()
+            .filter(owned_earlier)
+            .min_by_key(|member| Reverse(self.members[*member].generation));
         earlier.or_else(|| self.least_loaded(candidates()))
     }
 }

@@ -7,7 +7,11 @@ use crate::node::Rng;
 const ALL: [Assignor; 4] = [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky, Assignor::CooperativeSticky];
 
 fn strings(list: &Value) -> Vec<String> {
-    list.as_array().into_iter().flatten().map(|item| item.as_str().unwrap().to_owned()).collect()
+    list.as_array()
+        .into_iter()
+        .flatten()
+        .map(|item| item.as_str().unwrap().to_owned())
+        .collect()
 }
 
 /// Partition n has one replica, in rack n modulo the number of racks.
@@ -40,7 +44,13 @@ fn replay(case: &Value, assignor: Assignor) -> usize {
                     id: id.clone(),
                     instance_id: given["instance"].as_str().map(str::to_owned),
                     rack: given["rack"].as_str().map(str::to_owned),
-                    owned: owned.get(id).into_iter().flatten().filter(reported).cloned().collect(),
+                    owned: owned
+                        .get(id)
+                        .into_iter()
+                        .flatten()
+                        .filter(reported)
+                        .cloned()
+                        .collect(),
                     generation: if owned.contains_key(id) { generation } else { -1 },
                     topics,
                 }
@@ -64,7 +74,10 @@ fn assignments_equal_those_recorded_from_kafkas_assignors() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/client/assignors.json.gz");
     let cases: Vec<Value> =
         serde_json::from_reader(flate2::read::GzDecoder::new(std::fs::File::open(path).unwrap())).unwrap();
-    let compared: usize = cases.iter().flat_map(|case| ALL.map(|assignor| replay(case, assignor))).sum();
+    let compared: usize = cases
+        .iter()
+        .flat_map(|case| ALL.map(|assignor| replay(case, assignor)))
+        .sum();
     assert_eq!((cases.len(), compared), (26, 182));
 }
 
@@ -84,7 +97,9 @@ fn every_partition_gets_one_subscribed_owner_whatever_members_claim() {
                 .filter(|_| seed % 2 == 0 || rng.below(2) == 0)
                 .map(str::to_owned)
                 .collect(),
-            owned: (0..4).map(|_| TopicPartition { topic: "a".to_owned(), partition: rng.below(9) as i32 }).collect(),
+            owned: (0..4)
+                .map(|_| TopicPartition { topic: "a".to_owned(), partition: rng.below(9) as i32 })
+                .collect(),
             generation: rng.below(3) as i32 - 1,
         };
         let members: Vec<Member> = (0..count).map(member).collect();
@@ -92,7 +107,12 @@ fn every_partition_gets_one_subscribed_owner_whatever_members_claim() {
         for assignor in [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky] {
             let assigned = assign(assignor, &members, &partitions);
             for (member, assigned) in members.iter().zip(&assigned) {
-                assert!(assigned.iter().all(|partition| member.topics.contains(&partition.topic)), "seed {seed}");
+                assert!(
+                    assigned
+                        .iter()
+                        .all(|partition| member.topics.contains(&partition.topic)),
+                    "seed {seed}"
+                );
             }
             let mut all = assigned.concat();
             all.sort();

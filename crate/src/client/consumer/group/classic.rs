@@ -256,7 +256,10 @@ impl ClassicMember {
     fn accept(&mut self, assignment: LastAssignment, subscribed: &Subscribed, cx: &Context<'_, '_>) -> (Phase, Step) {
         self.metadata = self.current_metadata();
         let partitions = assignment.partitions.clone();
-        if !partitions.iter().all(|partition| subscribed.includes(&partition.topic)) {
+        if !partitions
+            .iter()
+            .all(|partition| subscribed.includes(&partition.topic))
+        {
             self.request_rejoin("received assignment does not match the current subscription");
             return (Phase::Idle, Step::Continue);
         }
@@ -312,8 +315,9 @@ impl ClassicMember {
 
     fn on_join(&mut self, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
         self.state = State::Retrying;
-        let response =
-            done.response().unwrap_or_else(|error| JoinGroupResponse { error_code: error.0, ..Default::default() });
+        let response = done
+            .response()
+            .unwrap_or_else(|error| JoinGroupResponse { error_code: error.0, ..Default::default() });
         match ErrorCode(response.error_code) {
             ErrorCode::NONE => {}
             ErrorCode::MEMBER_ID_REQUIRED => {
@@ -326,14 +330,23 @@ impl ClassicMember {
         self.member_id = response.member_id;
         self.generation = response.generation_id;
         let name = response.protocol_name.unwrap_or_default();
-        let Some(assignor) = cx.config.assignors.iter().copied().find(|assignor| assignor.name() == name) else {
+        let Some(assignor) = cx
+            .config
+            .assignors
+            .iter()
+            .copied()
+            .find(|assignor| assignor.name() == name)
+        else {
             return Err(illegal_state(format!("Coordinator selected invalid assignment protocol: {name}")));
         };
         Logger::COORDINATOR.info(cx.outbox, format_args!(
             "Successfully joined group with generation Generation{{generationId={}, memberId='{}', protocol='{name}'}}",
             self.generation, self.member_id
         ));
-        let members = response.members.into_iter().map(|member| protocol::decode_subscription(assignor, member));
+        let members = response
+            .members
+            .into_iter()
+            .map(|member| protocol::decode_subscription(assignor, member));
         let members: Vec<Member> = members.collect::<Result<_, _>>().map_err(malformed)?;
         for topic in members.iter().flat_map(|member| &member.topics) {
             cx.network.metadata.add(topic, cx.outbox.now_ms());
@@ -350,12 +363,17 @@ impl ClassicMember {
         let Some(node) = cx.coordinator_from(i64::MIN) else { return Ok(()) };
         let metadata = &cx.network.metadata;
         let topics = members.iter().flat_map(|member| &member.topics);
-        self.assigned_counts = topics.map(|topic| (topic.clone(), metadata.partition_count(topic))).collect();
+        self.assigned_counts = topics
+            .map(|topic| (topic.clone(), metadata.partition_count(topic)))
+            .collect();
         let mut assignments = Vec::new();
         // A static leader that restarts keeps the group's assignment (KIP-814).
         if !skip_assignment {
-            let partitions: Partitions =
-                self.assigned_counts.keys().flat_map(|topic| metadata.replica_racks(topic)).collect();
+            let partitions: Partitions = self
+                .assigned_counts
+                .keys()
+                .flat_map(|topic| metadata.replica_racks(topic))
+                .collect();
             for (member, assigned) in members.iter().zip(assignor::assign(*assignor, members, &partitions)) {
                 let assignment = protocol::encode_assignment(&assigned)?;
                 assignments.push(SyncGroupRequestAssignment {
@@ -382,8 +400,9 @@ impl ClassicMember {
 
     fn on_sync(&mut self, assignor: Assignor, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
         self.state = State::Retrying;
-        let result =
-            done.response().and_then(|response: SyncGroupResponse| check(response.error_code).map(|()| response));
+        let result = done
+            .response()
+            .and_then(|response: SyncGroupResponse| check(response.error_code).map(|()| response));
         let partitions = match result {
             Ok(response) => protocol::decode_assignment(&response.assignment).map_err(malformed)?,
             Err(error) => return self.on_rebalance_error(error, "SYNC_GROUP", done.node, cx),
@@ -446,7 +465,10 @@ impl ClassicMember {
 
     fn on_heartbeat(&mut self, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
         self.state = State::Stable { heartbeat_in_flight: false };
-        match done.response().and_then(|response: HeartbeatResponse| check(response.error_code)) {
+        match done
+            .response()
+            .and_then(|response: HeartbeatResponse| check(response.error_code))
+        {
             Ok(()) => {}
             Err(ErrorCode::REBALANCE_IN_PROGRESS) => self.request_rejoin("group is already rebalancing"),
             Err(error @ (ErrorCode::UNKNOWN_MEMBER_ID | ErrorCode::ILLEGAL_GENERATION)) => {

@@ -196,7 +196,9 @@ impl Commit {
         }
         let offsets = self.offsets.iter().map(|(partition, position)| {
             let (partition, offset, metadata) = (topics::display(partition), position.offset, &position.metadata);
-            let epoch = position.leader_epoch.map_or("null".to_owned(), |epoch| epoch.to_string());
+            let epoch = position
+                .leader_epoch
+                .map_or("null".to_owned(), |epoch| epoch.to_string());
             format!("{partition}=OffsetAndMetadata{{offset={offset}, leaderEpoch={epoch}, metadata='{metadata}'}}")
         });
         let (offsets, timeout_ms) = (offsets.collect::<Vec<_>>().join(", "), self.timeout_ms);

@@ -55,7 +55,8 @@ impl OffsetFetches {
     /// Returns whether the call was pending.
     pub fn cancel(&mut self, call: CallId) -> bool {
         let before = self.pending.len();
-        self.pending.retain(|_, fetch| fetch.call.is_none_or(|pending| pending.call != call));
+        self.pending
+            .retain(|_, fetch| fetch.call.is_none_or(|pending| pending.call != call));
         self.pending.len() < before
     }
 
@@ -103,7 +104,8 @@ impl OffsetFetches {
         match (group_offsets::fetch_result(done), fetch.call) {
             (Err(error), _) if error.is_retriable() => {
                 cx.coordinator.on_error(done.node, error);
-                self.pending.insert(id, OffsetFetch { in_flight: false, not_before_ms: cx.retry_at_ms(), ..fetch });
+                self.pending
+                    .insert(id, OffsetFetch { in_flight: false, not_before_ms: cx.retry_at_ms(), ..fetch });
             }
             (result, Some(CommittedCall { call, is_extended, .. })) => {
                 let reply = match result {
@@ -119,7 +121,10 @@ impl OffsetFetches {
     }
 
     pub fn fail_all(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
-        for call in std::mem::take(&mut self.pending).into_values().filter_map(|fetch| fetch.call) {
+        for call in std::mem::take(&mut self.pending)
+            .into_values()
+            .filter_map(|fetch| fetch.call)
+        {
             outbox.reply(&[], call.call, Reply::Failed(failure.clone()));
         }
     }
@@ -128,7 +133,11 @@ impl OffsetFetches {
 fn set_positions(partitions: Vec<TopicPartition>, committed: &Offsets, sent_by: EventId, cx: &mut Context<'_, '_>) {
     for partition in partitions {
         // A seek in the meantime takes precedence.
-        if cx.subscription.get(&partition).is_none_or(|assigned| assigned.state != FetchState::Initializing) {
+        if cx
+            .subscription
+            .get(&partition)
+            .is_none_or(|assigned| assigned.state != FetchState::Initializing)
+        {
             continue;
         }
         let position = committed.get(&partition).map(Position::from);
@@ -139,7 +148,8 @@ fn set_positions(partitions: Vec<TopicPartition>, committed: &Offsets, sent_by: 
             let at = position.describe(&partition, &cx.network.metadata);
             Logger::CONSUMER_UTILS
                 .info(cx.outbox, format_args!("Setting offset for partition {name} to the committed offset {at}"));
-            cx.outbox.note(&[sent_by], Note::PositionSet { partition, offset: position.offset });
+            cx.outbox
+                .note(&[sent_by], Note::PositionSet { partition, offset: position.offset });
         } else {
             let logger =
                 if cx.config.protocol == GroupProtocol::Classic { Logger::COORDINATOR } else { Logger::COMMITS };

@@ -121,7 +121,9 @@ impl Membership for ConsumerMember {
                 self.end_session(State::Fatal);
                 let mut fatal = exception_with(error, response.error_message.as_deref());
                 if error == ErrorCode::INVALID_REGULAR_EXPRESSION {
-                    fatal.message.insert_str(0, "Invalid RE2J SubscriptionPattern provided in the call to subscribe. ");
+                    fatal
+                        .message
+                        .insert_str(0, "Invalid RE2J SubscriptionPattern provided in the call to subscribe. ");
                 }
                 return Err(fatal);
             }
@@ -205,11 +207,16 @@ impl ConsumerMember {
 
     fn next_heartbeat(&mut self, subscribed: &Subscribed, cx: &Context<'_, '_>) -> ConsumerGroupHeartbeatRequest {
         let bare = self.bare_heartbeat(self.session.epoch);
-        let owned = self.session.current.iter().flatten().map(|(topic_id, (_, partitions))| TopicPartitions {
-            topic_id: *topic_id,
-            partitions: partitions.clone(),
-            ..Default::default()
-        });
+        let owned = self
+            .session
+            .current
+            .iter()
+            .flatten()
+            .map(|(topic_id, (_, partitions))| TopicPartitions {
+                topic_id: *topic_id,
+                partitions: partitions.clone(),
+                ..Default::default()
+            });
         let full = ConsumerGroupHeartbeatRequest {
             rack_id: cx.rack(),
             rebalance_timeout_ms: cx.config.max_poll_interval_ms,
@@ -286,7 +293,10 @@ impl Session {
         let mut resolved = Assignment::new();
         for (id, partitions) in self.target.as_ref()? {
             let owned = self.current.as_ref().and_then(|current| current.get(id));
-            match owned.map(|(name, _)| name.as_str()).or_else(|| metadata.topic_name(*id)) {
+            match owned
+                .map(|(name, _)| name.as_str())
+                .or_else(|| metadata.topic_name(*id))
+            {
                 Some(name) => {
                     resolved.insert(*id, (name.to_owned(), partitions.clone()));
                 }

@@ -184,7 +184,8 @@ impl Group {
             _ => cx.consumer.connection.request_timeout_ms,
         };
         self.commits.run_callbacks(cx.outbox);
-        self.commits.add(kind, offsets, timeout_ms, cx.after(timeout_ms), cx.outbox);
+        self.commits
+            .add(kind, offsets, timeout_ms, cx.after(timeout_ms), cx.outbox);
         self.send_requests(cx);
     }
 
@@ -208,7 +209,8 @@ impl Group {
 
     pub fn listener_returned(&mut self, cx: &mut Context<'_, '_>) {
         if let Some(released) = self.listener.take().filter(|released| !released.is_empty()) {
-            cx.subscription.assign(cx.subscription.partitions_except(&released), cx.outbox.event());
+            cx.subscription
+                .assign(cx.subscription.partitions_except(&released), cx.outbox.event());
             self.fetches.on_assignment_changed();
         }
     }
@@ -246,10 +248,13 @@ impl Group {
                 self.leaves_in_flight -= 1;
                 Ok(())
             }
-            _ => cx.coordinator.on_lookup(done, cx.network, cx.outbox).inspect_err(|failure| {
-                self.commits.fail_all(failure, cx.outbox);
-                self.fetches.fail_all(failure, cx.outbox);
-            }),
+            _ => cx
+                .coordinator
+                .on_lookup(done, cx.network, cx.outbox)
+                .inspect_err(|failure| {
+                    self.commits.fail_all(failure, cx.outbox);
+                    self.fetches.fail_all(failure, cx.outbox);
+                }),
         };
         if let Err(failure) = result {
             self.failure = Some(failure);
@@ -284,7 +289,8 @@ impl Group {
             self.unsent_leave = self.member.leave(POLL_TIMEOUT_REASON, cx);
             self.changed_by = cx.outbox.event();
         }
-        self.commits.send(self.subscribed.is_some().then_some(&*self.member), cx);
+        self.commits
+            .send(self.subscribed.is_some().then_some(&*self.member), cx);
         self.send_leave(cx);
         if let Some(subscribed) = &self.subscribed
             && let Err(failure) = self.member.send_requests(subscribed, cx)
@@ -338,20 +344,27 @@ impl Group {
             }
             Step::Release(event, partitions) => (event, partitions.clone(), partitions),
             Step::Assign(partitions) => {
-                let added =
-                    partitions.iter().filter(|partition| cx.subscription.get(partition).is_none()).cloned().collect();
+                let added = partitions
+                    .iter()
+                    .filter(|partition| cx.subscription.get(partition).is_none())
+                    .cloned()
+                    .collect();
                 cx.subscription.assign(partitions, cx.outbox.event());
                 self.commits.restart_interval(cx);
                 (RebalanceEvent::Assigned, added, Vec::new())
             }
         };
         self.listener = Some(released);
-        let has_listener = self.subscribed.as_ref().is_some_and(|subscribed| subscribed.has_listener);
+        let has_listener = self
+            .subscribed
+            .as_ref()
+            .is_some_and(|subscribed| subscribed.has_listener);
         if has_listener || cx.config.protocol == GroupProtocol::Classic {
             log_rebalance(event, &partitions, cx);
         }
         if has_listener {
-            cx.outbox.reply(&[self.changed_by], call, Reply::Rebalance { event, partitions });
+            cx.outbox
+                .reply(&[self.changed_by], call, Reply::Rebalance { event, partitions });
         } else {
             self.listener_returned(cx);
         }
@@ -394,7 +407,8 @@ impl Group {
     }
 
     fn abandon_commits(&mut self, cx: &mut Context<'_, '_>) {
-        self.commits.fail_all(&commits::retriable(exception(ErrorCode::REQUEST_TIMED_OUT)), cx.outbox);
+        self.commits
+            .fail_all(&commits::retriable(exception(ErrorCode::REQUEST_TIMED_OUT)), cx.outbox);
         self.commits.run_callbacks(cx.outbox);
     }
 }

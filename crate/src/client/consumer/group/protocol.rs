@@ -60,7 +60,15 @@ pub(super) fn decode_subscription(assignor: Assignor, member: JoinGroupResponseM
             Some(bytes) if subscription.generation_id < 0 => i32::from_be_bytes(*bytes),
             _ => subscription.generation_id,
         };
-        (flatten(subscription.owned_partitions.into_iter().map(|owned| (owned.topic, owned.partitions))), generation)
+        (
+            flatten(
+                subscription
+                    .owned_partitions
+                    .into_iter()
+                    .map(|owned| (owned.topic, owned.partitions)),
+            ),
+            generation,
+        )
     };
     Ok(Member {
         id: member.member_id,
@@ -112,7 +120,11 @@ pub(crate) fn decode_assignment(bytes: &Bytes) -> Result<Vec<TopicPartition>, Wi
         return Ok(Vec::new());
     }
     let topics = decode_versioned::<ConsumerProtocolAssignment>(bytes)?.assigned_partitions;
-    Ok(flatten(topics.into_iter().map(|assigned| (assigned.topic, assigned.partitions))))
+    Ok(flatten(
+        topics
+            .into_iter()
+            .map(|assigned| (assigned.topic, assigned.partitions)),
+    ))
 }
 
 #[cfg(test)]

@@ -47,8 +47,15 @@ impl Subscribed {
     pub fn refresh(&mut self, metadata: &Metadata, exclude_internal: bool) {
         let Some(regex) = self.regex.as_ref().filter(|_| metadata.is_current()) else { return };
         if self.matched_version.replace(metadata.update_version()) != Some(metadata.update_version()) {
-            let visible = metadata.topics().iter().filter(|(_, topic)| !(exclude_internal && topic.is_internal));
-            self.topics = visible.map(|(name, _)| name).filter(|name| regex.is_match(name)).cloned().collect();
+            let visible = metadata
+                .topics()
+                .iter()
+                .filter(|(_, topic)| !(exclude_internal && topic.is_internal));
+            self.topics = visible
+                .map(|(name, _)| name)
+                .filter(|name| regex.is_match(name))
+                .cloned()
+                .collect();
         }
     }
 

@@ -42,7 +42,11 @@ impl Pending {
         Reply::Extended(ExtendedReply::Acknowledged {
             partition: self.acquisition.source.partition.clone(),
             topic_id: self.acquisition.source.topic_id,
-            offsets: self.acquisition.deliveries().map(|(record, _)| record.offset).collect(),
+            offsets: self
+                .acquisition
+                .deliveries()
+                .map(|(record, _)| record.offset)
+                .collect(),
             failure: error.is_error().then(|| exception(error)),
             commit: if let CommitKind::Sync(call) = self.kind { Some(call) } else { None },
         })
@@ -67,9 +71,13 @@ impl ShareConsumer {
         let (deadline_ms, queued_by) = (self.consumer.api_deadline_ms(outbox), outbox.event());
         for polled in &mut self.polled {
             let mut acquisition = polled.take_acknowledged();
-            let mut unsent = self.pending.iter_mut().filter(|pending| !pending.in_flight && pending.kind == kind);
+            let mut unsent = self
+                .pending
+                .iter_mut()
+                .filter(|pending| !pending.in_flight && pending.kind == kind);
             if !acquisition.is_empty() && !unsent.any(|pending| pending.acquisition.try_append(&mut acquisition)) {
-                self.pending.push(Pending { acquisition, kind, in_flight: false, deadline_ms, queued_by });
+                self.pending
+                    .push(Pending { acquisition, kind, in_flight: false, deadline_ms, queued_by });
             }
         }
         self.polled.retain(|polled| !polled.is_empty());
@@ -77,7 +85,11 @@ impl ShareConsumer {
 
     /// Makes the acknowledgements that wait for a ShareFetch use a ShareAcknowledge.
     pub(super) fn send_without_fetch(&mut self) {
-        for pending in self.pending.iter_mut().filter(|pending| !pending.in_flight && !pending.needs_own_request()) {
+        for pending in self
+            .pending
+            .iter_mut()
+            .filter(|pending| !pending.in_flight && !pending.needs_own_request())
+        {
             pending.kind = CommitKind::Async;
         }
     }
@@ -101,7 +113,10 @@ impl ShareConsumer {
     fn check_sendable(&mut self, pending: &Pending, outbox: &Outbox<'_>) -> Result<(), ErrorCode> {
         let (source, network) = (&pending.acquisition.source, &mut self.consumer.network);
         let has_moved = !network.metadata.nodes().contains_key(&source.node)
-            || network.metadata.leader(&source.partition).is_some_and(|leader| leader != source.node);
+            || network
+                .metadata
+                .leader(&source.partition)
+                .is_some_and(|leader| leader != source.node);
         let session = session_with(&mut self.sessions, source.node);
         if pending.in_flight {
             Ok(())
@@ -118,7 +133,9 @@ impl ShareConsumer {
 
     pub(super) fn report_acknowledgements(&mut self, outbox: &mut Outbox<'_>) {
         if let Some((watcher, results)) = &mut self.watcher {
-            results.drain(..).for_each(|result| outbox.reply(&[], *watcher, result));
+            results
+                .drain(..)
+                .for_each(|result| outbox.reply(&[], *watcher, result));
         }
     }
 
@@ -128,7 +145,10 @@ impl ShareConsumer {
         }
         if !error.is_error() {
             self.renewed.extend(pending.acquisition.into_renewed(outbox.event()));
-        } else if let Some(commit) = self.commit.as_mut().filter(|commit| pending.kind == CommitKind::Sync(commit.call))
+        } else if let Some(commit) = self
+            .commit
+            .as_mut()
+            .filter(|commit| pending.kind == CommitKind::Sync(commit.call))
         {
             commit.failure.get_or_insert_with(|| exception(error));
         }
@@ -152,8 +172,10 @@ impl ShareConsumer {
     pub(super) fn send_acknowledgements(&mut self, outbox: &mut Outbox<'_>) {
         let open = self.sessions.iter().filter(|session| session.is_open());
         for node in open.map(|session| session.node).collect::<Vec<_>>() {
-            let has_commit =
-                self.pending.iter().any(|pending| pending.is_unsent_to(node) && pending.needs_own_request());
+            let has_commit = self
+                .pending
+                .iter()
+                .any(|pending| pending.is_unsent_to(node) && pending.needs_own_request());
             if (has_commit || self.close.is_some()) && self.is_ready(node, outbox) {
                 self.send_acknowledge(node, outbox);
             }
@@ -179,7 +201,9 @@ impl ShareConsumer {
             ..Default::default()
         };
         let sent = Sent { earlier: &causes, ..Sent::to(node) };
-        self.consumer.network.submit(sent, Request::ShareAcknowledge, body, outbox);
+        self.consumer
+            .network
+            .submit(sent, Request::ShareAcknowledge, body, outbox);
     }
 
     pub(super) fn on_acknowledge_response(&mut self, done: &Completion, outbox: &Outbox<'_>) {
@@ -199,7 +223,9 @@ impl ShareConsumer {
 
     /// Advances the session, and fails the acknowledgements for which the response had no result.
     pub(super) fn end_request(&mut self, node: i32, error: ErrorCode, throttle_time_ms: i32, outbox: &Outbox<'_>) {
-        self.consumer.network.throttle(node, throttle_time_ms, outbox.now_ms());
+        self.consumer
+            .network
+            .throttle(node, throttle_time_ms, outbox.now_ms());
         session_with(&mut self.sessions, node).on_response(error);
         let error = match error {
             ErrorCode::NONE => ErrorCode::INVALID_RECORD_STATE,

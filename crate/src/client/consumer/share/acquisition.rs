@@ -83,10 +83,14 @@ impl Acquisition {
             } else if !batch.is_control_batch()
                 && !read_records(&batch, &source.partition, config, &mut |record| next.add(&mut unread, record))
             {
-                next.entries.iter_mut().filter(|entry| entry.delivery.is_some()).for_each(Entry::release);
+                next.entries
+                    .iter_mut()
+                    .filter(|entry| entry.delivery.is_some())
+                    .for_each(Entry::release);
                 next.release_unreadable(&mut unread, batch.next_offset());
             } else if next.deliveries().next().is_some() {
-                next.batches.push(FetchedBatch { partition: source.partition.clone(), bytes: batch.bytes().clone() });
+                next.batches
+                    .push(FetchedBatch { partition: source.partition.clone(), bytes: batch.bytes().clone() });
             }
             all.push(next);
         }
@@ -114,7 +118,8 @@ impl Acquisition {
 
     fn push(&mut self, range: &AcquiredRecords, delivery: Option<(ConsumerRecord, i16)>, acknowledge_type: Option<i8>) {
         let AcquiredRecords { first_offset, last_offset, .. } = *range;
-        self.entries.push(Entry { first_offset, last_offset, delivery, acknowledge_type });
+        self.entries
+            .push(Entry { first_offset, last_offset, delivery, acknowledge_type });
     }
 
     /// Another member may be able to read them, for example with a higher limit for decompression.
@@ -168,7 +173,10 @@ impl Acquisition {
     }
 
     pub fn take_acknowledged(&mut self) -> Acquisition {
-        let entries = self.entries.extract_if(.., |entry| entry.acknowledge_type.is_some()).collect();
+        let entries = self
+            .entries
+            .extract_if(.., |entry| entry.acknowledge_type.is_some())
+            .collect();
         Acquisition { entries, ..Acquisition::new(&self.source, self.acquired_by) }
     }
 
@@ -178,7 +186,8 @@ impl Acquisition {
 
     /// The records that the member still holds after the leader has confirmed these acknowledgements.
     pub fn into_renewed(mut self, event: EventId) -> Option<Acquisition> {
-        self.entries.retain_mut(|entry| entry.acknowledge_type.take() == Some(RENEW));
+        self.entries
+            .retain_mut(|entry| entry.acknowledge_type.take() == Some(RENEW));
         self.acquired_by = event;
         (!self.is_empty()).then_some(self)
     }

@@ -84,7 +84,10 @@ impl ShareConsumer {
         if !self.is_explicit {
             return Err(illegal_state("Implicit acknowledgement of delivery is being used."));
         }
-        let polled = self.polled.iter_mut().rfind(|polled| polled.source.partition == *partition);
+        let polled = self
+            .polled
+            .iter_mut()
+            .rfind(|polled| polled.source.partition == *partition);
         if !polled.is_some_and(|polled| polled.acknowledge(offset, kind)) {
             return Err(illegal_state("The record cannot be acknowledged."));
         }
@@ -141,7 +144,10 @@ impl ShareConsumer {
             let records = next.deliveries().count();
             let is_for_next_poll = (count >= max && records > 0) || (count > 0 && next.failure.is_some());
             // A partition can be buffered twice, after a lock has expired or the leader has changed.
-            let same = self.polled.iter_mut().rfind(|polled| polled.source.partition == next.source.partition);
+            let same = self
+                .polled
+                .iter_mut()
+                .rfind(|polled| polled.source.partition == next.source.partition);
             if is_for_next_poll || (same.is_some_and(|same| !same.try_append(&mut next)) && count > 0) {
                 queue.push_front(next);
                 break;
@@ -159,8 +165,17 @@ impl ShareConsumer {
     fn end_poll(&mut self, outbox: &mut Outbox<'_>) {
         let Some(poll) = self.consumer.poll.take() else { return };
         let (records, delivery_counts) = self.polled.iter().flat_map(Acquisition::deliveries).cloned().unzip();
-        let batches = self.polled.iter_mut().flat_map(|polled| std::mem::take(&mut polled.batches)).collect();
-        let causes: Vec<_> = self.polled.iter().map(|polled| polled.acquired_by).chain([poll.called_by]).collect();
+        let batches = self
+            .polled
+            .iter_mut()
+            .flat_map(|polled| std::mem::take(&mut polled.batches))
+            .collect();
+        let causes: Vec<_> = self
+            .polled
+            .iter()
+            .map(|polled| polled.acquired_by)
+            .chain([poll.called_by])
+            .collect();
         outbox.reply(&causes, poll.call, Reply::Acquired { records, delivery_counts, batches });
     }
 
@@ -168,13 +183,23 @@ impl ShareConsumer {
     pub(super) fn advance_commit(&mut self, outbox: &mut Outbox<'_>) {
         self.report_acknowledgements(outbox);
         let Some(commit) = &mut self.commit else { return };
-        if self.pending.iter().any(|pending| pending.kind == CommitKind::Sync(commit.call)) {
+        if self
+            .pending
+            .iter()
+            .any(|pending| pending.kind == CommitKind::Sync(commit.call))
+        {
             if !self.consumer.network.reached(commit.deadline_ms, outbox) {
                 return;
             }
-            commit.failure.get_or_insert_with(|| exception(ErrorCode::REQUEST_TIMED_OUT));
+            commit
+                .failure
+                .get_or_insert_with(|| exception(ErrorCode::REQUEST_TIMED_OUT));
             if let Some((watcher, _)) = self.watcher {
-                for pending in self.pending.iter().filter(|pending| pending.kind == CommitKind::Sync(commit.call)) {
+                for pending in self
+                    .pending
+                    .iter()
+                    .filter(|pending| pending.kind == CommitKind::Sync(commit.call))
+                {
                     outbox.reply(&[commit.called_by], watcher, pending.result(ErrorCode::REQUEST_TIMED_OUT));
                 }
             }
@@ -210,7 +235,8 @@ impl ShareConsumer {
             return false;
         }
         self.close = None;
-        self.consumer.with_group(outbox, |group, cx| group.begin_leave(call, true, deadline_ms - now_ms, cx));
+        self.consumer
+            .with_group(outbox, |group, cx| group.begin_leave(call, true, deadline_ms - now_ms, cx));
         true
     }
 }

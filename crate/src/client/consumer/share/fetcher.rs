@@ -26,7 +26,10 @@ impl ShareConsumer {
         }
         let sources = self.fetchable_partitions();
         let mut nodes = Vec::new();
-        for source in sources.iter().chain(self.pending.iter().map(|pending| &pending.acquisition.source)) {
+        for source in sources
+            .iter()
+            .chain(self.pending.iter().map(|pending| &pending.acquisition.source))
+        {
             if !nodes.contains(&source.node) {
                 nodes.push(source.node);
             }
@@ -96,7 +99,9 @@ impl ShareConsumer {
         };
         causes.extend(self.consumer.poll.as_ref().map(|poll| poll.called_by));
         causes.push(self.consumer.network.metadata.changed_by);
-        self.consumer.network.submit(Sent { earlier: &causes, ..Sent::to(node) }, Request::Fetch, body, outbox);
+        self.consumer
+            .network
+            .submit(Sent { earlier: &causes, ..Sent::to(node) }, Request::Fetch, body, outbox);
     }
 
     pub(super) fn on_fetch_response(&mut self, done: &Completion, outbox: &Outbox<'_>) {
@@ -134,19 +139,27 @@ impl ShareConsumer {
         let error = ErrorCode(data.error_code);
         if error.is_error() {
             self.update_leader(source, error, &data.current_leader, nodes, outbox);
-            self.fetch_failure = self.fetch_failure.take().or_else(|| fetch_exception(error, &source.partition, None));
+            self.fetch_failure = self
+                .fetch_failure
+                .take()
+                .or_else(|| fetch_exception(error, &source.partition, None));
             return;
         }
         // Decoding never yields a file slice.
         let batches = if let Slice::Bytes(bytes) = data.records { bytes } else { Bytes::new() };
         let config = &self.consumer.config;
-        self.buffer.extend(Acquisition::read_all(source, batches, data.acquired_records, config, outbox.event()));
+        self.buffer
+            .extend(Acquisition::read_all(source, batches, data.acquired_records, config, outbox.event()));
     }
 
     /// The partition of a node's session that a response names.
     pub(super) fn source(&self, node: i32, topic_id: Uuid, index: i32) -> Option<Source> {
         let session = self.sessions.iter().find(|session| session.node == node)?;
-        session.partitions.iter().find(|source| source.is_partition(topic_id, index)).cloned()
+        session
+            .partitions
+            .iter()
+            .find(|source| source.is_partition(topic_id, index))
+            .cloned()
     }
 
     /// Updates the metadata if a partition's error shows that it is stale (KIP-951).
@@ -163,7 +176,9 @@ impl ShareConsumer {
             metadata.request_update();
         }
         if let Some(leader) = NewLeader::reported(error, &source.partition, current.leader_id, current.leader_epoch) {
-            let nodes = nodes.iter().filter_map(|node| node_address(node.node_id, node.host.clone(), node.port));
+            let nodes = nodes
+                .iter()
+                .filter_map(|node| node_address(node.node_id, node.host.clone(), node.port));
             metadata.update_leadership(vec![leader], nodes.collect(), outbox.event());
         }
     }

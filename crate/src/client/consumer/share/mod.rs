@@ -123,7 +123,11 @@ impl ShareConsumer {
 
     /// The group id and the member id.
     fn identity(&self) -> (Option<String>, Option<String>) {
-        self.consumer.group().map(Group::metadata).map(|group| (group.group_id, group.member_id)).unzip()
+        self.consumer
+            .group()
+            .map(Group::metadata)
+            .map(|group| (group.group_id, group.member_id))
+            .unzip()
     }
 
     /// Whether the session with a node can send a request now. Connects if necessary.

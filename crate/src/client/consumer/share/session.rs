@@ -65,7 +65,10 @@ impl Session {
 
 /// The session with a node, which is added on first use.
 pub(super) fn session_with(sessions: &mut Vec<Session>, node: i32) -> &mut Session {
-    let index = sessions.iter().position(|session| session.node == node).unwrap_or(sessions.len());
+    let index = sessions
+        .iter()
+        .position(|session| session.node == node)
+        .unwrap_or(sessions.len());
     if index == sessions.len() {
         sessions.push(Session { node, ..Session::default() });
     }
@@ -81,7 +84,14 @@ pub(super) fn add_partition(
     let (topic_id, partition_index) = (source.topic_id, source.partition.partition);
     let partition = FetchPartition { partition_index, acknowledgement_batches, ..Default::default() };
     match topics.iter_mut().find(|topic| topic.topic_id == topic_id) {
-        Some(topic) if topic.partitions.iter().any(|known| known.partition_index == partition_index) => return false,
+        Some(topic)
+            if topic
+                .partitions
+                .iter()
+                .any(|known| known.partition_index == partition_index) =>
+        {
+            return false;
+        }
         Some(topic) => topic.partitions.push(partition),
         None => topics.push(FetchTopic { topic_id, partitions: vec![partition], ..Default::default() }),
     }

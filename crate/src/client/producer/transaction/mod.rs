@@ -147,7 +147,9 @@ impl Transactions {
     pub fn discard_reason(&self) -> Option<Exception> {
         let aborted =
             || Exception::new("TransactionAbortedException", "Failing batch since transaction was aborted".to_owned());
-        self.error().cloned().or_else(|| (self.state == State::Aborting).then(aborted))
+        self.error()
+            .cloned()
+            .or_else(|| (self.state == State::Aborting).then(aborted))
     }
 
     fn error(&self) -> Option<&Exception> {
@@ -211,12 +213,17 @@ impl Transactions {
             )));
         }
         self.started |= self.v2;
-        self.offsets.push_back(PendingOffsets { group, offsets, added: self.v2, waiter: Some(waiter) });
+        self.offsets
+            .push_back(PendingOffsets { group, offsets, added: self.v2, waiter: Some(waiter) });
         Ok(())
     }
 
     fn start_transition(&mut self, operation: Operation, waiter: Waiter) -> Result<(), Exception> {
-        if self.transition.as_mut().is_some_and(|transition| transition.resume(operation, waiter)) {
+        if self
+            .transition
+            .as_mut()
+            .is_some_and(|transition| transition.resume(operation, waiter))
+        {
             return Ok(());
         }
         self.check_no_transition(operation.method())?;
@@ -252,7 +259,9 @@ impl Transactions {
     }
 
     fn check_no_transition(&self, method: &str) -> Result<(), Exception> {
-        self.transition.as_ref().map_or(Ok(()), |transition| Err(transition.blocks(method)))
+        self.transition
+            .as_ref()
+            .map_or(Ok(()), |transition| Err(transition.blocks(method)))
     }
 
     fn check_no_error(&self) -> Result<(), Exception> {
@@ -368,7 +377,8 @@ impl Transactions {
 
     /// Replies to the calls that have finished or timed out.
     pub fn reply(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) {
-        self.transition.take_if(|transition| transition.reply(network, outbox));
+        self.transition
+            .take_if(|transition| transition.reply(network, outbox));
         let request = if self.v2 { "TxnOffsetCommitHandler" } else { "AddOffsetsToTxn" };
         for pending in &mut self.offsets {
             Waiter::expire(&mut pending.waiter, request, calls::SEND_OFFSETS_TIMEOUT, network, outbox);

@@ -48,7 +48,11 @@ impl Transactions {
         } else if self.request.is_none() {
             self.request = self.next_request(has_batches, network);
         }
-        let Some(request) = self.request.clone().filter(|_| network.reached(self.not_before_ms, outbox)) else {
+        let Some(request) = self
+            .request
+            .clone()
+            .filter(|_| network.reached(self.not_before_ms, outbox))
+        else {
             return;
         };
         if let Some(node) = self.coordinator_for(&request).ready(network, outbox) {
@@ -200,7 +204,9 @@ impl Transactions {
                 self.coordinator_for(&request).on_error(done.node, error);
                 self.not_before_ms = network.retry_at_ms(outbox);
                 if matches!((&request, error), (TxnRequest::AddPartitions(_), ErrorCode::CONCURRENT_TRANSACTIONS)) {
-                    self.not_before_ms = self.not_before_ms.min(outbox.now_ms() + CONCURRENT_TRANSACTIONS_BACKOFF_MS);
+                    self.not_before_ms = self
+                        .not_before_ms
+                        .min(outbox.now_ms() + CONCURRENT_TRANSACTIONS_BACKOFF_MS);
                 }
                 self.request = Some(request);
             }
@@ -252,16 +258,22 @@ impl TxnRequest {
                 check(done.response::<AddOffsetsToTxnResponse>()?.error_code).map(|()| None)
             }
             TxnRequest::AddPartitions(_) => {
-                let topics = done.response::<AddPartitionsToTxnResponse>()?.results_by_topic_v3_and_below;
+                let topics = done
+                    .response::<AddPartitionsToTxnResponse>()?
+                    .results_by_topic_v3_and_below;
                 let partitions = topics.iter().flat_map(|topic| &topic.results_by_partition);
                 let errors = partitions.filter_map(|partition| check(partition.partition_error_code).err());
                 // OPERATION_NOT_ATTEMPTED only says that another partition has the real error.
-                errors.min_by_key(|error| *error == ErrorCode::OPERATION_NOT_ATTEMPTED).map_or(Ok(None), Err)
+                errors
+                    .min_by_key(|error| *error == ErrorCode::OPERATION_NOT_ATTEMPTED)
+                    .map_or(Ok(None), Err)
             }
             TxnRequest::CommitOffsets(..) => {
                 let topics = done.response::<TxnOffsetCommitResponse>()?.topics;
                 let mut partitions = topics.iter().flat_map(|topic| &topic.partitions);
-                partitions.try_for_each(|partition| check(partition.error_code)).map(|()| None)
+                partitions
+                    .try_for_each(|partition| check(partition.error_code))
+                    .map(|()| None)
             }
         }
     }

@@ -66,7 +66,11 @@ impl ClassicGroup {
             cx.respond_now(token, join_error(member_id, ErrorCode::INCONSISTENT_GROUP_PROTOCOL));
         } else if member_id.is_empty() {
             let new_id = generate_member_id(member.instance_id.as_ref().unwrap_or(&client.id), cx.rng);
-            match member.instance_id.as_ref().map(|instance_id| self.static_members.get(instance_id).cloned()) {
+            match member
+                .instance_id
+                .as_ref()
+                .map(|instance_id| self.static_members.get(instance_id).cloned())
+            {
                 Some(Some(old_id)) => self.replace_static_member(cx, token, client, &old_id, &new_id, member),
                 None if client.api_version >= MEMBER_ID_REQUIRED_VERSION => {
                     cx.schedule(Deadline::Session.of(&self.id, &new_id), millis(member.session_timeout_ms));
@@ -107,10 +111,16 @@ impl ClassicGroup {
         let candidates = common_protocols(self.protocol_lists());
         let mut votes = BTreeMap::new();
         for protocols in self.protocol_lists() {
-            let choice = protocols.iter().find(|protocol| candidates.contains(protocol.name.as_str()))?;
+            let choice = protocols
+                .iter()
+                .find(|protocol| candidates.contains(protocol.name.as_str()))?;
             *votes.entry(&choice.name).or_insert(0) += 1;
         }
-        votes.into_iter().rev().max_by_key(|(_, count)| *count).map(|(name, _)| name.clone())
+        votes
+            .into_iter()
+            .rev()
+            .max_by_key(|(_, count)| *count)
+            .map(|(name, _)| name.clone())
     }
 
     fn add_member(
@@ -260,14 +270,26 @@ impl ClassicGroup {
 
     /// Starts the next generation. Static members that did not rejoin stay in it until their sessions expire.
     fn complete_join(&mut self, cx: &mut Context<'_>) {
-        let dynamic = self.members.iter().filter(|(_, member)| member.instance_id.is_none()).map(|(id, _)| id);
-        for member_id in dynamic.filter(|id| !self.held_requests.contains_key(*id)).cloned().collect::<Vec<_>>() {
+        let dynamic = self
+            .members
+            .iter()
+            .filter(|(_, member)| member.instance_id.is_none())
+            .map(|(id, _)| id);
+        for member_id in dynamic
+            .filter(|id| !self.held_requests.contains_key(*id))
+            .cloned()
+            .collect::<Vec<_>>()
+        {
             self.remove_member(cx, &member_id, RemovalReason::RebalanceTimeout);
         }
         if self.held_requests.is_empty() && !self.members.is_empty() {
             return cx.schedule(self.phase_timer(), millis(self.rebalance_timeout_ms().max(JOIN_EXTENSION_MIN_MS)));
         }
-        if !self.leader.as_ref().is_some_and(|leader| self.held_requests.contains_key(leader)) {
+        if !self
+            .leader
+            .as_ref()
+            .is_some_and(|leader| self.held_requests.contains_key(leader))
+        {
             self.leader = self.held_requests.keys().next().cloned();
         }
         self.generation = self.generation.saturating_add(1);

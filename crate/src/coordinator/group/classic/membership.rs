@@ -33,8 +33,10 @@ impl ClassicGroup {
 
     /// Returns the result for each member.
     pub fn leave(&mut self, cx: &mut Context<'_>, leaving: &[Identity<'_>]) -> Vec<ErrorCode> {
-        let errors: Vec<ErrorCode> =
-            leaving.iter().map(|identity| self.leave_one(cx, *identity).err().unwrap_or(ErrorCode::NONE)).collect();
+        let errors: Vec<ErrorCode> = leaving
+            .iter()
+            .map(|identity| self.leave_one(cx, *identity).err().unwrap_or(ErrorCode::NONE))
+            .collect();
         if errors.contains(&ErrorCode::NONE) && self.state != GroupState::Empty {
             self.rebalance(cx);
         }
@@ -44,9 +46,11 @@ impl ClassicGroup {
     fn leave_one(&mut self, cx: &mut Context<'_>, identity: Identity<'_>) -> Result<(), ErrorCode> {
         let member_id = match identity.instance_id {
             // An administrator removes a static member by its instance id alone.
-            Some(instance_id) if identity.member_id.is_empty() => {
-                self.static_members.get(instance_id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?.clone()
-            }
+            Some(instance_id) if identity.member_id.is_empty() => self
+                .static_members
+                .get(instance_id)
+                .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?
+                .clone(),
             _ if self.pending_members.remove(identity.member_id) => identity.member_id.to_string(),
             _ => self.check_member(identity).map(|_| identity.member_id.to_string())?,
         };
@@ -73,11 +77,17 @@ impl ClassicGroup {
 
     pub(super) fn check_member(&self, identity: Identity<'_>) -> Result<&ClassicMember, ErrorCode> {
         if let Some(instance_id) = identity.instance_id
-            && self.static_members.get(instance_id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)? != identity.member_id
+            && self
+                .static_members
+                .get(instance_id)
+                .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?
+                != identity.member_id
         {
             return Err(ErrorCode::FENCED_INSTANCE_ID);
         }
-        self.members.get(identity.member_id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)
+        self.members
+            .get(identity.member_id)
+            .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)
     }
 
     pub fn check_generation(&self, identity: Identity<'_>, generation: i32) -> Result<(), ErrorCode> {

@@ -62,8 +62,14 @@ pub struct ClassicMember {
 impl ClassicMember {
     /// The payload for the group's protocol, or for the member's preferred one while a rebalance changes protocols.
     pub fn subscription(&self, protocol_name: &Option<String>) -> Bytes {
-        let selected = self.protocols.iter().find(|protocol| Some(&protocol.name) == protocol_name.as_ref());
-        selected.or(self.protocols.first()).map(|protocol| protocol.metadata.clone()).unwrap_or_default()
+        let selected = self
+            .protocols
+            .iter()
+            .find(|protocol| Some(&protocol.name) == protocol_name.as_ref());
+        selected
+            .or(self.protocols.first())
+            .map(|protocol| protocol.metadata.clone())
+            .unwrap_or_default()
     }
 }
 
@@ -169,7 +175,10 @@ impl ClassicGroup {
     }
 
     fn rebalance_timeout_ms(&self) -> i32 {
-        self.members.values().map(|member| member.rebalance_timeout_ms).fold(0, i32::max)
+        self.members
+            .values()
+            .map(|member| member.rebalance_timeout_ms)
+            .fold(0, i32::max)
     }
 
     fn phase_timer(&self) -> Task {
@@ -179,7 +188,10 @@ impl ClassicGroup {
     /// Kafka's `ClassicGroupState.validPreviousStates`, and what each phase must have achieved.
     fn may_enter(&self, state: GroupState) -> bool {
         use GroupState::{CompletingRebalance, Empty, PreparingRebalance, Stable};
-        let leader_waits = self.leader.as_ref().is_some_and(|leader| self.held_requests.contains_key(leader));
+        let leader_waits = self
+            .leader
+            .as_ref()
+            .is_some_and(|leader| self.held_requests.contains_key(leader));
         match (self.state, state) {
             (Empty, PreparingRebalance) => self.initial_delay.is_some(),
             (CompletingRebalance | Stable, PreparingRebalance) => self.held_requests.is_empty(),

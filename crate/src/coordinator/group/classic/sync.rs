@@ -18,7 +18,10 @@ impl ClassicGroup {
     ) -> Result<(), ErrorCode> {
         let member_id = &request.member_id;
         self.check_generation(Identity::new(member_id, &request.group_instance_id), request.generation_id)?;
-        if request.protocol_type.as_ref().is_some_and(|given| *given != self.protocol_type)
+        if request
+            .protocol_type
+            .as_ref()
+            .is_some_and(|given| *given != self.protocol_type)
             || matches!((&request.protocol_name, &self.protocol_name), (Some(given), Some(name)) if given != name)
         {
             return Err(ErrorCode::INCONSISTENT_GROUP_PROTOCOL);
@@ -87,7 +90,11 @@ impl ClassicGroup {
         let response = SyncGroupResponse {
             protocol_type: Some(self.protocol_type.clone()),
             protocol_name: self.protocol_name.clone(),
-            assignment: self.members.get(member_id).map(|member| member.assignment.clone()).unwrap_or_default(),
+            assignment: self
+                .members
+                .get(member_id)
+                .map(|member| member.assignment.clone())
+                .unwrap_or_default(),
             ..Default::default()
         };
         cx.respond(token, GroupResponse::Sync(response));
@@ -98,7 +105,11 @@ impl ClassicGroup {
             group: self.id.clone(),
             member_id: member_id.to_string(),
             generation: self.generation,
-            partitions: self.members.get(member_id).map(|member| self.partitions_of(member)).unwrap_or_default(),
+            partitions: self
+                .members
+                .get(member_id)
+                .map(|member| self.partitions_of(member))
+                .unwrap_or_default(),
         });
     }
 }

@@ -86,13 +86,17 @@ impl Plan {
         let mut topics = BTreeMap::new();
         for (index, member) in members.iter().enumerate() {
             for (&id, &partition_count) in &member.topics {
-                let topic = topics.entry(id).or_insert(Topic { id, partition_count, subscribers: Vec::new() });
+                let topic = topics
+                    .entry(id)
+                    .or_insert(Topic { id, partition_count, subscribers: Vec::new() });
                 topic.subscribers.push(index);
             }
         }
         let topics: Vec<Topic> = topics.into_values().collect();
-        let unassigned =
-            topics.iter().flat_map(|topic| (0..topic.partition_count).map(|index| (topic.id, index))).collect();
+        let unassigned = topics
+            .iter()
+            .flat_map(|topic| (0..topic.partition_count).map(|index| (topic.id, index)))
+            .collect();
         Plan { topics, assignments: vec![Assignment::new(); members.len()], unassigned }
     }
 
@@ -113,8 +117,15 @@ impl Plan {
 
     fn keep_previous(&mut self, members: &[MemberSpec<'_>]) {
         for (member, assignment) in members.iter().zip(&mut self.assignments) {
-            let subscribed = member.previous.iter().filter(|(topic_id, _)| member.topics.contains_key(topic_id));
-            assignment.extend(subscribed.copied().filter(|partition| self.unassigned.remove(partition)));
+            let subscribed = member
+                .previous
+                .iter()
+                .filter(|(topic_id, _)| member.topics.contains_key(topic_id));
+            assignment.extend(
+                subscribed
+                    .copied()
+                    .filter(|partition| self.unassigned.remove(partition)),
+            );
         }
     }
 
@@ -145,8 +156,11 @@ impl Plan {
     fn balance(&mut self) {
         let mut topics = std::mem::take(&mut self.topics);
         let weight = |a: &Topic, b: &Topic| i64::from(a.partition_count) * b.subscribers.len() as i64;
-        topics
-            .shared_sort_by(|a, b| weight(b, a).cmp(&weight(a, b)).then(a.subscribers.len().cmp(&b.subscribers.len())));
+        topics.shared_sort_by(|a, b| {
+            weight(b, a)
+                .cmp(&weight(a, b))
+                .then(a.subscribers.len().cmp(&b.subscribers.len()))
+        });
         for topic in &topics {
             let mut loads = self.loads(topic);
             for &partition in self.unassigned.range(all_of(topic.id)) {
@@ -180,7 +194,11 @@ impl Plan {
     /// The subscribers of a topic, ordered by the size of their assignments and, as those change, by their initial size.
     fn loads(&self, topic: &Topic) -> BTreeSet<(usize, usize, usize)> {
         let load = |member: usize| self.assignments[member].len();
-        topic.subscribers.iter().map(|&member| (load(member), load(member), member)).collect()
+        topic
+            .subscribers
+            .iter()
+            .map(|&member| (load(member), load(member), member))
+            .collect()
     }
 }
 
@@ -193,22 +211,29 @@ mod tests {
     fn uniform_assignments_of_different_subscriptions_are_complete_balanced_and_sticky() {
         let (mut rng, mut previous) = (Rng::new(1), vec![Assignment::new(); 8]);
         for _ in 0..200 {
-            let mut subscribe =
-                || (1..6).filter(|_| rng.below(2) == 0).map(|n| (Uuid([n; 16]), 3 * i32::from(n))).collect();
+            let mut subscribe = || {
+                (1..6)
+                    .filter(|_| rng.below(2) == 0)
+                    .map(|n| (Uuid([n; 16]), 3 * i32::from(n)))
+                    .collect()
+            };
             let topics: Vec<BTreeMap<Uuid, i32>> = previous.iter().map(|_| subscribe()).collect();
             let assign = |previous: &[Assignment]| {
-                let specs = topics.iter().cloned().zip(previous).map(|(topics, previous)| MemberSpec {
-                    instance_id: None,
-                    topics,
-                    previous,
-                });
+                let specs = topics
+                    .iter()
+                    .cloned()
+                    .zip(previous)
+                    .map(|(topics, previous)| MemberSpec { instance_id: None, topics, previous });
                 Assignor::Uniform.assign(&specs.collect::<Vec<_>>(), false)
             };
             previous = assign(&previous);
             assert_eq!(assign(&previous), previous);
             for (subscribed, own) in topics.iter().zip(&previous) {
                 assert!(own.iter().all(|(id, _)| subscribed.contains_key(id)));
-                for partition in subscribed.iter().flat_map(|(&id, &count)| (0..count).map(move |index| (id, index))) {
+                for partition in subscribed
+                    .iter()
+                    .flat_map(|(&id, &count)| (0..count).map(move |index| (id, index)))
+                {
                     let owners: Vec<_> = previous.iter().filter(|other| other.contains(&partition)).collect();
                     assert!(owners.len() == 1 && owners[0].len() <= own.len() + 1);
                 }

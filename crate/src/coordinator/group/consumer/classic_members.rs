@@ -26,7 +26,9 @@ fn code((error, _): ApiError) -> ErrorCode {
 
 fn owned_partitions(image: &MetadataImage, subscription: &ConsumerProtocolSubscription) -> Assignment {
     let topics = subscription.owned_partitions.iter();
-    topics.flat_map(|topic| embedded::partition_ids(image, &topic.topic, &topic.partitions)).collect()
+    topics
+        .flat_map(|topic| embedded::partition_ids(image, &topic.topic, &topic.partitions))
+        .collect()
 }
 
 impl Member {
@@ -35,7 +37,10 @@ impl Member {
         self.subscribe(subscription.topics);
         let metadata = &mut self.metadata;
         metadata.instance_id = classic.instance_id.or(metadata.instance_id.take());
-        metadata.rack_id = subscription.rack_id.filter(|rack| !rack.is_empty()).or(metadata.rack_id.take());
+        metadata.rack_id = subscription
+            .rack_id
+            .filter(|rack| !rack.is_empty())
+            .or(metadata.rack_id.take());
         metadata.client_id = classic.client_id;
         metadata.client_host = classic.client_host;
         metadata.rebalance_timeout_ms = classic.rebalance_timeout_ms;
@@ -60,13 +65,15 @@ impl Draft {
         let member_id = if is_new { generate_member_id(cx.rng) } else { request.member_id.clone() };
         let identity = Identity::new(&member_id, &request.group_instance_id);
         let classic = ClassicMember::new(client, request);
-        self.check_capacity(&member_id, cx.shared.settings.consumer_size_max).map_err(code)?;
+        self.check_capacity(&member_id, cx.shared.settings.consumer_size_max)
+            .map_err(code)?;
         let protocol = self.check_protocols(&request.protocol_type, &classic.protocols)?;
         if is_new && identity.instance_id.is_none() && client.api_version >= MEMBER_ID_REQUIRED_VERSION {
             return Ok(join_error(&member_id, ErrorCode::MEMBER_ID_REQUIRED));
         }
-        let replaces_consumer =
-            self.static_member(identity.instance_id).is_some_and(|(_, old)| old.classic().is_none());
+        let replaces_consumer = self
+            .static_member(identity.instance_id)
+            .is_some_and(|(_, old)| old.classic().is_none());
         if is_new || identity.instance_id.is_none() {
             self.add_member(&member_id, identity.instance_id);
         }
@@ -74,7 +81,9 @@ impl Draft {
         let subscription = decode_versioned(&protocol.metadata).map_err(|_| ErrorCode::UNKNOWN_SERVER_ERROR)?;
         let reported = owned_partitions(cx.image, &subscription);
         member.set_classic_metadata(classic, subscription);
-        let changed = self.update_member(cx.image, shard.metadata_version, &member_id, member).map_err(code)?;
+        let changed = self
+            .update_member(cx.image, shard.metadata_version, &member_id, member)
+            .map_err(code)?;
         if replaces_consumer && self.can_downgrade(&cx.shared.settings) {
             self.reconcile(cx.image, &member_id, changed, Some(&reported));
             shard.downgrade(cx, &self, self.state() != GroupState::Stable)?;
@@ -129,8 +138,18 @@ impl ModernGroup {
         let protocol = member
             .classic()
             .and_then(|classic| classic.supported_protocols.first())
-            .filter(|protocol| request.protocol_name.as_ref().is_none_or(|name| *name == protocol.name))
-            .filter(|_| request.protocol_type.as_ref().is_none_or(|given| given == CONSUMER_PROTOCOL_TYPE))
+            .filter(|protocol| {
+                request
+                    .protocol_name
+                    .as_ref()
+                    .is_none_or(|name| *name == protocol.name)
+            })
+            .filter(|_| {
+                request
+                    .protocol_type
+                    .as_ref()
+                    .is_none_or(|given| given == CONSUMER_PROTOCOL_TYPE)
+            })
             .ok_or(ErrorCode::INCONSISTENT_GROUP_PROTOCOL)?;
         // A member that must revoke partitions learns which from this response.
         if member.current.epoch < self.assignment_epoch && member.current.state != MemberState::UnrevokedPartitions {
@@ -190,9 +209,16 @@ impl ModernGroup {
         protocol_type: &str,
         protocols: &[ClassicProtocol],
     ) -> Result<ClassicProtocol, ErrorCode> {
-        let others = self.members.values().filter_map(|member| Some(member.classic()?.supported_protocols.as_slice()));
+        let others = self
+            .members
+            .values()
+            .filter_map(|member| Some(member.classic()?.supported_protocols.as_slice()));
         let is_supported = protocol_type == CONSUMER_PROTOCOL_TYPE
             && !embedded::common_protocols(others.chain([protocols])).is_empty();
-        protocols.first().filter(|_| is_supported).cloned().ok_or(ErrorCode::INCONSISTENT_GROUP_PROTOCOL)
+        protocols
+            .first()
+            .filter(|_| is_supported)
+            .cloned()
+            .ok_or(ErrorCode::INCONSISTENT_GROUP_PROTOCOL)
     }
 }

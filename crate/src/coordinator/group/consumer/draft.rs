@@ -42,7 +42,9 @@ impl Draft {
 
     /// Adds the member unless it exists. A static member takes over the partitions of its instance's previous member.
     pub fn add_member(&mut self, member_id: &str, instance_id: Option<&str>) {
-        let predecessor = self.static_member(instance_id).map(|(id, member)| (id.clone(), Arc::clone(member)));
+        let predecessor = self
+            .static_member(instance_id)
+            .map(|(id, member)| (id.clone(), Arc::clone(member)));
         if let Some((old_id, mut member)) = predecessor {
             self.remove_member(old_id, RemovalReason::Replaced);
             let current = &mut Arc::make_mut(&mut member).current;
@@ -92,7 +94,9 @@ impl Draft {
         let specs: Vec<_> = specs.collect();
         let targets = match self.protocol {
             Protocol::Consumer => {
-                let assignor = self.preferred_assignor().unwrap_or(cx.shared.settings.default_assignor());
+                let assignor = self
+                    .preferred_assignor()
+                    .unwrap_or(cx.shared.settings.default_assignor());
                 assignor.assign(&specs, self.is_homogeneous())
             }
             Protocol::Share => share::assign(&specs, self.is_homogeneous(), &self.partitions.initialized),
@@ -140,7 +144,11 @@ impl Draft {
             );
             let is_gained = |id: &PartitionId| next.epoch_of(id).is_some() && member.current.epoch_of(id).is_none();
             debug_assert!(
-                !self.members.values().flat_map(|owner| owner.current.owned()).any(is_gained),
+                !self
+                    .members
+                    .values()
+                    .flat_map(|owner| owner.current.owned())
+                    .any(is_gained),
                 "a member gains only partitions that have no owner"
             );
             self.edit().member_mut(member_id).current = next;
@@ -168,15 +176,20 @@ impl Draft {
             classic => (None, classic.map(Group::tombstones).unwrap_or_default()),
         };
         debug_assert!(
-            old.as_ref().is_none_or(|old| old.epoch <= self.epoch && old.assignment_epoch <= self.assignment_epoch),
+            old.as_ref()
+                .is_none_or(|old| old.epoch <= self.epoch && old.assignment_epoch <= self.assignment_epoch),
             "a group's epochs never decrease"
         );
         records.extend(self.records_since(old.as_deref(), cx.image));
         cx.append_without_replay(&records)?;
-        let replaced = shard.groups.insert(self.id.clone(), Group::modern(Arc::clone(&self.group)));
+        let replaced = shard
+            .groups
+            .insert(self.id.clone(), Group::modern(Arc::clone(&self.group)));
         if let Some(Group::Classic(mut classic)) = replaced {
             classic.deactivate(cx);
-            self.members.keys().for_each(|member_id| self.renew_session(cx, member_id));
+            self.members
+                .keys()
+                .for_each(|member_id| self.renew_session(cx, member_id));
         }
         self.publish_membership(cx);
         for (member_id, before, member) in self.changed_members(old.as_deref()) {

@@ -19,10 +19,12 @@ impl GroupShard {
         if request.member_id.is_empty() {
             request.member_id = generate_member_id(cx.rng);
         }
-        let result = self.draft_for(cx, &request).and_then(|draft| match request.member_epoch {
-            ..JOIN_EPOCH => draft.leave(self, cx, request),
-            _ => draft.heartbeat(self, cx, client, request),
-        });
+        let result = self
+            .draft_for(cx, &request)
+            .and_then(|draft| match request.member_epoch {
+                ..JOIN_EPOCH => draft.leave(self, cx, request),
+                _ => draft.heartbeat(self, cx, client, request),
+            });
         result.unwrap_or_else(|(error, error_message)| Response {
             error_code: error.0,
             error_message,
@@ -58,7 +60,10 @@ impl Draft {
         let identity = Identity::new(&request.member_id, &request.instance_id);
         let member_id = identity.member_id;
         let reported: Option<Assignment> = request.topic_partitions.as_ref().map(|topics| {
-            topics.iter().flat_map(|topic| topic.partitions.iter().map(|&index| (topic.topic_id, index))).collect()
+            topics
+                .iter()
+                .flat_map(|topic| topic.partitions.iter().map(|&index| (topic.topic_id, index)))
+                .collect()
         });
         self.check_capacity(member_id, cx.shared.settings.consumer_size_max)?;
         if request.member_epoch == JOIN_EPOCH {
@@ -130,7 +135,11 @@ fn is_full(request: &Request) -> bool {
 fn check_epoch(current: &CurrentAssignment, epoch: i32, reported: Option<&Assignment>) -> Result<(), ApiError> {
     let missed_response = epoch < current.epoch
         && epoch == current.previous_epoch
-        && reported.is_some_and(|reported| reported.iter().all(|partition| current.assigned.contains_key(partition)));
+        && reported.is_some_and(|reported| {
+            reported
+                .iter()
+                .all(|partition| current.assigned.contains_key(partition))
+        });
     if epoch == JOIN_EPOCH || epoch == current.epoch || missed_response {
         return Ok(());
     }

@@ -59,7 +59,10 @@ impl Member {
     }
 
     pub fn regex(&self) -> Option<&str> {
-        self.metadata.subscribed_topic_regex.as_deref().filter(|regex| !regex.is_empty())
+        self.metadata
+            .subscribed_topic_regex
+            .as_deref()
+            .filter(|regex| !regex.is_empty())
     }
 
     /// The member after a heartbeat. A field that the request leaves out keeps its value.
@@ -117,13 +120,16 @@ impl CurrentAssignment {
 
     /// `reported` is what the member says it owns. A heartbeat leaves that out if it has not changed.
     pub fn awaits_revocation(&self, reported: Option<&Assignment>) -> bool {
-        self.revoking.keys().any(|partition| reported.is_none_or(|reported| reported.contains(partition)))
+        self.revoking
+            .keys()
+            .any(|partition| reported.is_none_or(|reported| reported.contains(partition)))
     }
 
     /// Takes partitions away within the current epoch.
     pub fn retain(&mut self, keep: impl Fn(&PartitionId) -> bool, reported: Option<&Assignment>) {
-        let (kept, revoked): (AssignmentEpochs, _) =
-            std::mem::take(&mut self.assigned).into_iter().partition(|(partition, _)| keep(partition));
+        let (kept, revoked): (AssignmentEpochs, _) = std::mem::take(&mut self.assigned)
+            .into_iter()
+            .partition(|(partition, _)| keep(partition));
         self.assigned = kept;
         if !revoked.is_empty() {
             self.previous_epoch = self.epoch;

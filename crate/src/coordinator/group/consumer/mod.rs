@@ -100,7 +100,11 @@ impl ModernGroup {
             GroupState::Stable
         } else if self.epoch > self.assignment_epoch {
             GroupState::Assigning
-        } else if self.members.values().all(|member| member.current.is_reconciled(self.assignment_epoch)) {
+        } else if self
+            .members
+            .values()
+            .all(|member| member.current.is_reconciled(self.assignment_epoch))
+        {
             GroupState::Stable
         } else {
             GroupState::Reconciling
@@ -110,10 +114,16 @@ impl ModernGroup {
     /// The assignor that most members request, if any does.
     pub fn preferred_assignor(&self) -> Option<Assignor> {
         let votes = |assignor: &Assignor| {
-            let requested = self.members.values().filter_map(|member| member.metadata.server_assignor.as_deref());
+            let requested = self
+                .members
+                .values()
+                .filter_map(|member| member.metadata.server_assignor.as_deref());
             requested.filter(|name| *name == assignor.name()).count()
         };
-        [Assignor::Range, Assignor::Uniform].into_iter().max_by_key(votes).filter(|assignor| votes(assignor) > 0)
+        [Assignor::Range, Assignor::Uniform]
+            .into_iter()
+            .max_by_key(votes)
+            .filter(|assignor| votes(assignor) > 0)
     }
 
     /// Starts the timers of a group that was loaded. As in Kafka, classic members too start with the group's session timeout.
@@ -177,7 +187,9 @@ impl ModernGroup {
 
     fn static_member(&self, instance_id: Option<&str>) -> Option<(&String, &Arc<Member>)> {
         instance_id?;
-        self.members.iter().find(|(_, member)| member.metadata.instance_id.as_deref() == instance_id)
+        self.members
+            .iter()
+            .find(|(_, member)| member.metadata.instance_id.as_deref() == instance_id)
     }
 
     pub fn check_member(&self, Identity { member_id, instance_id }: Identity<'_>) -> Result<&Arc<Member>, ApiError> {
@@ -186,14 +198,16 @@ impl ModernGroup {
         let Some(instance) = instance_id else {
             return member.ok_or_else(|| unknown(format!("Member {member_id} is not a member of group {}.", self.id)));
         };
-        member.filter(|member| member.metadata.instance_id.as_deref() == instance_id).ok_or_else(|| {
-            let Some((owner, _)) = self.static_member(instance_id) else {
-                return unknown(format!("Instance id {instance} is unknown."));
-            };
-            let message =
-                format!("Static member {member_id} with instance id {instance} was fenced by member {owner}.");
-            (ErrorCode::FENCED_INSTANCE_ID, Some(message))
-        })
+        member
+            .filter(|member| member.metadata.instance_id.as_deref() == instance_id)
+            .ok_or_else(|| {
+                let Some((owner, _)) = self.static_member(instance_id) else {
+                    return unknown(format!("Instance id {instance} is unknown."));
+                };
+                let message =
+                    format!("Static member {member_id} with instance id {instance} was fenced by member {owner}.");
+                (ErrorCode::FENCED_INSTANCE_ID, Some(message))
+            })
     }
 
     pub fn check_capacity(&self, member_id: &str, size_max: usize) -> Result<(), ApiError> {
@@ -208,7 +222,12 @@ impl ModernGroup {
     /// The partitions of a member's target that other members still own.
     fn unreleased_partitions(&self, member: &Member) -> Assignment {
         let is_missing = |id: &&PartitionId| member.target.contains(*id) && member.current.epoch_of(id).is_none();
-        self.members.values().flat_map(|other| other.current.owned()).filter(is_missing).copied().collect()
+        self.members
+            .values()
+            .flat_map(|other| other.current.owned())
+            .filter(is_missing)
+            .copied()
+            .collect()
     }
 }
 

@@ -30,8 +30,9 @@ impl ModernGroup {
             }
             ModernRecord::Target(id, Some(value)) => {
                 let topics = value.topic_partitions.iter();
-                self.member_mut(&id).target =
-                    topics.flat_map(|topic| topic.partitions.iter().map(|&index| (topic.topic_id, index))).collect();
+                self.member_mut(&id).target = topics
+                    .flat_map(|topic| topic.partitions.iter().map(|&index| (topic.topic_id, index)))
+                    .collect();
             }
             ModernRecord::Current(id, Some(value)) => self.member_mut(&id).current = decode_current(&value),
             ModernRecord::Regex(regex, Some(value)) => {
@@ -55,10 +56,12 @@ impl ModernGroup {
         &'a self,
         old: Option<&'a ModernGroup>,
     ) -> impl Iterator<Item = (&'a String, Option<&'a Member>, &'a Member)> {
-        self.members.iter().filter_map(move |(id, member)| match old.and_then(|old| old.members.get(id)) {
-            Some(before) if Arc::ptr_eq(before, member) => None,
-            before => Some((id, before.map(Arc::as_ref), member.as_ref())),
-        })
+        self.members
+            .iter()
+            .filter_map(move |(id, member)| match old.and_then(|old| old.members.get(id)) {
+                Some(before) if Arc::ptr_eq(before, member) => None,
+                before => Some((id, before.map(Arc::as_ref), member.as_ref())),
+            })
     }
 
     /// The records that turn `old` into this group.
@@ -104,7 +107,11 @@ impl ModernGroup {
     pub fn tombstones(&self) -> Vec<GroupRecord> {
         use ModernRecord::{GroupEpoch, PartitionMetadataTombstone, TargetEpoch};
         let parts = self.removals(&ModernGroup::new(String::new(), self.protocol));
-        self.with_group_id(parts.into_iter().chain([TargetEpoch(None), PartitionMetadataTombstone, GroupEpoch(None)]))
+        self.with_group_id(
+            parts
+                .into_iter()
+                .chain([TargetEpoch(None), PartitionMetadataTombstone, GroupEpoch(None)]),
+        )
     }
 
     /// Tombstones for the members and regular expressions that `next` lacks.
@@ -119,7 +126,9 @@ impl ModernGroup {
     }
 
     fn with_group_id(&self, records: impl Iterator<Item = ModernRecord>) -> Vec<GroupRecord> {
-        records.map(|record| GroupRecord::Modern(self.protocol, self.id.clone(), record)).collect()
+        records
+            .map(|record| GroupRecord::Modern(self.protocol, self.id.clone(), record))
+            .collect()
     }
 }
 
@@ -159,7 +168,11 @@ fn decode_current(value: &ConsumerGroupCurrentMemberAssignmentValue) -> CurrentA
             // Records from before Kafka 4.3 have no epoch per partition.
             let fallback = std::iter::repeat(value.member_epoch.max(0));
             let epochs = topic.assignment_epochs.iter().flatten().copied().chain(fallback);
-            topic.partitions.iter().map(|&index| (topic.topic_id, index)).zip(epochs)
+            topic
+                .partitions
+                .iter()
+                .map(|&index| (topic.topic_id, index))
+                .zip(epochs)
         });
         partitions.collect()
     };

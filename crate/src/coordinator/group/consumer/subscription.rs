@@ -18,23 +18,34 @@ const REGEX_REFRESH_INTERVAL_MIN_MS: i64 = 10_000;
 impl ModernGroup {
     fn topic_names_of<'a>(&'a self, member: &'a Member) -> impl Iterator<Item = &'a String> {
         let resolved = member.regex().and_then(|regex| self.regexes.get(regex));
-        member.metadata.subscribed_topic_names.iter().chain(resolved.into_iter().flat_map(|value| &value.topics))
+        member
+            .metadata
+            .subscribed_topic_names
+            .iter()
+            .chain(resolved.into_iter().flat_map(|value| &value.topics))
     }
 
     /// The partition count of each existing topic that the member subscribes to.
     pub fn topics_of(&self, member: &Member, image: &MetadataImage) -> BTreeMap<Uuid, i32> {
         let topics = self.topic_names_of(member).filter_map(|name| image.topic(name));
-        topics.map(|topic| (topic.id, topic.partitions.len() as i32)).collect()
+        topics
+            .map(|topic| (topic.id, topic.partitions.len() as i32))
+            .collect()
     }
 
     pub fn subscribed_topics(&self) -> BTreeSet<&String> {
-        self.members.values().flat_map(|member| self.topic_names_of(member)).collect()
+        self.members
+            .values()
+            .flat_map(|member| self.topic_names_of(member))
+            .collect()
     }
 
     /// Whether all members subscribe to the same names, or all to the same regular expression.
     pub(super) fn is_homogeneous(&self) -> bool {
-        let mut subscriptions =
-            self.members.values().map(|member| (&member.metadata.subscribed_topic_names, member.regex()));
+        let mut subscriptions = self
+            .members
+            .values()
+            .map(|member| (&member.metadata.subscribed_topic_names, member.regex()));
         let Some((names, regex)) = subscriptions.next() else { return true };
         (names.is_empty() || regex.is_none()) && subscriptions.all(|other| other == (names, regex))
     }
@@ -54,8 +65,13 @@ impl ModernGroup {
 
     /// Kafka's hash, so that a group does not rebalance when it moves between Kafka and this coordinator.
     pub fn hash_topics(&self, image: &MetadataImage) -> i64 {
-        let topics = self.subscribed_topics().into_iter().filter_map(|name| image.topic(name));
-        let hashes: Vec<u8> = topics.flat_map(|topic| hash_topic(topic, image).to_le_bytes()).collect();
+        let topics = self
+            .subscribed_topics()
+            .into_iter()
+            .filter_map(|name| image.topic(name));
+        let hashes: Vec<u8> = topics
+            .flat_map(|topic| hash_topic(topic, image).to_le_bytes())
+            .collect();
         if hashes.is_empty() { 0 } else { xxh3_64(&hashes).cast_signed() }
     }
 }
@@ -73,7 +89,9 @@ impl Draft {
         let before = self.members.get(member_id).cloned().unwrap_or_default();
         let names_changed = before.metadata.subscribed_topic_names != updated.metadata.subscribed_topic_names;
         let regex_changed = before.regex() != updated.regex();
-        let unresolved = updated.regex().filter(|regex| regex_changed && !self.regexes.contains_key(*regex));
+        let unresolved = updated
+            .regex()
+            .filter(|regex| regex_changed && !self.regexes.contains_key(*regex));
         let must_bump = names_changed || (regex_changed && unresolved.is_none());
         if let Some(regex) = unresolved {
             compile(regex)?;
@@ -94,24 +112,39 @@ impl Draft {
     /// Matches the members' regular expressions against the cluster's topics, if one is unresolved or stale.
     pub(super) fn resolve_regexes(&mut self, cx: &Context<'_>, loaded_at_offset: i64) {
         // All of a group's expressions are resolved together, so any of them has the time and version of the last run.
-        let is_due = self.regexes.values().next().map_or(self.has_unresolved_regex, |last| {
-            let age_ms = cx.now.wall_ms.saturating_sub(last.timestamp);
-            let is_stale = last.version < cx.image.last_topic_offset().max(loaded_at_offset)
-                || age_ms > cx.shared.settings.regex_refresh_interval_ms;
-            !(0..=REGEX_REFRESH_INTERVAL_MIN_MS).contains(&age_ms) && (self.has_unresolved_regex || is_stale)
-        });
+        let is_due = self
+            .regexes
+            .values()
+            .next()
+            .map_or(self.has_unresolved_regex, |last| {
+                let age_ms = cx.now.wall_ms.saturating_sub(last.timestamp);
+                let is_stale = last.version < cx.image.last_topic_offset().max(loaded_at_offset)
+                    || age_ms > cx.shared.settings.regex_refresh_interval_ms;
+                !(0..=REGEX_REFRESH_INTERVAL_MIN_MS).contains(&age_ms) && (self.has_unresolved_regex || is_stale)
+            });
         if !is_due {
             return;
         }
         let group = self.edit();
         group.has_unresolved_regex = false;
         let mut has_changed = false;
-        for regex in group.members.values().filter_map(|member| member.regex()).collect::<BTreeSet<_>>() {
+        for regex in group
+            .members
+            .values()
+            .filter_map(|member| member.regex())
+            .collect::<BTreeSet<_>>()
+        {
             let value = group.regexes.entry(regex.to_string()).or_default();
             (value.version, value.timestamp) = (cx.image.end_offset - 1, cx.now.wall_ms);
             // An expression that only Kafka's engine accepts keeps the topics that Kafka stored.
             if let Ok(compiled) = compile(regex) {
-                let topics = cx.image.topic_ids.keys().filter(|name| compiled.is_match(name)).cloned().collect();
+                let topics = cx
+                    .image
+                    .topic_ids
+                    .keys()
+                    .filter(|name| compiled.is_match(name))
+                    .cloned()
+                    .collect();
                 has_changed |= std::mem::replace(&mut value.topics, topics) != value.topics;
             }
         }
@@ -133,15 +166,23 @@ fn compile(regex: &str) -> Result<Regex, ApiError> {
 fn hash_topic(topic: &TopicImage, image: &MetadataImage) -> u64 {
     const FORMAT_VERSION: u8 = 0;
     let length = |text: &str| (text.encode_utf16().count() as i32).to_le_bytes();
-    let string = |text: &str| text.encode_utf16().flat_map(u16::to_le_bytes).chain(length(text)).collect::<Vec<u8>>();
+    let string = |text: &str| {
+        text.encode_utf16()
+            .flat_map(u16::to_le_bytes)
+            .chain(length(text))
+            .collect::<Vec<u8>>()
+    };
     let mut bytes = vec![FORMAT_VERSION];
     bytes.extend(topic.id.0.chunks(8).flat_map(|half| half.iter().rev()));
     bytes.extend(string(&topic.name));
     bytes.extend((topic.partitions.len() as i32).to_le_bytes());
     for (index, partition) in &topic.partitions {
         bytes.extend(index.to_le_bytes());
-        let mut racks: Vec<&str> =
-            partition.replicas.iter().filter_map(|id| image.brokers.get(id)?.rack.as_deref()).collect();
+        let mut racks: Vec<&str> = partition
+            .replicas
+            .iter()
+            .filter_map(|id| image.brokers.get(id)?.rack.as_deref())
+            .collect();
         racks.shared_sort();
         for rack in racks {
             bytes.extend(length(rack));

@@ -48,7 +48,10 @@ impl GroupShard {
         self.check_committer(cx, commit, &request)?;
         let (mut records, mut notes, mut response) = (Vec::new(), Vec::new(), OffsetCommitResponse::default());
         for OffsetCommitRequestTopic { name, topic_id, partitions: requested, .. } in request.topics {
-            self.offsets.watched_topics.entry(topic_id).or_insert_with(|| name.clone());
+            self.offsets
+                .watched_topics
+                .entry(topic_id)
+                .or_insert_with(|| name.clone());
             // Kafka 4.3 stores no topic id with a transactional offset.
             let stored_id = if commit.producer().is_some() { Uuid::ZERO } else { topic_id };
             let mut partitions = Vec::with_capacity(requested.len());
@@ -70,7 +73,9 @@ impl GroupShard {
                 }
                 partitions.push(result);
             }
-            response.topics.push(OffsetCommitResponseTopic { name, topic_id, partitions, ..Default::default() });
+            response
+                .topics
+                .push(OffsetCommitResponseTopic { name, topic_id, partitions, ..Default::default() });
         }
         cx.append_as(self, commit.producer(), records)?;
         notes.into_iter().for_each(|note| cx.note(note));
@@ -89,17 +94,32 @@ impl GroupShard {
             generation_id_or_member_epoch: request.generation_id,
             member_id: request.member_id,
             group_instance_id: request.group_instance_id,
-            topics: request.topics.into_iter().map(|topic| plain_topic(cx, topic)).collect(),
+            topics: request
+                .topics
+                .into_iter()
+                .map(|topic| plain_topic(cx, topic))
+                .collect(),
             ..Default::default()
         };
-        let topics = self.commit_offsets(cx, commit, request)?.topics.into_iter().map(|topic| {
-            let partitions = topic.partitions.iter().map(|partition| TxnOffsetCommitResponsePartition {
-                partition_index: partition.partition_index,
-                error_code: partition.error_code,
-                ..Default::default()
+        let topics = self
+            .commit_offsets(cx, commit, request)?
+            .topics
+            .into_iter()
+            .map(|topic| {
+                let partitions = topic
+                    .partitions
+                    .iter()
+                    .map(|partition| TxnOffsetCommitResponsePartition {
+                        partition_index: partition.partition_index,
+                        error_code: partition.error_code,
+                        ..Default::default()
+                    });
+                TxnOffsetCommitResponseTopic {
+                    name: topic.name,
+                    partitions: partitions.collect(),
+                    ..Default::default()
+                }
             });
-            TxnOffsetCommitResponseTopic { name: topic.name, partitions: partitions.collect(), ..Default::default() }
-        });
         Ok(TxnOffsetCommitResponse { topics: topics.collect(), ..Default::default() })
     }
 
@@ -157,7 +177,10 @@ fn check_consumer_member(
     commit: Commit,
     request: &OffsetCommitRequest,
 ) -> Result<(), ErrorCode> {
-    let member = group.members.get(&request.member_id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
+    let member = group
+        .members
+        .get(&request.member_id)
+        .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
     let stale = match (commit, member.classic()) {
         (Commit::Plain { api_version: MEMBER_EPOCH_VERSION.. }, None) => ErrorCode::STALE_MEMBER_EPOCH,
         (Commit::Plain { .. }, None) => return Err(ErrorCode::UNSUPPORTED_VERSION),
@@ -165,7 +188,10 @@ fn check_consumer_member(
     };
     let (epoch, current) = (request.generation_id_or_member_epoch, &member.current);
     let has_owned = |topic: &OffsetCommitRequestTopic| {
-        let accepted = topic.partitions.iter().filter(|partition| !is_too_large(cx, partition));
+        let accepted = topic
+            .partitions
+            .iter()
+            .filter(|partition| !is_too_large(cx, partition));
         let mut partitions = accepted.map(|partition| (topic.topic_id, partition.partition_index));
         partitions.all(|partition| current.epoch_of(&partition).is_some_and(|since| since <= epoch))
     };
@@ -191,13 +217,16 @@ fn record_value(
 }
 
 fn plain_topic(cx: &Context<'_>, topic: TxnOffsetCommitRequestTopic) -> OffsetCommitRequestTopic {
-    let partitions = topic.partitions.into_iter().map(|partition| OffsetCommitRequestPartition {
-        partition_index: partition.partition_index,
-        committed_offset: partition.committed_offset,
-        committed_leader_epoch: partition.committed_leader_epoch,
-        committed_metadata: partition.committed_metadata,
-        ..Default::default()
-    });
+    let partitions = topic
+        .partitions
+        .into_iter()
+        .map(|partition| OffsetCommitRequestPartition {
+            partition_index: partition.partition_index,
+            committed_offset: partition.committed_offset,
+            committed_leader_epoch: partition.committed_leader_epoch,
+            committed_metadata: partition.committed_metadata,
+            ..Default::default()
+        });
     OffsetCommitRequestTopic {
         topic_id: cx.image.topic(&topic.name).map_or(Uuid::ZERO, |topic| topic.id),
         name: topic.name,

@@ -40,7 +40,10 @@ impl GroupShard {
         cx: &mut Context<'_>,
         request: OffsetDeleteRequest,
     ) -> Result<OffsetDeleteResponse, ErrorCode> {
-        let group = self.groups.get(&request.group_id).filter(|group| group.commits_offsets());
+        let group = self
+            .groups
+            .get(&request.group_id)
+            .filter(|group| group.commits_offsets());
         let group = group.ok_or(ErrorCode::GROUP_ID_NOT_FOUND)?;
         if !group.is_empty() && matches!(group, Group::Classic(classic) if !classic.is_of_consumers()) {
             return Err(ErrorCode::NON_EMPTY_GROUP);
@@ -52,8 +55,11 @@ impl GroupShard {
             let error = if subscribed.as_ref().is_none_or(|topics| topics.contains(&topic.name)) {
                 ErrorCode::GROUP_SUBSCRIBED_TO_TOPIC
             } else {
-                deleted
-                    .extend(indexes.clone().map(|partition| TopicPartition { topic: topic.name.clone(), partition }));
+                deleted.extend(
+                    indexes
+                        .clone()
+                        .map(|partition| TopicPartition { topic: topic.name.clone(), partition }),
+                );
                 ErrorCode::NONE
             };
             let result = |partition_index| OffsetDeleteResponsePartition {
@@ -62,7 +68,9 @@ impl GroupShard {
                 ..Default::default()
             };
             let partitions = indexes.map(result).collect();
-            response.topics.push(OffsetDeleteResponseTopic { name: topic.name, partitions, ..Default::default() });
+            response
+                .topics
+                .push(OffsetDeleteResponseTopic { name: topic.name, partitions, ..Default::default() });
         }
         self.delete_offsets_if(cx, &request.group_id, |partition, _| deleted.contains(partition))?;
         Ok(response)
@@ -116,14 +124,22 @@ impl GroupShard {
 
     /// A topic stays watched until its tombstones are appended, so a failure is retried.
     pub fn delete_offsets_of_deleted_topics(&mut self, cx: &mut Context<'_>) {
-        let deleted = self.offsets.watched_topics.iter().filter(|(id, _)| cx.image.topic_by_id(**id).is_none());
+        let deleted = self
+            .offsets
+            .watched_topics
+            .iter()
+            .filter(|(id, _)| cx.image.topic_by_id(**id).is_none());
         for (topic_id, name) in deleted.map(|(id, name)| (*id, name.clone())).collect::<Vec<_>>() {
             let is_obsolete = |partition: &TopicPartition, offsets: &PartitionOffsets| {
                 let mut stored = offsets.committed.iter().chain(offsets.pending.values());
                 partition.topic == name && stored.all(|stored| stored.is_for(topic_id))
             };
             let group_ids: Vec<String> = self.offsets.groups.keys().cloned().collect();
-            if group_ids.iter().try_for_each(|group_id| self.delete_offsets_if(cx, group_id, is_obsolete)).is_ok() {
+            if group_ids
+                .iter()
+                .try_for_each(|group_id| self.delete_offsets_if(cx, group_id, is_obsolete))
+                .is_ok()
+            {
                 self.offsets.watched_topics.remove(&topic_id);
             }
         }
@@ -135,10 +151,15 @@ impl GroupShard {
         group_id: &str,
         condition: impl Fn(&TopicPartition, &PartitionOffsets) -> bool,
     ) -> Result<(), ErrorCode> {
-        let matching = self.offsets.of_group(group_id).filter(|(partition, offsets)| condition(partition, offsets));
+        let matching = self
+            .offsets
+            .of_group(group_id)
+            .filter(|(partition, offsets)| condition(partition, offsets));
         let partitions: Vec<TopicPartition> = matching.map(|(partition, _)| partition.clone()).collect();
         for batch in partitions.chunks(TOMBSTONE_BATCH_BYTES_MAX.div_ceil(group_id.len() + TOMBSTONE_BYTES_MAX)) {
-            let keys = batch.iter().map(|partition| record_key(group_id, &partition.topic, partition.partition));
+            let keys = batch
+                .iter()
+                .map(|partition| record_key(group_id, &partition.topic, partition.partition));
             cx.append(self, keys.map(|key| GroupRecord::Offset(key, None)).collect())?;
             for partition in batch {
                 cx.note(Note::OffsetDeleted { group: group_id.to_string(), partition: partition.clone() });

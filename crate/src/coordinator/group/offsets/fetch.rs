@@ -24,15 +24,17 @@ impl GroupShard {
         let group_id = request.group_id;
         let requested = request.topics.unwrap_or_else(|| self.committed_topics(&group_id));
         let topics =
-            requested.into_iter().map(|OffsetFetchRequestTopics { name, topic_id, partition_indexes, .. }| {
-                let mut key = TopicPartition { topic: name, partition: 0 };
-                let partitions = partition_indexes.into_iter().map(|index| {
-                    key.partition = index;
-                    partition_response(topic_id, index, self.offsets.get(&group_id, &key), require_stable)
+            requested
+                .into_iter()
+                .map(|OffsetFetchRequestTopics { name, topic_id, partition_indexes, .. }| {
+                    let mut key = TopicPartition { topic: name, partition: 0 };
+                    let partitions = partition_indexes.into_iter().map(|index| {
+                        key.partition = index;
+                        partition_response(topic_id, index, self.offsets.get(&group_id, &key), require_stable)
+                    });
+                    let partitions = partitions.collect();
+                    OffsetFetchResponseTopics { name: key.topic, topic_id, partitions, ..Default::default() }
                 });
-                let partitions = partitions.collect();
-                OffsetFetchResponseTopics { name: key.topic, topic_id, partitions, ..Default::default() }
-            });
         Ok(OffsetFetchResponseGroup { topics: topics.collect(), group_id, ..Default::default() })
     }
 
@@ -52,14 +54,20 @@ impl GroupShard {
 
     fn committed_topics(&self, group_id: &str) -> Vec<OffsetFetchRequestTopics> {
         let mut topics: BTreeMap<&String, Vec<i32>> = BTreeMap::new();
-        for (key, _) in self.offsets.of_group(group_id).filter(|(_, offsets)| offsets.committed.is_some()) {
+        for (key, _) in self
+            .offsets
+            .of_group(group_id)
+            .filter(|(_, offsets)| offsets.committed.is_some())
+        {
             topics.entry(&key.topic).or_default().push(key.partition);
         }
-        let topics = topics.into_iter().map(|(name, partition_indexes)| OffsetFetchRequestTopics {
-            name: name.clone(),
-            partition_indexes,
-            ..Default::default()
-        });
+        let topics = topics
+            .into_iter()
+            .map(|(name, partition_indexes)| OffsetFetchRequestTopics {
+                name: name.clone(),
+                partition_indexes,
+                ..Default::default()
+            });
         topics.collect()
     }
 }

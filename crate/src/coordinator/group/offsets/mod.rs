@@ -59,9 +59,17 @@ impl OffsetStore {
         let partition = TopicPartition { topic: key.topic, partition: key.partition };
         let Some(value) = value else { return self.remove(&key.group, &partition) };
         if let Some(producer_id) = position.transaction {
-            self.transactions.entry(producer_id).or_default().insert((key.group.clone(), partition.clone()));
+            self.transactions
+                .entry(producer_id)
+                .or_default()
+                .insert((key.group.clone(), partition.clone()));
         }
-        let offsets = self.groups.entry(key.group).or_default().entry(partition).or_default();
+        let offsets = self
+            .groups
+            .entry(key.group)
+            .or_default()
+            .entry(partition)
+            .or_default();
         let stored = StoredOffset { value, record_offset: position.offset };
         match position.transaction {
             Some(producer_id) => offsets.pending.insert(producer_id, stored),
@@ -72,7 +80,10 @@ impl OffsetStore {
     /// The later record wins, not the later marker, because that is the record that compaction keeps.
     pub fn end_transaction(&mut self, producer_id: i64, committed: bool) {
         for (group_id, partition) in self.transactions.remove(&producer_id).unwrap_or_default() {
-            let offsets = self.groups.get_mut(&group_id).and_then(|group| group.get_mut(&partition));
+            let offsets = self
+                .groups
+                .get_mut(&group_id)
+                .and_then(|group| group.get_mut(&partition));
             let Some(offsets) = offsets else { continue };
             let pending = offsets.pending.remove(&producer_id).filter(|_| committed);
             let candidates = offsets.committed.take().into_iter().chain(pending);
@@ -86,7 +97,9 @@ impl OffsetStore {
     pub fn watch_all_topics(&mut self, image: &MetadataImage) {
         let partitions = self.groups.values().flat_map(|group| group.keys());
         for topic in partitions.filter_map(|partition| image.topic(&partition.topic)) {
-            self.watched_topics.entry(topic.id).or_insert_with(|| topic.name.clone());
+            self.watched_topics
+                .entry(topic.id)
+                .or_insert_with(|| topic.name.clone());
         }
     }
 

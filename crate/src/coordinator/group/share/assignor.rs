@@ -10,11 +10,17 @@ pub const ASSIGNOR_NAME: &str = "simple";
 /// The next targets, in the members' order. Unless all have the same subscription, each topic is balanced separately.
 pub fn assign(members: &[MemberSpec<'_>], is_homogeneous: bool, initialized: &Assignment) -> Vec<Assignment> {
     let subscribes = |member: &MemberSpec<'_>, (topic_id, _): &PartitionId| member.topics.contains_key(topic_id);
-    let assignable: Vec<PartitionId> =
-        initialized.iter().copied().filter(|id| members.iter().any(|member| subscribes(member, id))).collect();
+    let assignable: Vec<PartitionId> = initialized
+        .iter()
+        .copied()
+        .filter(|id| members.iter().any(|member| subscribes(member, id)))
+        .collect();
     let mut targets = vec![Assignment::new(); members.len()];
     for partitions in assignable.chunk_by(|one, next| is_homogeneous || one.0 == next.0) {
-        let subscribers = members.iter().zip(&mut targets).filter(|(member, _)| subscribes(member, &partitions[0]));
+        let subscribers = members
+            .iter()
+            .zip(&mut targets)
+            .filter(|(member, _)| subscribes(member, &partitions[0]));
         let (previous, mut targets): (Vec<_>, Vec<_>) =
             subscribers.map(|(member, target)| (member.previous, target)).unzip();
         let mut plan = Plan::new(previous.len(), partitions.len());
@@ -45,7 +51,9 @@ impl Plan {
         let taken_before = |member: usize| (members_per_partition * partitions * member).div_ceil(members);
         Plan {
             members_per_partition,
-            quotas: (0..members).map(|member| taken_before(member + 1) - taken_before(member)).collect(),
+            quotas: (0..members)
+                .map(|member| taken_before(member + 1) - taken_before(member))
+                .collect(),
             assignees: vec![Vec::new(); partitions],
         }
     }
@@ -54,7 +62,10 @@ impl Plan {
     fn keep_previous(&mut self, previous: &[&Assignment], partitions: &[PartitionId]) {
         let range = partitions[0]..=partitions[partitions.len() - 1];
         for (member, assignment) in previous.iter().enumerate().rev() {
-            let held = assignment.range(range.clone()).rev().filter_map(|id| partitions.binary_search(id).ok());
+            let held = assignment
+                .range(range.clone())
+                .rev()
+                .filter_map(|id| partitions.binary_search(id).ok());
             for partition in held.take(self.quotas[member]) {
                 self.try_assign(member, partition);
             }
@@ -63,7 +74,9 @@ impl Plan {
 
     /// Assigns the rest round-robin.
     fn fill(&mut self) {
-        let mut unfilled: VecDeque<usize> = (0..self.quotas.len()).filter(|member| self.quotas[*member] > 0).collect();
+        let mut unfilled: VecDeque<usize> = (0..self.quotas.len())
+            .filter(|member| self.quotas[*member] > 0)
+            .collect();
         for partition in 0..self.assignees.len() {
             for _ in 0..unfilled.len() {
                 let Some(member) = unfilled.pop_front_if(|_| self.needs_member(partition)) else { break };

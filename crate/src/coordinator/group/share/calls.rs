@@ -80,11 +80,15 @@ impl GroupShard {
     }
 
     fn state_call(&mut self, id: u64) -> Option<&mut StateCall> {
-        self.state_calls.get_mut(self.state_call_index(id)?).map(|(_, call)| call)
+        self.state_calls
+            .get_mut(self.state_call_index(id)?)
+            .map(|(_, call)| call)
     }
 
     fn take_state_call(&mut self, id: u64) -> Option<StateCall> {
-        self.state_calls.remove(self.state_call_index(id)?).map(|(_, call)| call)
+        self.state_calls
+            .remove(self.state_call_index(id)?)
+            .map(|(_, call)| call)
     }
 
     pub fn send_state_call(&mut self, cx: &mut Context<'_>, id: u64) {

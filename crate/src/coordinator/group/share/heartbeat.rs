@@ -44,7 +44,8 @@ impl GroupShard {
         if group.epoch != epoch_before || !before.current.is_reconciled(group.assignment_epoch) {
             group.assign_target(cx.image, member_id);
         }
-        self.commit_and_initialize(cx, &mut group).map_err(|error| (error, None))?;
+        self.commit_and_initialize(cx, &mut group)
+            .map_err(|error| (error, None))?;
         group.renew_session(cx, member_id);
 
         let current = &group.check_member(identity)?.current;
@@ -60,7 +61,10 @@ impl GroupShard {
 
     /// The heartbeat does not wait for the initialization. A later one assigns the partitions.
     fn commit_and_initialize(&mut self, cx: &mut Context<'_>, group: &mut Draft) -> Result<(), ErrorCode> {
-        let age_ms = group.partitions.updated_at_ms.map_or(0, |at_ms| cx.now.wall_ms.saturating_sub(at_ms));
+        let age_ms = group
+            .partitions
+            .updated_at_ms
+            .map_or(0, |at_ms| cx.now.wall_ms.saturating_sub(at_ms));
         // A retry beside an open call could reset state that members already use.
         let retries = age_ms >= cx.shared.settings.share_initialize_retry_interval_ms
             && !self.state_calls.iter().any(|(_, call)| call.group_id == group.id);
@@ -69,7 +73,10 @@ impl GroupShard {
             !group.partitions.initialized.contains(id) && (retries || !group.partitions.initializing.contains(id))
         });
         let operation = StateOperation::Initialize { state_epoch: group.epoch, start_offset: NO_START_OFFSET };
-        let parts: Vec<Part> = missing.into_iter().map(|id| Part::new(id, operation.clone())).collect();
+        let parts: Vec<Part> = missing
+            .into_iter()
+            .map(|id| Part::new(id, operation.clone()))
+            .collect();
         group.mark_initializing(cx, &parts);
         group.commit(self, cx)?;
         if !parts.is_empty() {
@@ -94,7 +101,12 @@ impl GroupShard {
 
 impl Draft {
     fn has_unassigned_partitions(&self, image: &MetadataImage) -> bool {
-        let assigned: Assignment = self.members.values().flat_map(|member| &member.target).copied().collect();
+        let assigned: Assignment = self
+            .members
+            .values()
+            .flat_map(|member| &member.target)
+            .copied()
+            .collect();
         self.subscribed_partitions(image)
             .iter()
             .any(|id| self.partitions.initialized.contains(id) && !assigned.contains(id))
@@ -105,7 +117,8 @@ impl Draft {
         let Some(member) = self.members.get(member_id) else { return };
         let topics = self.topics_of(member, image);
         let mut next = member.current.clone();
-        next.assigned.retain(|id, _| member.target.contains(id) && topics.contains_key(&id.0));
+        next.assigned
+            .retain(|id, _| member.target.contains(id) && topics.contains_key(&id.0));
         let target = member.target.iter().copied().filter(|id| topics.contains_key(&id.0));
         next.advance(self.assignment_epoch, target, &Assignment::new());
         if next.epoch == member.current.epoch {

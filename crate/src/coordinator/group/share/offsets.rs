@@ -29,7 +29,10 @@ impl GroupShard {
         request: DescribeShareGroupOffsetsRequestGroup,
     ) -> Result<(), ErrorCode> {
         let requested = match request.topics {
-            Some(topics) => topics.into_iter().map(|topic| (topic.topic_name, topic.partitions)).collect(),
+            Some(topics) => topics
+                .into_iter()
+                .map(|topic| (topic.topic_name, topic.partitions))
+                .collect(),
             None => self.initialized_topics(cx.image, &request.group_id),
         };
         let (mut topics, mut unknown, mut parts) = (Vec::new(), Vec::new(), Vec::new());
@@ -47,8 +50,11 @@ impl GroupShard {
                     return Err(ErrorCode::UNKNOWN_SERVER_ERROR);
                 }
                 Some(topic) => {
-                    parts
-                        .extend(indexes.iter().map(|&index| Part::new((topic.id, index), StateOperation::ReadSummary)));
+                    parts.extend(
+                        indexes
+                            .iter()
+                            .map(|&index| Part::new((topic.id, index), StateOperation::ReadSummary)),
+                    );
                     topics.push(DescribedTopic { topic_id: topic.id, ..described });
                 }
                 None => unknown.push(described),
@@ -63,7 +69,9 @@ impl GroupShard {
     fn initialized_topics(&self, image: &MetadataImage, group_id: &str) -> Vec<(String, Vec<i32>)> {
         let Ok(group) = self.share_group(group_id) else { return Vec::new() };
         let topics = by_topic(group.partitions.initialized.iter());
-        topics.filter_map(|(id, indexes)| Some((image.topic_by_id(id)?.name.clone(), indexes))).collect()
+        topics
+            .filter_map(|(id, indexes)| Some((image.topic_by_id(id)?.name.clone(), indexes)))
+            .collect()
     }
 
     /// Creates the group if it does not exist.
@@ -74,7 +82,12 @@ impl GroupShard {
         request: AlterShareGroupOffsetsRequest,
     ) -> Result<(), ApiError> {
         let mut group = self.share_group_or_new(&request.group_id).and_then(require_empty)?;
-        if request.topics.iter().flat_map(|topic| &topic.partitions).any(|one| one.start_offset == NO_START_OFFSET) {
+        if request
+            .topics
+            .iter()
+            .flat_map(|topic| &topic.partitions)
+            .any(|one| one.start_offset == NO_START_OFFSET)
+        {
             // Within one epoch the share coordinator would ignore it as a duplicate.
             group.edit().bump_epoch(cx.image);
         }
@@ -159,8 +172,14 @@ impl GroupShard {
         group: Draft,
     ) -> Result<(), ErrorCode> {
         let mut group = require_empty(group).map_err(|(error, _)| error)?;
-        let topics = group.partitions.topic_ids().into_iter().filter_map(|id| cx.image.topic_by_id(id));
-        let parts = topics.flat_map(|topic| group.edit_partitions(cx).mark_deleting(topic)).collect();
+        let topics = group
+            .partitions
+            .topic_ids()
+            .into_iter()
+            .filter_map(|id| cx.image.topic_by_id(id));
+        let parts = topics
+            .flat_map(|topic| group.edit_partitions(cx).mark_deleting(topic))
+            .collect();
         group.commit(self, cx)?;
         self.start_state_call(cx, StateCall::new(group.id.clone(), parts, Some((token, GroupResponse::Delete))));
         Ok(())
@@ -174,14 +193,24 @@ impl GroupShard {
         parts: &[Part],
         response: &mut GroupResponse,
     ) -> Result<(), ErrorCode> {
-        parts.iter().filter(|part| part.result.is_ok()).for_each(|part| note_change(cx, group_id, part));
+        parts
+            .iter()
+            .filter(|part| part.result.is_ok())
+            .for_each(|part| note_change(cx, group_id, part));
         match response {
             GroupResponse::DescribeShareOffsets(topics) => {
-                topics.iter_mut().flat_map(|topic| &mut topic.partitions).zip(parts).for_each(describe_partition);
+                topics
+                    .iter_mut()
+                    .flat_map(|topic| &mut topic.partitions)
+                    .zip(parts)
+                    .for_each(describe_partition);
                 Ok(())
             }
             GroupResponse::AlterShareOffsets(topics) => {
-                let sent = topics.iter_mut().flat_map(|topic| &mut topic.partitions).filter(|one| one.error_code == 0);
+                let sent = topics
+                    .iter_mut()
+                    .flat_map(|topic| &mut topic.partitions)
+                    .filter(|one| one.error_code == 0);
                 for (altered, part) in sent.zip(parts) {
                     if let Err((error, message)) = &part.result {
                         (altered.error_code, altered.error_message) = (error.0, message.clone());
@@ -191,7 +220,10 @@ impl GroupShard {
             }
             GroupResponse::DeleteShareOffsets(topics) => {
                 let mut group = self.share_group(group_id).map_err(|(error, _)| error)?;
-                for (topic, parts) in topics.iter_mut().zip(parts.chunk_by(|one, next| one.id.0 == next.id.0)) {
+                for (topic, parts) in topics
+                    .iter_mut()
+                    .zip(parts.chunk_by(|one, next| one.id.0 == next.id.0))
+                {
                     match parts.iter().find_map(Part::error) {
                         Some(error) => (topic.error_code, topic.error_message) = code_and_message(error),
                         None => _ = group.edit_partitions(cx).deleting.remove(&topic.topic_id),
@@ -207,7 +239,11 @@ impl GroupShard {
         parts.iter().find_map(Part::error).map_or(Ok(()), Err)?;
         let group = self.share_group(group_id).map_err(|(error, _)| error)?;
         // State that was created meanwhile would outlive the group, and its epoch would fence a new group of this name.
-        let mut created = group.partitions.initializing.iter().chain(&group.partitions.initialized);
+        let mut created = group
+            .partitions
+            .initializing
+            .iter()
+            .chain(&group.partitions.initialized);
         if created.any(|id| cx.image.topic_by_id(id.0).is_some()) {
             return Err(ErrorCode::NON_EMPTY_GROUP);
         }

@@ -26,7 +26,10 @@ pub struct StatePartitions {
 impl StatePartitions {
     pub fn from_record(value: &ShareGroupStatePartitionMetadataValue) -> StatePartitions {
         let ids = |topics: &[TopicPartitionsInfo]| {
-            topics.iter().flat_map(|topic| topic.partitions.iter().map(|&index| (topic.topic_id, index))).collect()
+            topics
+                .iter()
+                .flat_map(|topic| topic.partitions.iter().map(|&index| (topic.topic_id, index)))
+                .collect()
         };
         StatePartitions {
             initializing: ids(&value.initializing_topics),
@@ -37,7 +40,12 @@ impl StatePartitions {
     }
 
     pub fn to_record(&self, image: &MetadataImage) -> ShareGroupStatePartitionMetadataValue {
-        let name = |id| image.topic_by_id(id).map_or(UNKNOWN_TOPIC_NAME, |topic| &topic.name).to_owned();
+        let name = |id| {
+            image
+                .topic_by_id(id)
+                .map_or(UNKNOWN_TOPIC_NAME, |topic| &topic.name)
+                .to_owned()
+        };
         let with_partitions = |(topic_id, partitions)| TopicPartitionsInfo {
             topic_id,
             topic_name: name(topic_id),
@@ -84,7 +92,11 @@ impl Draft {
     }
 
     pub(super) fn subscribed_partitions(&self, image: &MetadataImage) -> Vec<PartitionId> {
-        self.subscribed_topics().into_iter().filter_map(|name| image.topic(name)).flat_map(partition_ids).collect()
+        self.subscribed_topics()
+            .into_iter()
+            .filter_map(|name| image.topic(name))
+            .flat_map(partition_ids)
+            .collect()
     }
 
     pub(super) fn mark_initializing(&mut self, cx: &Context<'_>, parts: &[Part]) {

@@ -215,5 +215,12 @@ fn a_compacted_log_with_streams_records_loads_the_same_groups() {
     let before = coordinator.groups();
     coordinator.load(compacted);
     assert_eq!(coordinator.groups(), before);
-    assert_eq!(before[0].members.iter().map(|member| member.assignment.len()).collect::<Vec<_>>(), [1, 1]);
+    assert_eq!(
+        before[0]
+            .members
+            .iter()
+            .map(|member| member.assignment.len())
+            .collect::<Vec<_>>(),
+        [1, 1]
+    );
 }

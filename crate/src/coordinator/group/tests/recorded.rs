@@ -58,9 +58,16 @@ fn random_clients_get_kafkas_responses_at_the_same_steps() {
     let path = std::env::var_os("GROUP_SCENARIOS")
         .unwrap_or(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/groups/scenarios.jsonl.gz").into());
     let lines = BufReader::new(flate2::read::GzDecoder::new(std::fs::File::open(path).unwrap())).lines();
-    let results: Vec<_> = lines.map(|line| replay(serde_json::from_str(&line.unwrap()).unwrap())).collect();
-    let failures = results.iter().enumerate().filter_map(|(seed, result)| Some((seed, result.as_ref().err()?)));
-    let failures: Vec<String> = failures.map(|(seed, error)| format!("scenario {seed}, {error}")).collect();
+    let results: Vec<_> = lines
+        .map(|line| replay(serde_json::from_str(&line.unwrap()).unwrap()))
+        .collect();
+    let failures = results
+        .iter()
+        .enumerate()
+        .filter_map(|(seed, result)| Some((seed, result.as_ref().err()?)));
+    let failures: Vec<String> = failures
+        .map(|(seed, error)| format!("scenario {seed}, {error}"))
+        .collect();
     assert!(
         !results.is_empty() && failures.is_empty(),
         "{} scenarios differ:\n{}",
@@ -79,7 +86,9 @@ fn replay(scenario: Scenario) -> Result<(), String> {
     for (index, step) in (0..).zip(&scenario.steps) {
         replay.run(index, step);
         replay.append_kafkas_records(step);
-        replay.compare(step, &scenario.steps).map_err(|difference| format!("step {index}: {difference}"))?;
+        replay
+            .compare(step, &scenario.steps)
+            .map_err(|difference| format!("step {index}: {difference}"))?;
     }
     Ok(())
 }
@@ -96,7 +105,9 @@ impl Replay {
     fn run(&mut self, index: u64, step: &Step) {
         match step.kind.as_str() {
             "wait" => self.coordinator.wait(step.ms),
-            "request" => self.coordinator.send(index, &step.client, step.version, self.operation(step)),
+            "request" => self
+                .coordinator
+                .send(index, &step.client, step.version, self.operation(step)),
             "reload" if index.is_multiple_of(3) => {
                 self.member_ids.clear();
                 self.coordinator.load(self.kafka_log.clone());
@@ -107,13 +118,16 @@ impl Replay {
                 let batch = end_transaction_marker_batch(0, 0, 0, step.producer, 0, marker);
                 self.kafka_log.append(&batch);
                 self.coordinator.log.append(&batch);
-                self.coordinator.runtime.on_marker(0, step.producer, step.commit, self.coordinator.log.end_offset);
+                self.coordinator
+                    .runtime
+                    .on_marker(0, step.producer, step.commit, self.coordinator.log.end_offset);
             }
             _ => {
                 self.coordinator.image.end_offset = index as i64;
                 // The frame of a metadata record has a one-byte version.
                 let framed = unhex(&format!("01{:02x}{}", step.key, &step.body[2..]));
-                self.coordinator.change_metadata(MetadataRecord::decode(&framed).unwrap());
+                self.coordinator
+                    .change_metadata(MetadataRecord::decode(&framed).unwrap());
             }
         }
     }
@@ -132,7 +146,10 @@ impl Replay {
     }
 
     fn operation(&self, step: &Step) -> Operation {
-        let body = &self.member_ids.iter().fold(step.body.clone(), |body, (kafkas, ours)| body.replace(kafkas, ours));
+        let body = &self
+            .member_ids
+            .iter()
+            .fold(step.body.clone(), |body, (kafkas, ours)| body.replace(kafkas, ours));
         let group_id = "g".to_string();
         match ApiKey(step.key) {
             ApiKey::JOIN_GROUP => Operation::Join(decode(body)),
@@ -162,7 +179,9 @@ impl Replay {
         for recorded in &step.responses {
             let key = ApiKey(steps[recorded.token as usize].key);
             let kafkas = recorded_outcome(key, recorded);
-            let ours = responses.remove(&recorded.token).ok_or_else(|| format!("no response, Kafka: {kafkas:?}"))?;
+            let ours = responses
+                .remove(&recorded.token)
+                .ok_or_else(|| format!("no response, Kafka: {kafkas:?}"))?;
             let (mut kafkas, mut ours) = (outcome_json(&kafkas), outcome_json(&ours));
             if key == ApiKey::JOIN_GROUP {
                 self.learn_member_ids(&kafkas, &ours);
@@ -184,9 +203,14 @@ impl Replay {
 
     fn learn_member_ids(&mut self, kafkas: &Value, ours: &Value) {
         let ids = |response: &Value| -> Vec<String> {
-            let members = [response].into_iter().chain(response["members"].as_array().into_iter().flatten());
-            let ids = members.filter_map(|member| member["memberId"].as_str()).filter(|id| !id.is_empty());
-            ids.map(|id| id.bytes().map(|byte| format!("{byte:02x}")).collect()).collect()
+            let members = [response]
+                .into_iter()
+                .chain(response["members"].as_array().into_iter().flatten());
+            let ids = members
+                .filter_map(|member| member["memberId"].as_str())
+                .filter(|id| !id.is_empty());
+            ids.map(|id| id.bytes().map(|byte| format!("{byte:02x}")).collect())
+                .collect()
         };
         self.member_ids.extend(ids(kafkas).into_iter().zip(ids(ours)));
     }
@@ -197,7 +221,10 @@ impl Replay {
             Value::Object(_) if name.is_empty() && value["errorCode"].as_i64().is_some_and(|code| code != 0) => {
                 json!([value["errorCode"], self.normalize("errorMessage", &value["errorMessage"])])
             }
-            Value::Object(fields) => fields.iter().map(|(name, value)| (name, self.normalize(name, value))).collect(),
+            Value::Object(fields) => fields
+                .iter()
+                .map(|(name, value)| (name, self.normalize(name, value)))
+                .collect(),
             Value::Array(items) => {
                 let mut items: Vec<Value> = items.iter().map(|item| self.normalize(name, item)).collect();
                 items.sort_by_cached_key(Value::to_string);
@@ -262,5 +289,8 @@ fn decode<M: Message>(hex: &str) -> M {
 }
 
 fn unhex(hex: &str) -> Bytes {
-    (0..hex.len()).step_by(2).map(|at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap()).collect()
+    (0..hex.len())
+        .step_by(2)
+        .map(|at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap())
+        .collect()
 }

@@ -68,8 +68,9 @@ struct Client<'a> {
 impl<'a> Client<'a> {
     fn new(name: &'a str, of: &'a str, uses: Vec<&'a Reference>, part: Option<usize>) -> Option<Client<'a>> {
         let (class, arguments) = of.trim_end_matches('>').split_once('<').unwrap_or((of, ""));
-        let arguments =
-            arguments.split_once(',').and_then(|(key, value)| serializer_of(key).zip(serializer_of(value.trim())));
+        let arguments = arguments
+            .split_once(',')
+            .and_then(|(key, value)| serializer_of(key).zip(serializer_of(value.trim())));
         let plugin = if class == "KafkaProducer" { "Serializer" } else { "Deserializer" };
         let creation = match (class, arguments) {
             ("AdminClient", _) => "AdminClient.create(config)".to_owned(),
@@ -106,13 +107,18 @@ impl<'a> Fragment<'a> {
             }
             customs.clients.push(client.kind);
             let (variable, first_use) = (self.settings_variable(client.kind), self.first_use(client));
-            let opening = variable.zip(first_use).filter(|(variable, index)| self.is_prepared(variable, *index));
+            let opening = variable
+                .zip(first_use)
+                .filter(|(variable, index)| self.is_prepared(variable, *index));
             customs
                 .notes
                 .extend(variable.and_then(|it| self.late_setting(client, it, opening.map(|(_, index)| index))));
             let removes_keys = opening
                 .is_some_and(|(variable, _)| variable == "props" && self.own_variable(variable).is_none())
-                && self.references.iter().any(|it| it.calls("remove") && it.receiver.as_deref() == variable);
+                && self
+                    .references
+                    .iter()
+                    .any(|it| it.calls("remove") && it.receiver.as_deref() == variable);
             context.members.push(self.factory(client, &clients, removes_keys));
             self.declare(client, opening, context);
             takes_topics |= self.needs_subscription(client, &clients);
@@ -125,7 +131,10 @@ impl<'a> Fragment<'a> {
 
     /// A note on the first of its keys that is set after the client is created, if the reader sees the client in use.
     fn late_setting(&self, client: &Client<'_>, variable: &str, opening: Option<usize>) -> Option<Message> {
-        client.uses.iter().find(|it| !self.outline.parts[self.outline.part_at(it.at)].is_setup)?;
+        client
+            .uses
+            .iter()
+            .find(|it| !self.outline.parts[self.outline.part_at(it.at)].is_setup)?;
         let keys = client.kind.known_keys();
         let late = self.references.iter().find(|it| {
             it.receiver.as_deref() == Some(variable)
@@ -170,7 +179,9 @@ impl<'a> Fragment<'a> {
             && !self.outline.declares(name)
             && !self.outline.has(&[".", name])
             && client.uses.iter().all(|it| self.is_statement_from(it, index));
-        context.members.extend((!is_local).then(|| format!("static {of} {name};")));
+        context
+            .members
+            .extend((!is_local).then(|| format!("static {of} {name};")));
         context.inserted.push((
             index,
             match is_local {
@@ -196,44 +207,75 @@ impl<'a> Fragment<'a> {
         let mut is_user = vec![false; outline.parts.len()];
         while let Some(part) = pending.pop() {
             if !std::mem::replace(&mut is_user[part], true) {
-                pending.extend(edges.iter().filter(|(target, _)| *target == part).map(|(_, user)| user));
+                pending.extend(
+                    edges
+                        .iter()
+                        .filter(|(target, _)| *target == part)
+                        .map(|(_, user)| user),
+                );
             }
         }
         for method in outline.top_level().filter(|item| item.kind == ItemKind::Method) {
             is_user[outline.part_at(method.at)] = false;
         }
         let mut users = outline.parts.iter().enumerate().filter(|(index, _)| is_user[*index]);
-        (self.has_main && users.clone().all(|(_, part)| part.kind != PartKind::Member))
-            .then(|| users.find(|(_, part)| part.is_statement()).map_or(outline.parts.len(), |(index, _)| index))
+        (self.has_main && users.clone().all(|(_, part)| part.kind != PartKind::Member)).then(|| {
+            users
+                .find(|(_, part)| part.is_statement())
+                .map_or(outline.parts.len(), |(index, _)| index)
+        })
     }
 
     /// The part that declares it at the top level.
     fn own_variable(&self, name: &str) -> Option<usize> {
-        Some(self.outline.part_at(self.outline.top_level().find(|item| item.name == name)?.at))
+        Some(
+            self.outline
+                .part_at(self.outline.top_level().find(|item| item.name == name)?.at),
+        )
     }
 
     fn is_prepared(&self, variable: &str, before: usize) -> bool {
-        let uses = self.references.iter().filter(|it| it.is_to_context() && it.name == variable);
-        uses.map(|it| self.outline.part_at(it.at)).chain(self.own_variable(variable)).any(|part| part < before)
+        let uses = self
+            .references
+            .iter()
+            .filter(|it| it.is_to_context() && it.name == variable);
+        uses.map(|it| self.outline.part_at(it.at))
+            .chain(self.own_variable(variable))
+            .any(|part| part < before)
     }
 
     /// `props`, or else a map that gets only this client's keys and has no other purpose.
     fn settings_variable(&self, kind: ClientKind) -> Option<&'a str> {
         let created = Vec::from_iter(
-            self.references.iter().filter(|it| it.is_constructor()).filter_map(|it| client_kind(&it.owner)),
+            self.references
+                .iter()
+                .filter(|it| it.is_constructor())
+                .filter_map(|it| client_kind(&it.owner)),
         );
         if created.contains(&kind) {
             return None;
         }
         // If it creates a client itself, the `props` that it declares are for that.
         let has_own_props = created.is_empty() && self.own_variable("props").is_some();
-        if has_own_props || self.references.iter().any(|it| it.is_to_context() && it.name == "props") {
+        if has_own_props
+            || self
+                .references
+                .iter()
+                .any(|it| it.is_to_context() && it.name == "props")
+        {
             return Some("props");
         }
         let keys = ClientKeys::new();
         self.outline.top_level().map(|item| item.name).find(|name| {
-            let calls = self.references.iter().filter(|it| it.receiver.as_deref() == Some(name));
-            let mut known = calls.clone().filter_map(|it| set_key(it)).filter(|key| keys.is_known(key)).peekable();
+            let calls = self
+                .references
+                .iter()
+                .filter(|it| it.receiver.as_deref() == Some(name));
+            let mut known = calls
+                .clone()
+                .filter_map(|it| set_key(it))
+                .filter(|key| keys.is_known(key))
+                .peekable();
             known.peek().is_some()
                 && known.all(|key| keys.find(kind, key).is_some())
                 && calls.count() == self.outline.mentioned.iter().filter(|it| *it == name).count()
@@ -256,10 +298,14 @@ impl<'a> Fragment<'a> {
     /// Whether the fragment calls one of these methods of a client. A call on a parameter or another variable may be one.
     fn calls(&self, client: &Client<'_>, all: &[Client<'_>], methods: &str) -> bool {
         let is_rival = |it: &Reference| {
-            let mut rivals = all.iter().filter(|other| other.kind == client.kind && other.name != client.name);
+            let mut rivals = all
+                .iter()
+                .filter(|other| other.kind == client.kind && other.name != client.name);
             rivals.any(|other| it.receiver.as_deref() == Some(other.name))
         };
-        self.references.iter().any(|it| it.calls(methods) && client_kind(&it.owner).is_some() && !is_rival(it))
+        self.references
+            .iter()
+            .any(|it| it.calls(methods) && client_kind(&it.owner).is_some() && !is_rival(it))
     }
 
     fn needs_subscription(&self, client: &Client<'_>, all: &[Client<'_>]) -> bool {
@@ -269,7 +315,10 @@ impl<'a> Fragment<'a> {
     /// Whether a statement needs a partition to be assigned, and no earlier one has polled.
     fn seeks_before_poll(&self) -> bool {
         let first_part = |methods| {
-            let calls = self.references.iter().filter(|it| it.calls(methods) && client_kind(&it.owner).is_some());
+            let calls = self
+                .references
+                .iter()
+                .filter(|it| it.calls(methods) && client_kind(&it.owner).is_some());
             calls.map(|it| self.outline.part_at(it.at)).min()
         };
         first_part("seek seekToBeginning seekToEnd position").is_some_and(|seek| {
@@ -296,8 +345,13 @@ impl<'a> Fragment<'a> {
             settings.extend(first_call.as_ref().map(|_| ("metadata.max.age.ms", "1000")));
         }
         settings.retain(|(key, _)| !self.config.contains_key(*key));
-        let settings: String = settings.iter().map(|(key, value)| put("config", key, value)).collect();
-        let mut first_call = first_call.map(|call| format!("    {name}.{call};\n")).unwrap_or_default();
+        let settings: String = settings
+            .iter()
+            .map(|(key, value)| put("config", key, value))
+            .collect();
+        let mut first_call = first_call
+            .map(|call| format!("    {name}.{call};\n"))
+            .unwrap_or_default();
         if self.needs_subscription(client, all) && self.seeks_before_poll() {
             first_call += &AWAIT_ASSIGNMENT.replace("CONSUMER", name);
         }

@@ -93,7 +93,9 @@ impl Needs {
     /// Before it has been checked.
     fn assumed(outline: &Outline<'_>, all: &[Outline<'_>]) -> Needs {
         // It then gets its missing imports too, without which a check might not reach the name.
-        let has_effect = EFFECTS.iter().any(|name| outline.needs(name) && !all.iter().any(|it| it.declares(name)));
+        let has_effect = EFFECTS
+            .iter()
+            .any(|name| outline.needs(name) && !all.iter().any(|it| it.declares(name)));
         let may_need = |name: &&str| outline.has(&[name]) && outline.top_level().all(|item| item.name != *name);
         Needs {
             is_fragment: outline.is_fragment() || has_effect,
@@ -152,15 +154,32 @@ pub(super) struct Customs {
 impl Analysis {
     /// Usually one check is enough. Each further one follows a change that cannot be undone, so they end.
     pub fn of(listings: &Listings<'_>) -> Analysis {
-        let mut needs = Vec::from_iter(listings.outlines.iter().map(|it| Needs::assumed(it, &listings.outlines)));
+        let mut needs = Vec::from_iter(
+            listings
+                .outlines
+                .iter()
+                .map(|it| Needs::assumed(it, &listings.outlines)),
+        );
         loop {
-            let contexts = needs.iter().zip(&listings.outlines).map(|(needs, outline)| needs.plain_context(outline));
+            let contexts = needs
+                .iter()
+                .zip(&listings.outlines)
+                .map(|(needs, outline)| needs.plain_context(outline));
             let (usage, mut errors) = listings.check(&Vec::from_iter(contexts));
             let tests = test_statements(&usage.classes);
-            let refusal = listings.outlines.first().filter(|_| tests.is_some()).and_then(test_refusal);
+            let refusal = listings
+                .outlines
+                .first()
+                .filter(|_| tests.is_some())
+                .and_then(test_refusal);
             errors.extend(refusal.into_iter().flat_map(CompileError::at_start));
             let analysis = Analysis { usage, errors, needs, tests };
-            needs = listings.outlines.iter().enumerate().map(|(source, it)| analysis.revised(source, it)).collect();
+            needs = listings
+                .outlines
+                .iter()
+                .enumerate()
+                .map(|(source, it)| analysis.revised(source, it))
+                .collect();
             if needs == analysis.needs {
                 return analysis;
             }
@@ -168,12 +187,19 @@ impl Analysis {
     }
 
     fn references(&self, source: usize) -> impl Iterator<Item = &Reference> {
-        self.usage.references.iter().filter(move |reference| reference.source == source)
+        self.usage
+            .references
+            .iter()
+            .filter(move |reference| reference.source == source)
     }
 
     fn revised(&self, source: usize, outline: &Outline<'_>) -> Needs {
         let mut needs = self.needs[source].clone();
-        let mut lacked = self.errors.iter().filter(|it| it.source == source).flat_map(|it| &it.unresolved);
+        let mut lacked = self
+            .errors
+            .iter()
+            .filter(|it| it.source == source)
+            .flat_map(|it| &it.unresolved);
         let offered = if source == 0 && outline.lacks_imports() { &NAMES[..] } else { &EFFECTS };
         needs.is_fragment |= lacked.any(|it| offered.contains(&&*it.name)) || (source == 0 && self.tests.is_some());
         for it in self.references(source) {
@@ -191,7 +217,10 @@ impl Analysis {
 
     /// Whether it uses the supplied `handle(record)`.
     pub fn calls_handle(&self) -> bool {
-        self.usage.references.iter().any(|it| it.calls("handle") && (it.is_to_context() || it.owner == HANDLER_CLASS))
+        self.usage
+            .references
+            .iter()
+            .any(|it| it.calls("handle") && (it.is_to_context() || it.owner == HANDLER_CLASS))
     }
 
     /// `config` is added to `props`.
@@ -222,8 +251,12 @@ impl Analysis {
                 others.filter(|name| needs.is_fragment && (uses(name) || (*name == "args" && context.has_arguments)));
             context.members.extend(others.map(declare));
             let tests = self.tests.clone().filter(|_| source == 0);
-            context.inserted.extend(tests.map(|code| (usize::MAX, Inserted::Statements(code))));
-            let shown = NAMES.into_iter().filter(|name| ![PROPERTIES_METHOD, TOPICS_METHOD].contains(name));
+            context
+                .inserted
+                .extend(tests.map(|code| (usize::MAX, Inserted::Statements(code))));
+            let shown = NAMES
+                .into_iter()
+                .filter(|name| ![PROPERTIES_METHOD, TOPICS_METHOD].contains(name));
             customs.names.extend(shown.filter(|name| uses(name)));
             customs.contexts.push(context);
         }
@@ -265,7 +298,9 @@ fn properties(config: &Config) -> String {
 
 /// The members of a file for a JVM that stand in for what an experiment supplies.
 pub(super) fn jvm_stand_ins(config: &Config, topics: BTreeSet<String>) -> String {
-    let topics = [topics, BTreeSet::new()].map(|topics| topics_method(&ReadableTopics::Only(topics))).join("\n");
+    let topics = [topics, BTreeSet::new()]
+        .map(|topics| topics_method(&ReadableTopics::Only(topics)))
+        .join("\n");
     [JVM_HANDLE, JVM_DATABASE, &properties(config), &properties(&Config::new()), &topics].join("\n")
 }
 

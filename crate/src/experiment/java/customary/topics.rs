@@ -33,14 +33,23 @@ pub fn topics_method(topics: &ReadableTopics) -> String {
 
 /// A program may name an invalid topic, such as `.*`.
 fn escaped(name: &str) -> String {
-    name.chars().flat_map(|c| r"\.+*?()|[]{}^$".contains(c).then_some('\\').into_iter().chain([c])).collect()
+    name.chars()
+        .flat_map(|c| r"\.+*?()|[]{}^$".contains(c).then_some('\\').into_iter().chain([c]))
+        .collect()
 }
 
 /// The topics that a program names as constants in its records, partitions and new topics.
 pub fn named_topics(references: &[Reference]) -> BTreeSet<String> {
     let takes_topic = |it: &&Reference| {
-        let class = it.owner.strip_prefix("org.apache.kafka.").filter(|_| it.is_constructor());
+        let class = it
+            .owner
+            .strip_prefix("org.apache.kafka.")
+            .filter(|_| it.is_constructor());
         matches!(class, Some("clients.producer.ProducerRecord" | "clients.admin.NewTopic" | "common.TopicPartition"))
     };
-    references.iter().filter(takes_topic).filter_map(|it| it.arguments.first()?.clone()).collect()
+    references
+        .iter()
+        .filter(takes_topic)
+        .filter_map(|it| it.arguments.first()?.clone())
+        .collect()
 }

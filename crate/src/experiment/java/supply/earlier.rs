@@ -23,9 +23,17 @@ pub(super) fn declaration(listings: &[Outline<'_>], nearest: usize, name: &Unres
         _ => return None,
     };
     // A text goes on configuring it in the listings that follow.
-    let between = listings[nearest..index].iter().rev().flat_map(|listing| &listing.items).map(|it| (it, 1));
+    let between = listings[nearest..index]
+        .iter()
+        .rev()
+        .flat_map(|listing| &listing.items)
+        .map(|it| (it, 1));
     let mut statements = String::new();
-    for (other, depth) in later.iter().map(|it| (it, item.depth)).chain(between).filter(|(it, _)| it.name == item.name)
+    for (other, depth) in later
+        .iter()
+        .map(|it| (it, item.depth))
+        .chain(between)
+        .filter(|(it, _)| it.name == item.name)
     {
         let is_setter =
             matches!(other.kind, ItemKind::Call { method } if SETTERS.iter().any(|it| method.starts_with(it)));
@@ -46,7 +54,9 @@ pub(super) fn declaration(listings: &[Outline<'_>], nearest: usize, name: &Unres
 
 /// The copy among the `previous` declarations, for an editor that does not have the earlier listings.
 pub(super) fn kept(previous: &[String], samples: &[Candidate], name: &Unresolved) -> Option<Candidate> {
-    let code = previous.iter().find(|code| Outline::of_text(code).top_level().any(|item| declares(item, name)))?;
+    let code = previous
+        .iter()
+        .find(|code| Outline::of_text(code).top_level().any(|item| declares(item, name)))?;
     let origin = Origin::Earlier { index: 0, is_variable: !name.is_method };
     samples.iter().all(|sample| sample.code != *code).then(|| Candidate {
         code: code.clone(),

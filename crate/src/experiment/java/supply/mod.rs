@@ -106,7 +106,11 @@ pub(super) fn supply(
 ) -> Option<Supplied> {
     let outline = &library.read(std::slice::from_ref(own)).ok()?.outlines.pop()?;
     let (outlines, earlier) = (
-        others.sources.iter().map(|source| Outline::of_text(&source.text)).collect(),
+        others
+            .sources
+            .iter()
+            .map(|source| Outline::of_text(&source.text))
+            .collect(),
         earlier.min(others.sources.len()),
     );
     let (samples, declarations) = (Samples::new(outline), Vec::new());
@@ -130,39 +134,49 @@ pub(super) fn supply(
 
 /// With dots in place of the others.
 pub(crate) fn first_line(code: &str) -> String {
-    code.split_once('\n').map_or_else(|| code.to_owned(), |(first, _)| format!("{first} …"))
+    code.split_once('\n')
+        .map_or_else(|| code.to_owned(), |(first, _)| format!("{first} …"))
 }
 
 /// The first error that no declaration or correction would remove, and that `before` did not have.
 fn new_error<'a>(analysis: &'a Analysis, before: &[CompileError]) -> Option<&'a CompileError> {
-    analysis.errors.iter().find(|it| it.unresolved.is_none() && it.correction.is_none() && !before.contains(it))
+    analysis
+        .errors
+        .iter()
+        .find(|it| it.unresolved.is_none() && it.correction.is_none() && !before.contains(it))
 }
 
 impl Supplier<'_> {
     fn sources(&self) -> Vec<Source> {
         let supplied = self.declarations.iter().map(|it| it.candidate.code.clone()).collect();
-        self.others.with_dependencies(&Source { supplied, ..self.own.clone() })
+        self.others
+            .with_dependencies(&Source { supplied, ..self.own.clone() })
     }
 
     fn check(&mut self) -> Option<Analysis> {
         self.tokens_left = self.tokens_left.checked_sub(LIBRARY_TOKENS)?;
         let sources = self.sources();
         let listings = self.library.read(&sources).ok()?;
-        self.tokens_left = self.tokens_left.saturating_sub(listings.outlines.iter().map(|it| it.tokens.len()).sum());
+        self.tokens_left = self
+            .tokens_left
+            .saturating_sub(listings.outlines.iter().map(|it| it.tokens.len()).sum());
         Some(Analysis::of(&listings))
     }
 
     /// The index of the declaration that has a line.
     fn declaration_at(&self, source: usize, line: u32) -> Option<usize> {
         let mut rest = line.checked_sub(self.first_line).filter(|_| source == 0)? as usize;
-        self.declarations
-            .iter()
-            .position(|it| rest.checked_sub(it.candidate.code.split('\n').count()).map(|left| rest = left).is_none())
+        self.declarations.iter().position(|it| {
+            rest.checked_sub(it.candidate.code.split('\n').count())
+                .map(|left| rest = left)
+                .is_none()
+        })
     }
 
     fn add(&mut self, name: &str, code: String, origin: Origin) {
         let candidate = Candidate { code, origin, is_certain: true };
-        self.declarations.push(Declaration { name: name.to_owned(), candidate, error: None });
+        self.declarations
+            .push(Declaration { name: name.to_owned(), candidate, error: None });
     }
 
     fn declare_all(&mut self) -> Option<Analysis> {
@@ -172,7 +186,10 @@ impl Supplier<'_> {
         let (mut analysis, mut tried) = (self.check()?, Vec::new());
         self.samples.has_tests = analysis.tests.is_some();
         loop {
-            let open = analysis.errors.iter().filter_map(|error| Some((error, error.unresolved.as_deref()?)));
+            let open = analysis
+                .errors
+                .iter()
+                .filter_map(|error| Some((error, error.unresolved.as_deref()?)));
             let key = |error: &CompileError, name: &Unresolved| (error.source, name.name.clone(), name.is_method);
             let open = open.filter(|(error, name)| !tried.contains(&key(error, name)));
             // The names in an assigned value decide its type.
@@ -202,7 +219,8 @@ impl Supplier<'_> {
         let error = new_error(analysis, &[]).filter(|_| is_customary && !self.samples.has_tests)?;
         self.add("handle", format!("static {}", samples::handler("handle", "")), Origin::Usual);
         let next = self.check().filter(|next| !next.errors.contains(error));
-        self.declarations.truncate(self.declarations.len() - usize::from(next.is_none()));
+        self.declarations
+            .truncate(self.declarations.len() - usize::from(next.is_none()));
         next
     }
 
@@ -264,7 +282,10 @@ impl Supplier<'_> {
     /// Checks, after declaring what the new declaration at `index` lacks in turn. `None` if that one is invalid.
     fn with_needs(&mut self, mut index: usize, nearest: usize, before: &[CompileError]) -> Option<Analysis> {
         let mut analysis = self.check()?;
-        while let Some(error) = analysis.errors.iter().find(|it| self.declaration_at(it.source, it.line) == Some(index))
+        while let Some(error) = analysis
+            .errors
+            .iter()
+            .find(|it| self.declaration_at(it.source, it.line) == Some(index))
         {
             let count = self.declarations.len();
             analysis = self.declare(error, index, nearest, before)?;
@@ -296,16 +317,23 @@ impl Supplier<'_> {
 
     /// The known name that it probably means.
     fn meant<'n>(&self, name: &'n Unresolved) -> Option<&'n str> {
-        let own =
-            name.similar.iter().map(String::as_str).find(|it| self.declarations.iter().all(|other| other.name != *it));
+        let own = name
+            .similar
+            .iter()
+            .map(String::as_str)
+            .find(|it| self.declarations.iter().all(|other| other.name != *it));
         // As in `partitions.add(partition)`.
         let own = own.filter(|it| name.name.strip_suffix('s') != Some(it) || !self.samples.is_filled(&name.name));
         // `prop` or `LOG` is a name of its own, unless the listing has both.
         let counts = |known: &&str| self.outline.needs(known) || !self.samples.knows(&name.name);
-        let mut customary = NAMES.into_iter().filter(|known| (*known == "handle") == name.is_method).filter(counts);
+        let mut customary = NAMES
+            .into_iter()
+            .filter(|known| (*known == "handle") == name.is_method)
+            .filter(counts);
         let call = |is_meant: fn(&str, &str) -> bool| {
             KNOWN_CALLS.into_iter().find(|call| {
-                call.split_once('.').is_some_and(|(_, method)| name.is_method && is_meant(&name.name, method))
+                call.split_once('.')
+                    .is_some_and(|(_, method)| name.is_method && is_meant(&name.name, method))
             })
         };
         own.or_else(|| customary.find(|known| is_typo(&name.name, known)))
@@ -319,7 +347,9 @@ impl Supplier<'_> {
         }
         // A text may show a method after its use, as it may a class.
         let listings = if name.is_method { &self.outlines[..] } else { &self.outlines[..self.earlier] };
-        let found = [nearest, 0].into_iter().find_map(|nearest| earlier::declaration(listings, nearest, name));
+        let found = [nearest, 0]
+            .into_iter()
+            .find_map(|nearest| earlier::declaration(listings, nearest, name));
         let samples = self.samples.suiting(name);
         let mut candidates = Vec::from_iter(found.or_else(|| earlier::kept(self.previous, &samples, name)));
         if self.meant(name).is_some() {
@@ -337,7 +367,8 @@ impl Supplier<'_> {
     fn finish(self, analysis: Analysis) -> Supplied {
         let (mut names, mut lacking) = (Vec::new(), Vec::new());
         let is_ours = |line| {
-            self.declaration_at(0, line).is_some_and(|index| self.declarations[index].candidate.origin == Origin::Usual)
+            self.declaration_at(0, line)
+                .is_some_and(|index| self.declarations[index].candidate.origin == Origin::Usual)
         };
         let lines = analysis.usage.flow.deciding_lines(&is_ours);
         let deciding = Vec::from_iter(lines.into_iter().map(|line| self.declaration_at(0, line)));

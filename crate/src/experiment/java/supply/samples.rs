@@ -46,7 +46,8 @@ fn has(list: &str, word: &str) -> bool {
 }
 
 fn begins(list: &str, text: &str) -> bool {
-    list.split_whitespace().any(|one| text.replace(' ', "").starts_with(one))
+    list.split_whitespace()
+        .any(|one| text.replace(' ', "").starts_with(one))
 }
 
 /// In lower case, and without digits.
@@ -98,13 +99,23 @@ pub(super) struct Samples<'a> {
 impl<'a> Samples<'a> {
     pub fn new(outline: &'a Outline<'a>) -> Samples<'a> {
         let arguments = |class: &str| {
-            let starts =
-                outline.tokens.windows(2).enumerate().filter(|(_, pair)| pair[0].starts_with(class) && pair[1] == "<");
+            let starts = outline
+                .tokens
+                .windows(2)
+                .enumerate()
+                .filter(|(_, pair)| pair[0].starts_with(class) && pair[1] == "<");
             let mut texts = starts.map(|(index, _)| {
-                String::from_iter(outline.tokens[index + 2..].iter().copied().take_while(|it| *it != ">"))
+                String::from_iter(
+                    outline.tokens[index + 2..]
+                        .iter()
+                        .copied()
+                        .take_while(|it| *it != ">"),
+                )
             });
             let has_serializers = |text: &String| text.split(',').all(|of| serializer_of(of).is_some());
-            texts.find(has_serializers).map_or_else(|| STRINGS.to_owned(), |text| text.replace(',', ", "))
+            texts
+                .find(has_serializers)
+                .map_or_else(|| STRINGS.to_owned(), |text| text.replace(',', ", "))
         };
         Samples {
             outline,
@@ -118,8 +129,12 @@ impl<'a> Samples<'a> {
     /// The customary clients, where the listing's records have other types than strings.
     pub fn retyped_clients(&self) -> Vec<(&'static str, String)> {
         let all = [("producer", "KafkaProducer", &self.produced), ("consumer", "KafkaConsumer", &self.consumed)];
-        let other = all.into_iter().filter(|(name, _, arguments)| *arguments != STRINGS && self.outline.needs(name));
-        other.map(|(name, class, arguments)| (name, format!("static {class}<{arguments}> {name};"))).collect()
+        let other = all
+            .into_iter()
+            .filter(|(name, _, arguments)| *arguments != STRINGS && self.outline.needs(name));
+        other
+            .map(|(name, class, arguments)| (name, format!("static {class}<{arguments}> {name};")))
+            .collect()
     }
 
     pub fn knows(&self, name: &str) -> bool {
@@ -129,7 +144,11 @@ impl<'a> Samples<'a> {
     /// A declaration for the listing's own text.
     pub fn offer(&self, name: &Unresolved) -> String {
         let is_plain = |row: &Row| row.kind != "polled" && !row.value.contains("\\n");
-        match self.matching_rows(name).into_iter().find(|(row, is_certain)| *is_certain && is_plain(row)) {
+        match self
+            .matching_rows(name)
+            .into_iter()
+            .find(|(row, is_certain)| *is_certain && is_plain(row))
+        {
             Some((row, _)) if name.role != Role::Statement => {
                 self.filled(&declaration(name, row.of, row.value), &name.name)
             }
@@ -141,7 +160,11 @@ impl<'a> Samples<'a> {
     pub fn placeholder(&self, name: &Unresolved) -> Candidate {
         // `println` takes almost any type.
         let is_free = |of: &String| of == "String" || of == "Object" || of.len() == 1;
-        let of = name.wanted.first().filter(|_| !name.wanted.iter().any(is_free)).map_or("String", String::as_str);
+        let of = name
+            .wanted
+            .first()
+            .filter(|_| !name.wanted.iter().any(is_free))
+            .map_or("String", String::as_str);
         let code = match (&name.role, of) {
             (Role::Statement, _) => format!("static void {}(Object... values) {{}}", name.name),
             (Role::Receiver { method, .. }, _) if !name.is_method && !has("equals getBytes length", method) => self
@@ -210,8 +233,10 @@ impl<'a> Samples<'a> {
             };
             let is_certain = is_named(row.words, name);
             if is_certain || is_wanted || is_used_so {
-                let fits =
-                    is_wanted || wanted.iter().any(|of| of == row.of || (row.of == "int" && has("Integer long", of)));
+                let fits = is_wanted
+                    || wanted
+                        .iter()
+                        .any(|of| of == row.of || (row.of == "int" && has("Integer long", of)));
                 found.push((
                     (!fits, !is_certain, !is_used_so, found.len()),
                     row,
@@ -220,7 +245,10 @@ impl<'a> Samples<'a> {
             }
         }
         found.shared_sort_by_key(|(rank, ..)| *rank);
-        found.into_iter().map(|(_, row, is_certain)| (row, is_certain)).collect()
+        found
+            .into_iter()
+            .map(|(_, row, is_certain)| (row, is_certain))
+            .collect()
     }
 
     /// What a row cannot express.
@@ -291,7 +319,11 @@ impl<'a> Samples<'a> {
 
     /// An object with each method that the listing calls on it.
     fn object(&self, name: &str, method: &dyn Fn(&str) -> String) -> String {
-        let calls = self.outline.tokens.windows(3).filter(|it| it[0] == name && matches!(it[1], "." | "::"));
+        let calls = self
+            .outline
+            .tokens
+            .windows(3)
+            .filter(|it| it[0] == name && matches!(it[1], "." | "::"));
         let mut methods = Vec::from_iter(calls.map(|it| format!("\n{}", method(it[2]))));
         methods.shared_sort();
         methods.dedup();
@@ -307,7 +339,11 @@ impl<'a> Samples<'a> {
     }
 
     fn consumer(&self) -> Option<&'a str> {
-        self.outline.mentioned.iter().copied().find(|it| it.starts_with(char::is_lowercase) && is_named("consumer", it))
+        self.outline
+            .mentioned
+            .iter()
+            .copied()
+            .find(|it| it.starts_with(char::is_lowercase) && is_named("consumer", it))
     }
 
     /// Set-up runs first, so it cannot poll a consumer that the listing has yet to prepare. Only a consumer needs assigned partitions.
@@ -316,7 +352,9 @@ impl<'a> Samples<'a> {
             && !["subscribe", "assign", "props", "ConsumerConfig", "KafkaConsumer"]
                 .iter()
                 .any(|it| self.outline.has(&[it]))
-            && self.consumer().map_or(of.starts_with("ConsumerRecord"), |name| self.outline.needs(name))
+            && self
+                .consumer()
+                .map_or(of.starts_with("ConsumerRecord"), |name| self.outline.needs(name))
     }
 
     fn filled(&self, code: &str, name: &str) -> String {
@@ -333,6 +371,8 @@ impl<'a> Samples<'a> {
             ("$C", consumer),
             ("$N", name),
         ];
-        values.into_iter().fold(code.to_owned(), |code, (placeholder, value)| code.replace(placeholder, value))
+        values
+            .into_iter()
+            .fold(code.to_owned(), |code, (placeholder, value)| code.replace(placeholder, value))
     }
 }

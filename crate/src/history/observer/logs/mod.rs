@@ -89,8 +89,10 @@ impl Metadata {
         if registration.is_none() && known.is_some_and(is_current) {
             return None;
         }
-        let candidates =
-            known.and_then(|known| known.leadership.clone()).into_iter().chain(registration.map(leadership));
+        let candidates = known
+            .and_then(|known| known.leadership.clone())
+            .into_iter()
+            .chain(registration.map(leadership));
         let mut leadership = candidates.max_by_key(|leadership| leadership.partition_epoch)?;
         leadership.isr.shared_sort();
         leadership.elr.shared_sort();
@@ -129,19 +131,40 @@ impl PartitionLog {
         // One offset more, so that a gap is never a single offset.
         let read = |node: i32| ReplicaLog::read(lab, history, name, node, shown_from - 1);
         let (current, last) = (&metadata.leadership, history.last_leader);
-        let elected = current.leader.filter(|_| last.is_none_or(|last| last.epoch < current.leader_epoch));
+        let elected = current
+            .leader
+            .filter(|_| last.is_none_or(|last| last.epoch < current.leader_epoch));
         let leader = elected.or(last.filter(|last| !last.lost_data).map(|last| last.node));
-        let leaders_log = leader.filter(|leader| metadata.replicas.contains(leader)).and_then(read);
-        let followers = metadata.replicas.iter().filter(|node| Some(**node) != leader).filter_map(|node| {
-            leaders_log.as_ref().and_then(|log| log.prefix_on(lab, history, name, *node)).or_else(|| read(*node))
-        });
+        let leaders_log = leader
+            .filter(|leader| metadata.replicas.contains(leader))
+            .and_then(read);
+        let followers = metadata
+            .replicas
+            .iter()
+            .filter(|node| Some(**node) != leader)
+            .filter_map(|node| {
+                leaders_log
+                    .as_ref()
+                    .and_then(|log| log.prefix_on(lab, history, name, *node))
+                    .or_else(|| read(*node))
+            });
         let mut replicas: Vec<_> = followers.collect();
         if let Some(log) = leaders_log {
-            let index = metadata.replicas.iter().position(|node| *node == log.node).unwrap_or(0);
+            let index = metadata
+                .replicas
+                .iter()
+                .position(|node| *node == log.node)
+                .unwrap_or(0);
             replicas.insert(index.min(replicas.len()), log);
         }
         let of_leader = replicas.iter().position(|replica| Some(replica.node) == leader);
-        let longest = || replicas.iter().enumerate().max_by_key(|(_, replica)| replica.end).map(|(index, _)| index);
+        let longest = || {
+            replicas
+                .iter()
+                .enumerate()
+                .max_by_key(|(_, replica)| replica.end)
+                .map(|(index, _)| index)
+        };
         let reference = of_leader.or_else(longest)?;
         let entries = replicas.get(reference)?.entries(history);
         Some(PartitionLog { metadata, replicas, reference, is_undecided: of_leader.is_none(), shown_from, entries })
@@ -153,11 +176,13 @@ impl PartitionLog {
 
     /// The entry of the reference log, if it has this offset from the leader of this epoch.
     pub fn entry(&self, leader_epoch: i32, offset: i64) -> Option<&Entry> {
-        self.entry_at(offset).filter(|entry| entry.leader_epoch == leader_epoch)
+        self.entry_at(offset)
+            .filter(|entry| entry.leader_epoch == leader_epoch)
     }
 
     pub fn entry_at(&self, offset: i64) -> Option<&Entry> {
-        self.entries.get(usize::try_from(offset - self.reference().read_from).ok()?)
+        self.entries
+            .get(usize::try_from(offset - self.reference().read_from).ok()?)
     }
 
     /// Of the reference log, including the part that was not read.
@@ -195,10 +220,17 @@ impl PartitionLog {
             return self.entries[..self.entries.partition_point(|entry| entry.offset < replica.end)].to_vec();
         }
         let mut entries = replica.entries(history);
-        for entry in entries.iter_mut().filter(|entry| entry.mark != Some(RecordMark::Compacted)) {
+        for entry in entries
+            .iter_mut()
+            .filter(|entry| entry.mark != Some(RecordMark::Compacted))
+        {
             let Entry { leader_epoch, offset, .. } = *entry;
-            let was_acknowledged =
-                || history.epochs.get(&leader_epoch).is_some_and(|of| of.acknowledged.contains(offset));
+            let was_acknowledged = || {
+                history
+                    .epochs
+                    .get(&leader_epoch)
+                    .is_some_and(|of| of.acknowledged.contains(offset))
+            };
             entry.mark = match self.entry(leader_epoch, offset) {
                 Some(same) if same.mark != Some(RecordMark::Compacted) => same.mark,
                 _ if self.is_undecided || self.reference().has_had(leader_epoch, offset) => entry.mark,
@@ -226,7 +258,9 @@ impl<'a> Logs<'a> {
     }
 
     fn log_of(&self, send: &Send) -> Option<&PartitionLog> {
-        self.partitions.get(send.partition.as_ref()?).filter(|_| !send.is_obsolete)
+        self.partitions
+            .get(send.partition.as_ref()?)
+            .filter(|_| !send.is_obsolete)
     }
 
     fn find(&self, send: &Send) -> Presence {
@@ -242,17 +276,32 @@ impl<'a> Logs<'a> {
         };
         let copies = || send.appends.iter().map(|append| log.presence(append));
         let in_other_replica = || {
-            let is_kept = |of: &&Append| log.candidates().iter().any(|log| log.has_had(of.leader_epoch, of.offset));
-            send.appends.iter().find(is_kept).filter(|_| log.is_undecided).map(|of| Presence::InLog(of.offset))
+            let is_kept = |of: &&Append| {
+                log.candidates()
+                    .iter()
+                    .any(|log| log.has_had(of.leader_epoch, of.offset))
+            };
+            send.appends
+                .iter()
+                .find(is_kept)
+                .filter(|_| log.is_undecided)
+                .map(|of| Presence::InLog(of.offset))
         };
         let in_log = copies().find(|copy| matches!(copy, Presence::InLog(_)));
-        in_log.or_else(|| copies().find(|copy| *copy == Presence::Deleted)).or_else(in_other_replica).unwrap_or(missing)
+        in_log
+            .or_else(|| copies().find(|copy| *copy == Presence::Deleted))
+            .or_else(in_other_replica)
+            .unwrap_or(missing)
     }
 
     /// A record is a duplicate if its topic has an earlier copy, not counting open and aborted transactions.
     fn mark_duplicates(&mut self) {
         let sends = &self.history.sends;
-        if sends.recent().iter().all(|send| send.appends.len() < 2 && send.original == send.id) {
+        if sends
+            .recent()
+            .iter()
+            .all(|send| send.appends.len() < 2 && send.original == send.id)
+        {
             return;
         }
         let mut copies = Vec::new();
@@ -270,9 +319,15 @@ impl<'a> Logs<'a> {
                 }
             }
         }
-        for (_, send, append) in copies.into_iter().filter(|(original, _, append)| first[*original] < Some(*append)) {
+        for (_, send, append) in copies
+            .into_iter()
+            .filter(|(original, _, append)| first[*original] < Some(*append))
+        {
             self.duplicates += 1;
-            let log = send.partition.as_ref().and_then(|partition| self.partitions.get_mut(partition));
+            let log = send
+                .partition
+                .as_ref()
+                .and_then(|partition| self.partitions.get_mut(partition));
             let entries = log.map_or(&mut [][..], |log| &mut log.entries);
             if let Ok(index) = entries.binary_search_by_key(&append.offset, |entry| entry.offset) {
                 entries[index].mark = Some(RecordMark::Duplicate);
@@ -319,7 +374,13 @@ impl<'a> Logs<'a> {
     pub fn totals(&self, lab: &Lab) -> LogTotals {
         let (lost, lost_with_acks_all) = self.history.sends.never_appended;
         let mut totals = LogTotals { in_log: 0, deleted: 0, lost, lost_with_acks_all, duplicates: self.duplicates };
-        for (send, _) in self.history.sends.recent().iter().zip(&self.presence).filter(|(_, is)| **is == Presence::Lost)
+        for (send, _) in self
+            .history
+            .sends
+            .recent()
+            .iter()
+            .zip(&self.presence)
+            .filter(|(_, is)| **is == Presence::Lost)
         {
             totals.lost += 1;
             totals.lost_with_acks_all += usize::from(send.acks_all);
@@ -331,12 +392,17 @@ impl<'a> Logs<'a> {
             totals.deleted += count.deleted;
             for (epoch, offsets) in &history.epochs {
                 // A log loses an epoch's records from the end.
-                let kept =
-                    log.candidates().iter().flat_map(|log| log.ranges_of(*epoch)).filter(|range| !range.is_empty());
+                let kept = log
+                    .candidates()
+                    .iter()
+                    .flat_map(|log| log.ranges_of(*epoch))
+                    .filter(|range| !range.is_empty());
                 let missing = kept.map(|range| range.end).max().unwrap_or(0)..i64::MAX;
                 totals.lost += offsets.acknowledged.count(missing.clone());
                 totals.lost_with_acks_all += offsets.acknowledged_by_all.count(missing);
-                let in_log = reference.ranges_of(*epoch).map(|range| range.start.max(reference.start)..range.end);
+                let in_log = reference
+                    .ranges_of(*epoch)
+                    .map(|range| range.start.max(reference.start)..range.end);
                 totals.duplicates += in_log.map(|range| offsets.duplicates.count(range)).sum::<usize>();
             }
         }

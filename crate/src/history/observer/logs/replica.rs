@@ -45,7 +45,11 @@ pub(crate) type Decoded = (i64, Option<Bytes>, Option<Bytes>);
 
 /// Visits none of a control batch, or of one that cannot be read.
 pub(crate) fn visit_records(batch: &Batch<Bytes>, visit: &mut dyn FnMut(Record<'_>)) {
-    if let Some(bytes) = batch.decompressed_records(DECOMPRESSED_BYTES_MAX).ok().filter(|_| !batch.is_control_batch()) {
+    if let Some(bytes) = batch
+        .decompressed_records(DECOMPRESSED_BYTES_MAX)
+        .ok()
+        .filter(|_| !batch.is_control_batch())
+    {
         batch.records_in(&bytes).map_while(Result::ok).for_each(visit);
     }
 }
@@ -80,7 +84,9 @@ impl ReplicaLog {
         let mut batches: Vec<_> = batches_from(&segments, offset).collect();
         let end = batches.last().map_or(last, Batch::next_offset).max(last);
         // A crashed server still has its last state. One that has shut down or is starting has none.
-        let open = server.partition_ends(&name.topic, name.partition).filter(|ends| ends.active_segment.is_some());
+        let open = server
+            .partition_ends(&name.topic, name.partition)
+            .filter(|ends| ends.active_segment.is_some());
         let (start, high_watermark) = match open {
             Some(ends) => (ends.log_start_offset, ends.high_watermark),
             None => (history.start, history.high_watermark),
@@ -88,7 +94,9 @@ impl ReplicaLog {
         let start = start.clamp(first, end);
         let wanted = offset.clamp(start, end);
         batches.retain(|batch| batch.next_offset() > wanted);
-        let read_from = batches.first().map_or(wanted, |batch| batch.base_offset().clamp(start, wanted));
+        let read_from = batches
+            .first()
+            .map_or(wanted, |batch| batch.base_offset().clamp(start, wanted));
         let high_watermark = high_watermark.clamp(start, end);
         Some(ReplicaLog { node, start, end, high_watermark, read_from, batches, is_prefix: false, history })
     }
@@ -103,8 +111,11 @@ impl ReplicaLog {
         let history = PartitionHistory::default();
         let log = ReplicaLog::read(lab, &history, name, node, 0)?;
         let (entries, end) = (log.entries(&history), log.last_stable_offset());
-        let is_aborted =
-            |offset: i64| entries.get((offset - log.read_from) as usize).is_some_and(|it| it.mark.is_some());
+        let is_aborted = |offset: i64| {
+            entries
+                .get((offset - log.read_from) as usize)
+                .is_some_and(|it| it.mark.is_some())
+        };
         for batch in &log.batches {
             visit_records(batch, &mut |record| {
                 if (log.start..end).contains(&record.offset) && !is_aborted(record.offset) {
@@ -123,9 +134,15 @@ impl ReplicaLog {
         name: &TopicPartition,
         node: i32,
     ) -> Option<ReplicaLog> {
-        let process =
-            lab.servers().get(&node).filter(|process| lab.world().state(**process) == ProcessState::Running)?;
-        let ends = lab.world().machine(*process)?.as_server()?.partition_ends(&name.topic, name.partition)?;
+        let process = lab
+            .servers()
+            .get(&node)
+            .filter(|process| lab.world().state(**process) == ProcessState::Running)?;
+        let ends = lab
+            .world()
+            .machine(*process)?
+            .as_server()?
+            .partition_ends(&name.topic, name.partition)?;
         let (start, end, own) = (ends.log_start_offset, ends.log_end_offset, history.replicas.get(&node)?);
         let is_prefix = ends.active_segment.is_some()
             && !history.is_compacted
@@ -145,12 +162,17 @@ impl ReplicaLog {
     }
 
     pub fn batch_at(&self, offset: i64) -> Option<&Batch<Bytes>> {
-        let batch = self.batches.get(self.batches.partition_point(|batch| batch.next_offset() <= offset))?;
+        let batch = self
+            .batches
+            .get(self.batches.partition_point(|batch| batch.next_offset() <= offset))?;
         (offset >= batch.base_offset().max(self.start)).then_some(batch)
     }
 
     pub fn records(&self) -> impl Iterator<Item = Decoded> {
-        self.batches.iter().flat_map(decode).filter(|(offset, ..)| *offset >= self.start)
+        self.batches
+            .iter()
+            .flat_map(decode)
+            .filter(|(offset, ..)| *offset >= self.start)
     }
 
     /// The offsets that it has, or has had and deleted, from the leader of this epoch.
@@ -190,10 +212,15 @@ impl ReplicaLog {
             let (leader_epoch, remaining) = (batch.partition_leader_epoch(), remaining_offsets(batch));
             next = batch.base_offset().max(self.read_from);
             entries.extend((next..batch.next_offset()).rev().map(|offset| {
-                if remaining.as_ref().is_some_and(|remaining| remaining.binary_search(&offset).is_err()) {
+                if remaining
+                    .as_ref()
+                    .is_some_and(|remaining| remaining.binary_search(&offset).is_err())
+                {
                     return compacted(offset);
                 }
-                let send = history.send_at(leader_epoch, offset).filter(|_| !batch.is_control_batch());
+                let send = history
+                    .send_at(leader_epoch, offset)
+                    .filter(|_| !batch.is_control_batch());
                 Entry { offset, leader_epoch, send, mark }
             }));
         }
@@ -211,11 +238,16 @@ impl ReplicaLog {
         {
             let segments = segments(server, &name.topic, name.partition);
             // The active segment is never compacted.
-            let (active, closed) = segments.split_last().map_or((0, &[][..]), |(last, rest)| (last.base_offset, rest));
+            let (active, closed) = segments
+                .split_last()
+                .map_or((0, &[][..]), |(last, rest)| (last.base_offset, rest));
             from = active.clamp(self.start, self.read_from);
             for batch in batches_from(closed, self.start).take_while(|batch| batch.base_offset() < from) {
                 records += match batch.base_offset() < self.start || batch.is_control_batch() {
-                    true => decode(&batch).iter().filter(|(offset, ..)| *offset >= self.start).count(),
+                    true => decode(&batch)
+                        .iter()
+                        .filter(|(offset, ..)| *offset >= self.start)
+                        .count(),
                     false => usize::try_from(batch.record_count()).unwrap_or(0),
                 };
             }
@@ -226,7 +258,8 @@ impl ReplicaLog {
     /// How many transaction markers it has, or has had and deleted, at these offsets.
     pub(super) fn markers(&self, history: &PartitionHistory, Range { start, end }: Range<i64>) -> usize {
         let counts = history.epochs.iter().flat_map(|(epoch, offsets)| {
-            self.ranges_of(*epoch).map(move |range| offsets.markers.count(range.start.max(start)..range.end.min(end)))
+            self.ranges_of(*epoch)
+                .map(move |range| offsets.markers.count(range.start.max(start)..range.end.min(end)))
         });
         counts.sum()
     }
@@ -234,7 +267,10 @@ impl ReplicaLog {
     /// The first offset of the oldest transaction that has no marker below the high watermark, among the batches read.
     pub fn last_stable_offset(&self) -> i64 {
         let mut open = BTreeMap::new();
-        let replicated = self.batches.iter().take_while(|batch| batch.base_offset() < self.high_watermark);
+        let replicated = self
+            .batches
+            .iter()
+            .take_while(|batch| batch.base_offset() < self.high_watermark);
         for batch in replicated.filter(|batch| batch.is_transactional()) {
             if batch.is_control_batch() {
                 open.remove(&batch.producer_id());
@@ -242,6 +278,9 @@ impl ReplicaLog {
                 open.entry(batch.producer_id()).or_insert(batch.base_offset());
             }
         }
-        open.into_values().min().unwrap_or(self.high_watermark).max(self.start)
+        open.into_values()
+            .min()
+            .unwrap_or(self.high_watermark)
+            .max(self.start)
     }
 }

@@ -81,7 +81,8 @@ impl Code {
 
     /// Reads each field from the value before it.
     pub fn get_fields(self, symbols: &Symbols<'_>, path: &[FieldId]) -> Code {
-        path.iter().fold(self, |code, field| code.then(Op::GetField(symbols.slot(*field))))
+        path.iter()
+            .fold(self, |code, field| code.then(Op::GetField(symbols.slot(*field))))
     }
 
     /// After the code of a condition.
@@ -111,14 +112,18 @@ impl Code {
                 Step::Op(Op::Return) => None,
                 _ => continue,
             };
-            let start = starts.iter().find(|(known, _)| *known == exit).map(|(_, start)| *start).unwrap_or_else(|| {
-                let (start, has_value) = (stubs.len(), exit.is_none_or(|exit| exit.has_value));
-                // The result is computed before `finally` runs, which may leave with another (JLS 14.20.2).
-                let (save, restore) = (has_value.then_some(Op::Store(slot)), has_value.then_some(Op::Load(slot)));
-                stubs.push(code![Op::EndTry, save, on_exit.clone(), restore, step.clone()]);
-                starts.push((exit, start));
-                start
-            });
+            let start = starts
+                .iter()
+                .find(|(known, _)| *known == exit)
+                .map(|(_, start)| *start)
+                .unwrap_or_else(|| {
+                    let (start, has_value) = (stubs.len(), exit.is_none_or(|exit| exit.has_value));
+                    // The result is computed before `finally` runs, which may leave with another (JLS 14.20.2).
+                    let (save, restore) = (has_value.then_some(Op::Store(slot)), has_value.then_some(Op::Load(slot)));
+                    stubs.push(code![Op::EndTry, save, on_exit.clone(), restore, step.clone()]);
+                    starts.push((exit, start));
+                    start
+                });
             *step = Step::Op(Op::Jump(stubs_start + start - index as i32 - 1));
         }
         let skip = Op::Jump(stubs.len() + handler.len());
@@ -127,7 +132,11 @@ impl Code {
 
     /// The work of [`Code::unassigned_use`], which makes a pass for each variable without a value.
     pub fn analysis_steps(&self) -> usize {
-        let unset = self.0.iter().filter(|step| matches!(step, Step::Op(Op::Unset(_)))).count();
+        let unset = self
+            .0
+            .iter()
+            .filter(|step| matches!(step, Step::Op(Op::Unset(_))))
+            .count();
         self.0.len().saturating_mul(1 + unset / 8)
     }
 
@@ -138,7 +147,9 @@ impl Code {
             self.0.iter().enumerate().filter_map(|(index, step)| {
                 if let Step::Op(Op::Unset(slot)) = step { Some((index, *slot)) } else { None }
             });
-        declarations.filter_map(|(start, slot)| self.use_before_store(start, slot)).min()
+        declarations
+            .filter_map(|(start, slot)| self.use_before_store(start, slot))
+            .min()
     }
 
     /// A path also carries the boolean on top of the stack, if that is known, so `a && b` is followed as Java does.

@@ -68,7 +68,8 @@ impl Frame {
     pub fn add_variable(&mut self, name: &str, of: &Type, previous: Option<u16>) -> (u16, u16) {
         let (slot, shown) = (self.slot(), self.shown.len() as u16);
         let address = Address::Local { slot, previous };
-        self.shown.push(DebugVariable { name: name.into(), primitive: of.primitive(), address });
+        self.shown
+            .push(DebugVariable { name: name.into(), primitive: of.primitive(), address });
         (slot, shown)
     }
 
@@ -80,7 +81,9 @@ impl Frame {
     /// `Cannot ACTION because "x" is null`, as a JVM says it for code with the names of its variables (JEP 358).
     pub fn because_null(&self, described: &Option<String>, action: impl FnOnce() -> String) -> Option<Step> {
         self.has_lines().then(|| {
-            let because = described.as_ref().map(|described| format!(" because {described} is null"));
+            let because = described
+                .as_ref()
+                .map(|described| format!(" because {described} is null"));
             Step::NullMessage(format!("Cannot {}{}", action(), because.unwrap_or_default()))
         })
     }

@@ -88,7 +88,8 @@ impl Emitter {
 
     /// `None` for a class of the library.
     pub fn file_of(&self, symbols: &Symbols<'_>, class: ClassId) -> Option<&File> {
-        self.files.get(symbols.class(class).place.unit.checked_sub(symbols.main_unit())?)
+        self.files
+            .get(symbols.class(class).place.unit.checked_sub(symbols.main_unit())?)
     }
 
     pub fn function(&mut self, body: Body) -> u32 {
@@ -149,16 +150,24 @@ impl Emitter {
             Type::Class(id, _) => {
                 let declared = symbols.class(*id);
                 (class.name, class.simple_name) = (declared.name.clone(), declared.declaration.name.to_string());
-                class.superclass =
-                    declared.supertypes.first().filter(|_| !declared.is_interface()).map(|of| self.class(symbols, of));
-                let methods = declared.ancestors.iter().flat_map(|ancestor| &symbols.class(*ancestor).methods);
+                class.superclass = declared
+                    .supertypes
+                    .first()
+                    .filter(|_| !declared.is_interface())
+                    .map(|of| self.class(symbols, of));
+                let methods = declared
+                    .ancestors
+                    .iter()
+                    .flat_map(|ancestor| &symbols.class(*ancestor).methods);
                 let has_text = methods.map(|method| symbols.method(*method)).any(|method| {
                     (&*method.declaration.name, method.signature.parameters.len()) == ("toString", 0)
                         && !(method.is_abstract() || method.owner == symbols.object_class())
                 });
                 class.label = (!has_text).then(|| symbols.text(&erased));
-                class.fields =
-                    symbols.instance_fields(*id).map(|field| initial_value(&symbols.field(field).declared)).collect();
+                class.fields = symbols
+                    .instance_fields(*id)
+                    .map(|field| initial_value(&symbols.field(field).declared))
+                    .collect();
             }
             Type::Array(element) => {
                 class.name = descriptor(symbols, &erased);
@@ -194,8 +203,9 @@ impl Emitter {
                 if !symbols.inherits(class, symbols.method(declared).owner) {
                     continue;
                 }
-                let function =
-                    symbols.implementation(class, declared).map(|method| self.bridged(symbols, method, declared));
+                let function = symbols
+                    .implementation(class, declared)
+                    .map(|method| self.bridged(symbols, method, declared));
                 // Conflicts between inherited methods are not checked, so another abstract one may be left.
                 let arity = symbols.method(declared).signature.parameters.len() as u16 + 1;
                 let lambda = lambda.filter(|lambda| self.functions[*lambda as usize].parameters == arity);
@@ -269,7 +279,10 @@ impl Emitter {
 
     /// Has a debugger show the instance fields that the program declares or captures, and these static ones.
     pub fn show_fields(&mut self, symbols: &Symbols<'_>, class: ClassId, statics: &[(FieldId, Address)]) {
-        let fields = symbols.instance_fields(class).enumerate().map(|(slot, id)| (id, Address::Field(slot as u16)));
+        let fields = symbols
+            .instance_fields(class)
+            .enumerate()
+            .map(|(slot, id)| (id, Address::Field(slot as u16)));
         let shown = &mut self.class_mut(symbols, class).variables;
         for (id, address) in fields.chain(statics.iter().copied()) {
             let Field { owner, name, declared, .. } = symbols.field(id);
@@ -305,8 +318,14 @@ impl Emitter {
             classes.push(class);
         }
         let mut strings = vec![Vec::new(); self.strings.len()];
-        self.strings.into_iter().for_each(|(text, number)| strings[number as usize] = text);
-        let statics = self.statics.iter().map(|field| initial_value(&symbols.field(*field).declared)).collect();
+        self.strings
+            .into_iter()
+            .for_each(|(text, number)| strings[number as usize] = text);
+        let statics = self
+            .statics
+            .iter()
+            .map(|field| initial_value(&symbols.field(*field).declared))
+            .collect();
         let code = Bytecode {
             classes,
             functions: self.functions,
@@ -327,6 +346,9 @@ fn descriptor(symbols: &Symbols<'_>, of: &Type) -> String {
     match of {
         Type::Array(element) => format!("[{}", descriptor(symbols, element)),
         Type::Class(class, _) => format!("L{};", symbols.class(*class).name),
-        other => other.primitive().map_or('V', |primitive| b"ZBSCIJFD"[primitive as usize].into()).into(),
+        other => other
+            .primitive()
+            .map_or('V', |primitive| b"ZBSCIJFD"[primitive as usize].into())
+            .into(),
     }
 }

@@ -25,7 +25,10 @@ impl Resolver {
                     );
                 }
                 let is_top_level = |class: &ClassId| symbols.class(*class).place.class.is_none();
-                for class in symbols.class_ids().filter(is_top_level).filter(|class| !symbols.is_library_class(*class))
+                for class in symbols
+                    .class_ids()
+                    .filter(is_top_level)
+                    .filter(|class| !symbols.is_library_class(*class))
                 {
                     add(&symbols.class(class).declaration.name, symbols.package_of(class).into(), Kind::Class);
                 }
@@ -48,7 +51,9 @@ impl Resolver {
             let class = symbols.class(owner);
             for field in class.fields.iter().map(|field| symbols.field(*field)) {
                 if statics.contains(&field.is_static())
-                    && field.declaration.is_none_or(|one| is_usable(one.modifiers.access, owner))
+                    && field
+                        .declaration
+                        .is_none_or(|one| is_usable(one.modifiers.access, owner))
                     && &*field.name != "this"
                 {
                     add(&field.name, symbols.text(&symbols.member_type(&field.declared, owner, of)), Kind::Field);
@@ -59,7 +64,11 @@ impl Resolver {
                     add(&nested.name, class.name.clone(), Kind::Class);
                 }
             }
-            for name in class.methods.iter().map(|method| &*symbols.method(*method).declaration.name) {
+            for name in class
+                .methods
+                .iter()
+                .map(|method| &*symbols.method(*method).declaration.name)
+            {
                 if seen.contains(&name) {
                     continue;
                 }

@@ -75,7 +75,13 @@ pub enum Receiver {
 pub fn enclosing(symbols: &Symbols<'_>, class: ClassId, has_instance: bool) -> Vec<(ClassId, Option<Instance>)> {
     let outer = |(inner, instance): &(ClassId, Option<Instance>)| {
         let (class, field) = (symbols.class(*inner).place.class?, symbols.class(*inner).outer_field);
-        Some((class, instance.clone().zip(field).map(|(inner, field)| Instance { class, path: inner.path_to(field) })))
+        Some((
+            class,
+            instance
+                .clone()
+                .zip(field)
+                .map(|(inner, field)| Instance { class, path: inner.path_to(field) }),
+        ))
     };
     std::iter::successors(Some((class, has_instance.then_some(Instance { class, path: Vec::new() }))), outer).collect()
 }
@@ -138,7 +144,9 @@ impl Resolver {
     ) -> Checked<Range<ClassId>> {
         // Its scope includes its own declaration (JLS 6.3).
         let id = symbols.class_ids().end;
-        self.place.types.extend(base.is_none().then(|| (declaration.name.clone(), Type::raw(id))));
+        self.place
+            .types
+            .extend(base.is_none().then(|| (declaration.name.clone(), Type::raw(id))));
         let classes = symbols.add_local_class(declaration, base, self.place.clone(), self.has_instance)?;
         // Local records, enums and interfaces are static, and capture nothing (JLS 14.3).
         if declaration.kind == ClassKind::Class {
@@ -152,11 +160,17 @@ impl Resolver {
     /// The variables with these names, and those that the local classes with these names need.
     pub fn captured_locals(&self, symbols: &Symbols<'_>, mentioned: &[Name]) -> Vec<Local> {
         let has_cursor = mentioned.iter().any(|name| &**name == CURSOR);
-        let classes =
-            self.place.types.iter().filter(|(name, _)| mentioned.contains(name)).filter_map(|(_, of)| of.class());
+        let classes = self
+            .place
+            .types
+            .iter()
+            .filter(|(name, _)| mentioned.contains(name))
+            .filter_map(|(_, of)| of.class());
         let ancestors = classes.flat_map(|class| &symbols.class(class).ancestors);
-        let needed: Vec<VariableId> =
-            ancestors.flat_map(|class| &symbols.class(*class).captures).map(|(_, variable)| *variable).collect();
+        let needed: Vec<VariableId> = ancestors
+            .flat_map(|class| &symbols.class(*class).captures)
+            .map(|(_, variable)| *variable)
+            .collect();
         self.locals
             .iter()
             .filter(|local| has_cursor || mentioned.contains(&local.name) || needed.contains(&local.variable))
@@ -167,7 +181,11 @@ impl Resolver {
     /// The fields that lead from `this` to the nearest class's copy of a local variable.
     pub fn copy_of(&self, symbols: &Symbols<'_>, variable: VariableId) -> Option<Vec<FieldId>> {
         self.enclosing(symbols).into_iter().find_map(|(class, instance)| {
-            let (field, _) = symbols.class(class).captures.iter().find(|(_, captured)| *captured == variable)?;
+            let (field, _) = symbols
+                .class(class)
+                .captures
+                .iter()
+                .find(|(_, captured)| *captured == variable)?;
             Some(instance?.path_to(*field))
         })
     }
@@ -186,7 +204,10 @@ impl Resolver {
         }
         let found = symbols.find_type(path, &self.place);
         // Only the convention for names says whether it is a class or a variable that is missing.
-        let class = path.iter().position(|part| part.starts_with(char::is_uppercase)).map(|last| &path[..=last]);
+        let class = path
+            .iter()
+            .position(|part| part.starts_with(char::is_uppercase))
+            .map(|last| &path[..=last]);
         match class.filter(|class| found.is_none() && symbols.find_type(class, &self.place).is_none()) {
             Some([name])
                 if !name.contains(char::is_lowercase) && (name.contains('_') || CONSTANTS.contains(&&**name)) =>
@@ -200,7 +221,9 @@ impl Resolver {
 
     /// As [`enclosing`], from `this`.
     pub fn enclosing(&self, symbols: &Symbols<'_>) -> Vec<(ClassId, Option<Instance>)> {
-        self.place.class.map_or_else(Vec::new, |class| enclosing(symbols, class, self.has_instance))
+        self.place
+            .class
+            .map_or_else(Vec::new, |class| enclosing(symbols, class, self.has_instance))
     }
 
     /// `this` or `Outer.this`.
@@ -222,7 +245,9 @@ impl Resolver {
     ) -> Checked<(Instance, Type)> {
         // `I.super` is `this` as the interface `I`, but `C.super` is `C.this` as its superclass (JLS 15.12.1).
         let named = class.map(|class| self.resolve_type(symbols, class)).transpose()?;
-        let interface = named.and_then(|named| named.class()).filter(|class| symbols.class(*class).is_interface());
+        let interface = named
+            .and_then(|named| named.class())
+            .filter(|class| symbols.class(*class).is_interface());
         let this = self.this(symbols, at, class.filter(|_| interface.is_none()))?;
         let supertype = interface.or_else(|| symbols.class(this.class).superclass());
         let of = supertype.and_then(|class| symbols.as_ancestor(&symbols.own_type(this.class), class));
@@ -246,20 +271,33 @@ impl Resolver {
 
     /// `message` applies unless the name is a missing library's.
     fn unresolved(&self, symbols: &Symbols<'_>, at: Position, name: &str, is_method: bool, message: Message) -> Error {
-        let inherited =
-            self.enclosing(symbols).into_iter().find_map(|(class, _)| symbols.absent_member(&Type::raw(class), name));
+        let inherited = self
+            .enclosing(symbols)
+            .into_iter()
+            .find_map(|(class, _)| symbols.absent_member(&Type::raw(class), name));
         if let Some(message) = inherited.or_else(|| symbols.missing_library(name, &self.place)) {
             return self.place.error(at, message);
         }
         let mut known = Vec::from_iter(self.locals.iter().filter(|_| !is_method).map(|local| &local.name));
         for (class, _) in self.enclosing(symbols) {
-            known.extend(symbols.class(class).declaration.members.iter().filter_map(|member| match member {
-                Member::Field(field) if !is_method && field.at.column > 0 => Some(&field.name),
-                Member::Method(method) if is_method && method.at.column > 0 => Some(&method.name),
-                _ => None,
-            }));
+            known.extend(
+                symbols
+                    .class(class)
+                    .declaration
+                    .members
+                    .iter()
+                    .filter_map(|member| match member {
+                        Member::Field(field) if !is_method && field.at.column > 0 => Some(&field.name),
+                        Member::Method(method) if is_method && method.at.column > 0 => Some(&method.name),
+                        _ => None,
+                    }),
+            );
         }
-        let similar = known.into_iter().filter(|known| is_typo(name, known)).map(Name::to_string).collect();
+        let similar = known
+            .into_iter()
+            .filter(|known| is_typo(name, known))
+            .map(Name::to_string)
+            .collect();
         let unresolved = Unresolved { name: name.into(), is_method, similar, ..Unresolved::default() };
         Error { unresolved: Some(unresolved.into()), ..self.place.error(at, message) }
     }
@@ -278,7 +316,11 @@ impl Resolver {
             if let Some(field) = symbols.find_field(&Type::raw(class), name, &is_member) {
                 return bind(field, instance).map(Some);
             }
-            let captured = symbols.class(class).captures.iter().rfind(|(field, _)| symbols.field(*field).name == *name);
+            let captured = symbols
+                .class(class)
+                .captures
+                .iter()
+                .rfind(|(field, _)| symbols.field(*field).name == *name);
             if let Some((instance, &(field, variable))) = instance.zip(captured) {
                 let of = symbols.field(field).declared.clone();
                 return Ok(Some(Binding::Captured { path: instance.path_to(field), of, variable }));
@@ -304,7 +346,9 @@ impl Resolver {
     fn check_static(&self, symbols: &Symbols<'_>, at: Position, field: FieldId) -> Checked<()> {
         match symbols.field(field) {
             field if field.is_static() => Ok(()),
-            field => Err(self.place.error(at, message!("java-needs-instance", name = &*field.name))),
+            field => Err(self
+                .place
+                .error(at, message!("java-needs-instance", name = &*field.name))),
         }
     }
 
@@ -322,7 +366,10 @@ impl Resolver {
         }
         let place = &self.place;
         let is_accessible = |access, owner| symbols.is_accessible(access, owner, place);
-        let imported = symbols.static_imports(name, place).into_iter().find(|class| has(*class, &is_accessible));
+        let imported = symbols
+            .static_imports(name, place)
+            .into_iter()
+            .find(|class| has(*class, &is_accessible));
         imported.map(|class| Receiver::Type(Type::raw(class))).ok_or_else(|| {
             let own = place.class.map_or_else(|| symbols.object(), Type::raw);
             self.unresolved(symbols, at, name, true, symbols.unknown_member(&own, name, place))
@@ -348,7 +395,9 @@ impl Resolver {
         if !methods.is_empty() {
             return Ok(methods);
         }
-        Err(self.place.error(at, symbols.unknown_member(of, &name.into(), &self.place)))
+        Err(self
+            .place
+            .error(at, symbols.unknown_member(of, &name.into(), &self.place)))
     }
 }
 

@@ -45,7 +45,10 @@ impl<'a> Row<'a> {
 
     /// `others` are the overloads that we have.
     fn refusal(self, name: &str, others: Option<Message>) -> Message {
-        let instead = self.successor.map(|code| Message::verbatim(format!("`{code}`"))).or(others);
+        let instead = self
+            .successor
+            .map(|code| Message::verbatim(format!("`{code}`")))
+            .or(others);
         match (self.release.map(|release| message!("java-removed", release, name)), instead) {
             (Some(message), Some(instead)) => message!("java-use-instead", message, instead),
             (Some(message), None) => message!("java-no-successor", message),
@@ -62,7 +65,13 @@ impl<'a> Symbols<'a> {
             let owner = fields.next().filter(|owner| is_wanted(owner))?;
             Some(Row { owner, entries: fields.next()?, release: fields.next(), successor: fields.next() })
         };
-        self.units.iter().find_map(|unit| unit.absent.as_deref()).unwrap_or_default().lines().filter_map(row).collect()
+        self.units
+            .iter()
+            .find_map(|unit| unit.absent.as_deref())
+            .unwrap_or_default()
+            .lines()
+            .filter_map(row)
+            .collect()
     }
 
     /// Those that may have the member.
@@ -119,17 +128,25 @@ impl<'a> Symbols<'a> {
                 Some(parameter) => self.fits(one, parameter),
                 None => rest.is_some_and(|rest| self.fits(one, rest) || self.fits(one, &format!("{rest}[]"))),
             };
-            (passed.len() >= fixed.len() && passed.iter().enumerate().all(fits))
-                .then(|| parameters.iter().filter_map(|parameter| parameter.split('/').next()).collect())
+            (passed.len() >= fixed.len() && passed.iter().enumerate().all(fits)).then(|| {
+                parameters
+                    .iter()
+                    .filter_map(|parameter| parameter.split('/').next())
+                    .collect()
+            })
         };
-        self.rows_of(of, name).into_iter().find_map(|row| Some((row, row.entries().find_map(fitting)?)))
+        self.rows_of(of, name)
+            .into_iter()
+            .find_map(|row| Some((row, row.entries().find_map(fitting)?)))
     }
 
     /// By erased types, with boxing.
     fn fits(&self, passed: &Passed<'_>, parameter: &str) -> bool {
         let (name, arity) = parameter.split_once('/').unwrap_or((parameter, ""));
         match (passed, primitive_named(name)) {
-            (Passed::Function(arities), _) => arity.parse().is_ok_and(|it| arities.is_empty() || arities.contains(&it)),
+            (Passed::Function(arities), _) => arity
+                .parse()
+                .is_ok_and(|it| arities.is_empty() || arities.contains(&it)),
             (Passed::Value(Type::Unknown(_)), _) | (Passed::Value(Type::Null), None) => true,
             (Passed::Value(of), Some(wanted)) => self
                 .unboxed(of)
@@ -182,7 +199,10 @@ impl<'a> Symbols<'a> {
                 };
             }
         }
-        let namesake = path.last().and_then(|last| self.importable(last, place)).map(|class| &self.classes[class].name);
+        let namesake = path
+            .last()
+            .and_then(|last| self.importable(last, place))
+            .map(|class| &self.classes[class].name);
         if let Some(nearest) = namesake.filter(|known| is_typo(&name, known)) {
             return message!("did-you-mean", message = message!("java-no-such-class", name), nearest);
         }
@@ -208,7 +228,10 @@ impl<'a> Symbols<'a> {
             |row: &&Row<'_>| row.owner == "java.lang" || imports.iter().any(|one| one.path.join(".") == row.owner);
         let is_likely =
             |row: &&Row<'_>| name.matches(char::is_uppercase).count() > 1 || COMMON_PACKAGES.contains(&row.owner);
-        let row = rows.iter().find(is_imported).or_else(|| rows.iter().find(is_likely))?;
+        let row = rows
+            .iter()
+            .find(is_imported)
+            .or_else(|| rows.iter().find(is_likely))?;
         Some(row.refusal(&format!("{}.{name}", row.owner), None))
     }
 }

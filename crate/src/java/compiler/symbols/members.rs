@@ -9,12 +9,19 @@ use crate::message::{Message, message};
 
 impl Symbols<'_> {
     fn outermost(&self, class: ClassId) -> ClassId {
-        self.classes[class].place.class.map_or(class, |outer| self.outermost(outer))
+        self.classes[class]
+            .place
+            .class
+            .map_or(class, |outer| self.outermost(outer))
     }
 
     /// The library may use any member. To a program, those that are not the library's API do not exist.
     pub fn is_accessible(&self, access: Access, owner: ClassId, place: &Place) -> bool {
-        let is_own = || place.class.is_some_and(|class| self.outermost(class) == self.outermost(owner));
+        let is_own = || {
+            place
+                .class
+                .is_some_and(|class| self.outermost(class) == self.outermost(owner))
+        };
         match access {
             _ if self.is_library(place.unit) => true,
             // It is private to the whole top-level class, so nested classes share it (JLS 6.6.1).
@@ -33,16 +40,26 @@ impl Symbols<'_> {
     }
 
     pub fn owners(&self, of: &Type) -> Vec<ClassId> {
-        self.bounds(of).iter().filter_map(Type::class).flat_map(|class| self.classes[class].ancestors.clone()).collect()
+        self.bounds(of)
+            .iter()
+            .filter_map(Type::class)
+            .flat_map(|class| self.classes[class].ancestors.clone())
+            .collect()
     }
 
     /// The nearest one that `accepts`, by its access and its class.
     pub fn find_field(&self, of: &Type, name: &str, accepts: &dyn Fn(Access, ClassId) -> bool) -> Option<FieldId> {
-        self.owners(of).into_iter().flat_map(|owner| &self.classes[owner].fields).copied().find(|field| {
-            let field = &self.fields[*field];
-            &*field.name == name
-                && field.declaration.is_some_and(|declared| accepts(declared.modifiers.access, field.owner))
-        })
+        self.owners(of)
+            .into_iter()
+            .flat_map(|owner| &self.classes[owner].fields)
+            .copied()
+            .find(|field| {
+                let field = &self.fields[*field];
+                &*field.name == name
+                    && field
+                        .declaration
+                        .is_some_and(|declared| accepts(declared.modifiers.access, field.owner))
+            })
     }
 
     /// Without those that another one overrides or hides.
@@ -71,7 +88,11 @@ impl Symbols<'_> {
     }
 
     pub fn erased_parameters(&self, signature: &Signature) -> Vec<Type> {
-        signature.parameters.iter().map(|parameter| self.erasure(parameter)).collect()
+        signature
+            .parameters
+            .iter()
+            .map(|parameter| self.erasure(parameter))
+            .collect()
     }
 
     /// As they are declared, or as members of `receiver`.
@@ -100,17 +121,29 @@ impl Symbols<'_> {
     /// is abstract (JLS 8.4.8).
     pub fn implementation(&self, class: ClassId, declared: MethodId) -> Option<MethodId> {
         let find = |in_interface: bool| {
-            let owners = self.classes[class].ancestors.iter().map(|owner| &self.classes[*owner]);
-            let mut methods =
-                owners.filter(|owner| owner.is_interface() == in_interface).flat_map(|owner| &owner.methods);
-            methods.find(|method| self.overrides(**method, declared, class)).copied()
+            let owners = self.classes[class]
+                .ancestors
+                .iter()
+                .map(|owner| &self.classes[*owner]);
+            let mut methods = owners
+                .filter(|owner| owner.is_interface() == in_interface)
+                .flat_map(|owner| &owner.methods);
+            methods
+                .find(|method| self.overrides(**method, declared, class))
+                .copied()
         };
-        find(false).or_else(|| find(true)).filter(|method| !self.methods[*method].is_abstract())
+        find(false)
+            .or_else(|| find(true))
+            .filter(|method| !self.methods[*method].is_abstract())
     }
 
     /// The abstract methods that `class` does not implement.
     pub fn unimplemented(&self, class: ClassId) -> impl Iterator<Item = MethodId> {
-        let methods = self.classes[class].ancestors.iter().flat_map(|owner| &self.classes[*owner].methods).copied();
+        let methods = self.classes[class]
+            .ancestors
+            .iter()
+            .flat_map(|owner| &self.classes[*owner].methods)
+            .copied();
         methods
             .filter(|method| self.methods[*method].is_abstract() && !self.methods[*method].is_removed())
             .filter(move |method| self.implementation(class, *method).is_none())
@@ -123,8 +156,16 @@ impl Symbols<'_> {
         let mut methods = self.unimplemented(class);
         let method = methods.next()?;
         // A lambda for `Consumer<? super String>` takes a `String` (JLS 9.9).
-        let plain = Type::Class(class, of.parts().iter().map(|argument| argument.without_wildcard().clone()).collect());
-        methods.all(|other| self.overrides(method, other, class)).then(|| self.signature(method, &plain))
+        let plain = Type::Class(
+            class,
+            of.parts()
+                .iter()
+                .map(|argument| argument.without_wildcard().clone())
+                .collect(),
+        );
+        methods
+            .all(|other| self.overrides(method, other, class))
+            .then(|| self.signature(method, &plain))
     }
 
     /// The error for a field, method, constructor or nested class that `place` cannot find.
@@ -142,12 +183,18 @@ impl Symbols<'_> {
         });
         let (usable, hidden): (Vec<_>, Vec<_>) =
             members.partition(|(_, access, owner)| self.is_accessible(*access, *owner, place));
-        let is_private = hidden.iter().any(|(known, _, owner)| *known == name && !self.is_library_class(*owner));
+        let is_private = hidden
+            .iter()
+            .any(|(known, _, owner)| *known == name && !self.is_library_class(*owner));
         let name = &**name;
-        let is_other_kind = usable.iter().any(|(known, ..)| &***known == name && name != CONSTRUCTOR)
+        let is_other_kind = usable
+            .iter()
+            .any(|(known, ..)| &***known == name && name != CONSTRUCTOR)
             || matches!((of, name), (Type::Array(_), "length"));
-        if let Some(message) =
-            self.absent_member(of, name).or_else(|| self.newer_member(of, name)).filter(|_| !is_other_kind)
+        if let Some(message) = self
+            .absent_member(of, name)
+            .or_else(|| self.newer_member(of, name))
+            .filter(|_| !is_other_kind)
         {
             return message;
         } else if name == CONSTRUCTOR {
@@ -167,7 +214,13 @@ impl Symbols<'_> {
             }
             _ => message!("java-check-name", message = message!("java-unknown-member", owner, name)),
         };
-        message.suggesting(name, usable.iter().map(|(known, ..)| &***known).filter(|known| *known != CONSTRUCTOR))
+        message.suggesting(
+            name,
+            usable
+                .iter()
+                .map(|(known, ..)| &***known)
+                .filter(|known| *known != CONSTRUCTOR),
+        )
     }
 
     /// `send(ProducerRecord<K, V>)`.
@@ -185,8 +238,12 @@ impl Symbols<'_> {
     /// As the JVM writes it in the message of a NullPointerException.
     pub fn jvm_method_text(&self, receiver: &Type, method: MethodId) -> String {
         let method = &self.methods[method];
-        let parameters: Vec<String> =
-            method.signature.parameters.iter().map(|parameter| self.jvm_text(parameter)).collect();
+        let parameters: Vec<String> = method
+            .signature
+            .parameters
+            .iter()
+            .map(|parameter| self.jvm_text(parameter))
+            .collect();
         let class = self.jvm_text(&if method.owner == self.known.object { self.object() } else { receiver.clone() });
         format!("\"{class}.{}({})\"", method.declaration.name, parameters.join(", "))
     }
@@ -227,7 +284,11 @@ mod tests {
         let members = "interface One<T> { int m(T t); boolean equals(Object o); default void n() {} }
             interface Two extends One<String> { void n(); }";
         with_members(members, |it| {
-            let parameters = |of| it.symbols.function_type(&it.type_of(of)).map(|function| function.parameters);
+            let parameters = |of| {
+                it.symbols
+                    .function_type(&it.type_of(of))
+                    .map(|function| function.parameters)
+            };
             assert_eq!(parameters("One<? super String>"), Some(vec![it.type_of("String")]));
             assert_eq!(parameters("Two"), None);
         });

@@ -195,7 +195,10 @@ impl<'a> Symbols<'a> {
                     return Err(place.error(declaration.at, message!("java-duplicate", name)));
                 }
                 let class = self.enter(declaration, name, place);
-                self.top_level.entry(declaration.name.clone()).or_default().push(class);
+                self.top_level
+                    .entry(declaration.name.clone())
+                    .or_default()
+                    .push(class);
             }
         }
         Ok(())
@@ -231,12 +234,17 @@ impl<'a> Symbols<'a> {
     }
 
     fn top_level_class(&self, package: &str, name: &str) -> Option<ClassId> {
-        self.top_level.get(name)?.iter().copied().find(|class| self.package_of(*class) == package)
+        self.top_level
+            .get(name)?
+            .iter()
+            .copied()
+            .find(|class| self.package_of(*class) == package)
     }
 
     /// A class that the compiler itself relies on.
     pub fn required(&self, package: &str, name: &str) -> Checked<ClassId> {
-        self.top_level_class(package, name).ok_or_else(|| Error::missing_in_library(name))
+        self.top_level_class(package, name)
+            .ok_or_else(|| Error::missing_in_library(name))
     }
 
     /// A required class of `java.lang`.
@@ -317,8 +325,11 @@ impl<'a> Symbols<'a> {
     fn add_variables(&mut self, parameters: &[TypeParameter]) -> Vec<Type> {
         let first = self.variables.len();
         let bounds = vec![self.object()];
-        self.variables
-            .extend(parameters.iter().map(|one| TypeVariable { name: one.name.clone(), bounds: bounds.clone() }));
+        self.variables.extend(
+            parameters
+                .iter()
+                .map(|one| TypeVariable { name: one.name.clone(), bounds: bounds.clone() }),
+        );
         (first..self.variables.len()).map(Type::Variable).collect()
     }
 
@@ -421,7 +432,8 @@ impl<'a> Symbols<'a> {
                         throws: self.resolve_all(&declaration.throws, &place)?,
                     };
                     self.classes[owner].methods.push(self.methods.len());
-                    self.methods.push(Rc::new(Method { owner, declaration, type_parameters, signature }));
+                    self.methods
+                        .push(Rc::new(Method { owner, declaration, type_parameters, signature }));
                 }
                 Member::Class(_) | Member::Initializer { .. } => {}
             }
@@ -448,13 +460,19 @@ impl<'a> Symbols<'a> {
 
     /// In the order of their slots.
     pub fn instance_fields(&self, class: ClassId) -> impl Iterator<Item = FieldId> {
-        let own = self.classes[class].ancestors.iter().rev().flat_map(|ancestor| &self.classes[*ancestor].fields);
+        let own = self.classes[class]
+            .ancestors
+            .iter()
+            .rev()
+            .flat_map(|ancestor| &self.classes[*ancestor].fields);
         own.copied().filter(|field| !self.fields[*field].is_static())
     }
 
     pub fn slot(&self, field: FieldId) -> u16 {
         debug_assert!(!self.fields[field].is_static(), "a static field has no slot");
-        self.instance_fields(self.fields[field].owner).take_while(|other| *other != field).count() as u16
+        self.instance_fields(self.fields[field].owner)
+            .take_while(|other| *other != field)
+            .count() as u16
     }
 
     /// Adds a class that stands in code at `place`, and returns it and its member classes. `base` is the supertype of
@@ -472,7 +490,11 @@ impl<'a> Symbols<'a> {
         self.classes[id..].iter_mut().for_each(|class| class.is_local = true);
         if let Some(base) = base {
             let is_interface = base.class().is_some_and(|base| self.classes[base].is_interface());
-            self.classes[id].supertypes = is_interface.then(|| self.object()).into_iter().chain([base]).collect();
+            self.classes[id].supertypes = is_interface
+                .then(|| self.object())
+                .into_iter()
+                .chain([base])
+                .collect();
         }
         self.complete(id, has_instance).map(|()| id..self.classes.len())
     }
@@ -494,7 +516,10 @@ impl<'a> Symbols<'a> {
                 plugins.extend(self.resolve(name, &self.inside(list))?.class());
             }
         }
-        plugins.extend(self.class_ids().filter(|id| !self.classes[*id].is_local && !self.is_library_class(*id)));
+        plugins.extend(
+            self.class_ids()
+                .filter(|id| !self.classes[*id].is_local && !self.is_library_class(*id)),
+        );
         Ok(plugins)
     }
 }

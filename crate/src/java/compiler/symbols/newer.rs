@@ -31,13 +31,17 @@ pub fn newer(what: &str, release: u8) -> Message {
 }
 
 pub(super) fn newer_class(name: &str) -> Option<Message> {
-    CLASSES.iter().find(|(names, _)| has(names, name)).map(|(_, release)| newer(name, *release))
+    CLASSES
+        .iter()
+        .find(|(names, _)| has(names, name))
+        .map(|(_, release)| newer(name, *release))
 }
 
 impl Symbols<'_> {
     pub fn newer_member(&self, of: &Type, name: &str) -> Option<Message> {
-        let (owner, _, release) =
-            MEMBERS.iter().find(|(owner, names, _)| has(names, name) && self.is_real_subtype(of, owner))?;
+        let (owner, _, release) = MEMBERS
+            .iter()
+            .find(|(owner, names, _)| has(names, name) && self.is_real_subtype(of, owner))?;
         Some(newer(&format!("{owner}.{name}"), *release))
     }
 }

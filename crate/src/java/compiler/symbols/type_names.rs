@@ -11,7 +11,12 @@ use crate::spelling::{is_typo, nearest_within};
 
 impl Symbols<'_> {
     pub fn declared_type(&self, variable: &Variable, place: &Place) -> Checked<Type> {
-        match variable.declared.as_ref().map(|declared| self.resolve(declared, place)).transpose()? {
+        match variable
+            .declared
+            .as_ref()
+            .map(|declared| self.resolve(declared, place))
+            .transpose()?
+        {
             None | Some(Type::Void) => {
                 Err(place.error(variable.at, message!("java-needs-type", name = &*variable.name)))
             }
@@ -33,15 +38,24 @@ impl Symbols<'_> {
             }
             TypeName::Named { at, path, arguments } => (*at, path, arguments.as_deref().unwrap_or_default()),
         };
-        let found = self.find_type(path, place).ok_or_else(|| self.unknown_class(at, path, place))?;
+        let found = self
+            .find_type(path, place)
+            .ok_or_else(|| self.unknown_class(at, path, place))?;
         if arguments.is_empty() {
             return Ok(found);
         }
         let (count, arguments) = (
-            found.class().map_or(0, |class| self.classes[class].type_parameters.len()),
+            found
+                .class()
+                .map_or(0, |class| self.classes[class].type_parameters.len()),
             self.resolve_all(arguments, place)?,
         );
-        match (found.class(), arguments.iter().find(|argument| !argument.without_wildcard().is_reference())) {
+        match (
+            found.class(),
+            arguments
+                .iter()
+                .find(|argument| !argument.without_wildcard().is_reference()),
+        ) {
             (_, Some(primitive)) => {
                 let (found, boxed) = (self.text(primitive), self.text(&self.boxed(primitive)));
                 Err(place.error(at, message!("java-primitive-type-argument", found, boxed)))
@@ -70,14 +84,19 @@ impl Symbols<'_> {
     pub fn violated_bound<'t>(&'t self, variables: &[Type], arguments: &'t [Type]) -> Option<(&'t Type, &'t Type)> {
         variables.iter().zip(arguments).find_map(|(variable, argument)| {
             let Type::Variable(variable) = variable else { return None };
-            argument.class().filter(|class| !self.classes[*class].ancestors.is_empty())?;
+            argument
+                .class()
+                .filter(|class| !self.classes[*class].ancestors.is_empty())?;
             let is_violated = |bound: ClassId| {
                 !self.is_erased_subtype(argument, &Type::raw(bound))
                     && !self.is_real_subtype(argument, &self.classes[bound].declaration.name)
             };
             Some((
                 argument,
-                self.variables[*variable].bounds.iter().find(|bound| bound.class().is_some_and(is_violated))?,
+                self.variables[*variable]
+                    .bounds
+                    .iter()
+                    .find(|bound| bound.class().is_some_and(is_violated))?,
             ))
         })
     }
@@ -92,7 +111,9 @@ impl Symbols<'_> {
     }
 
     fn descend(&self, class: ClassId, members: &[Name], place: &Place) -> Option<ClassId> {
-        members.iter().try_fold(class, |class, name| self.member_class(class, name, place))
+        members
+            .iter()
+            .try_fold(class, |class, name| self.member_class(class, name, place))
     }
 
     fn find_qualified(&self, path: &[Name], place: &Place) -> Option<ClassId> {
@@ -143,7 +164,11 @@ impl Symbols<'_> {
             }
             let Some(id) = around.class else { break };
             let class = &self.classes[id];
-            if let Some(index) = class.declaration.type_parameters.iter().position(|parameter| parameter.name == *name)
+            if let Some(index) = class
+                .declaration
+                .type_parameters
+                .iter()
+                .position(|parameter| parameter.name == *name)
             {
                 return class.type_parameters.get(index).cloned();
             }
@@ -167,12 +192,23 @@ impl Symbols<'_> {
             return self.find_qualified(&import.path, place);
         }
         let Unit { package, imports, .. } = &self.units[place.unit];
-        let candidates =
-            self.top_level.get(name).into_iter().flatten().copied().filter(|class| self.is_visible(*class, place));
+        let candidates = self
+            .top_level
+            .get(name)
+            .into_iter()
+            .flatten()
+            .copied()
+            .filter(|class| self.is_visible(*class, place));
         let in_package = |test: &dyn Fn(&str) -> bool| candidates.clone().find(|class| test(self.package_of(*class)));
-        let mut wildcards = imports.iter().filter(|import| import.is_wildcard).map(|import| &import.path);
-        let is_imported =
-            |package: &str| wildcards.clone().any(|path| package.split('.').eq(path.iter().map(|part| &**part)));
+        let mut wildcards = imports
+            .iter()
+            .filter(|import| import.is_wildcard)
+            .map(|import| &import.path);
+        let is_imported = |package: &str| {
+            wildcards
+                .clone()
+                .any(|path| package.split('.').eq(path.iter().map(|part| &**part)))
+        };
         in_package(&|other| other == package)
             .or_else(|| in_package(&|other| other == "java.lang" || is_imported(other)))
             .or_else(|| wildcards.find_map(|path| self.member_class(self.find_qualified(path, place)?, name, place)))
@@ -182,7 +218,10 @@ impl Symbols<'_> {
 
     /// The classes from which a static member of this name may be imported.
     pub fn static_imports(&self, name: &Name, place: &Place) -> Vec<ClassId> {
-        let imports = self.units[place.unit].imports.iter().filter(|import| import.is_static);
+        let imports = self.units[place.unit]
+            .imports
+            .iter()
+            .filter(|import| import.is_static);
         let paths = imports.filter_map(|import| match import.path.split_last() {
             _ if import.is_wildcard => Some(&import.path[..]),
             Some((last, class)) if last == name => Some(class),
@@ -200,8 +239,9 @@ impl Symbols<'_> {
         }
         // A wildcard brings in classes, and a static one members.
         let is_class = first.starts_with(char::is_uppercase) && first.contains(char::is_lowercase);
-        let mut wildcards =
-            imports.iter().filter(|one| one.is_wildcard && one.is_static != is_class && is_missing(&one.path));
+        let mut wildcards = imports
+            .iter()
+            .filter(|one| one.is_wildcard && one.is_static != is_class && is_missing(&one.path));
         let mut classes = self.static_imports(&first.into(), place).into_iter();
         classes
             .find_map(|class| self.absent_member(&Type::raw(class), first))
@@ -212,11 +252,19 @@ impl Symbols<'_> {
     }
 
     pub(super) fn importable(&self, name: &str, place: &Place) -> Option<ClassId> {
-        self.top_level.get(name)?.iter().copied().find(|class| self.is_visible(*class, place))
+        self.top_level
+            .get(name)?
+            .iter()
+            .copied()
+            .find(|class| self.is_visible(*class, place))
     }
 
     pub(super) fn suggesting_class(&self, message: Message, name: &str, place: &Place) -> Message {
-        let visible = self.classes.iter().enumerate().filter(|(class, _)| self.is_visible(*class, place));
+        let visible = self
+            .classes
+            .iter()
+            .enumerate()
+            .filter(|(class, _)| self.is_visible(*class, place));
         // Class names share long words, such as `Partitioner`.
         let near = nearest_within(name, visible.map(|(_, class)| &*class.declaration.name), (name.len() / 4).min(2));
         // `Lists` and `Maps` are a library's helpers.
@@ -230,7 +278,10 @@ impl Symbols<'_> {
         let is_package = path.len() > 1 && name.starts_with(char::is_lowercase);
         let message = if is_package || self.find_simple(&path[0], place).is_some() {
             self.unknown_qualified(path, place)
-        } else if let Some(class) = self.importable(name, place).filter(|_| self.single_import(name, place).is_none()) {
+        } else if let Some(class) = self
+            .importable(name, place)
+            .filter(|_| self.single_import(name, place).is_none())
+        {
             message!("java-missing-import", name, import = self.classes[class].name)
         } else {
             let unknown = || self.suggesting_class(message!("java-unknown-class", name), name, place);

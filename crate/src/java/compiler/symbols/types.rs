@@ -105,13 +105,15 @@ impl Symbols<'_> {
     }
 
     pub fn boxed(&self, of: &Type) -> Type {
-        of.primitive().map_or_else(|| of.clone(), |primitive| Type::raw(self.known.boxes[primitive as usize]))
+        of.primitive()
+            .map_or_else(|| of.clone(), |primitive| Type::raw(self.known.boxes[primitive as usize]))
     }
 
     /// The primitive type that it is or boxes.
     pub fn unboxed(&self, of: &Type) -> Option<Primitive> {
         let class = self.erasure(of).class();
-        of.primitive().or_else(|| Some(PRIMITIVES[self.known.boxes.iter().position(|known| Some(*known) == class)?].0))
+        of.primitive()
+            .or_else(|| Some(PRIMITIVES[self.known.boxes.iter().position(|known| Some(*known) == class)?].0))
     }
 
     /// The type of a value that is read through it.
@@ -137,9 +139,13 @@ impl Symbols<'_> {
     /// Replaces each part for which `leaf` has a type.
     pub fn replace(&self, of: &Type, leaf: &mut dyn FnMut(&Type) -> Option<Type>) -> Type {
         leaf(of).unwrap_or_else(|| match of {
-            Type::Class(class, arguments) if !arguments.is_empty() => {
-                Type::Class(*class, arguments.iter().map(|argument| self.replace(argument, leaf)).collect())
-            }
+            Type::Class(class, arguments) if !arguments.is_empty() => Type::Class(
+                *class,
+                arguments
+                    .iter()
+                    .map(|argument| self.replace(argument, leaf))
+                    .collect(),
+            ),
             Type::Array(element) => Type::Array(self.replace(element, leaf).into()),
             Type::Wildcard { bound, is_lower } => match self.replace(bound, leaf) {
                 Type::Wildcard { is_lower: true, .. } => self.any(),
@@ -150,7 +156,11 @@ impl Symbols<'_> {
     }
 
     pub fn substitute(&self, of: &Type, variables: &[Type], values: &[Type]) -> Type {
-        self.replace(of, &mut |part| values.get(variables.iter().position(|variable| variable == part)?).cloned())
+        self.replace(of, &mut |part| {
+            values
+                .get(variables.iter().position(|variable| variable == part)?)
+                .cloned()
+        })
     }
 
     pub fn inherits(&self, class: ClassId, ancestor: ClassId) -> bool {
@@ -161,9 +171,11 @@ impl Symbols<'_> {
     pub fn bounds(&self, of: &Type) -> Vec<Type> {
         match of {
             Type::Class(..) => vec![of.clone()],
-            Type::Variable(variable) => {
-                self.variables[*variable].bounds.iter().flat_map(|bound| self.bounds(bound)).collect()
-            }
+            Type::Variable(variable) => self.variables[*variable]
+                .bounds
+                .iter()
+                .flat_map(|bound| self.bounds(bound))
+                .collect(),
             Type::Wildcard { .. } => self.bounds(&self.readable(of)),
             Type::Array(_) => vec![self.object()],
             _ => Vec::new(),
@@ -179,7 +191,10 @@ impl Symbols<'_> {
         if *class == ancestor {
             return Some(of.clone());
         }
-        let supertype = self.classes[*class].supertypes.iter().find(|supertype| leads_there(supertype))?;
+        let supertype = self.classes[*class]
+            .supertypes
+            .iter()
+            .find(|supertype| leads_there(supertype))?;
         self.as_ancestor(&self.as_member(supertype, *class, arguments), ancestor)
     }
 
@@ -210,7 +225,9 @@ impl Symbols<'_> {
         if method.is_static() {
             return method.signature.clone();
         }
-        method.signature.map(&mut |declared| self.member_type(declared, method.owner, receiver))
+        method
+            .signature
+            .map(&mut |declared| self.member_type(declared, method.owner, receiver))
     }
 
     pub fn is_erased_subtype(&self, sub: &Type, of: &Type) -> bool {
@@ -265,18 +282,24 @@ impl Symbols<'_> {
         }
         let class = self.erasure(first).class().unwrap_or(self.known.object);
         for ancestor in &self.classes[class].ancestors {
-            let Some((first, second)) = self.as_ancestor(first, *ancestor).zip(self.as_ancestor(second, *ancestor))
+            let Some((first, second)) = self
+                .as_ancestor(first, *ancestor)
+                .zip(self.as_ancestor(second, *ancestor))
             else {
                 continue;
             };
-            let arguments = first.parts().iter().zip(second.parts()).map(|(first, second)| match (first, second) {
-                _ if first == second => first.clone(),
-                // Most likely it was inferred without a target, as in `found ? list : List.of()`.
-                (other, plain) | (plain, other) if *plain == self.object() => {
-                    Type::Wildcard { bound: self.readable(other).into(), is_lower: true }
-                }
-                _ => self.any(),
-            });
+            let arguments = first
+                .parts()
+                .iter()
+                .zip(second.parts())
+                .map(|(first, second)| match (first, second) {
+                    _ if first == second => first.clone(),
+                    // Most likely it was inferred without a target, as in `found ? list : List.of()`.
+                    (other, plain) | (plain, other) if *plain == self.object() => {
+                        Type::Wildcard { bound: self.readable(other).into(), is_lower: true }
+                    }
+                    _ => self.any(),
+                });
             return Type::Class(*ancestor, arguments.collect());
         }
         self.object()

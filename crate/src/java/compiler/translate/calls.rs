@@ -40,7 +40,11 @@ impl<'a> Argument<'a> {
                 call => call.complete(cx, None).map(Argument::Typed),
             },
             _ => cx.value(expression, None).map(|typed| {
-                match typed.branches.iter().any(|of| *of != typed.of && cx.symbols.unboxed(of).is_some()) {
+                match typed
+                    .branches
+                    .iter()
+                    .any(|of| *of != typed.of && cx.symbols.unboxed(of).is_some())
+                {
                     true => Argument::Choice(typed, expression),
                     false => Argument::Typed(typed),
                 }
@@ -96,15 +100,17 @@ impl<'a> Call<'a> {
             }
             Kind::Call { receiver, name, .. } if &**name == CURSOR && cx.findings.completions.is_some() => {
                 let receiver = receiver.as_ref().map(|receiver| cx.qualifier(receiver)).transpose()?;
-                let members = receiver.as_ref().map(|one| (one.of(), matches!(one, Qualifier::Type(_))));
+                let members = receiver
+                    .as_ref()
+                    .map(|one| (one.of(), matches!(one, Qualifier::Type(_))));
                 cx.findings.completions = Some(cx.resolver.names_at_cursor(cx.symbols, members));
                 cx.error(at, message!("java-not-a-value"))
             }
             Kind::Call { receiver, type_arguments, name, arguments } => {
                 let qualifier = match receiver {
-                    Some(receiver) => {
-                        cx.qualifier(receiver).map_err(|error| cx.as_receiver(error, receiver, name, arguments))?
-                    }
+                    Some(receiver) => cx
+                        .qualifier(receiver)
+                        .map_err(|error| cx.as_receiver(error, receiver, name, arguments))?,
                     None => match cx.resolver.implicit_receiver(cx.symbols, at, name)? {
                         Receiver::Instance(this) => {
                             Qualifier::Value(Typed { described: None, ..cx.instance(at, &this) })
@@ -178,7 +184,11 @@ impl<'a> Call<'a> {
 
     fn of_creation(cx: &mut Translator<'_, 'a>, at: Position, creation: &'a Creation) -> Checked<Call<'a>> {
         let mark = cx.findings.flow.mark();
-        let outer = creation.outer.as_ref().map(|outer| cx.value(outer, None)).transpose()?;
+        let outer = creation
+            .outer
+            .as_ref()
+            .map(|outer| cx.value(outer, None))
+            .transpose()?;
         cx.findings.flow.merge(mark);
         // In `outer.new Inner()`, the name is that of a member of the class of `outer` (JLS 15.9.1).
         let class = outer.as_ref().and_then(|outer| outer.of.class());
@@ -219,7 +229,12 @@ impl<'a> Call<'a> {
         };
         let class = cx.symbols.class(id);
         if is_diamond {
-            of = Type::Class(id, cx.inference.unknowns_for(cx.symbols, &class.type_parameters, &Type::clone).into());
+            of = Type::Class(
+                id,
+                cx.inference
+                    .unknowns_for(cx.symbols, &class.type_parameters, &Type::clone)
+                    .into(),
+            );
         }
         let constructed = if class.is_interface() { cx.symbols.object() } else { of.clone() };
         let selected = select(cx, at, &candidates(cx, at, &constructed, CONSTRUCTOR, Vec::new())?, &mut arguments)?;
@@ -233,7 +248,10 @@ impl<'a> Call<'a> {
         let mut arguments = Argument::all(cx, arguments)?;
         let selected = select(cx, at, &candidates(cx, at, &to, CONSTRUCTOR, Vec::new())?, &mut arguments)?;
         let callee = Callee::Method(Op::Load(0).into(), cx.invoke(selected.method, false)?, to);
-        Ok(Call { at, callee, selected, arguments, result: Type::Void }.with_flow(cx, mark).complete(cx, None)?.code)
+        Ok(Call { at, callee, selected, arguments, result: Type::Void }
+            .with_flow(cx, mark)
+            .complete(cx, None)?
+            .code)
     }
 
     /// If `wanted` cannot be met it is ignored here, and the caller's conversion reports it.
@@ -271,10 +289,14 @@ impl<'a> Call<'a> {
     fn finish(self, cx: &mut Translator<'_, 'a>, wanted: Option<&Type>) -> Checked<Typed> {
         let Call { at, callee, mut selected, arguments, result } = self;
         if let Some(primitive) = wanted.filter(|wanted| !wanted.is_reference() && cx.inference.is_open(&result)) {
-            cx.inference.try_subtype(cx.symbols, &result, &cx.symbols.boxed(primitive));
+            cx.inference
+                .try_subtype(cx.symbols, &result, &cx.symbols.boxed(primitive));
         }
         let method = selected.method;
-        selected.signature.throws.retain(|thrown| !cx.inference.is_bounded_only_above(thrown));
+        selected
+            .signature
+            .throws
+            .retain(|thrown| !cx.inference.is_bounded_only_above(thrown));
         selected.signature = selected.signature.map(&mut |of| cx.inference.resolve(cx.symbols, of));
         let (result, mut parts) = (cx.inference.resolve(cx.symbols, &result), 0);
         let is_too_large = result.contains(&mut |_| {

@@ -65,8 +65,9 @@ pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer
         if let Some((field, wanted)) = outer_field.zip(place.class) {
             // A member class is inherited, and a class in code is not (JLS 15.9.2).
             let is_member = !is_local || symbols.class(wanted).nested.contains(&ancestor);
-            let found =
-                instances.iter().find(|(one, _)| *one == wanted || (is_member && symbols.inherits(*one, wanted)));
+            let found = instances
+                .iter()
+                .find(|(one, _)| *one == wanted || (is_member && symbols.inherits(*one, wanted)));
             let implicit = || Some(Code::from(object).get_fields(symbols, &found?.1.as_ref()?.path));
             let Some(instance) = given.take_if(|_| is_member).or_else(implicit) else {
                 return cx.error(at, message!("java-needs-outer", name = &*declaration.name));
@@ -92,12 +93,24 @@ pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer
 pub fn initialized_before(symbols: &Symbols<'_>, class: ClassId) -> Vec<ClassId> {
     let class = symbols.class(class);
     let has_default = |id: &ClassId| {
-        let mut methods = symbols.class(*id).methods.iter().map(|method| symbols.method(*method));
+        let mut methods = symbols
+            .class(*id)
+            .methods
+            .iter()
+            .map(|method| symbols.method(*method));
         symbols.class(*id).is_interface() && methods.any(|one| !one.is_static() && !one.is_abstract())
     };
     let direct = class.supertypes.iter().skip(1).filter_map(Type::class);
-    let interfaces = direct.flat_map(|one| symbols.class(one).ancestors.iter().rev()).copied().filter(has_default);
-    class.superclass().into_iter().chain(interfaces).filter(|_| !class.is_interface()).collect()
+    let interfaces = direct
+        .flat_map(|one| symbols.class(one).ancestors.iter().rev())
+        .copied()
+        .filter(has_default);
+    class
+        .superclass()
+        .into_iter()
+        .chain(interfaces)
+        .filter(|_| !class.is_interface())
+        .collect()
 }
 
 impl Translator<'_, '_> {
@@ -105,7 +118,10 @@ impl Translator<'_, '_> {
     pub fn invoke(&mut self, id: MethodId, is_virtual: bool) -> Checked<Code> {
         // The class that declares a static method is initialized, not the one that the call names (JLS 12.4.1).
         let method = self.symbols.method(id);
-        let before = method.is_static().then_some(method.owner).map(|owner| self.initialize(owner));
+        let before = method
+            .is_static()
+            .then_some(method.owner)
+            .map(|owner| self.initialize(owner));
         Ok(code![before, self.emitter.call(self.symbols, id, is_virtual)?])
     }
 
@@ -116,21 +132,30 @@ impl Translator<'_, '_> {
 
     /// Runs the static initializers of a class and its supertypes, the first time.
     pub fn initialize(&mut self, class: ClassId) -> Option<Op> {
-        self.needs_initialization(class).then(|| self.emitter.initialize(self.symbols, class))
+        self.needs_initialization(class)
+            .then(|| self.emitter.initialize(self.symbols, class))
     }
 
     fn needs_initialization(&mut self, class: ClassId) -> bool {
         // Code in a class runs only after its initialization has begun.
         let is_running = !self.symbols.class(class).is_interface()
-            && self.resolver.place().class.is_some_and(|own| self.symbols.inherits(own, class));
+            && self
+                .resolver
+                .place()
+                .class
+                .is_some_and(|own| self.symbols.inherits(own, class));
         !is_running
             && (self.has_initializers(class, true)
-                || initialized_before(self.symbols, class).into_iter().any(|other| self.needs_initialization(other)))
+                || initialized_before(self.symbols, class)
+                    .into_iter()
+                    .any(|other| self.needs_initialization(other)))
     }
 
     /// Runs the initializers of the instance fields that `class` declares.
     pub fn initialize_fields(&mut self, class: ClassId, instance: Op) -> Option<Code> {
-        let body = self.has_initializers(class, false).then_some(Body::Initializers { class, is_static: false })?;
+        let body = self
+            .has_initializers(class, false)
+            .then_some(Body::Initializers { class, is_static: false })?;
         Some(code![instance, Op::Call(self.emitter.function(body)), Op::Pop])
     }
 
@@ -166,7 +191,9 @@ impl Translator<'_, '_> {
         // The initializer is compiled in the middle of another expression, and is not one of its operands.
         let mark = self.findings.flow.mark();
         let mut inner = self.enter_class(owner, "", is_static);
-        let value = inner.value(value, Some(&of)).and_then(|value| inner.assigned(value, &of));
+        let value = inner
+            .value(value, Some(&of))
+            .and_then(|value| inner.assigned(value, &of));
         self.findings.flow.take(mark);
 
         let constant = value.ok().and_then(|value| value.constant);

@@ -38,7 +38,13 @@ impl<'a> Translator<'_, 'a> {
     /// Converts an argument that its method has accepted. Inference may since have lost a part of an intersection.
     pub fn pass(&mut self, typed: Typed, parameter: &Type) -> Checked<Code> {
         match (typed.of.is_reference(), parameter.is_reference()) {
-            (true, true) if !self.symbols.is_erased_subtype(&typed.of, parameter.without_wildcard()) => Ok(typed.code),
+            (true, true)
+                if !self
+                    .symbols
+                    .is_erased_subtype(&typed.of, parameter.without_wildcard()) =>
+            {
+                Ok(typed.code)
+            }
             (true, true) => Ok(self.checked_as(typed, parameter.without_wildcard())),
             (false, true) => Ok(self.boxed(typed)?.code),
             _ => self.assign(typed, parameter),
@@ -47,8 +53,12 @@ impl<'a> Translator<'_, 'a> {
 
     /// Erasure lets a `List<String>` hold anything. As in javac, the cast is made where a use needs the type.
     fn checked_as(&mut self, typed: Typed, of: &Type) -> Code {
-        let is_unsure = typed.erased.is_some_and(|erased| !self.symbols.is_erased_subtype(&erased, of));
-        typed.code.then(is_unsure.then(|| Op::Cast(self.emitter.class(self.symbols, of))))
+        let is_unsure = typed
+            .erased
+            .is_some_and(|erased| !self.symbols.is_erased_subtype(&erased, of));
+        typed
+            .code
+            .then(is_unsure.then(|| Op::Cast(self.emitter.class(self.symbols, of))))
     }
 
     /// The code of a value whose members are used.
@@ -68,7 +78,9 @@ impl<'a> Translator<'_, 'a> {
         }
         let class = self.symbols.boxed(&typed.of);
         // `valueOf` caches small values, whose boxes must be identical (JLS 5.1.7).
-        let method = self.symbols.required_method(&class, "valueOf", Some(std::slice::from_ref(&typed.of)))?;
+        let method = self
+            .symbols
+            .required_method(&class, "valueOf", Some(std::slice::from_ref(&typed.of)))?;
         let call = self.invoke(method, false)?;
         Ok(Typed::new(typed.at, typed.code.then(call), class))
     }
@@ -98,7 +110,9 @@ impl<'a> Translator<'_, 'a> {
                 Ok(self.unbox(typed).converted(to))
             }
             // `(int) object` is a cast to `Integer`.
-            (_, Some(_)) => self.cast(typed, &self.symbols.boxed(to)).map(|boxed| self.unbox(boxed)),
+            (_, Some(_)) => self
+                .cast(typed, &self.symbols.boxed(to))
+                .map(|boxed| self.unbox(boxed)),
             (_, None) => {
                 let mut typed = self.boxed(typed)?;
                 self.check_castable(&typed, to)?;

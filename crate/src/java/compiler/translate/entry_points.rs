@@ -69,6 +69,9 @@ fn start(cx: &mut Translator<'_, '_>, arguments: &[String]) -> Checked<Option<u3
 fn internal(cx: &mut Translator<'_, '_>, class: &str, name: &str) -> Checked<u32> {
     let method = cx.symbols.internal_method(class, name)?;
     let count = cx.symbols.method(method).signature.parameters.len() as u16;
-    let call = (0..count).map(Op::Load).fold(Code::default(), Code::then).then(cx.invoke(method, false)?);
+    let call = (0..count)
+        .map(Op::Load)
+        .fold(Code::default(), Code::then)
+        .then(cx.invoke(method, false)?);
     Ok(cx.emitter.add_glue(count, call))
 }

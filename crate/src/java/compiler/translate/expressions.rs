@@ -143,9 +143,10 @@ impl<'a> Translator<'_, 'a> {
             Kind::Name(_) | Kind::Field(..) | Kind::Index(..) => {
                 VariableAccess::new(self, expression).map(|variable| variable.read(self))
             }
-            Kind::This(class) => {
-                self.resolver.this(self.symbols, at, class.as_ref()).map(|this| self.instance(at, &this))
-            }
+            Kind::This(class) => self
+                .resolver
+                .this(self.symbols, at, class.as_ref())
+                .map(|this| self.instance(at, &this)),
             Kind::Super(_) | Kind::Type(_) => self.error(at, message!("java-not-a-value")),
             Kind::ClassLiteral(name) => self.class_literal(at, name),
             Kind::Call { .. } | Kind::New(_) => {
@@ -203,10 +204,13 @@ impl<'a> Translator<'_, 'a> {
     }
 
     fn class_literal(&mut self, at: Position, name: &TypeName) -> Checked<Typed> {
-        let of = self.resolver.resolve_type(self.symbols, name).map_err(|error| match name {
-            TypeName::Named { path, .. } => as_own_class(error, &path[0]),
-            _ => error,
-        })?;
+        let of = self
+            .resolver
+            .resolve_type(self.symbols, name)
+            .map_err(|error| match name {
+                TypeName::Named { path, .. } => as_own_class(error, &path[0]),
+                _ => error,
+            })?;
         // `int.class` is a `Class<Integer>` (JLS 15.8.2).
         let argument = if of == Type::Void { self.symbols.lang("Void")? } else { self.symbols.boxed(&of) };
         Ok(Typed::new(
@@ -220,7 +224,11 @@ impl<'a> Translator<'_, 'a> {
         let number = Value::Int(self.emitter.class(self.symbols, of) as i32);
         Ok(code![
             Op::Push(number),
-            self.invoke(self.symbols.required_method(&self.symbols.lang("Class")?, "of", None)?, false)?
+            self.invoke(
+                self.symbols
+                    .required_method(&self.symbols.lang("Class")?, "of", None)?,
+                false
+            )?
         ])
     }
 
@@ -240,9 +248,15 @@ impl<'a> Translator<'_, 'a> {
         items: &'a [Expression],
         wanted: Option<&Type>,
     ) -> Checked<Typed> {
-        let of = of.map(|of| self.resolver.resolve_type(self.symbols, of)).transpose()?.or_else(|| wanted.cloned());
+        let of = of
+            .map(|of| self.resolver.resolve_type(self.symbols, of))
+            .transpose()?
+            .or_else(|| wanted.cloned());
         let Some(Type::Array(element)) = of else { return self.error(at, message!("java-not-an-array")) };
-        let items = items.iter().map(|item| self.expression_as(item, &element)).collect::<Checked<_>>()?;
+        let items = items
+            .iter()
+            .map(|item| self.expression_as(item, &element))
+            .collect::<Checked<_>>()?;
         Ok(Typed::new(at, self.emitter.array_of(self.symbols, &element, items), Type::Array(element)))
     }
 }

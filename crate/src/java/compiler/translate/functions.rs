@@ -29,16 +29,25 @@ fn method(outside: &mut Translator<'_, '_>, id: MethodId) -> Checked<Function> {
     let MethodDeclaration { name, modifiers, .. } = declaration;
     let names = declaration.type_parameters.iter().map(|one| one.name.clone());
     let place = Place { types: names.zip(method.type_parameters.clone()).collect(), ..outside.symbols.inside(owner) };
-    let file = outside.emitter.file_of(outside.symbols, owner).filter(|_| !modifiers.is_implied);
+    let file = outside
+        .emitter
+        .file_of(outside.symbols, owner)
+        .filter(|_| !modifiers.is_implied);
     let mut cx = outside.enter(place, Frame::new(name, !modifiers.is_static, file.map(|file| file.last_line)));
     let (flow_name, mark, line) = (cx.flow_name(id), cx.findings.flow.mark(), cx.main_line(declaration.at));
     for (index, (parameter, of)) in declaration.parameters.iter().zip(signature.parameters).enumerate() {
         let is_immutable = cx.is_immutable(&of);
         let variable = Holder::Variable(cx.declare_variable(parameter, of)?.variable);
-        cx.findings.flow.read(Holder::Parameter(flow_name.clone(), index), is_immutable);
+        cx.findings
+            .flow
+            .read(Holder::Parameter(flow_name.clone(), index), is_immutable);
         cx.findings.flow.define(variable, mark, None);
     }
-    let first = cx.resolver.locals().first().map(|local| Holder::Variable(local.variable));
+    let first = cx
+        .resolver
+        .locals()
+        .first()
+        .map(|local| Holder::Variable(local.variable));
     let parameters = usize::from(!modifiers.is_static) + declaration.parameters.len();
     let mut code = match &declaration.body {
         None => host_call(&mut cx, declaration, &signature.result)?,
@@ -104,7 +113,9 @@ fn constructor<'a>(
 
 fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: bool) -> Checked<Function> {
     // From inside the class, its superclasses would count as initialized already.
-    let before = initialized_before(outside.symbols, class).into_iter().filter(|_| is_static);
+    let before = initialized_before(outside.symbols, class)
+        .into_iter()
+        .filter(|_| is_static);
     let mut code = before.fold(Code::default(), |code, other| code.then(outside.initialize(other)));
     let mut cx = outside.enter_class(class, if is_static { "<clinit>" } else { CONSTRUCTOR }, is_static);
     cx.initializes = Some(class);
@@ -116,8 +127,10 @@ fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: boo
                 code.push(Statements::initializer(&mut cx, body)?)
             }
             Member::Field(Variable { value, modifiers, at, .. }) => {
-                let Some((field, value)) =
-                    fields.next().zip(value.as_ref()).filter(|_| modifiers.is_static == is_static)
+                let Some((field, value)) = fields
+                    .next()
+                    .zip(value.as_ref())
+                    .filter(|_| modifiers.is_static == is_static)
                 else {
                     continue;
                 };
@@ -140,9 +153,13 @@ fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: boo
         code = code.guarded(&Code::default(), handler, 0);
     }
     // An initializer may throw what every constructor declares (JLS 11.2.3). Only the first is checked.
-    let constructors = cx.symbols.find_methods(&Type::raw(class), CONSTRUCTOR, &|_, _| !is_static);
-    let throws =
-        constructors.first().map(|first| cx.symbols.method(*first).signature.throws.clone()).unwrap_or_default();
+    let constructors = cx
+        .symbols
+        .find_methods(&Type::raw(class), CONSTRUCTOR, &|_, _| !is_static);
+    let throws = constructors
+        .first()
+        .map(|first| cx.symbols.method(*first).signature.throws.clone())
+        .unwrap_or_default();
     let function = cx.finish(declaration.at, parameters, code![code, Op::Push(Value::Null), Op::Return], &throws)?;
     let initializes = is_static.then(|| outside.emitter.class(outside.symbols, &Type::raw(class)));
     Ok(Function { initializes, ..function })
@@ -155,8 +172,13 @@ fn factory(outside: &mut Translator<'_, '_>, class: ClassId) -> Checked<Function
     let can_create = !declared.is_abstract() && declared.declaration.modifiers.access == Access::Public;
     // The constructors of the other classes have hidden parameters.
     let is_plain = declared.outer_field.is_none() && declared.declaration.kind != ClassKind::Enum;
-    let constructors = cx.symbols.find_methods(&Type::raw(class), CONSTRUCTOR, &|_, _| is_plain);
-    let code = match constructors.into_iter().find(|one| cx.symbols.method(*one).signature.parameters.is_empty()) {
+    let constructors = cx
+        .symbols
+        .find_methods(&Type::raw(class), CONSTRUCTOR, &|_, _| is_plain);
+    let code = match constructors
+        .into_iter()
+        .find(|one| cx.symbols.method(*one).signature.parameters.is_empty())
+    {
         Some(id) if can_create && cx.symbols.method(id).declaration.modifiers.access == Access::Public => {
             let object = allocate(&mut cx, Position::default(), class, None)?;
             code![object, Op::Duplicate, cx.invoke(id, false)?, Op::Pop]

@@ -58,7 +58,9 @@ impl<'a> Functional<'a> {
                 // An unknown name fits anything, and is reported when it is compiled.
                 let methods = referenced_methods(cx, &of, name);
                 if !methods.iter().any(|(.., is_variadic)| *is_variadic) {
-                    shape.arities.extend(methods.iter().map(|(_, parameters, _)| parameters.len()));
+                    shape
+                        .arities
+                        .extend(methods.iter().map(|(_, parameters, _)| parameters.len()));
                 }
                 Form::Reference(of.into(), name)
             }
@@ -79,9 +81,11 @@ impl<'a> Functional<'a> {
             return false;
         };
         let own: Vec<Option<Type>> = match &self.kind {
-            Form::Lambda(lambda) => {
-                lambda.parameters.iter().map(|one| cx.symbols.declared_type(one, cx.resolver.place()).ok()).collect()
-            }
+            Form::Lambda(lambda) => lambda
+                .parameters
+                .iter()
+                .map(|one| cx.symbols.declared_type(one, cx.resolver.place()).ok())
+                .collect(),
             Form::Reference(of, name) => match &referenced_methods(cx, of, name)[..] {
                 [(method, own, false)] if cx.symbols.method(*method).type_parameters.is_empty() => {
                     own.iter().cloned().map(Some).collect()
@@ -92,7 +96,8 @@ impl<'a> Functional<'a> {
         };
         for (parameter, own) in parameters.iter().zip(own) {
             if let Some(own) = own.filter(|_| cx.inference.is_open(parameter)) {
-                cx.inference.try_subtype(cx.symbols, parameter, &cx.symbols.boxed(&own));
+                cx.inference
+                    .try_subtype(cx.symbols, parameter, &cx.symbols.boxed(&own));
             }
         }
         !parameters.iter().any(|parameter| cx.inference.is_open(parameter))
@@ -104,7 +109,10 @@ impl<'a> Functional<'a> {
         if matches!(interface, Type::Unknown(_)) {
             interface = cx.inference.resolve(cx.symbols, &interface);
         }
-        let Some(mut signature) = cx.inference.function_type(cx.symbols, &interface).filter(|one| self.shape.fits(one))
+        let Some(mut signature) = cx
+            .inference
+            .function_type(cx.symbols, &interface)
+            .filter(|one| self.shape.fits(one))
         else {
             return cx.error(at, message!("java-not-functional", wanted = cx.symbols.text(&interface)));
         };
@@ -132,7 +140,10 @@ impl<'a> Functional<'a> {
             },
             Form::Choice(choice) => return Ok(Typed::new(at, cx.expression_as(choice, &interface)?, Type::Null)),
         };
-        let loads = this.into_iter().chain(locals.iter().map(|local| local.slot)).map(|slot| Op::Load(slot).into());
+        let loads = this
+            .into_iter()
+            .chain(locals.iter().map(|local| local.slot))
+            .map(|slot| Op::Load(slot).into());
         let captured: Vec<Code> = receiver.into_iter().chain(loads).collect();
         let parameters = signature.parameters.len();
         let mut inner = cx.enter(cx.resolver.place().clone(), cx.frame.lambda(parameters, this.is_some()));
@@ -149,7 +160,10 @@ impl<'a> Functional<'a> {
         let mut code = new_lambda(cx, cx.symbols.erasure(&interface), captured.len(), number)?;
         // What it uses must be assigned before the lambda, not only before its call (JLS 15.27.2).
         for Local { name, slot, variable, .. } in locals.iter().filter(|local| !local.is_captured) {
-            let used = cx.variables.captured_at(*variable).filter(|_| cx.variables.starts_unset(*variable));
+            let used = cx
+                .variables
+                .captured_at(*variable)
+                .filter(|_| cx.variables.starts_unset(*variable));
             code.push(used.map(|at| Step::Use(*slot, at, name.clone())));
         }
         for (slot, value) in (0..).zip(captured) {
@@ -182,7 +196,9 @@ impl<'a> Functional<'a> {
                         .declared
                         .as_ref()
                         .map_or(Ok(of.clone()), |name| cx.resolver.resolve_type(cx.symbols, name))?;
-                    let value = cx.cast(Typed::new(parameter.at, Op::Load(slot), of.clone()), &declared)?.code;
+                    let value = cx
+                        .cast(Typed::new(parameter.at, Op::Load(slot), of.clone()), &declared)?
+                        .code;
                     let local = cx.declare_variable(parameter, declared)?;
                     cx.findings.flow.assign(Holder::Variable(local.variable), self.inputs);
                     code.push(code![value, Op::Store(local.slot)]);
@@ -209,7 +225,9 @@ impl<'a> Functional<'a> {
 }
 
 pub fn new_lambda(cx: &mut Translator<'_, '_>, interface: Type, fields: usize, function: u32) -> Checked<Code> {
-    let class = cx.symbols.add_lambda(cx.resolver.place().clone(), interface, fields)?;
+    let class = cx
+        .symbols
+        .add_lambda(cx.resolver.place().clone(), interface, fields)?;
     Ok(code![cx.initialize(class), Op::New(cx.emitter.instantiate(cx.symbols, class, Some(function)))])
 }
 
@@ -224,8 +242,10 @@ fn referenced_methods(cx: &Translator<'_, '_>, of: &Qualifier, name: &str) -> Ve
     let with_parameters = |id: MethodId| {
         let method = cx.symbols.method(id);
         let is_unbound = matches!(of, Qualifier::Type(_)) && !method.is_static() && name != CONSTRUCTOR;
-        let parameters =
-            is_unbound.then(|| receiver.clone()).into_iter().chain(cx.symbols.signature(id, receiver).parameters);
+        let parameters = is_unbound
+            .then(|| receiver.clone())
+            .into_iter()
+            .chain(cx.symbols.signature(id, receiver).parameters);
         (id, parameters.collect(), method.declaration.is_variadic)
     };
     methods
@@ -242,8 +262,10 @@ fn referenced_call(
     signature: &Signature,
     inputs: Node,
 ) -> Checked<Typed> {
-    let values: Vec<Typed> =
-        (1..).zip(&signature.parameters).map(|(slot, of)| Typed::new(at, Op::Load(slot), of.clone())).collect();
+    let values: Vec<Typed> = (1..)
+        .zip(&signature.parameters)
+        .map(|(slot, of)| Typed::new(at, Op::Load(slot), of.clone()))
+        .collect();
     let arguments = |skipped: usize| values.iter().skip(skipped).cloned().map(Argument::Typed).collect();
     let bound = |object: &Typed| Typed::new(at, code![Op::Load(0), Op::GetField(0)], object.of.clone());
     let call = match (of, values.first()) {
@@ -265,7 +287,9 @@ fn referenced_call(
             let mark = cx.inference.mark();
             match (Call::of_method(cx, at, Qualifier::Type(class.clone()), name, Vec::new(), arguments(0)), first) {
                 (Err(_), Some(first))
-                    if cx.inference.is_convertible(cx.symbols, &first.of, &cx.symbols.erasure(class), true) =>
+                    if cx
+                        .inference
+                        .is_convertible(cx.symbols, &first.of, &cx.symbols.erasure(class), true) =>
                 {
                     cx.inference.undo(mark);
                     let receiver = cx.boxed(first.clone())?;
@@ -281,5 +305,6 @@ fn referenced_call(
     };
     let mark = cx.findings.flow.mark();
     (0..=values.len()).for_each(|_| cx.findings.flow.push(inputs));
-    call.with_flow(cx, mark).complete(cx, Some(&signature.result).filter(|result| **result != Type::Void))
+    call.with_flow(cx, mark)
+        .complete(cx, Some(&signature.result).filter(|result| **result != Type::Void))
 }

@@ -114,7 +114,9 @@ impl<'c, 'a> Translator<'c, 'a> {
             return self.error(at, message!("java-unassigned", name = &*name));
         }
         let code = code![self.line(at, false), code];
-        self.frame.finish(self.symbols, self.emitter, place.class, parameters, code).ok_or_else(too_complex)
+        self.frame
+            .finish(self.symbols, self.emitter, place.class, parameters, code)
+            .ok_or_else(too_complex)
     }
 
     fn error<T>(&self, at: Position, message: Message) -> Checked<T> {
@@ -148,7 +150,10 @@ impl<'c, 'a> Translator<'c, 'a> {
 
     /// The reference of the call that has just been resolved.
     fn last_reference(&mut self, at: Position) -> Option<&mut Reference> {
-        self.findings.references.last_mut().filter(|reference| reference.at == at)
+        self.findings
+            .references
+            .last_mut()
+            .filter(|reference| reference.at == at)
     }
 
     fn nested<T>(&mut self, at: Position, compile: impl FnOnce(&mut Self) -> Checked<T>) -> Checked<T> {
@@ -163,12 +168,15 @@ impl<'c, 'a> Translator<'c, 'a> {
 
     /// A debugger stops there if it `is_statement`.
     fn line(&self, at: Position, is_statement: bool) -> Option<Op> {
-        self.frame.line(at, is_statement, self.resolver.locals().last().map(|local| local.shown))
+        self.frame
+            .line(at, is_statement, self.resolver.locals().last().map(|local| local.shown))
     }
 
     /// Gives it a slot, and brings it into scope.
     fn add_local(&mut self, name: Name, of: Type, variable: VariableId, is_captured: bool) -> Local {
-        let (slot, shown) = self.frame.add_variable(&name, &of, self.resolver.locals().last().map(|local| local.shown));
+        let (slot, shown) = self
+            .frame
+            .add_variable(&name, &of, self.resolver.locals().last().map(|local| local.shown));
         let local = Local { name, of, slot, variable, is_captured, shown };
         self.resolver.add_locals(std::slice::from_ref(&local));
         local

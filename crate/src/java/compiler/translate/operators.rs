@@ -33,7 +33,11 @@ pub fn unary<'a>(
         _ => (Operator::Multiply, if operator == Unary::Minus { -1 } else { 1 }),
     };
     let (operand, by) = (cx.value(operand, None)?, Typed::number(at, Primitive::Int, Value::Int(by)));
-    if cx.symbols.unboxed(&operand.of).is_none_or(|of| of == Primitive::Boolean) {
+    if cx
+        .symbols
+        .unboxed(&operand.of)
+        .is_none_or(|of| of == Primitive::Boolean)
+    {
         return cx.error(at, message!("java-incompatible", found = cx.symbols.text(&operand.of), wanted = "int"));
     }
     binary(cx, at, operator, operand, by)
@@ -46,8 +50,12 @@ pub fn binary_expression<'a>(
     left: &'a Expression,
     right: &'a Expression,
 ) -> Checked<Typed> {
-    let left = cx.value(left, None).map_err(|error| cx.as_peer(error, left, right, Role::Value))?;
-    let right = cx.value(right, None).map_err(|error| cx.demand(error, right, Role::Value, Some(&left.of)))?;
+    let left = cx
+        .value(left, None)
+        .map_err(|error| cx.as_peer(error, left, right, Role::Value))?;
+    let right = cx
+        .value(right, None)
+        .map_err(|error| cx.demand(error, right, Role::Value, Some(&left.of)))?;
     binary(cx, at, operator, left, right)
 }
 
@@ -59,7 +67,11 @@ pub fn binary(
     right: Typed,
 ) -> Checked<Typed> {
     use Operator::*;
-    if operator == Add && [&left, &right].iter().any(|side| cx.symbols.erasure(&side.of) == cx.symbols.string()) {
+    if operator == Add
+        && [&left, &right]
+            .iter()
+            .any(|side| cx.symbols.erasure(&side.of) == cx.symbols.string())
+    {
         return concatenation(cx, at, left, right);
     }
     // Two boxes are compared by identity. One is unboxed only if the other side is primitive (JLS 15.21).
@@ -69,7 +81,10 @@ pub fn binary(
     }
     let operands = cx.symbols.unboxed(&left.of).zip(cx.symbols.unboxed(&right.of));
     let Some((of, result)) = operands.and_then(|(left, right)| typing::operator_types(operator, left, right)) else {
-        let symbol = OPERATORS.iter().find(|(known, ..)| *known == operator).map_or("", |(_, symbol, _)| symbol);
+        let symbol = OPERATORS
+            .iter()
+            .find(|(known, ..)| *known == operator)
+            .map_or("", |(_, symbol, _)| symbol);
         return cx.error(
             at,
             message!(
@@ -91,7 +106,9 @@ pub fn binary(
 }
 
 fn concatenation(cx: &mut Translator<'_, '_>, at: Position, left: Typed, right: Typed) -> Checked<Typed> {
-    let texts = constant_text(&left).zip(constant_text(&right)).map(|(left, right)| [left, right].concat());
+    let texts = constant_text(&left)
+        .zip(constant_text(&right))
+        .map(|(left, right)| [left, right].concat());
     if let Some(text) = texts.filter(|text| text.len() <= CONSTANT_LENGTH_MAX) {
         return Ok(cx.constant(at, Constant::Text(text)));
     }
@@ -111,8 +128,11 @@ fn as_text(cx: &mut Translator<'_, '_>, typed: Typed) -> Checked<Code> {
         _ => object.clone(),
     };
     let is_string = typed.of == string;
-    let call =
-        cx.invoke(cx.symbols.required_method(&string, "valueOf", Some(std::slice::from_ref(&parameter)))?, false)?;
+    let call = cx.invoke(
+        cx.symbols
+            .required_method(&string, "valueOf", Some(std::slice::from_ref(&parameter)))?,
+        false,
+    )?;
     // `toString` may return null, which becomes "null" too (JLS 5.1.11).
     let again = (parameter == object && !is_string).then(|| call.clone());
     Ok(code![if is_string { cx.reference(typed) } else { typed.code }, call, again])
@@ -147,7 +167,11 @@ pub fn conditional<'a>(
     let then = cx.scoped(&condition.bindings[1], |cx| cx.value(then, wanted))?;
     let otherwise = cx.scoped(&condition.bindings[0], |cx| cx.value(otherwise, wanted))?;
     let is_number = |side: &&Typed| {
-        !side.is_poly && side.alternatives().iter().all(|of| *of == Type::Null || cx.symbols.unboxed(of).is_some())
+        !side.is_poly
+            && side
+                .alternatives()
+                .iter()
+                .all(|of| *of == Type::Null || cx.symbols.unboxed(of).is_some())
     };
     let sides = [&then, &otherwise];
     // A `switch` in a numeric conditional has no target.
@@ -157,7 +181,11 @@ pub fn conditional<'a>(
     let joined = typing::joined_type(cx.symbols, &sides.map(Typed::operand)).unwrap_or(Type::Null);
     // Numbers are promoted whatever the target: `Object o = c ? 1 : 2.0` is always a `Double` (JLS 15.25.2).
     let is_poly = !sides.iter().all(is_number) || cx.symbols.unboxed(&joined).is_none();
-    let branches = sides.into_iter().filter(|_| is_poly).flat_map(Typed::alternatives).collect();
+    let branches = sides
+        .into_iter()
+        .filter(|_| is_poly)
+        .flat_map(Typed::alternatives)
+        .collect();
     let of = wanted
         .filter(|wanted| is_poly && !wanted.has_unknowns())
         .map_or(joined, |wanted| wanted.without_wildcard().clone());
@@ -192,8 +220,12 @@ pub fn instance_of<'a>(
 ) -> Checked<Typed> {
     let (operand, of) = (cx.value(operand, None)?, cx.resolver.resolve_type(cx.symbols, of)?);
     cx.check_castable(&operand, &of)?;
-    let binding = name.map(|name| cx.scoped(&[], |cx| cx.declare(at, name, of.clone(), false))).transpose()?;
-    let bind = binding.as_ref().map(|local| code![Op::Duplicate, Op::Store(local.slot)]);
+    let binding = name
+        .map(|name| cx.scoped(&[], |cx| cx.declare(at, name, of.clone(), false)))
+        .transpose()?;
+    let bind = binding
+        .as_ref()
+        .map(|local| code![Op::Duplicate, Op::Store(local.slot)]);
     let code = code![operand.code, bind, Op::InstanceOf(cx.emitter.class(cx.symbols, &of))];
     Ok(Typed { bindings: [Vec::new(), Vec::from_iter(binding)], ..Typed::new(at, code, BOOLEAN) })
 }

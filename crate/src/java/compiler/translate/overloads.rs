@@ -24,7 +24,13 @@ pub fn select<'a>(
     }?;
     let place = cx.resolver.place();
     if let Some(message) = candidates.refusal(cx.symbols, place, selected.method, &types(arguments)) {
-        let replacement = cx.symbols.method(selected.method).declaration.modifiers.replacement.clone();
+        let replacement = cx
+            .symbols
+            .method(selected.method)
+            .declaration
+            .modifiers
+            .replacement
+            .clone();
         let error = Error { replacement, ..place.error(at, message) };
         if error.replacement.is_none() {
             return Err(error);
@@ -67,17 +73,22 @@ fn resolve<'a>(
     for (rank, method) in &methods {
         let mark = cx.inference.mark();
         // Java also compares the results of lambdas (JLS 15.12.2.5). A call that needs that is refused.
-        let has_rival = methods.iter().filter(|(same, other)| same == rank && other > method).any(|(_, other)| {
-            let rival = candidates.apply(cx.symbols, cx.inference, *other, &types, phase);
-            let fits = rival.is_some_and(|rival| try_functions(cx, &rival, arguments).is_ok());
-            cx.inference.undo(mark);
-            fits
-        });
+        let has_rival = methods
+            .iter()
+            .filter(|(same, other)| same == rank && other > method)
+            .any(|(_, other)| {
+                let rival = candidates.apply(cx.symbols, cx.inference, *other, &types, phase);
+                let fits = rival.is_some_and(|rival| try_functions(cx, &rival, arguments).is_ok());
+                cx.inference.undo(mark);
+                fits
+            });
         let Some(selected) = candidates.apply(cx.symbols, cx.inference, *method, &types, phase) else { continue };
         match try_functions(cx, &selected, arguments) {
             Ok(_) if has_rival || selected.is_guess => return cx.error(at, ambiguity),
             Ok(compiled) => {
-                compiled.into_iter().for_each(|(index, typed)| arguments[index] = Argument::Typed(typed));
+                compiled
+                    .into_iter()
+                    .for_each(|(index, typed)| arguments[index] = Argument::Typed(typed));
                 return Ok(selected);
             }
             Err(error) => first_error = first_error.or(Some(error)),

@@ -12,7 +12,10 @@ use crate::java::syntax::tree::{Expression, ExpressionKind as Kind, Variable};
 
 fn about<'e>(error: &'e mut Error, expression: &Expression) -> Option<&'e mut Unresolved> {
     let is_name = matches!(expression.kind, Kind::Name(_) | Kind::Call { receiver: None, .. });
-    error.unresolved.as_deref_mut().filter(|it| is_name && it.role != Role::Class && error.at == expression.at)
+    error
+        .unresolved
+        .as_deref_mut()
+        .filter(|it| is_name && it.role != Role::Class && error.at == expression.at)
 }
 
 impl<'a> Translator<'_, 'a> {
@@ -27,8 +30,10 @@ impl<'a> Translator<'_, 'a> {
     /// It should have the type of the other operand. If that has an error too, both are probably numbers.
     pub(super) fn as_peer(&mut self, mut error: Error, name: &Expression, other: &'a Expression, role: Role) -> Error {
         let fallback = (role != Role::Assigned).then_some(INT);
-        let other =
-            about(&mut error, name).and_then(|_| self.value(other, None).ok()).map(|other| other.of).or(fallback);
+        let other = about(&mut error, name)
+            .and_then(|_| self.value(other, None).ok())
+            .map(|other| other.of)
+            .or(fallback);
         self.demand(error, name, role, other.as_ref().filter(|of| **of != Type::Null))
     }
 
@@ -51,8 +56,16 @@ impl<'a> Translator<'_, 'a> {
                 ArgumentType::Value(of, _) => Some(of.clone()),
                 _ => None,
             };
-            let types: Option<Vec<Type>> = self.each_argument(arguments, unresolved).iter().map(type_of).collect();
-            let arguments = types.iter().flatten().map(|of| self.symbols.text(&self.symbols.boxed(of))).collect();
+            let types: Option<Vec<Type>> = self
+                .each_argument(arguments, unresolved)
+                .iter()
+                .map(type_of)
+                .collect();
+            let arguments = types
+                .iter()
+                .flatten()
+                .map(|of| self.symbols.text(&self.symbols.boxed(of)))
+                .collect();
             unresolved.role = Role::Receiver { method: method.into(), arguments };
         }
         error
@@ -70,14 +83,17 @@ impl<'a> Translator<'_, 'a> {
         let Some(unresolved) = error.unresolved.as_deref_mut() else { return error };
         let compiled = self.each_argument(arguments, unresolved);
         let types = Vec::from_iter(
-            compiled.iter().map(|it| it.as_ref().map_or(ArgumentType::Invalid, Argument::argument_type)),
+            compiled
+                .iter()
+                .map(|it| it.as_ref().map_or(ArgumentType::Invalid, Argument::argument_type)),
         );
         let (candidates, mut names) = (Candidates::new(Vec::new(), of.clone(), Vec::new()), Vec::new());
         for id in self.resolver.accessible_methods(self.symbols, of, method) {
             let (method, mark) = (self.symbols.method(id), self.inference.mark());
             let phase = if method.declaration.is_variadic { Phase::Spread } else { Phase::Boxing };
-            if let Some(selected) =
-                candidates.apply(self.symbols, self.inference, id, &types, phase).filter(|_| !method.is_removed())
+            if let Some(selected) = candidates
+                .apply(self.symbols, self.inference, id, &types, phase)
+                .filter(|_| !method.is_removed())
             {
                 unresolved.wanted.push(self.symbols.text(selected.parameter(index)));
                 // Elsewhere, a parameter that is called `value` says nothing.

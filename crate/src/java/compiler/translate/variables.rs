@@ -134,8 +134,12 @@ impl VariableAccess {
             }
             Storage::Field(object, id) => {
                 let (name, declared) = (cx.symbols.field(id).name.clone(), cx.symbols.field(id).declared.clone());
-                let constant = cx.constant_of(id).filter(|_| object.described.as_deref() == Some("\"this\""));
-                let message = cx.frame.because_null(&object.described, || format!("read field \"{name}\""));
+                let constant = cx
+                    .constant_of(id)
+                    .filter(|_| object.described.as_deref() == Some("\"this\""));
+                let message = cx
+                    .frame
+                    .because_null(&object.described, || format!("read field \"{name}\""));
                 let described = path_text(&object).map(|outer| format!("{outer}.{name}"));
                 (
                     code![cx.reference(*object), message, Op::GetField(cx.symbols.slot(id))],
@@ -156,7 +160,9 @@ impl VariableAccess {
                 (code![array.code, index.code, message, Op::GetElement], described, None, None)
             }
             Storage::Length(array) => {
-                let message = cx.frame.because_null(&array.described, || "read the array length".into());
+                let message = cx
+                    .frame
+                    .because_null(&array.described, || "read the array length".into());
                 (code![cx.reference(*array), message, Op::ArrayLength], None, None, None)
             }
         };
@@ -185,7 +191,9 @@ impl VariableAccess {
         let (before, address, store) = found.address(cx, operator.is_some())?;
         let result = yields_old.map(|_| cx.frame.slot());
         let keep = |is_old: bool| {
-            result.filter(|_| yields_old == Some(is_old)).map(|slot| code![Op::Duplicate, Op::Store(slot)])
+            result
+                .filter(|_| yields_old == Some(is_old))
+                .map(|slot| code![Op::Duplicate, Op::Store(slot)])
         };
         let value = match operator {
             None => cx.expression_as(value, &of)?,
@@ -279,5 +287,12 @@ fn element_message(cx: &Translator<'_, '_>, array: &Typed, action: &str) -> Opti
 
 /// What the JVM calls a value within the description of another.
 fn path_text(value: &Typed) -> Option<String> {
-    Some(value.described.as_ref()?.trim_start_matches("the return value of ").trim_matches('"').to_string())
+    Some(
+        value
+            .described
+            .as_ref()?
+            .trim_start_matches("the return value of ")
+            .trim_matches('"')
+            .to_string(),
+    )
 }

@@ -21,7 +21,9 @@ fn fits(operand: Operand<'_>, to: Primitive) -> bool {
 
 /// The type that a constant takes when it is assigned: `Byte b = 1` is valid, but `Integer i = 'a'` is not (JLS 5.2).
 pub fn narrowed_type(symbols: &Symbols<'_>, operand: Operand<'_>, to: &Type) -> Option<Primitive> {
-    symbols.unboxed(to).filter(|narrow| fits(operand, *narrow) && (*narrow < Primitive::Int || !to.is_reference()))
+    symbols
+        .unboxed(to)
+        .filter(|narrow| fits(operand, *narrow) && (*narrow < Primitive::Int || !to.is_reference()))
 }
 
 /// Whether references of the two types can be the same object (JLS 5.1.6.1).
@@ -64,17 +66,25 @@ pub fn joined_type(symbols: &Symbols<'_>, values: &[Operand<'_>]) -> Option<Type
         return Some(first.clone());
     }
     let primitives: Option<Vec<Primitive>> = values.iter().map(|value| symbols.unboxed(value.of)).collect();
-    let Some(primitives) =
-        primitives.filter(|all| all.iter().all(|one| (*one == Primitive::Boolean) == (all[0] == Primitive::Boolean)))
-    else {
+    let Some(primitives) = primitives.filter(|all| {
+        all.iter()
+            .all(|one| (*one == Primitive::Boolean) == (all[0] == Primitive::Boolean))
+    }) else {
         return values
             .iter()
             .map(|value| symbols.boxed(value.of))
             .reduce(|first, second| symbols.common_type(&first, &second));
     };
     // An `int` constant narrows to one other value's type, or in javac to that of several which are no constants.
-    let others: Vec<_> = values.iter().zip(&primitives).filter(|(value, _)| *value.of != INT).collect();
-    let narrows = others.len() == 1 || others.iter().all(|(value, of)| value.constant.is_none() && *of == others[0].1);
+    let others: Vec<_> = values
+        .iter()
+        .zip(&primitives)
+        .filter(|(value, _)| *value.of != INT)
+        .collect();
+    let narrows = others.len() == 1
+        || others
+            .iter()
+            .all(|(value, of)| value.constant.is_none() && *of == others[0].1);
     let holds_all = |to: &Primitive| {
         let holds = |(value, from): (&Operand<'_>, &Primitive)| {
             symbols.is_erased_subtype(&Type::Primitive(*from), &Type::Primitive(*to))
@@ -82,7 +92,14 @@ pub fn joined_type(symbols: &Symbols<'_>, values: &[Operand<'_>]) -> Option<Type
         };
         values.iter().zip(&primitives).all(holds)
     };
-    Some(Type::Primitive(primitives.iter().copied().filter(holds_all).min().unwrap_or(Primitive::Int)))
+    Some(Type::Primitive(
+        primitives
+            .iter()
+            .copied()
+            .filter(holds_all)
+            .min()
+            .unwrap_or(Primitive::Int),
+    ))
 }
 
 #[cfg(test)]

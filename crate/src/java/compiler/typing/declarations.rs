@@ -30,14 +30,23 @@ pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
         );
         errors.push(place.error(declaration.at, message!("java-unimplemented", method, of)));
     }
-    let fields: Vec<&Variable> = class.fields.iter().filter_map(|field| symbols.field(*field).declaration).collect();
+    let fields: Vec<&Variable> = class
+        .fields
+        .iter()
+        .filter_map(|field| symbols.field(*field).declaration)
+        .collect();
     for (index, field) in fields.iter().enumerate() {
         errors.extend(check_annotations(symbols, &field.modifiers, &place).err());
         if fields[..index].iter().any(|earlier| earlier.name == field.name) {
             errors.push(place.error(field.at, message!("java-duplicate", name = &*field.name)));
         }
     }
-    errors.extend(class.methods.iter().filter_map(|method| check_method(symbols, *method, &place).err()));
+    errors.extend(
+        class
+            .methods
+            .iter()
+            .filter_map(|method| check_method(symbols, *method, &place).err()),
+    );
     errors
 }
 
@@ -65,7 +74,10 @@ fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<(
     if modifiers.is_static && result.is_none() {
         return Err(place.error(*at, message!("java-misplaced", word = "static")));
     }
-    let inherited = class.ancestors[1..].iter().flat_map(|ancestor| &symbols.class(*ancestor).methods).copied();
+    let inherited = class.ancestors[1..]
+        .iter()
+        .flat_map(|ancestor| &symbols.class(*ancestor).methods)
+        .copied();
     let is_overridden = |other: &MethodId| {
         let declared = symbols.method(*other);
         result.is_some()
@@ -80,10 +92,13 @@ fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<(
         && modifiers.annotations.iter().any(|one| one.is("Override"))
     {
         let passed: Vec<_> = method.signature.parameters.iter().map(Passed::Value).collect();
-        let absent = class.supertypes.iter().find_map(|of| match symbols.find_methods(of, name, &|_, _| true)[..] {
-            [] => symbols.absent_member(of, name),
-            _ => symbols.absent_call(of, name, &passed, None),
-        });
+        let absent = class
+            .supertypes
+            .iter()
+            .find_map(|of| match symbols.find_methods(of, name, &|_, _| true)[..] {
+                [] => symbols.absent_member(of, name),
+                _ => symbols.absent_call(of, name, &passed, None),
+            });
         let message = match &class.declaration {
             ClassDeclaration { superclass: None, interfaces, .. } if interfaces.is_empty() && !class.is_local => {
                 message!("java-no-supertype", method = text)
@@ -98,7 +113,11 @@ fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<(
         let (own, wanted) = (&method.signature.result, &signature.result);
         let fits = own == wanted || (own.is_reference() && symbols.is_erased_subtype(own, wanted));
         let is_declared = |thrown: &Type| {
-            !symbols.is_checked(thrown) || signature.throws.iter().any(|one| symbols.is_erased_subtype(thrown, one))
+            !symbols.is_checked(thrown)
+                || signature
+                    .throws
+                    .iter()
+                    .any(|one| symbols.is_erased_subtype(thrown, one))
         };
         if !fits
             || modifiers.is_static

@@ -21,7 +21,12 @@ pub struct Catches {
 
 impl Thrown {
     pub fn add(&mut self, symbols: &Symbols<'_>, at: Position, exceptions: &[Type]) {
-        self.0.extend(exceptions.iter().filter(|one| symbols.is_checked(one)).map(|one| (one.clone(), at)));
+        self.0.extend(
+            exceptions
+                .iter()
+                .filter(|one| symbols.is_checked(one))
+                .map(|one| (one.clone(), at)),
+        );
     }
 
     pub fn mark(&self) -> usize {
@@ -62,7 +67,10 @@ impl Catches {
         // `Exception` and `Throwable` include the unchecked exceptions, so they can always be caught (JLS 11.2.3).
         let may_come = !symbols.is_checked(of)
             || is_subtype(&symbols.lang("Exception")?, of)
-            || self.all.iter().any(|(one, _)| is_subtype(one, of) || is_subtype(of, one));
+            || self
+                .all
+                .iter()
+                .any(|(one, _)| is_subtype(one, of) || is_subtype(of, one));
         if !is_subtype(of, &symbols.lang("Throwable")?) {
             return Err(place.error(at, message!("java-incompatible", found = exception, wanted = "Throwable")));
         } else if self.earlier.iter().any(|one| is_subtype(of, one)) {
@@ -71,10 +79,18 @@ impl Catches {
             return Err(place.error(at, message!("java-never-thrown", exception)));
         }
         self.earlier.push(of.clone());
-        let mut caught: Vec<Type> =
-            self.uncaught.extract_if(.., |(one, _)| is_subtype(one, of)).map(|(one, _)| one).collect();
+        let mut caught: Vec<Type> = self
+            .uncaught
+            .extract_if(.., |(one, _)| is_subtype(one, of))
+            .map(|(one, _)| one)
+            .collect();
         // A thrown supertype may be this type at run time, and remains uncaught otherwise.
-        caught.extend(self.uncaught.iter().any(|(one, _)| is_subtype(of, one)).then(|| of.clone()));
+        caught.extend(
+            self.uncaught
+                .iter()
+                .any(|(one, _)| is_subtype(of, one))
+                .then(|| of.clone()),
+        );
         Ok(caught)
     }
 }
@@ -98,8 +114,9 @@ mod tests {
                 let (mut thrown, at, place) = (Thrown::default(), Position::default(), it.inside("Test"));
                 thrown.add(it.symbols, at, &[it.type_of(exception)]);
                 let mut catches = thrown.begin_catches(0);
-                let are_reachable =
-                    clauses.split(' ').all(|of| catches.catch(it.symbols, &place, at, &it.type_of(of)).is_ok());
+                let are_reachable = clauses
+                    .split(' ')
+                    .all(|of| catches.catch(it.symbols, &place, at, &it.type_of(of)).is_ok());
                 thrown.end_catches(catches);
                 assert_eq!(
                     are_reachable && thrown.check(it.symbols, &place, &[]).is_ok(),

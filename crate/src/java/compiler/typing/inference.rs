@@ -165,7 +165,10 @@ impl Inference {
             (Type::Unknown(unknown), other) | (other, Type::Unknown(unknown)) => this.set(symbols, *unknown, other),
             (Type::Class(one, own), Type::Class(other, others)) => {
                 one == other
-                    && own.iter().zip(others.iter()).all(|(first, second)| this.is_same(symbols, first, second))
+                    && own
+                        .iter()
+                        .zip(others.iter())
+                        .all(|(first, second)| this.is_same(symbols, first, second))
             }
             _ => false,
         })
@@ -176,11 +179,20 @@ impl Inference {
         if let Type::Unknown(unknown) = *sub
             && !self.unknowns[unknown].upper.contains(of)
         {
-            if self.unknowns[unknown].upper.iter().any(|other| symbols.exclude_each_other(of, other)) {
+            if self.unknowns[unknown]
+                .upper
+                .iter()
+                .any(|other| symbols.exclude_each_other(of, other))
+            {
                 return false;
             }
             self.change(unknown).upper.push(of.clone());
-            if !self.unknowns[unknown].lower.clone().iter().all(|lower| self.is_subtype(symbols, lower, of)) {
+            if !self.unknowns[unknown]
+                .lower
+                .clone()
+                .iter()
+                .all(|lower| self.is_subtype(symbols, lower, of))
+            {
                 return false;
             }
         }
@@ -188,7 +200,11 @@ impl Inference {
             && !self.unknowns[unknown].lower.contains(sub)
         {
             self.change(unknown).lower.push(sub.clone());
-            return self.unknowns[unknown].upper.clone().iter().all(|upper| self.is_subtype(symbols, sub, upper));
+            return self.unknowns[unknown]
+                .upper
+                .clone()
+                .iter()
+                .all(|upper| self.is_subtype(symbols, sub, upper));
         }
         true
     }
@@ -197,7 +213,10 @@ impl Inference {
         of.contains(&mut |part| match part {
             Type::Unknown(other) => {
                 *other == unknown
-                    || self.unknowns[*other].value.as_ref().is_some_and(|value| self.mentions(value, unknown))
+                    || self.unknowns[*other]
+                        .value
+                        .as_ref()
+                        .is_some_and(|value| self.mentions(value, unknown))
             }
             _ => false,
         })
@@ -221,7 +240,9 @@ impl Inference {
             let Bounds { value, lower, upper, .. } = &self.unknowns[*unknown];
             let says_nothing =
                 |bound: &Type| matches!(self.current(bound), Type::Unknown(_)) || self.mentions(bound, *unknown);
-            value.as_ref().map_or_else(|| lower.iter().chain(upper).all(says_nothing), |value| self.is_open(value))
+            value
+                .as_ref()
+                .map_or_else(|| lower.iter().chain(upper).all(says_nothing), |value| self.is_open(value))
         })
     }
 
@@ -246,8 +267,13 @@ impl Inference {
                     self.set(symbols, unknown, &chosen);
                 }
             }
-            let value =
-                self.resolve(symbols, &self.unknowns[unknown].value.clone().unwrap_or_else(|| symbols.object()));
+            let value = self.resolve(
+                symbols,
+                &self.unknowns[unknown]
+                    .value
+                    .clone()
+                    .unwrap_or_else(|| symbols.object()),
+            );
             self.depth -= 1;
             Some(value)
         })
@@ -257,17 +283,27 @@ impl Inference {
     fn choose(&mut self, symbols: &Symbols<'_>, unknown: usize) -> Type {
         let Bounds { lower, upper, .. } = self.unknowns[unknown].clone();
         let mut resolved = |bounds: Vec<Type>| -> Vec<Type> {
-            let useful: Vec<Type> =
-                bounds.into_iter().filter(|bound| !matches!(self.current(bound), Type::Unknown(_))).collect();
-            useful.iter().map(|bound| symbols.readable(&self.resolve(symbols, bound))).collect()
+            let useful: Vec<Type> = bounds
+                .into_iter()
+                .filter(|bound| !matches!(self.current(bound), Type::Unknown(_)))
+                .collect();
+            useful
+                .iter()
+                .map(|bound| symbols.readable(&self.resolve(symbols, bound)))
+                .collect()
         };
         // The lower bounds decide if there are any, and otherwise the upper ones (JLS 18.4).
-        let common = resolved(lower).into_iter().reduce(|first, second| symbols.common_type(&first, &second));
+        let common = resolved(lower)
+            .into_iter()
+            .reduce(|first, second| symbols.common_type(&first, &second));
         let is_within = |chosen: &Type| upper.iter().all(|bound| symbols.is_erased_subtype(chosen, bound));
         common.filter(is_within).unwrap_or_else(|| {
             let narrower =
                 |first: Type, second: Type| if symbols.is_erased_subtype(&first, &second) { first } else { second };
-            resolved(upper.clone()).into_iter().reduce(narrower).unwrap_or_else(|| symbols.object())
+            resolved(upper.clone())
+                .into_iter()
+                .reduce(narrower)
+                .unwrap_or_else(|| symbols.object())
         })
     }
 

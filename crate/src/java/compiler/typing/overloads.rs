@@ -104,12 +104,16 @@ impl ArgumentType<'_> {
             ArgumentType::Invalid => true,
             ArgumentType::Value(of, branches) => {
                 // The type arguments of a branch were inferred without a target, so their common type is tried first.
-                let is_whole = branches.iter().all(|of| of.is_reference() && parameter.is_reference());
+                let is_whole = branches
+                    .iter()
+                    .all(|of| of.is_reference() && parameter.is_reference());
                 let mark = inference.mark();
                 (is_whole && inference.is_convertible(symbols, of, parameter, may_box)) || {
                     inference.undo(mark);
                     !branches.is_empty()
-                        && branches.iter().all(|of| inference.is_convertible(symbols, of, parameter, may_box))
+                        && branches
+                            .iter()
+                            .all(|of| inference.is_convertible(symbols, of, parameter, may_box))
                 }
             }
             ArgumentType::Function(shape) => match inference.function_type(symbols, parameter) {
@@ -138,7 +142,12 @@ impl Candidates {
 
     /// Those that Kafka 4 still has. `None` if it has all or none.
     pub fn without_removed(&self, symbols: &Symbols<'_>) -> Option<Candidates> {
-        let methods: Vec<_> = self.methods.iter().copied().filter(|one| !symbols.method(*one).is_removed()).collect();
+        let methods: Vec<_> = self
+            .methods
+            .iter()
+            .copied()
+            .filter(|one| !symbols.method(*one).is_removed())
+            .collect();
         (methods != self.methods && !methods.is_empty())
             .then(|| Candidates::new(methods, self.receiver.clone(), self.type_arguments.clone()))
     }
@@ -176,11 +185,16 @@ impl Candidates {
                 _ => Err(self.ambiguity(symbols, &applicable)),
             };
         }
-        let found =
-            arguments.iter().map(|argument| argument.known().map_or_else(|| "lambda".into(), |of| symbols.text(of)));
+        let found = arguments.iter().map(|argument| {
+            argument
+                .known()
+                .map_or_else(|| "lambda".into(), |of| symbols.text(of))
+        });
         let found = found.collect::<Vec<_>>().join(", ");
         let methods = self.list(symbols, &self.methods);
-        Err(self.absent(symbols, arguments).unwrap_or_else(|| message!("java-no-overload", found, methods)))
+        Err(self
+            .absent(symbols, arguments)
+            .unwrap_or_else(|| message!("java-no-overload", found, methods)))
     }
 
     /// The error if the arguments fit an overload that our library lacks, or that Kafka has removed.
@@ -248,8 +262,10 @@ impl Candidates {
         phase: Phase,
     ) -> Vec<(usize, MethodId)> {
         let is_spread = phase == Phase::Spread;
-        let signatures: Vec<Signature> =
-            applicable.iter().map(|method| symbols.signature(*method, &self.receiver)).collect();
+        let signatures: Vec<Signature> = applicable
+            .iter()
+            .map(|method| symbols.signature(*method, &self.receiver))
+            .collect();
         let is_function = |index: usize| matches!(arguments.get(index), Some(ArgumentType::Function(_)));
         let is_as_specific = |one: &Signature, other: &Signature| {
             (0..arguments.len().max(one.parameters.len()).max(other.parameters.len())).all(|index| {
@@ -273,9 +289,16 @@ impl Candidates {
 
     fn list(&self, symbols: &Symbols<'_>, methods: &[MethodId]) -> Message {
         const SHOWN_MAX: usize = 8;
-        let texts =
-            methods.iter().take(SHOWN_MAX).map(|method| format!("`{}`", symbols.method_text(*method, &self.receiver)));
-        Message::list(texts.chain((methods.len() > SHOWN_MAX).then(|| "…".into())).map(Message::verbatim).collect())
+        let texts = methods
+            .iter()
+            .take(SHOWN_MAX)
+            .map(|method| format!("`{}`", symbols.method_text(*method, &self.receiver)));
+        Message::list(
+            texts
+                .chain((methods.len() > SHOWN_MAX).then(|| "…".into()))
+                .map(Message::verbatim)
+                .collect(),
+        )
     }
 
     fn ambiguity(&self, symbols: &Symbols<'_>, methods: &[MethodId]) -> Message {
@@ -293,7 +316,9 @@ impl Candidates {
         let (method, of) = (symbols.method(id), &self.receiver);
         if method.is_removed() {
             let passed: Vec<_> = method.signature.parameters.iter().map(Passed::Value).collect();
-            let release = symbols.removed_in(of, &method.declaration.name, &passed).unwrap_or_default();
+            let release = symbols
+                .removed_in(of, &method.declaration.name, &passed)
+                .unwrap_or_default();
             return Some(message!("java-removed", release, name = symbols.method_text(id, of)));
         }
         if !symbols.is_library(place.unit) && is_missing_clone(symbols, id, of) {
@@ -301,7 +326,10 @@ impl Candidates {
         }
         let is_unsure = self.methods.len() > 1
             && !symbols.is_library_class(method.owner)
-            && arguments.iter().filter_map(ArgumentType::known).any(|of| is_out_of_scope(symbols, place, of));
+            && arguments
+                .iter()
+                .filter_map(ArgumentType::known)
+                .any(|of| is_out_of_scope(symbols, place, of));
         is_unsure.then(|| self.ambiguity(symbols, &self.methods))
     }
 }

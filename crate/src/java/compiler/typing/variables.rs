@@ -69,7 +69,11 @@ impl Variables {
     }
 
     pub fn capture_errors(&self) -> impl Iterator<Item = Error> {
-        let changed = self.locals.iter().filter(|state| state.is_changed).flat_map(|state| &state.captured_at);
+        let changed = self
+            .locals
+            .iter()
+            .filter(|state| state.is_changed)
+            .flat_map(|state| &state.captured_at);
         changed.map(|(unit, at, name)| Error::new(*unit, *at, message!("java-not-effectively-final", name = &**name)))
     }
 
@@ -84,7 +88,8 @@ impl Variables {
 
     /// Returns whether the assignment is allowed, in code that `initializes` a class or an instance of it.
     pub fn assign_field(&mut self, symbols: &Symbols<'_>, id: FieldId, initializes: Option<ClassId>) -> bool {
-        self.assigned_fields.resize(self.assigned_fields.len().max(id + 1), false);
+        self.assigned_fields
+            .resize(self.assigned_fields.len().max(id + 1), false);
         self.assigned_fields[id] = true;
         let Field { owner, declaration, .. } = symbols.field(id);
         declaration
@@ -93,13 +98,18 @@ impl Variables {
 
     /// One assignment anywhere is enough, whereas javac needs one in each constructor (JLS 8.3.1.2).
     pub fn check_final_fields(&self, symbols: &Symbols<'_>) -> Checked<()> {
-        for id in symbols.field_ids().filter(|id| self.assigned_fields.get(*id) != Some(&true)) {
+        for id in symbols
+            .field_ids()
+            .filter(|id| self.assigned_fields.get(*id) != Some(&true))
+        {
             let Field { owner, declaration, .. } = symbols.field(id);
             if let Some(Variable { at, name, value: None, modifiers, .. }) = declaration
                 && modifiers.is_final
                 && !symbols.is_library_class(*owner)
             {
-                return Err(symbols.inside(*owner).error(*at, message!("java-unassigned-field", name = &**name)));
+                return Err(symbols
+                    .inside(*owner)
+                    .error(*at, message!("java-unassigned-field", name = &**name)));
             }
         }
         Ok(())

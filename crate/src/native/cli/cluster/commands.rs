@@ -67,14 +67,22 @@ impl Nodes {
         let nodes = properties.iter().map(|(id, properties)| {
             let mut arguments = vec![properties.file.clone().into()];
             arguments.extend(memory.then(|| "--memory".into()));
-            arguments.extend(properties.cluster_id.iter().map(|id| format!("--cluster-id={id}").into()));
+            arguments.extend(
+                properties
+                    .cluster_id
+                    .iter()
+                    .map(|id| format!("--cluster-id={id}").into()),
+            );
             arguments.extend(route_arguments(network.routes(*id)));
             let node = Node {
                 process: NodeProcess::new(steplog.to_owned(), arguments).with_log(log),
                 is_irreplaceable: memory && roles.len() > 1 && properties.config.voters.keys().eq([id]),
                 roles: roles.get(id).cloned().unwrap_or_default(),
                 serves_at: None,
-                port: network.clients.as_ref().and_then(|proxy| proxy.port(&properties.config, &network.ports)),
+                port: network
+                    .clients
+                    .as_ref()
+                    .and_then(|proxy| proxy.port(&properties.config, &network.ports)),
                 listening: None,
                 is_paused: false,
                 pending: Vec::new(),
@@ -87,7 +95,8 @@ impl Nodes {
     /// Starts every node and waits until all serve.
     pub async fn start_all(&mut self, events: &mut mpsc::UnboundedReceiver<Event>) -> Result<(), String> {
         for (id, node) in &mut self.nodes {
-            node.start(*id, &self.events).map_err(|error| format!("cannot start node {id}: {error}"))?;
+            node.start(*id, &self.events)
+                .map_err(|error| format!("cannot start node {id}: {error}"))?;
         }
         while self.nodes.values().any(|node| node.serves_at.is_none())
             && let Some(Event::Process(id, change)) = events.recv().await
@@ -103,7 +112,10 @@ impl Nodes {
 
     /// `bootstrap.servers`: every broker that serves.
     pub fn bootstrap(&self) -> String {
-        self.brokers().filter_map(|node| node.serves_at.as_deref()).collect::<Vec<_>>().join(",")
+        self.brokers()
+            .filter_map(|node| node.serves_at.as_deref())
+            .collect::<Vec<_>>()
+            .join(",")
     }
 
     pub fn any_runs(&self) -> bool {
@@ -120,7 +132,10 @@ impl Nodes {
 
     /// Whether a majority of the controllers is running.
     pub fn has_quorum(&self) -> bool {
-        let voters = self.nodes.values().filter(|node| node.roles.contains(&Role::Controller));
+        let voters = self
+            .nodes
+            .values()
+            .filter(|node| node.roles.contains(&Role::Controller));
         let (running, all) = voters.fold((0, 0), |(running, all), node| (running + usize::from(node.runs()), all + 1));
         running > all / 2
     }
@@ -137,8 +152,9 @@ impl Nodes {
     pub fn handle_command(&mut self, line: &str) -> Option<String> {
         let words: Vec<&str> = line.split_whitespace().collect();
         // `stop` is the released name, as in `docker stop`.
-        let verb =
-            words.first().and_then(|word| if *word == "stop" { Some(Verb::Shutdown) } else { Verb::named(word) });
+        let verb = words
+            .first()
+            .and_then(|word| if *word == "stop" { Some(Verb::Shutdown) } else { Verb::named(word) });
         let response = match (verb, words.as_slice()) {
             (_, []) => return None,
             (_, ["help"]) => Ok(Some(HELP.to_owned())),
@@ -172,11 +188,18 @@ impl Nodes {
     fn start_leader_command(&self, words: &[&str]) -> Result<(), String> {
         let command = LeaderCommand::parse(words)?;
         let ports = &self.network.ports;
-        let brokers = self.nodes.iter().filter(|(_, node)| node.roles.contains(&Role::Broker) && !node.is_paused);
-        let addresses = brokers.map(|(id, _)| (*id, ports.direct_address(*id, Role::Broker).to_string())).collect();
+        let brokers = self
+            .nodes
+            .iter()
+            .filter(|(_, node)| node.roles.contains(&Role::Broker) && !node.is_paused);
+        let addresses = brokers
+            .map(|(id, _)| (*id, ports.direct_address(*id, Role::Broker).to_string()))
+            .collect();
         let (routes, events) = (ports.direct_routes(), self.events.clone());
         tokio::task::spawn_blocking(move || {
-            let response = command.execute(addresses, routes).unwrap_or_else(|text| format!("error: {text}"));
+            let response = command
+                .execute(addresses, routes)
+                .unwrap_or_else(|text| format!("error: {text}"));
             // It fails only while the cluster is exiting.
             let _ = events.send(Event::Response(response));
         });
@@ -195,8 +218,14 @@ impl Nodes {
         if one == other {
             return Err("cut and heal need two different nodes".to_owned());
         }
-        let proxies = self.network.links.as_ref().ok_or("cut and heal need a cluster started with --links")?;
-        proxies.cut_links.set(&[Party::Node(one), Party::Node(other)], false, is_cut);
+        let proxies = self
+            .network
+            .links
+            .as_ref()
+            .ok_or("cut and heal need a cluster started with --links")?;
+        proxies
+            .cut_links
+            .set(&[Party::Node(one), Party::Node(other)], false, is_cut);
         Ok(Some(format!("{} {one} {other}", if is_cut { "cut" } else { "healed" })))
     }
 
@@ -214,11 +243,15 @@ impl Nodes {
             }
             // It starts as soon as it has ended.
             (Verb::Restart, true)
-                if node.pending.iter().any(|pending| matches!(pending, Verb::Kill | Verb::Shutdown)) => {}
+                if node
+                    .pending
+                    .iter()
+                    .any(|pending| matches!(pending, Verb::Kill | Verb::Shutdown)) => {}
             (Verb::Restart, true) if node.is_paused => return Err(format!("node {id} is paused; use `resume {id}`")),
             (Verb::Restart, true) => return Err(format!("node {id} is already running")),
             (Verb::Restart, false) => {
-                node.start(id, &events).map_err(|error| format!("cannot start node {id}: {error}"))?;
+                node.start(id, &events)
+                    .map_err(|error| format!("cannot start node {id}: {error}"))?;
             }
             (Verb::Resume, false) => return Err(format!("node {id} is not running; use `restart {id}`")),
             (_, false) => return Err(format!("node {id} is not running")),
@@ -313,7 +346,11 @@ impl Node {
     fn serve(&mut self, direct_address: String) -> Result<&str, String> {
         let listening = self.port.as_ref().map(BrokerPort::listen).transpose();
         self.listening = listening.inspect_err(|_| self.process.signal(Signal::Kill))?;
-        Ok(self.serves_at.insert(self.port.as_ref().map_or(direct_address, |port| port.advertised.to_string())))
+        Ok(self.serves_at.insert(
+            self.port
+                .as_ref()
+                .map_or(direct_address, |port| port.advertised.to_string()),
+        ))
     }
 
     fn runs(&self) -> bool {

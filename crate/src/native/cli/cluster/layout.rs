@@ -54,7 +54,12 @@ pub fn write(
     set: &[String],
     directory: &Path,
 ) -> Result<BTreeMap<i32, Properties>, Outcome> {
-    let keys_set = set.iter().map(|argument| argument.split_once('=').map_or(argument.as_str(), |(key, _)| key).trim());
+    let keys_set = set.iter().map(|argument| {
+        argument
+            .split_once('=')
+            .map_or(argument.as_str(), |(key, _)| key)
+            .trim()
+    });
     if let Some(key) = keys_set.into_iter().find(|key| MANAGED_KEYS.contains(key)) {
         let instead = match key {
             _ if key.contains("log.dir") => "Use --directory instead.",
@@ -107,7 +112,9 @@ fn is_foreign(file: &Path, node: i32) -> bool {
     let text = String::from_utf8_lossy(&bytes);
     let entries = properties::parse(&text).unwrap_or_default();
     let keys: BTreeMap<_, _> = entries.into_iter().map(|entry| (entry.key, entry.value)).collect();
-    let has_our_directory = keys.get("log.dirs").is_some_and(|path| Path::new(path).ends_with(format!("node-{node}")));
+    let has_our_directory = keys
+        .get("log.dirs")
+        .is_some_and(|path| Path::new(path).ends_with(format!("node-{node}")));
     !(text.is_empty() || has_our_directory && properties::write(&keys) == text)
 }
 
@@ -115,10 +122,15 @@ fn is_foreign(file: &Path, node: i32) -> bool {
 fn held(directory: &Path) -> Option<(String, Vec<i32>)> {
     let value = |file: &str, key: &str| {
         let text = std::fs::read_to_string(directory.join(file)).ok()?;
-        let found = properties::parse(&text).ok()?.into_iter().find(|property| property.key == key)?;
+        let found = properties::parse(&text)
+            .ok()?
+            .into_iter()
+            .find(|property| property.key == key)?;
         Some(found.value)
     };
     let voters = value("node-1.properties", "controller.quorum.voters")?;
-    let ids = voters.split(',').filter_map(|voter| voter.split_once('@')?.0.parse().ok());
+    let ids = voters
+        .split(',')
+        .filter_map(|voter| voter.split_once('@')?.0.parse().ok());
     Some((value("node-1/meta.properties", "cluster.id")?, ids.collect()))
 }

@@ -93,20 +93,35 @@ async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
     // Only the proxy leaves loopback, so replication never depends on the advertised addresses.
     let intercept = arguments.intercept || arguments.bind.is_some() || arguments.advertise.is_some();
     let addresses = AddressOptions { port, bind: arguments.bind, advertise: arguments.advertise };
-    let addresses = addresses.check(brokers, ["--port", "--bind", "--advertise"]).map_err(Outcome::Wrong)?;
+    let addresses = addresses
+        .check(brokers, ["--port", "--bind", "--advertise"])
+        .map_err(Outcome::Wrong)?;
     let timeouts = topology::FAST_FAILOVER.iter().filter(|_| arguments.fast_failover);
     let timeouts = timeouts.map(|(key, value)| format!("{key}={value}"));
-    let set: Vec<String> = timeouts.chain(arguments.set).chain(arguments.memory_limit.setting()).collect();
-    for topic in topics.iter_mut().filter(|topic| topic.replication_factor == DEFAULT_REPLICAS) {
+    let set: Vec<String> = timeouts
+        .chain(arguments.set)
+        .chain(arguments.memory_limit.setting())
+        .collect();
+    for topic in topics
+        .iter_mut()
+        .filter(|topic| topic.replication_factor == DEFAULT_REPLICAS)
+    {
         topic.replication_factor = i16::try_from(brokers).unwrap_or(REPLICAS).min(REPLICAS);
     }
     if let Some(directory) = &directory {
         check_data_directory(directory)
             .map_err(|error| Outcome::Wrong(format!("{error}. Choose another --directory.")))?;
     }
-    let temporary = directory.is_none().then(|| TemporaryDirectory::create("cluster")).transpose();
+    let temporary = directory
+        .is_none()
+        .then(|| TemporaryDirectory::create("cluster"))
+        .transpose();
     let temporary = temporary.map_err(|error| Outcome::failed("cannot create a temporary directory", error))?;
-    let directory = temporary.as_ref().map(|temporary| temporary.path().to_owned()).or(directory).unwrap_or_default();
+    let directory = temporary
+        .as_ref()
+        .map(|temporary| temporary.path().to_owned())
+        .or(directory)
+        .unwrap_or_default();
     let _lock = file_disk::lock(&directory).map_err(|error| match error {
         DiskError::Locked { path } => {
             Outcome::Failed(format!("another cluster is using {path}. Stop it, or choose another --directory."))

@@ -33,7 +33,11 @@ impl Network {
 
     /// A node connects through the proxies of `--links`, and never through that of `--intercept`.
     pub fn routes(&self, node: i32) -> Routes {
-        let mut routes = self.links.as_ref().map(|links| links.routes(&Party::Node(node))).unwrap_or_default();
+        let mut routes = self
+            .links
+            .as_ref()
+            .map(|links| links.routes(&Party::Node(node)))
+            .unwrap_or_default();
         for (advertised, direct) in self.ports.direct_routes() {
             let via = routes.remove(&direct).unwrap_or(direct);
             routes.insert(advertised, via);

@@ -11,15 +11,19 @@ pub(super) fn parse_plain(text: &str) -> Result<Vec<u8>, String> {
         return parse_string_literal(text);
     }
     let text = without_comments(text);
-    let list =
-        [('{', '}'), ('[', ']')].into_iter().find_map(|(open, close)| text.rsplit_once(open)?.1.split_once(close));
+    let list = [('{', '}'), ('[', ']')]
+        .into_iter()
+        .find_map(|(open, close)| text.rsplit_once(open)?.1.split_once(close));
     let list = list.map_or(text.as_str(), |(inside, _)| inside).replace("(byte)", "");
     let list = list.trim().trim_matches(['"', '\'']);
     let mut bytes = Vec::new();
     if !list.contains([',', ':', '-', 'x', 'X']) {
         return push_digits(&mut bytes, list).map(|()| bytes);
     }
-    for item in list.split(|c: char| c.is_whitespace() || ",:-".contains(c)).filter(|item| !item.is_empty()) {
+    for item in list
+        .split(|c: char| c.is_whitespace() || ",:-".contains(c))
+        .filter(|item| !item.is_empty())
+    {
         match item.strip_prefix("0x").or_else(|| item.strip_prefix("0X")) {
             Some(digit) if digit.len() == 1 => push_digits(&mut bytes, &format!("0{digit}"))?,
             digits => push_digits(&mut bytes, digits.unwrap_or(item))?,
@@ -47,7 +51,10 @@ fn without_comments(text: &str) -> String {
     let first = parts.next().unwrap_or_default();
     let rest = parts.map(|part| part.rsplit_once("*/").map_or("", |(_, after)| after));
     let code: String = once(first).chain(rest).collect();
-    code.lines().map(|line| line.split("//").next().unwrap_or_default()).collect::<Vec<_>>().join("\n")
+    code.lines()
+        .map(|line| line.split("//").next().unwrap_or_default())
+        .collect::<Vec<_>>()
+        .join("\n")
 }
 
 /// `\x00\x12`, bare or in the string literals of C and Python. In a literal, other characters stand for themselves.
@@ -61,7 +68,14 @@ fn parse_string_literal(text: &str) -> Result<Vec<u8>, String> {
             '"' | '\'' if is_quoted && quote.is_none_or(|quote| quote == c) => quote = quote.xor(Some(c)),
             _ if is_quoted && quote.is_none() => {}
             '\n' | '\r' => {}
-            ' ' | '\t' if !is_quoted && rest.as_str().trim_start().chars().next().is_none_or(|next| next == '\\') => {}
+            ' ' | '\t'
+                if !is_quoted
+                    && rest
+                        .as_str()
+                        .trim_start()
+                        .chars()
+                        .next()
+                        .is_none_or(|next| next == '\\') => {}
             '\\' => match rest.next() {
                 Some('x') => push_digits(&mut bytes, &rest.by_ref().take(2).collect::<String>())?,
                 Some('n') => bytes.push(b'\n'),
@@ -88,9 +102,13 @@ struct Row<'a> {
 
 /// The bytes of a dump whose lines start with an offset. `None` if the text is not such a dump.
 pub(super) fn parse_dump(text: &str) -> Option<Result<Vec<u8>, String>> {
-    let lines = (1..).zip(text.lines().map(str::trim)).filter(|(_, line)| !line.is_empty());
+    let lines = (1..)
+        .zip(text.lines().map(str::trim))
+        .filter(|(_, line)| !line.is_empty());
     // A prompt, or tcpdump's summary of the packet, may come first.
-    let mut lines = lines.skip_while(|(_, line)| split_offset(line).is_none() && parse_plain(line).is_err()).peekable();
+    let mut lines = lines
+        .skip_while(|(_, line)| split_offset(line).is_none() && parse_plain(line).is_err())
+        .peekable();
     let (offset, has_colon, rest) = split_offset(lines.peek()?.1)?;
     let width = rest.split_whitespace().next()?.len();
     // `od -x` and plain `hexdump` print little-endian words.
@@ -119,10 +137,11 @@ pub(super) fn parse_dump(text: &str) -> Option<Result<Vec<u8>, String>> {
     if rows.len() == 1 && !has_colon && offset.contains(|digit| digit != '0') && parse_plain(rest).is_ok() {
         return None;
     }
-    Some(
-        join(&rows, 16, is_swapped)
-            .or_else(|error| join(&rows, 8, is_swapped).or_else(|_| join(&rows, 10, is_swapped)).map_err(|_| error)),
-    )
+    Some(join(&rows, 16, is_swapped).or_else(|error| {
+        join(&rows, 8, is_swapped)
+            .or_else(|_| join(&rows, 10, is_swapped))
+            .map_err(|_| error)
+    }))
 }
 
 /// The summary of a packet, or the statistics at the end.
@@ -169,12 +188,18 @@ fn row_bytes(mut rest: &str, is_swapped: bool) -> Option<Vec<u8>> {
 /// Without the delimiters of hexdump and od, and without spaces, which Wireshark also uses as padding.
 fn text_column(text: &str) -> String {
     let inside = |(open, close): (char, char)| text.strip_prefix(open)?.strip_suffix(close);
-    [('|', '|'), ('>', '<')].into_iter().find_map(inside).unwrap_or(text).replace(' ', "")
+    [('|', '|'), ('>', '<')]
+        .into_iter()
+        .find_map(inside)
+        .unwrap_or(text)
+        .replace(' ', "")
 }
 
 fn printable(bytes: &[u8]) -> String {
     let shown = bytes.iter().filter(|byte| **byte != b' ');
-    shown.map(|byte| if byte.is_ascii_graphic() { char::from(*byte) } else { '.' }).collect()
+    shown
+        .map(|byte| if byte.is_ascii_graphic() { char::from(*byte) } else { '.' })
+        .collect()
 }
 
 /// Joins the rows, checking that their offsets, read in `radix`, count the bytes before them.
@@ -185,7 +210,9 @@ fn join(rows: &[Row<'_>], radix: u32, is_swapped: bool) -> Result<Vec<u8>, Strin
     for row in rows {
         let mismatch = || format!("line {}: the offset {} does not match the bytes before it", row.number, row.offset);
         let offset = usize::from_str_radix(row.offset, radix).map_err(|_| mismatch())?;
-        let position = offset.checked_sub(*start.get_or_insert(offset)).ok_or_else(mismatch)?;
+        let position = offset
+            .checked_sub(*start.get_or_insert(offset))
+            .ok_or_else(mismatch)?;
         if position == 0 && !bytes.is_empty() {
             return Err(format!("line {}: a second packet starts here; decode one at a time", row.number));
         }

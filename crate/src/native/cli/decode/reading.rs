@@ -32,7 +32,13 @@ pub(super) struct Reading {
 impl Reading {
     /// The bytes of the frame after its last field.
     fn trailing_bytes(&self) -> usize {
-        let end = self.tree.nodes.iter().map(|node| node.end as usize).max().unwrap_or_default();
+        let end = self
+            .tree
+            .nodes
+            .iter()
+            .map(|node| node.end as usize)
+            .max()
+            .unwrap_or_default();
         self.frame.len().saturating_sub(end)
     }
 
@@ -89,8 +95,9 @@ pub(super) fn choose(
         (Ok(plain), None) => vec![(plain, false)],
         // A damaged dump must not be misread as data, so only an exact parse counts.
         (Ok(plain), Some(Err(error))) => {
-            let exact =
-                readings(plain.into(), false, response, prefix).into_iter().find(|reading| reading.rank().0 == 0);
+            let exact = readings(plain.into(), false, response, prefix)
+                .into_iter()
+                .find(|reading| reading.rank().0 == 0);
             let reading = exact.ok_or(error)?;
             let remarks = reading.remarks(&[]);
             return Ok((reading, remarks));
@@ -100,11 +107,15 @@ pub(super) fn choose(
     if inputs.iter().all(|(bytes, _)| bytes.is_empty()) {
         return Err("the input contains no bytes".to_owned());
     }
-    let all = inputs.into_iter().flat_map(|(bytes, has_offsets)| readings(bytes.into(), has_offsets, response, prefix));
+    let all = inputs
+        .into_iter()
+        .flat_map(|(bytes, has_offsets)| readings(bytes.into(), has_offsets, response, prefix));
     let mut all: Vec<Reading> = all.collect();
     all.sort_by_key(Reading::rank);
     let mut all = all.into_iter();
-    let best = all.next().ok_or("--length-prefix yes: the first 4 bytes do not match the length of the rest")?;
+    let best = all
+        .next()
+        .ok_or("--length-prefix yes: the first 4 bytes do not match the length of the rest")?;
     let remarks = best.remarks(&all.filter(|other| other.error.is_none()).collect::<Vec<_>>());
     Ok((best, remarks))
 }
@@ -131,7 +142,13 @@ fn readings(bytes: Bytes, has_offsets: bool, response: Option<(ApiKey, i16)>, pr
 fn split_frames(bytes: &Bytes) -> Option<(Bytes, usize)> {
     let mut splitter = FrameSplitter::new(i32::MAX);
     splitter.push(bytes.clone());
-    let next = || splitter.next_frame().ok().flatten().map(|frame| (frame.len() >= FRAME_BYTES_MIN).then_some(frame));
+    let next = || {
+        splitter
+            .next_frame()
+            .ok()
+            .flatten()
+            .map(|frame| (frame.len() >= FRAME_BYTES_MIN).then_some(frame))
+    };
     let frames: Vec<Bytes> = std::iter::from_fn(next).collect::<Option<_>>()?;
     let first = frames.first().filter(|_| splitter.buffered() == 0)?;
     Some((first.clone(), frames.len() - 1))

@@ -36,7 +36,9 @@ pub fn execute(Arguments { name, from, lang }: Arguments) -> Result<(), Outcome>
 
 fn create(path: &str, text: &str) -> Result<Option<String>, String> {
     let path = Path::new(path);
-    path.parent().map_or(Ok(()), fs::create_dir_all).map_err(|error| error.to_string())?;
+    path.parent()
+        .map_or(Ok(()), fs::create_dir_all)
+        .map_err(|error| error.to_string())?;
 
     match user_file::create(path, text.as_bytes()) {
         Ok(()) => Ok(None),

@@ -59,8 +59,12 @@ impl Endpoints {
         let Ok(json) = String::from_utf8(body.to_bytes().into()) else {
             return text(StatusCode::BAD_REQUEST, "An action must be UTF-8.");
         };
-        self.call(format, move |cluster| cluster.apply_page_action(&json).map(|()| text(StatusCode::NO_CONTENT, "")))
-            .await
+        self.call(format, move |cluster| {
+            cluster
+                .apply_page_action(&json)
+                .map(|()| text(StatusCode::NO_CONTENT, ""))
+        })
+        .await
     }
 
     async fn call(
@@ -70,7 +74,9 @@ impl Endpoints {
     ) -> Response {
         let (sender, result) = oneshot::channel();
         // If the host has ended, this drops `sender`.
-        let _ = self.0.send(super::Message::Call(Box::new(move |cluster| _ = sender.send(call(cluster)))));
+        let _ = self
+            .0
+            .send(super::Message::Call(Box::new(move |cluster| _ = sender.send(call(cluster)))));
         match result.await {
             Ok(result) => result.unwrap_or_else(|message| format.response(StatusCode::BAD_REQUEST, &message)),
             Err(_) => format.response(StatusCode::SERVICE_UNAVAILABLE, &message!("embedded-cluster-stopped")),

@@ -64,7 +64,11 @@ pub struct Host {
 impl Host {
     /// An error includes the unavailable address.
     pub fn listen(cluster: Cluster, clients: ClientAddresses) -> Result<Host, (Address, io::Error)> {
-        let brokers: Vec<_> = cluster.brokers().iter().map(|broker| (broker.id, Role::Broker)).collect();
+        let brokers: Vec<_> = cluster
+            .brokers()
+            .iter()
+            .map(|broker| (broker.id, Role::Broker))
+            .collect();
         let (sender, messages) = mpsc::unbounded_channel();
         let mut host = Host {
             clock: Clock::starting_now(),
@@ -76,7 +80,9 @@ impl Host {
             sockets: BTreeMap::new(),
             // Each listener holds one while it waits.
             socket_permits: Arc::new(Semaphore::new(
-                sockets_max().saturating_add(brokers.len()).min(Semaphore::MAX_PERMITS),
+                sockets_max()
+                    .saturating_add(brokers.len())
+                    .min(Semaphore::MAX_PERMITS),
             )),
             next_socket: 0,
             sender,
@@ -86,13 +92,20 @@ impl Host {
         host.cluster.limit_sockets(sockets_max());
         host.follow_clocks();
         host.cluster.advertise(host.addresses());
-        host.cluster.brokers().into_iter().try_for_each(|broker| host.update_listener(broker))?;
+        host.cluster
+            .brokers()
+            .into_iter()
+            .try_for_each(|broker| host.update_listener(broker))?;
         Ok(host)
     }
 
     /// The advertised addresses, by broker id.
     pub fn addresses(&self) -> BTreeMap<i32, Address> {
-        self.cluster.brokers().iter().map(|broker| (broker.id, self.ports.address(broker.id, Role::Broker))).collect()
+        self.cluster
+            .brokers()
+            .iter()
+            .map(|broker| (broker.id, self.ports.address(broker.id, Role::Broker)))
+            .collect()
     }
 
     pub fn endpoints(&self) -> Endpoints {
@@ -104,7 +117,10 @@ impl Host {
         loop {
             let limit = self.follow_clocks() + LOOKAHEAD;
             messages.drain(..).for_each(|message| self.handle_message(message));
-            self.cluster.run(limit, EVENTS_PER_SLICE).into_iter().for_each(|event| self.handle_event(event));
+            self.cluster
+                .run(limit, EVENTS_PER_SLICE)
+                .into_iter()
+                .for_each(|event| self.handle_event(event));
             let next = self.cluster.next_event_at().unwrap_or(Instant(u64::MAX));
             // Sockets, the page and signals are served between slices, even under load.
             tokio::task::yield_now().await;

@@ -24,7 +24,9 @@ pub fn start_cluster(config: BTreeMap<String, String>, topics: Vec<NewTopic>) ->
     let setup = Setup { brokers: BROKERS, config, seed, start_time, live: true, ..Setup::default() };
     let mut cluster = Cluster::new(&setup).map_err(|error| format!("--set: {}", error.why))?;
     wait_until_ready(&mut cluster)?;
-    let admin = cluster.add_client(ClientKind::Admin, BTreeMap::new()).map_err(|error| error.why)?;
+    let admin = cluster
+        .add_client(ClientKind::Admin, BTreeMap::new())
+        .map_err(|error| error.why)?;
     for topic in topics {
         let create = AdminCommand::CreateTopics { topics: vec![topic] };
         call(&mut cluster, admin, create).map_err(|error| format!("--topic: {error}"))?;
@@ -44,7 +46,10 @@ pub fn start_cluster(config: BTreeMap<String, String>, topics: Vec<NewTopic>) ->
 
 fn wait_until_ready(cluster: &mut Cluster) -> Result<(), String> {
     let ready = run_until(cluster, |cluster, _| {
-        let all_run = cluster.brokers().iter().all(|broker| broker.state == BrokerState::Running);
+        let all_run = cluster
+            .brokers()
+            .iter()
+            .all(|broker| broker.state == BrokerState::Running);
         (all_run && cluster.is_metadata_propagated()).then_some(())
     });
     ready.ok_or_else(|| "--set: the brokers do not start with these settings".to_owned())

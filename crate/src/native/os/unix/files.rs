@@ -22,7 +22,10 @@ pub fn write_vectored_at(file: &File, slices: &[IoSlice<'_>], position: u64) -> 
 /// Allocates blocks for a range of a file, without changing its length. Fails if a write there would exceed `ulimit -f`.
 #[cfg(target_os = "linux")]
 pub fn preallocate(file: &File, range: Range<u64>) -> io::Result<()> {
-    if getrlimit(Resource::Fsize).current.is_some_and(|limit| range.end > limit) {
+    if getrlimit(Resource::Fsize)
+        .current
+        .is_some_and(|limit| range.end > limit)
+    {
         return Err(Errno::FBIG.into());
     }
     Ok(rustix::fs::fallocate(file, rustix::fs::FallocateFlags::KEEP_SIZE, range.start, range.end - range.start)?)

@@ -49,7 +49,11 @@ pub fn shell_command(line: &str) -> Command {
 /// The process id of the npm command, if that has handed its command line to this process.
 pub fn launcher() -> Option<u32> {
     // Descendants inherit the variable.
-    std::env::var("STEPLOG_LAUNCHER_PID").ok()?.parse().ok().filter(|&id| id == std::os::unix::process::parent_id())
+    std::env::var("STEPLOG_LAUNCHER_PID")
+        .ok()?
+        .parse()
+        .ok()
+        .filter(|&id| id == std::os::unix::process::parent_id())
 }
 
 /// Makes this process exit when `parent` does. False if that has already exited, or is not the parent.
@@ -77,7 +81,10 @@ fn watch_parent(parent: Pid) -> io::Result<()> {
             }
         }
     };
-    std::thread::Builder::new().name("parent".to_owned()).spawn(watch).map(drop)
+    std::thread::Builder::new()
+        .name("parent".to_owned())
+        .spawn(watch)
+        .map(drop)
 }
 
 /// Sends SIGTERM to the process that has locked a file, if it runs this executable as this user. False if none has.

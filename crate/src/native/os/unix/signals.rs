@@ -34,7 +34,9 @@ impl StopSignals {
             forwarded_terminate: forwarded(SignalKind::user_defined2())?,
             interrupt: signal(SignalKind::interrupt())?,
             terminate: signal(SignalKind::terminate())?,
-            hangup: (!is_under_nohup()).then(|| signal(SignalKind::hangup())).transpose()?,
+            hangup: (!is_under_nohup())
+                .then(|| signal(SignalKind::hangup()))
+                .transpose()?,
             direct_count: 0,
             forwarded_count: 0,
         })
@@ -75,6 +77,8 @@ pub fn survive_file_size_limit() -> io::Result<()> {
 fn is_under_nohup() -> bool {
     const SIGHUP_BIT: u64 = 1;
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let ignored = status.lines().find_map(|line| u64::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());
+    let ignored = status
+        .lines()
+        .find_map(|line| u64::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());
     ignored.map_or_else(|| !io::stdout().is_terminal(), |mask| mask & SIGHUP_BIT != 0)
 }

@@ -62,7 +62,10 @@ pub fn write_vectored_at(file: &File, slices: &[IoSlice<'_>], position: u64) -> 
 
 /// Makes the names in a directory durable where the file system supports it. Apache Kafka skips this on Windows.
 pub fn sync_directory(path: &Path) -> io::Result<()> {
-    let directory = OpenOptions::new().write(true).custom_flags(FILE_FLAG_BACKUP_SEMANTICS).open(path);
+    let directory = OpenOptions::new()
+        .write(true)
+        .custom_flags(FILE_FLAG_BACKUP_SEMANTICS)
+        .open(path);
     match directory.and_then(|directory| directory.sync_all()) {
         Err(error) if error.kind() == ErrorKind::NotFound => Err(error),
         _ => Ok(()),
@@ -105,11 +108,15 @@ fn has_code(error: &io::Error, code: ERROR) -> bool {
 }
 
 fn move_files(from: &Path, to: &Path) -> io::Result<()> {
-    let mut names = fs::read_dir(from)?.map(|entry| Ok(entry?.file_name())).collect::<io::Result<Vec<_>>>()?;
+    let mut names = fs::read_dir(from)?
+        .map(|entry| Ok(entry?.file_name()))
+        .collect::<io::Result<Vec<_>>>()?;
     // `partition.metadata` sorts last. After a crash, its topic id still identifies what remains of a deleted topic.
     names.sort();
     fs::create_dir(to)?;
-    names.iter().try_for_each(|name| rename(&from.join(name), &to.join(name)))?;
+    names
+        .iter()
+        .try_for_each(|name| rename(&from.join(name), &to.join(name)))?;
     match fs::remove_dir(from) {
         // It may be a shell's current directory. An empty directory is no reason to take the log directory offline.
         Err(error) if is_in_use(&error) => Ok(()),

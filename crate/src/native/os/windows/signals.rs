@@ -20,7 +20,9 @@ pub struct StopSignals {
 impl StopSignals {
     /// Replaces the default action, which ends the process at once.
     pub fn install() -> io::Result<StopSignals> {
-        let parent = std::env::var_os(STOP_ON_STDIN).map(|_| requests_on_stdin()).transpose()?;
+        let parent = std::env::var_os(STOP_ON_STDIN)
+            .map(|_| requests_on_stdin())
+            .transpose()?;
         Ok(StopSignals { ctrl_c: ctrl_c()?, ctrl_break: ctrl_break()?, close: ctrl_close()?, parent })
     }
 

@@ -33,7 +33,11 @@ pub(super) struct Table {
 impl Table {
     pub fn on_call(&mut self, call: Call<'_>) {
         if let Some(Reply::Polled { records, .. }) = call.reply.filter(|_| call.client.name == TABLE_READER) {
-            self.read.extend(records.iter().filter_map(|record| Some((record.key.clone()?, record.offset))));
+            self.read.extend(
+                records
+                    .iter()
+                    .filter_map(|record| Some((record.key.clone()?, record.offset))),
+            );
         }
         if call.client.name != TABLE_WRITER {
             return;
@@ -50,17 +54,26 @@ impl Table {
             }
             (Command::Transaction(TransactionCommand::Commit), None) => {
                 let tombstones = self.pending.iter().flatten().filter(|write| write.is_tombstone);
-                self.possibly_deleted.extend(tombstones.map(|write| (write.key.clone(), write.offset)));
+                self.possibly_deleted
+                    .extend(tombstones.map(|write| (write.key.clone(), write.offset)));
             }
             (Command::Transaction(TransactionCommand::Commit), Some(Reply::Done)) => {
-                self.pending.replace(Vec::new()).into_iter().flatten().for_each(|write| self.commit(write));
+                self.pending
+                    .replace(Vec::new())
+                    .into_iter()
+                    .flatten()
+                    .for_each(|write| self.commit(write));
             }
             _ => {}
         }
     }
 
     fn commit(&mut self, write: Write) {
-        if self.latest.get(&write.key).is_none_or(|latest| latest.offset < write.offset) {
+        if self
+            .latest
+            .get(&write.key)
+            .is_none_or(|latest| latest.offset < write.offset)
+        {
             self.latest.insert(write.key.clone(), write);
         }
     }
@@ -70,7 +83,9 @@ impl Table {
     }
 
     pub fn check_replica(&self, node_id: i32, disk: &MemoryDisk, log_dirs: &[String]) -> Check {
-        let files = log_dirs.iter().flat_map(|dir| disk.lengths_in(&format!("{dir}/{TABLE_TOPIC}-0"), LOG_SUFFIX));
+        let files = log_dirs
+            .iter()
+            .flat_map(|dir| disk.lengths_in(&format!("{dir}/{TABLE_TOPIC}-0"), LOG_SUFFIX));
         let mut stored = BTreeMap::new();
         for batch in files.flat_map(|(path, len)| Batches::new(disk.peek(path, 0, len)).flatten()) {
             for record in batch.records().into_iter().flatten().flatten() {

@@ -46,12 +46,17 @@ impl Commits {
             }
             (Command::Transaction(TransactionCommand::SendOffsets { offsets, group }), Some(Reply::Done)) => {
                 let commit = Commit { started, group: group.group_id.clone(), offsets: offsets.clone() };
-                self.transactional.entry(client.name.clone()).or_default().push(commit);
+                self.transactional
+                    .entry(client.name.clone())
+                    .or_default()
+                    .push(commit);
             }
             (Command::Transaction(command), Some(Reply::Done)) => {
                 let commits = self.transactional.remove(&client.name).unwrap_or_default();
                 if *command == TransactionCommand::Commit {
-                    commits.iter().try_for_each(|commit| self.acknowledge(commit, scope))?;
+                    commits
+                        .iter()
+                        .try_for_each(|commit| self.acknowledge(commit, scope))?;
                 }
             }
             _ => {}
@@ -63,7 +68,11 @@ impl Commits {
     pub fn check_stored(&self, group: &str, stored: &[(TopicPartition, i64)], scope: Scope<'_>) -> Check {
         for (partition, appends) in self.groups.get(group).into_iter().flatten() {
             let Some(index) = appends.acknowledged.filter(|_| scope(partition)) else { continue };
-            let found: Vec<i64> = stored.iter().filter(|(of, _)| of == partition).map(|(_, offset)| *offset).collect();
+            let found: Vec<i64> = stored
+                .iter()
+                .filter(|(of, _)| of == partition)
+                .map(|(_, offset)| *offset)
+                .collect();
             if !appends.all[index..].iter().any(|(_, offset)| found.contains(offset)) {
                 let (_, offset) = appends.all[index];
                 let description = format!("group {group} committed offset {offset}, but its coordinator has {found:?}");
@@ -76,7 +85,10 @@ impl Commits {
     fn acknowledge(&mut self, commit: &Commit, scope: Scope<'_>) -> Check {
         for (partition, offset) in commit.offsets.iter().filter(|(partition, _)| scope(partition)) {
             let appends = self.appends(&commit.group, partition);
-            let index = appends.all.iter().position(|(event, appended)| *event > commit.started && appended == offset);
+            let index = appends
+                .all
+                .iter()
+                .position(|(event, appended)| *event > commit.started && appended == offset);
             if index.is_none() {
                 let description = format!("a commit of offset {offset} was acknowledged but never appended");
                 return violation(Invariant::AcknowledgedCommitIsKept, partition, description);
@@ -87,6 +99,10 @@ impl Commits {
     }
 
     fn appends(&mut self, group: &str, partition: &TopicPartition) -> &mut Appends {
-        self.groups.entry(group.to_owned()).or_default().entry(partition.clone()).or_default()
+        self.groups
+            .entry(group.to_owned())
+            .or_default()
+            .entry(partition.clone())
+            .or_default()
     }
 }

@@ -78,7 +78,10 @@ impl Checkers {
     fn on_start(&mut self, client: &Client) {
         self.ownership.on_start(client);
         self.polls.on_start(client);
-        client.group.iter().for_each(|id| self.share.group(id).on_start(client));
+        client
+            .group
+            .iter()
+            .for_each(|id| self.share.group(id).on_start(client));
     }
 
     fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> impl Iterator<Item = Violation> + use<> {
@@ -90,7 +93,9 @@ impl Checkers {
             self.commits.on_call(call, scope),
             self.share.on_call(call, scope),
             self.transactions.on_call(call, scope),
-            self.exactly_once.as_mut().map_or(Ok(()), |pipeline| pipeline.on_call(call)),
+            self.exactly_once
+                .as_mut()
+                .map_or(Ok(()), |pipeline| pipeline.on_call(call)),
         ];
         results.into_iter().filter_map(Result::err)
     }
@@ -116,8 +121,9 @@ impl History {
         let has_auditor = experiment.clients.iter().any(|client| client.name == AUDITOR);
         let has_pipeline = has_auditor && experiment.topics.iter().any(|topic| topic.name == OUTPUT_TOPIC);
         let expiring = experiment.topics.iter().find(|topic| topic.name == EXPIRING_TOPIC);
-        let expiry =
-            expiring.and_then(|topic| topic.config.get("retention.ms")?.parse().ok()).map(cleanup::Expiry::new);
+        let expiry = expiring
+            .and_then(|topic| topic.config.get("retention.ms")?.parse().ok())
+            .map(cleanup::Expiry::new);
         let checkers = Checkers { expiry, exactly_once: has_pipeline.then(Default::default), ..Checkers::default() };
         History { checkers, has_auditor, ..History::default() }
     }
@@ -130,7 +136,9 @@ impl History {
                 return self.observe_client(*process, input, event, &|partition| logs.covers(partition));
             }
             EventKind::Handled { process, .. } => {
-                let results = event.notes().map(|note| self.observe_server(*process, event, note, lab, logs));
+                let results = event
+                    .notes()
+                    .map(|note| self.observe_server(*process, event, note, lab, logs));
                 return results.filter_map(Result::err).collect();
             }
             _ => {}
@@ -145,7 +153,12 @@ impl History {
             found.extend(self.check_groups(*process, lab, logs).err());
             if let Some(server) = server(*process, lab).filter(|server| server.config().process_roles.broker) {
                 let config = server.config();
-                found.extend(self.checkers.table.check_replica(config.node_id, server.disk(), &config.log_dirs).err());
+                found.extend(
+                    self.checkers
+                        .table
+                        .check_replica(config.node_id, server.disk(), &config.log_dirs)
+                        .err(),
+                );
                 let delivery_limit = config.get(broker_key!("group.share.delivery.count.limit" as i32));
                 found.extend(self.checkers.share.audit(delivery_limit).err());
             }
@@ -164,8 +177,12 @@ impl History {
         let client = Client {
             name: client.name.clone(),
             group: config.get("group.id").cloned(),
-            is_read_committed: config.get("isolation.level").is_some_and(|level| level == "read_committed"),
-            acknowledges_explicitly: config.get("share.acknowledgement.mode").is_some_and(|mode| mode == "explicit"),
+            is_read_committed: config
+                .get("isolation.level")
+                .is_some_and(|level| level == "read_committed"),
+            acknowledges_explicitly: config
+                .get("share.acknowledgement.mode")
+                .is_some_and(|mode| mode == "explicit"),
         };
         self.checkers.on_start(&client);
         self.clients.insert(process, client);
@@ -177,7 +194,10 @@ impl History {
         if let Input::Command(id, command) = input {
             let started = event.id.ordinal;
             self.calls.insert((process, *id), (started, command.clone()));
-            found.extend(self.checkers.on_call(Call { client, started, command, reply: None }, scope));
+            found.extend(
+                self.checkers
+                    .on_call(Call { client, started, command, reply: None }, scope),
+            );
         }
         for effect in event.effects() {
             if let EffectKind::Reply(id, reply) = &effect.kind
@@ -200,7 +220,9 @@ impl History {
     ) -> Check {
         match note {
             Note::OffsetCommitted { group, partition, offset, .. } => {
-                self.checkers.commits.on_append(event.id.ordinal, group, partition, *offset);
+                self.checkers
+                    .commits
+                    .on_append(event.id.ordinal, group, partition, *offset);
             }
             Note::OffsetDeleted { group, partition } if offsets_may_expire(process, lab) => {
                 self.checkers.commits.on_expiry(group, partition);
@@ -214,13 +236,24 @@ impl History {
             }
             Note::LogStart { partition, offset } if partition.topic == EXPIRING_TOPIC => {
                 let now_ms = EPOCH_MS + event.at.since(Instant::ZERO).as_ms() as i64;
-                return self.checkers.expiry.as_mut().map_or(Ok(()), |expiry| expiry.on_log_start(*offset, now_ms));
+                return self
+                    .checkers
+                    .expiry
+                    .as_mut()
+                    .map_or(Ok(()), |expiry| expiry.on_log_start(*offset, now_ms));
             }
             Note::SharePartitionLoaded { group, partition, leader_epoch, .. } => {
-                self.checkers.share.group(group).on_load(process, partition, *leader_epoch);
+                self.checkers
+                    .share
+                    .group(group)
+                    .on_load(process, partition, *leader_epoch);
             }
             Note::ShareTransition(change) if logs.covers(&change.partition) => {
-                return self.checkers.share.group(&change.group).on_transition(process, event.at, change);
+                return self
+                    .checkers
+                    .share
+                    .group(&change.group)
+                    .on_transition(process, event.at, change);
             }
             Note::MemberAssigned { .. } => return self.check_groups(process, lab, logs),
             _ => {}
@@ -230,16 +263,27 @@ impl History {
 
     fn check_groups(&self, process: ProcessId, lab: &Lab, logs: &Invariants) -> Check {
         let Some(server) = server(process, lab) else { return Ok(()) };
-        let partitions = server.config().get(broker_key!("offsets.topic.num.partitions" as i32));
-        for group in server.groups().into_iter().filter(|group| group.group_type != "share") {
-            let members = group.members.iter().map(|member| (member.member_id.as_str(), member.assignment.as_slice()));
+        let partitions = server
+            .config()
+            .get(broker_key!("offsets.topic.num.partitions" as i32));
+        for group in server
+            .groups()
+            .into_iter()
+            .filter(|group| group.group_type != "share")
+        {
+            let members = group
+                .members
+                .iter()
+                .map(|member| (member.member_id.as_str(), member.assignment.as_slice()));
             ownership::check_assignment(members)?;
             let partition = partition_for(&group.group_id, partitions);
             // A deposed coordinator does not have the commits that its successor acknowledged.
             if logs.latest_leader(&TopicPartition { topic: "__consumer_offsets".into(), partition }) == Some(process) {
                 // A transaction is acknowledged before its markers are written, so its offsets may still be pending.
                 let stored = [group.offsets, group.pending_offsets].concat();
-                self.checkers.commits.check_stored(&group.group_id, &stored, &|partition| logs.covers(partition))?;
+                self.checkers
+                    .commits
+                    .check_stored(&group.group_id, &stored, &|partition| logs.covers(partition))?;
             }
         }
         Ok(())

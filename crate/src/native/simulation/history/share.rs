@@ -54,7 +54,8 @@ impl ShareGroup {
     }
 
     pub fn on_load(&mut self, process: ProcessId, partition: &TopicPartition, epoch: i32) {
-        self.leaders.insert((process, partition.clone()), Leader { epoch, locks: BTreeMap::new() });
+        self.leaders
+            .insert((process, partition.clone()), Leader { epoch, locks: BTreeMap::new() });
     }
 
     pub fn on_transition(&mut self, process: ProcessId, now: Instant, change: &ShareTransition) -> Check {
@@ -89,7 +90,9 @@ impl ShareGroup {
                 self.records.entry(id.clone()).or_default().is_processed |=
                     matches!(kind, AcknowledgeType::Accept | AcknowledgeType::Reject);
                 member.accepted.retain(|other| *other != id);
-                member.accepted.extend((*kind == AcknowledgeType::Accept).then(|| id.clone()));
+                member
+                    .accepted
+                    .extend((*kind == AcknowledgeType::Accept).then(|| id.clone()));
                 member.renewed.extend((*kind == AcknowledgeType::Renew).then_some(id));
             }
             (Command::Poll { .. } | Command::CommitSync { .. } | Command::CommitAsync { .. }, None) => {
@@ -113,7 +116,9 @@ impl ShareGroup {
                         let description = format!("{} polled offset {} without a lock", call.client.name, id.1);
                         return violation(Invariant::OneHolderPerRecord, &id.0, description);
                     }
-                    member.accepted.extend((!call.client.acknowledges_explicitly).then_some(id));
+                    member
+                        .accepted
+                        .extend((!call.client.acknowledges_explicitly).then_some(id));
                 }
             }
             (Command::Poll { .. } | Command::CommitSync { .. } | Command::CommitAsync { .. }, Some(_)) => {
@@ -126,7 +131,10 @@ impl ShareGroup {
 
     fn audit(&self, committed: &BTreeSet<RecordId>, delivery_limit: i32) -> Check {
         let is_finished = |record: &Record| record.is_processed || record.acquisitions >= delivery_limit;
-        if let Some((partition, offset)) = committed.iter().find(|id| !self.records.get(*id).is_some_and(is_finished)) {
+        if let Some((partition, offset)) = committed
+            .iter()
+            .find(|id| !self.records.get(*id).is_some_and(is_finished))
+        {
             let description = format!("offset {offset} was neither processed nor delivered {delivery_limit} times");
             return violation(Invariant::EveryRecordIsDelivered, partition, description);
         }
@@ -177,13 +185,19 @@ impl ShareGroups {
         if let Some(Reply::Polled { records, .. }) = call.reply {
             let is_committed = |topic: &str| topic == TOPIC || (topic == OUTPUT_TOPIC && call.client.is_read_committed);
             let records = records.iter().filter(|record| is_committed(&record.partition.topic));
-            self.committed.extend(records.map(|record| (record.partition.clone(), record.offset)));
+            self.committed
+                .extend(records.map(|record| (record.partition.clone(), record.offset)));
         }
-        call.client.group.as_ref().map_or(Ok(()), |id| self.group(id).on_call(call, scope))
+        call.client
+            .group
+            .as_ref()
+            .map_or(Ok(()), |id| self.group(id).on_call(call, scope))
     }
 
     /// The checks after every program has ended.
     pub fn audit(&self, delivery_limit: i32) -> Check {
-        self.groups.get(SHARE_GROUP).map_or(Ok(()), |group| group.audit(&self.committed, delivery_limit))
+        self.groups
+            .get(SHARE_GROUP)
+            .map_or(Ok(()), |group| group.audit(&self.committed, delivery_limit))
     }
 }

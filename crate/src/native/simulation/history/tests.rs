@@ -54,12 +54,15 @@ impl Script {
     fn rebalance(self, name: &str, event: RebalanceEvent, generation_id: i32) -> Self {
         let metadata = Reply::GroupMetadata(GroupMetadata { generation_id, ..GroupMetadata::new("g".into()) });
         let rebalance = Reply::Rebalance { event, partitions: vec![partition(TOPIC)] };
-        self.call(name, POLL, rebalance).call(name, Command::GroupMetadata, metadata)
+        self.call(name, POLL, rebalance)
+            .call(name, Command::GroupMetadata, metadata)
     }
 
     /// The coordinator appends a commit during the next call.
     fn append(mut self, offset: i64) -> Self {
-        self.checkers.commits.on_append(self.event + 1, "g", &partition(TOPIC), offset);
+        self.checkers
+            .commits
+            .on_append(self.event + 1, "g", &partition(TOPIC), offset);
         self
     }
 
@@ -83,7 +86,11 @@ impl Script {
     }
 
     fn first_violation(self) -> Option<Invariant> {
-        self.found.into_iter().chain(self.checkers.audit(&|_| true)).next().map(|violation| violation.invariant)
+        self.found
+            .into_iter()
+            .chain(self.checkers.audit(&|_| true))
+            .next()
+            .map(|violation| violation.invariant)
     }
 }
 
@@ -108,7 +115,11 @@ fn polls_repeat_an_offset_only_after_a_seek_or_an_assignment() {
 
 #[test]
 fn two_members_own_a_partition_only_in_different_generations() {
-    let second = |generation| script().rebalance("a", Assigned, 1).rebalance("b", Assigned, generation);
+    let second = |generation| {
+        script()
+            .rebalance("a", Assigned, 1)
+            .rebalance("b", Assigned, generation)
+    };
     assert_eq!(second(2).first_violation(), None);
     assert_eq!(second(1).first_violation(), Some(Invariant::OneOwnerPerGeneration));
 }
@@ -138,8 +149,19 @@ fn only_a_later_commit_replaces_an_acknowledged_one() {
 fn transactional_offsets_are_acknowledged_by_the_commit() {
     let (offsets, group) = (vec![(partition(TOPIC), 4)], GroupMetadata::new("g".into()));
     let send_offsets = TransactionCommand::SendOffsets { offsets, group };
-    let sent = || script().transaction(Begin).append(4).transaction(send_offsets.clone());
-    assert!(sent().transaction(Abort).transaction(Begin).transaction(Commit).accepts_stored(None));
+    let sent = || {
+        script()
+            .transaction(Begin)
+            .append(4)
+            .transaction(send_offsets.clone())
+    };
+    assert!(
+        sent()
+            .transaction(Abort)
+            .transaction(Begin)
+            .transaction(Commit)
+            .accepts_stored(None)
+    );
     assert!(!sent().transaction(Commit).accepts_stored(None));
 }
 
@@ -157,7 +179,12 @@ fn open_aborted_and_unacknowledged_records_are_aborted_reads() {
 
 #[test]
 fn a_committed_transaction_is_read_in_full() {
-    let audit = |offsets| open_transaction().transaction(Commit).poll(AUDITOR, TOPIC, offsets).first_violation();
+    let audit = |offsets| {
+        open_transaction()
+            .transaction(Commit)
+            .poll(AUDITOR, TOPIC, offsets)
+            .first_violation()
+    };
     assert_eq!(audit(&[0, 1]), None);
     assert_eq!(audit(&[0]), Some(Invariant::AtomicTransactions));
     assert_eq!(audit(&[]), Some(Invariant::AcknowledgedIsKept));

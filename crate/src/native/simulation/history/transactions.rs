@@ -61,7 +61,11 @@ impl Transactions {
             (Command::Transaction(command), None) => self.transition(client, command, false)?,
             (Command::Transaction(command), Some(Reply::Done)) => self.transition(client, command, true)?,
             (Command::Assign { partitions }, None) if client.name == AUDITOR => {
-                self.audited.extend(partitions.iter().map(|partition| (partition.clone(), BTreeSet::new())));
+                self.audited.extend(
+                    partitions
+                        .iter()
+                        .map(|partition| (partition.clone(), BTreeSet::new())),
+                );
             }
             (Command::Send(record), None) => {
                 let current = self.by_producer.get(&client.name);
@@ -112,7 +116,8 @@ impl Transactions {
         if is_done && *command == TransactionCommand::Begin {
             let producer = client.name.clone();
             self.by_producer.insert(producer.clone(), self.all.len());
-            self.all.push(Transaction { producer, state: State::Open, acknowledged: Vec::new(), read: None });
+            self.all
+                .push(Transaction { producer, state: State::Open, acknowledged: Vec::new(), read: None });
         }
         let Some(transaction) = self.by_producer.get(&client.name).map(|index| &mut self.all[*index]) else {
             return Ok(());
@@ -129,7 +134,10 @@ impl Transactions {
     fn read(&mut self, client: &Client, record: &ConsumerRecord) -> Check {
         let position = (record.partition.clone(), record.offset);
         if client.name == AUDITOR {
-            self.audited.entry(record.partition.clone()).or_default().insert(record.offset);
+            self.audited
+                .entry(record.partition.clone())
+                .or_default()
+                .insert(record.offset);
         }
         if let Some(transaction) = self.by_position.get(&position).map(|index| &mut self.all[*index]) {
             transaction.read = Some(position);

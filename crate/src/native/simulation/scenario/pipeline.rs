@@ -14,7 +14,9 @@ impl Scenario {
         let version = self.one_of(&[0, 1, 2, 2, 2]);
         self.add(format_args!("[cluster.features]\n\"transaction.version\" = {version}\n\n"));
         let group = self.group();
-        let mut programs: Vec<String> = (1..=self.one_of(&[1, 2, 2])).map(|index| format!("worker{index}")).collect();
+        let mut programs: Vec<String> = (1..=self.one_of(&[1, 2, 2]))
+            .map(|index| format!("worker{index}"))
+            .collect();
         for name in &programs {
             self.worker(name, group, version);
         }

@@ -40,7 +40,12 @@ fn config_type(key: &KnownKey) -> &'static str {
 pub(super) fn known_keys(kind: ClientKind) -> Data {
     // Kafka's ShareConsumerConfig extends ConsumerConfig, and so defines the keys that it rejects.
     let kind = if kind.is_consumer() { ClientKind::Consumer } else { kind };
-    Data::List(kind.known_keys().into_iter().map(|key| list![key.name, config_type(&key), key.default]).collect())
+    Data::List(
+        kind.known_keys()
+            .into_iter()
+            .map(|key| list![key.name, config_type(&key), key.default])
+            .collect(),
+    )
 }
 
 /// What the client's constructor throws. Fails for a value that Kafka accepts and our clients do not support.

@@ -74,7 +74,10 @@ impl KafkaCalls {
             "validate" => config::validate(arguments.take()?, arguments.take()?).map(|errors| errors.to_data()),
             "create" => {
                 let (kind, pairs): (_, Vec<(String, String)>) = (arguments.take()?, arguments.take()?);
-                let config = pairs.into_iter().filter(|(key, _)| key != "bootstrap.servers").collect();
+                let config = pairs
+                    .into_iter()
+                    .filter(|(key, _)| key != "bootstrap.servers")
+                    .collect();
                 clients.create(kind, config).map(|client| Data::Long(client as i64))
             }
             "order" => {
@@ -93,7 +96,10 @@ impl KafkaCalls {
             }
             "setDeserializers" => {
                 let (client, key, value) = (arguments.take()?, arguments.take()?, arguments.take()?);
-                clients.activity().consumers.push((client, Deserializers { key, value }));
+                clients
+                    .activity()
+                    .consumers
+                    .push((client, Deserializers { key, value }));
                 Ok(Data::Null)
             }
             "watchLog" => {
@@ -130,7 +136,9 @@ impl KafkaCalls {
         if let Reply::Polled { batches, .. } = reply {
             mailbox.batches.clone_from(batches);
         }
-        mailbox.replies.push_back(Data::List(vec![call.to_data(), kind.to_data(), value]));
+        mailbox
+            .replies
+            .push_back(Data::List(vec![call.to_data(), kind.to_data(), value]));
         std::mem::take(&mut mailbox.waiting).into_iter().collect()
     }
 }

@@ -11,7 +11,10 @@ impl Parser<'_, '_> {
     /// A field of all fetched batches, or of one topic's.
     pub(super) fn batches(&mut self, place: usize, name: &str) -> Result<Typed, ParseError> {
         let spelt = name.trim_start_matches("batch.");
-        let field = BatchField::ALL.iter().find(|(field, _)| *field == spelt).map(|(_, field)| *field);
+        let field = BatchField::ALL
+            .iter()
+            .find(|(field, _)| *field == spelt)
+            .map(|(_, field)| *field);
         if field.is_none() && spelt != CODEC {
             let message = message!("expression-unknown-batch-field", field = spelt)
                 .suggesting(spelt, BatchField::ALL.iter().map(|(field, _)| *field).chain([CODEC]));
@@ -70,7 +73,10 @@ impl Parser<'_, '_> {
             };
             return Err(self.cursor.parse_error_at(place, message));
         }
-        let of_record = RECORD_FIELDS.map(|(name, ..)| name).into_iter().filter(|_| self.has_record());
+        let of_record = RECORD_FIELDS
+            .map(|(name, ..)| name)
+            .into_iter()
+            .filter(|_| self.has_record());
         let unknown = message!("expression-unknown-measure", name = excerpt(name));
         let message = match nearest(name, measures().chain(self.names.counters.iter().copied()).chain(of_record)) {
             None if self.has_record() => unknown.with_detail(&message!("expression-needs-quotes")),

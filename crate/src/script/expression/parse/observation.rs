@@ -33,7 +33,9 @@ impl Parser<'_, '_> {
                 return Ok((Expr::Observed(observation, arguments), result));
             }
         }
-        Err(self.cursor.parse_error(message!("expression-extra-argument", function)))
+        Err(self
+            .cursor
+            .parse_error(message!("expression-extra-argument", function)))
     }
 
     fn argument(&mut self, function: &str, parameter: Parameter) -> Result<Argument, ParseError> {
@@ -69,9 +71,13 @@ impl Parser<'_, '_> {
     fn one_of<T: Copy>(&mut self, all: &[(&str, T)], unknown: fn(&str) -> Message) -> Result<T, ParseError> {
         let place = self.cursor.place();
         let word = self.cursor.run(is_name);
-        all.iter().find(|(name, _)| *name == word).map(|(_, value)| *value).ok_or_else(|| {
-            self.cursor.parse_error_at(place, unknown(word).suggesting(word, all.iter().map(|(name, _)| *name)))
-        })
+        all.iter()
+            .find(|(name, _)| *name == word)
+            .map(|(_, value)| *value)
+            .ok_or_else(|| {
+                self.cursor
+                    .parse_error_at(place, unknown(word).suggesting(word, all.iter().map(|(name, _)| *name)))
+            })
     }
 }
 

@@ -52,7 +52,9 @@ impl Parser<'_, '_> {
         let place = self.cursor.place();
         let name = self.cursor.run(is_identifier);
         if !self.has_record() && !self.is_of_record(name) {
-            return Err(self.cursor.parse_error_at(brace, message!("expression-needless-braces")));
+            return Err(self
+                .cursor
+                .parse_error_at(brace, message!("expression-needless-braces")));
         }
         let field = self.record_field(place, name)?;
         self.close("}")?;
@@ -61,7 +63,9 @@ impl Parser<'_, '_> {
 
     pub(super) fn record_field(&mut self, place: usize, name: &str) -> Result<Typed, ParseError> {
         if !self.has_record() {
-            return Err(self.cursor.parse_error_at(place, message!("program-needs-record", word = name)));
+            return Err(self
+                .cursor
+                .parse_error_at(place, message!("program-needs-record", word = name)));
         }
         if name == DELIVERY_COUNT && matches!(self.scope, Scope::Record { has_delivery_count: false }) {
             return Err(self.cursor.parse_error_at(place, no_delivery_count()));

@@ -81,7 +81,12 @@ fn a_condition_is_boolean_and_may_query_the_cluster() {
 #[test]
 fn tighter_operators_bind_first() {
     let names = Names::default();
-    let value = |text: &str| parse_fact(text, &names).unwrap().0.value(&crate::script::Measures::default());
+    let value = |text: &str| {
+        parse_fact(text, &names)
+            .unwrap()
+            .0
+            .value(&crate::script::Measures::default())
+    };
     assert_eq!(value("1 + 2 * 3 - 7 // 2"), Some(Value::Int(4)));
     assert_eq!(value("2 s - 500 ms == 1500 and not 1 > 2"), Some(Value::Bool(true)));
     assert_eq!(value("[0, -1] == [0, -1] or false"), Some(Value::Bool(true)));
@@ -94,6 +99,12 @@ fn a_type_error_is_translated_with_its_types_and_its_subject() {
         ("1 + failed", "这里是数字列表，但 `+` 的右侧必须是数字"),
         ("at(ok, 'a')", "这里是字符串，但 `at` 的第 2 个参数必须是数字"),
     ] {
-        assert_eq!(parse_condition(text, &Names::default()).unwrap_err().message.text(Language::Chinese), wanted);
+        assert_eq!(
+            parse_condition(text, &Names::default())
+                .unwrap_err()
+                .message
+                .text(Language::Chinese),
+            wanted
+        );
     }
 }

@@ -29,8 +29,9 @@ impl Writer<'_> {
                     ConfigResource::Group(id) => ("GROUP", id.clone()),
                 };
                 let change = |(key, value): &(String, Option<String>)| {
-                    let (value, operation) =
-                        value.as_deref().map_or(("null".into(), "DELETE"), |to| (string(to), "SET"));
+                    let (value, operation) = value
+                        .as_deref()
+                        .map_or(("null".into(), "DELETE"), |to| (string(to), "SET"));
                     format!(
                         "new AlterConfigOp(new ConfigEntry({}, {value}), AlterConfigOp.OpType.{operation})",
                         string(key)
@@ -89,14 +90,22 @@ impl Writer<'_> {
 
     /// Whether a share consumer has this `group.id`, from the start or after a `restart`.
     fn is_share_group(&self, id: &str) -> bool {
-        self.surroundings.clients.iter().filter(|client| client.kind == ClientKind::ShareConsumer).any(|client| {
-            let steps = self.surroundings.program_of(&client.name).into_iter().flat_map(|program| &program.steps);
-            let later = steps.filter_map(|step| match &step.what {
-                StatementKind::Restart { config, .. } => config.get("group.id")?.as_ref(),
-                _ => None,
-            });
-            later.chain(client.config.get("group.id")).any(|group| group == id)
-        })
+        self.surroundings
+            .clients
+            .iter()
+            .filter(|client| client.kind == ClientKind::ShareConsumer)
+            .any(|client| {
+                let steps = self
+                    .surroundings
+                    .program_of(&client.name)
+                    .into_iter()
+                    .flat_map(|program| &program.steps);
+                let later = steps.filter_map(|step| match &step.what {
+                    StatementKind::Restart { config, .. } => config.get("group.id")?.as_ref(),
+                    _ => None,
+                });
+                later.chain(client.config.get("group.id")).any(|group| group == id)
+            })
     }
 
     fn store(&mut self, step: &Step, class: &'static str, call: &str, kept: u32, until: Option<&Expr>) {
@@ -122,7 +131,10 @@ pub(super) fn request(question: &Question) -> Option<(&'static str, String)> {
         QueryKind::Quorum => ("QuorumInfo", "describeQuorum"),
         _ => return None,
     };
-    let arguments = question.of.as_ref().map(|of| format!("{}, {}", string(&of.topic), of.partition));
+    let arguments = question
+        .of
+        .as_ref()
+        .map(|of| format!("{}, {}", string(&of.topic), of.partition));
     Some((class, format!("{method}({})", arguments.unwrap_or_default())))
 }
 
@@ -136,11 +148,17 @@ pub(super) fn identifier(name: &str) -> String {
 pub(super) fn new_topic(topic: &NewTopic) -> String {
     let layout = match topic.assignment.as_slice() {
         [] => format!("{}, (short) {}", topic.partitions, topic.replication_factor),
-        assignment => map((0..).zip(assignment).map(|(index, ids)| format!("{index}, {}", nodes(ids))).collect()),
+        assignment => map((0..)
+            .zip(assignment)
+            .map(|(index, ids)| format!("{index}, {}", nodes(ids)))
+            .collect()),
     };
     let mut java = format!("new NewTopic({}, {layout})", string(&topic.name));
     if !topic.configs.is_empty() {
-        let configs = topic.configs.iter().map(|(key, value)| format!("{}, {}", string(key), string(value)));
+        let configs = topic
+            .configs
+            .iter()
+            .map(|(key, value)| format!("{}, {}", string(key), string(value)));
         java += &format!(".configs({})", map(configs.collect()));
     }
     java

@@ -212,7 +212,9 @@ impl<'a> Writer<'a> {
         let java = self.or_ask_user(condition, java, true);
         if !is_shown {
             let signal = match condition {
-                Expr::Reached(label) => self.peer_that_writes(&signal_name(label)).map(|peer| (&peer.client, label)),
+                Expr::Reached(label) => self
+                    .peer_that_writes(&signal_name(label))
+                    .map(|peer| (&peer.client, label)),
                 _ => None,
             };
             self.show(&comment(&match signal {
@@ -244,7 +246,11 @@ fn after_minus(expr: &Expr) -> Option<&Expr> {
 
 /// The `wait for` statements that a program starts with: each one's index and client.
 pub(super) fn predecessors(program: &Program) -> impl Iterator<Item = (usize, &str)> {
-    let steps = program.steps.iter().enumerate().filter(|(_, step)| !matches!(step.what, StatementKind::Use { .. }));
+    let steps = program
+        .steps
+        .iter()
+        .enumerate()
+        .filter(|(_, step)| !matches!(step.what, StatementKind::Use { .. }));
     steps.map_while(|(index, step)| match &step.what {
         StatementKind::WaitFor { client } => Some((index, client.as_str())),
         _ => None,
@@ -253,7 +259,11 @@ pub(super) fn predecessors(program: &Program) -> impl Iterator<Item = (usize, &s
 
 /// The client whose program drives `client`. It differs only for a producer named by `use`.
 pub(super) fn owner<'a>(surroundings: &Surroundings<'a>, client: &'a str) -> &'a str {
-    surroundings.programs.iter().find(|program| program.used_producer() == Some(client)).map_or(client, |by| &by.client)
+    surroundings
+        .programs
+        .iter()
+        .find(|program| program.used_producer() == Some(client))
+        .map_or(client, |by| &by.client)
 }
 
 /// The label that a program signals at its end.

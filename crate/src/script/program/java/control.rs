@@ -110,12 +110,20 @@ impl Writer<'_> {
         let what = |index: usize| self.program.steps.get(index).map(|step| &step.what);
         let last = self.program.statement_end(index);
         let mut crashes = (index..=last).filter(|index| matches!(what(*index), Some(StatementKind::Crash)));
-        crashes.any(|crash| self.program.restart_after(crash).map_or(start == 0, |at| last < at && at < end))
+        crashes.any(|crash| {
+            self.program
+                .restart_after(crash)
+                .map_or(start == 0, |at| last < at && at < end)
+        })
     }
 
     fn comments_above(&mut self, line: u32) {
         let lines = self.program.lines.get(..line as usize).unwrap_or_default();
-        let count = lines.iter().rev().take_while(|line| line.trim_start().starts_with('#')).count();
+        let count = lines
+            .iter()
+            .rev()
+            .take_while(|line| line.trim_start().starts_with('#'))
+            .count();
         for (index, text) in lines.iter().enumerate().skip(lines.len() - count) {
             self.line = Some(index as u32);
             self.show(&comment(text.trim_start().trim_start_matches('#')));
@@ -154,14 +162,22 @@ impl Writer<'_> {
 
     /// The steps whose innermost loop starts at `head`.
     fn steps_of_loop(&self, head: usize) -> impl Iterator<Item = &Step> {
-        let innermost = |index| self.program.blocks_around(index).rfind(|(_, head)| head.is_loop()).map(|(at, _)| at);
+        let innermost = |index| {
+            self.program
+                .blocks_around(index)
+                .rfind(|(_, head)| head.is_loop())
+                .map(|(at, _)| at)
+        };
         let steps = self.program.steps.iter().enumerate();
-        steps.filter(move |(index, _)| innermost(*index) == Some(head)).map(|(_, step)| step)
+        steps
+            .filter(move |(index, _)| innermost(*index) == Some(head))
+            .map(|(_, step)| step)
     }
 
     /// Whether the loop that starts at `head` uses `{i}`.
     pub fn counts_iterations(&self, head: usize) -> bool {
-        self.steps_of_loop(head).any(|step| uses_iteration(&step.what) || callback_uses_iteration(step))
+        self.steps_of_loop(head)
+            .any(|step| uses_iteration(&step.what) || callback_uses_iteration(step))
     }
 
     pub fn close_block(&mut self, head: usize) {
@@ -230,7 +246,9 @@ impl Writer<'_> {
 fn uses_iteration(what: &StatementKind) -> bool {
     match what {
         StatementKind::Send(send) => {
-            let data = [&send.key, &send.value].into_iter().chain(send.headers.iter().map(|(_, value)| value));
+            let data = [&send.key, &send.value]
+                .into_iter()
+                .chain(send.headers.iter().map(|(_, value)| value));
             send.timestamp_counts || data.flatten().any(|datum| datum.text.uses_iteration())
         }
         StatementKind::Print(text) | StatementKind::Database(DatabaseCall::Delete { key: text, .. }) => {
@@ -242,7 +260,9 @@ fn uses_iteration(what: &StatementKind) -> bool {
 }
 
 fn callback_uses_iteration(step: &Step) -> bool {
-    step.callbacks.iter().any(|on| matches!(&on.action, Action::Print(text) if text.uses_iteration()))
+    step.callbacks
+        .iter()
+        .any(|on| matches!(&on.action, Action::Print(text) if text.uses_iteration()))
 }
 
 pub(super) fn constructor(kind: ClientKind) -> &'static str {

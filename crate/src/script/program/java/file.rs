@@ -77,7 +77,10 @@ pub(super) fn complete(writer: &Writer<'_>, class: &str) -> String {
         if !used.iter().any(|word| word == name.trim_end_matches(variant)) {
             continue;
         }
-        let text = text.replace("$DIRECTORY", &directory).replace("$RECORDS", records).replace("$CONFIG", config);
+        let text = text
+            .replace("$DIRECTORY", &directory)
+            .replace("$RECORDS", records)
+            .replace("$CONFIG", config);
         let text = text.replace("$CONSUMER", consumer);
         collect_identifiers(&text, &mut used);
         let lines = text.trim_end().lines().map(|line| with_margin("    ", line));
@@ -89,8 +92,12 @@ pub(super) fn complete(writer: &Writer<'_>, class: &str) -> String {
     let uses = |name: &str| used.iter().any(|word| word == name);
     let mut imports = String::new();
     for (package, classes) in IMPORTS.iter().filter_map(|line| line.split_once(' ')) {
-        imports
-            .extend(classes.split(' ').filter(|class| uses(class)).map(|class| format!("import {package}.{class};\n")));
+        imports.extend(
+            classes
+                .split(' ')
+                .filter(|class| uses(class))
+                .map(|class| format!("import {package}.{class};\n")),
+        );
     }
     let body = format!("{imports}\npublic class {class} {{\n{fields}\n{code}{helpers}}}\n");
     let state = uses("STATE").then_some(directory.as_str());
@@ -99,7 +106,10 @@ pub(super) fn complete(writer: &Writer<'_>, class: &str) -> String {
 
 /// The margin does not count towards a line's width, so that lines wrap as in the listing.
 fn indented(lines: &mut dyn Iterator<Item = &Line>, margin: &str) -> String {
-    layout(lines).iter().map(|line| with_margin(margin, &line.text)).collect()
+    layout(lines)
+        .iter()
+        .map(|line| with_margin(margin, &line.text))
+        .collect()
 }
 
 fn with_margin(margin: &str, line: &str) -> String {
@@ -110,8 +120,17 @@ fn main_method(writer: &Writer<'_>) -> String {
     let surroundings = writer.surroundings;
     let mut preamble = vec!["if (args.length > 0) bootstrapServers = args[0];".to_string()];
     for topic in surroundings.topics {
-        if writer.program.steps.iter().any(|step| needs_topic(&step.what, &topic.name)) {
-            let configs = topic.config.iter().map(|(key, value)| (key.clone(), value.clone())).collect();
+        if writer
+            .program
+            .steps
+            .iter()
+            .any(|step| needs_topic(&step.what, &topic.name))
+        {
+            let configs = topic
+                .config
+                .iter()
+                .map(|(key, value)| (key.clone(), value.clone()))
+                .collect();
             let Topic { name, partitions, replication_factor, assignment, .. } = topic.clone();
             let topic = NewTopic { name, partitions, replication_factor, assignment, configs };
             preamble.push(match replication_factor > 1 || !topic.assignment.is_empty() {
@@ -121,7 +140,10 @@ fn main_method(writer: &Writer<'_>) -> String {
         }
     }
     preamble.push(String::new());
-    let preamble: Vec<Line> = preamble.into_iter().map(|text| Line { text, ..Line::default() }).collect();
+    let preamble: Vec<Line> = preamble
+        .into_iter()
+        .map(|text| Line { text, ..Line::default() })
+        .collect();
     let body = indented(&mut preamble.iter().chain(&writer.lines), "        ");
     format!("    public static void main(String[] args) throws Exception {{\n{body}    }}\n")
 }

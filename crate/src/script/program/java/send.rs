@@ -91,7 +91,9 @@ impl Writer<'_> {
             TransactionCall::Init => "producer.initTransactions();",
             TransactionCall::Begin => "producer.beginTransaction();",
             TransactionCall::SendOffsets(offsets) => {
-                let offsets = self.offsets(offsets).unwrap_or_else(|| "nextOffsets(records)".to_string());
+                let offsets = self
+                    .offsets(offsets)
+                    .unwrap_or_else(|| "nextOffsets(records)".to_string());
                 &format!("producer.sendOffsetsToTransaction({offsets}, consumer.groupMetadata());")
             }
             TransactionCall::Commit => "producer.commitTransaction();",
@@ -124,7 +126,10 @@ fn record(send: &SendRecord, scope: &Scope) -> String {
     }
     if has_timestamp {
         let step = if send.timestamp_counts { format!(" + {}", scope.iteration) } else { String::new() };
-        arguments.push(send.timestamp.map_or_else(null, |timestamp| format!("{timestamp}L{step}")));
+        arguments.push(
+            send.timestamp
+                .map_or_else(null, |timestamp| format!("{timestamp}L{step}")),
+        );
     }
     if has_partition || send.key.is_some() {
         arguments.push(send.key.as_ref().map_or_else(null, datum));

@@ -81,7 +81,8 @@ impl<'a> Writer<'a> {
 
     pub fn add(&mut self, shown: bool, text: &str) {
         for text in text.split('\n') {
-            self.lines.push(Line { text: text.to_string(), of: self.line, shown, is_preamble: false });
+            self.lines
+                .push(Line { text: text.to_string(), of: self.line, shown, is_preamble: false });
         }
     }
 
@@ -92,7 +93,8 @@ impl<'a> Writer<'a> {
 
     /// As [`Writer::show`], for one line that only prepares for its statement.
     pub fn show_preamble(&mut self, text: &str) {
-        self.lines.push(Line { text: text.to_string(), of: self.line, shown: true, is_preamble: true });
+        self.lines
+            .push(Line { text: text.to_string(), of: self.line, shown: true, is_preamble: true });
     }
 
     /// Adds lines to the complete program only.
@@ -110,7 +112,10 @@ impl<'a> Writer<'a> {
 
     /// The number of matching blocks around the current step.
     pub fn depth(&self, matches: fn(&StatementKind) -> bool) -> usize {
-        self.program.blocks_around(self.step).filter(|(_, head)| matches(head)).count()
+        self.program
+            .blocks_around(self.step)
+            .filter(|(_, head)| matches(head))
+            .count()
     }
 
     pub fn scope(&self) -> Scope {
@@ -247,7 +252,11 @@ impl<'a> Writer<'a> {
             self.line = Some(callback.line);
             match &callback.action {
                 Action::Count(counter) => {
-                    let name = self.program.counters.get(*counter as usize).map_or("", String::as_str);
+                    let name = self
+                        .program
+                        .counters
+                        .get(*counter as usize)
+                        .map_or("", String::as_str);
                     self.writes.push(name.to_string());
                     self.show(&format!("increment({});", string(name)));
                 }

@@ -109,7 +109,10 @@ fn nodes(cursor: &mut Cursor<'_>) -> Read<Vec<i32>> {
 
 pub(super) fn number<N: std::str::FromStr>(cursor: &mut Cursor<'_>) -> Read<N> {
     let place = cursor.place();
-    cursor.run(is_word).parse().map_err(|_| cursor.parse_error_at(place, message!("syntax-expected-integer")))
+    cursor
+        .run(is_word)
+        .parse()
+        .map_err(|_| cursor.parse_error_at(place, message!("syntax-expected-integer")))
 }
 
 /// `retention.ms=1000`, `cleanup.policy="compact,delete"`, `retention.ms=null`.

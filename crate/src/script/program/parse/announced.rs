@@ -19,7 +19,9 @@ impl<'a> Announced<'a> {
         for line in program.lines() {
             let mut cursor = Cursor::new(1, line);
             match cursor.run(is_word) {
-                "reach" => self.labels.extend(Some(cursor.run(is_identifier)).filter(|label| !label.is_empty())),
+                "reach" => self
+                    .labels
+                    .extend(Some(cursor.run(is_identifier)).filter(|label| !label.is_empty())),
                 "create_topic" if cursor.take("(") => {
                     let name = topic(&mut cursor);
                     self.topics.push((name, partitions(cursor.rest())));
@@ -28,7 +30,8 @@ impl<'a> Announced<'a> {
                     let name = topic(&mut cursor);
                     cursor.take(",");
                     if self.topics.iter().any(|(known, _)| *known == name) {
-                        self.topics.extend(cursor.run(is_word).parse().ok().map(|total| (name, total)));
+                        self.topics
+                            .extend(cursor.run(is_word).parse().ok().map(|total| (name, total)));
                     }
                 }
                 _ => {}
@@ -39,7 +42,11 @@ impl<'a> Announced<'a> {
 
 /// A topic's name, with or without quotes.
 fn topic<'a>(cursor: &mut Cursor<'a>) -> &'a str {
-    cursor.raw_string().ok().flatten().map_or_else(|| cursor.run(is_bare), |quoted| quoted.text)
+    cursor
+        .raw_string()
+        .ok()
+        .flatten()
+        .map_or_else(|| cursor.run(is_bare), |quoted| quoted.text)
 }
 
 /// The partition count in the remaining arguments of a `create_topic`.
@@ -58,7 +65,9 @@ impl<'a> Names<'a> {
         for line in program.lines() {
             let mut cursor = Cursor::new(1, line);
             match cursor.run(is_word) {
-                name if cursor.take("=") => self.kept.extend(result_type(cursor.run(is_word)).map(|asks| (name, asks))),
+                name if cursor.take("=") => self
+                    .kept
+                    .extend(result_type(cursor.run(is_word)).map(|asks| (name, asks))),
                 "handle" => self.kept.push((handle_arguments(&mut cursor).1, QueryKind::Records)),
                 "workers" => self.kept.push((HANDLED, QueryKind::Records)),
                 "db" if !cursor.run(is_name).is_empty() && cursor.take("(") => {

@@ -26,13 +26,21 @@ impl Parser<'_> {
             return Ok(StatementKind::RepeatUntil { condition: self.block_condition(cursor)?, every, end: 0 });
         }
         let place = cursor.place();
-        let Some(times) = cursor.run(is_word).parse().ok().filter(|times| (1..=TIMES_MAX).contains(times)) else {
+        let Some(times) = cursor
+            .run(is_word)
+            .parse()
+            .ok()
+            .filter(|times| (1..=TIMES_MAX).contains(times))
+        else {
             return Err(cursor.parse_error_at(place, message!("program-expected-count", max = TIMES_MAX)));
         };
-        let outer = self.open.iter().filter_map(|head| match self.program.steps.get(*head as usize)?.what {
-            StatementKind::Repeat { times, .. } => Some(times),
-            _ => None,
-        });
+        let outer = self
+            .open
+            .iter()
+            .filter_map(|head| match self.program.steps.get(*head as usize)?.what {
+                StatementKind::Repeat { times, .. } => Some(times),
+                _ => None,
+            });
         let total = outer.fold(times, u64::saturating_mul);
         if total > TIMES_MAX {
             let message = message!("program-too-many-iterations", total, max = TIMES_MAX);
@@ -101,7 +109,10 @@ impl Parser<'_> {
 
     /// Whether any block around the current line matches.
     pub(super) fn is_inside(&self, matches: impl Fn(&StatementKind) -> bool) -> bool {
-        self.open.iter().filter_map(|head| self.program.steps.get(*head as usize)).any(|step| matches(&step.what))
+        self.open
+            .iter()
+            .filter_map(|head| self.program.steps.get(*head as usize))
+            .any(|step| matches(&step.what))
     }
 }
 

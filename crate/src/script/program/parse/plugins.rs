@@ -49,7 +49,9 @@ impl Parser<'_> {
                 return Err(cursor.parse_error_at(name_at, message!("program-interceptor-name")));
             }
             let (hooks, calls) = (Vec::new(), Calls::default());
-            self.program.interceptors.push(Interceptor { name, line, hooks, calls });
+            self.program
+                .interceptors
+                .push(Interceptor { name, line, hooks, calls });
             Plugin::Interceptor
         } else {
             self.plugin = None;
@@ -66,7 +68,11 @@ impl Parser<'_> {
     /// `key vip: 0`, `others: hash 1, 2`.
     fn rule(&mut self, cursor: &mut Cursor<'_>) -> Result<(), ParseError> {
         let place = cursor.place();
-        let rules = self.program.partitioner.as_ref().map_or(&[][..], |partitioner| &partitioner.rules);
+        let rules = self
+            .program
+            .partitioner
+            .as_ref()
+            .map_or(&[][..], |partitioner| &partitioner.rules);
         if rules.iter().any(|(key, _)| *key == Key::Any) {
             return Err(cursor.parse_error_at(place, message!("program-rule-after-others")));
         }

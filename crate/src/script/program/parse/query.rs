@@ -10,7 +10,11 @@ use crate::script::{ClientKind, QueryKind, Question};
 
 /// The result type of the keyword after `name =`.
 pub(super) fn result_type(keyword: &str) -> Option<QueryKind> {
-    QueryKind::ALL.iter().chain(&QUERIES).find(|(name, _)| *name == keyword).map(|(_, asks)| *asks)
+    QueryKind::ALL
+        .iter()
+        .chain(&QUERIES)
+        .find(|(name, _)| *name == keyword)
+        .map(|(_, asks)| *asks)
 }
 
 impl Parser<'_> {
@@ -23,8 +27,12 @@ impl Parser<'_> {
             return self.produce_raw(cursor, Some(name));
         }
         let Some(asks) = result_type(word) else {
-            let all: Vec<&str> =
-                QueryKind::ALL.iter().chain(&QUERIES).map(|(name, _)| *name).chain(["produce_raw"]).collect();
+            let all: Vec<&str> = QueryKind::ALL
+                .iter()
+                .chain(&QUERIES)
+                .map(|(name, _)| *name)
+                .chain(["produce_raw"])
+                .collect();
             let message = message!("program-no-result", word).suggesting(word, all.iter().copied());
             return Err(cursor.parse_error_at(word_at, message.with_detail(&expected_one_of(&all))));
         };
@@ -47,13 +55,19 @@ impl Parser<'_> {
             QueryKind::EndOffsets => Query::EndOffsets(self.names.parse_topic(cursor)?.to_string()),
             QueryKind::GroupMetadata => Query::GroupMetadata,
             _ => {
-                let of = asks.is_about_a_partition().then(|| self.names.parse_partition(cursor)).transpose()?;
+                let of = asks
+                    .is_about_a_partition()
+                    .then(|| self.names.parse_partition(cursor))
+                    .transpose()?;
                 expect(cursor, ")")?;
                 return Ok(StatementKind::Ask { question: Question { asks, of }, kept });
             }
         };
         expect(cursor, ")")?;
-        let until = cursor.take_word("until").then(|| self.condition(cursor, false)).transpose()?;
+        let until = cursor
+            .take_word("until")
+            .then(|| self.condition(cursor, false))
+            .transpose()?;
         Ok(StatementKind::Query { query, kept, until })
     }
 
@@ -76,10 +90,13 @@ impl Parser<'_> {
         if overwritten || results.iter().any(|other| other.0 == name && other.1 != asks) {
             return Err(cursor.parse_error_at(place, message!("program-result-conflict", name)));
         }
-        let index = results.iter().position(|(known, _)| known == name).unwrap_or_else(|| {
-            results.push((name.to_string(), asks));
-            results.len() - 1
-        });
+        let index = results
+            .iter()
+            .position(|(known, _)| known == name)
+            .unwrap_or_else(|| {
+                results.push((name.to_string(), asks));
+                results.len() - 1
+            });
         Ok(index as u32)
     }
 }

@@ -80,7 +80,11 @@ impl Parser<'_> {
         let mut size = None;
         if cursor.take_word("of") {
             let place = cursor.place();
-            size = cursor.run(is_word).parse().ok().filter(|size| (1..=SIZE_MAX).contains(size));
+            size = cursor
+                .run(is_word)
+                .parse()
+                .ok()
+                .filter(|size| (1..=SIZE_MAX).contains(size));
             if size.is_none() || !cursor.take_word("bytes") {
                 return Err(cursor.parse_error_at(place, message!("program-expected-size", max = SIZE_MAX)));
             }
@@ -90,7 +94,10 @@ impl Parser<'_> {
 }
 
 fn is_number(cursor: &Cursor<'_>) -> bool {
-    cursor.rest().trim_start().starts_with(|c: char| c == '-' || c.is_ascii_digit())
+    cursor
+        .rest()
+        .trim_start()
+        .starts_with(|c: char| c == '-' || c.is_ascii_digit())
 }
 
 fn number<N: std::str::FromStr>(cursor: &mut Cursor<'_>, is_second: bool, word_at: usize) -> Result<N, ParseError> {

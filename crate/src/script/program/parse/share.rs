@@ -64,6 +64,8 @@ pub(super) fn call_problem(call: &ConsumerCall) -> Option<Message> {
 pub(super) fn callback_problem(on: On, statement: &StatementKind) -> Option<Message> {
     match statement {
         StatementKind::Consumer(ConsumerCall::CommitAsync(_)) => Some(message!("program-share-callback")),
-        _ => On::REBALANCE.contains(&on).then(|| message!("program-share-listener")),
+        _ => On::REBALANCE
+            .contains(&on)
+            .then(|| message!("program-share-listener")),
     }
 }

@@ -53,7 +53,9 @@ impl Parser<'_> {
     /// A string in quotes that may use these placeholders.
     pub(super) fn text_with(&self, cursor: &mut Cursor<'_>, words: &[&str]) -> Result<Template, ParseError> {
         let place = cursor.place();
-        let quoted = cursor.raw_string()?.ok_or_else(|| cursor.parse_error(message!("syntax-expected-string")))?;
+        let quoted = cursor
+            .raw_string()?
+            .ok_or_else(|| cursor.parse_error(message!("syntax-expected-string")))?;
         self.checked(cursor, place, quoted, words)
     }
 
@@ -67,8 +69,9 @@ impl Parser<'_> {
                 (Some((word, after)), _) => {
                     let unclosed = || message!("program-unclosed-placeholder", word = excerpt(word));
                     let after = after.ok_or_else(|| cursor.parse_error_at(place, unclosed()))?;
-                    let word =
-                        self.known_placeholder(word, words).map_err(|message| cursor.parse_error_at(place, message))?;
+                    let word = self
+                        .known_placeholder(word, words)
+                        .map_err(|message| cursor.parse_error_at(place, message))?;
                     template += &format!("{{{word}}}");
                     after
                 }
@@ -128,7 +131,10 @@ impl Parser<'_> {
         if record_field(word).is_some() && words.is_empty() {
             return Err(message!("program-needs-record", word = format!("{{{word}}}")));
         }
-        let known = ["i"].iter().chain(words).map(|word| Message::verbatim(format!("`{{{word}}}`")));
+        let known = ["i"]
+            .iter()
+            .chain(words)
+            .map(|word| Message::verbatim(format!("`{{{word}}}`")));
         let known = Message::list(known.collect());
         let word = excerpt(word);
         Err(message!("program-unknown-placeholder", word, known))

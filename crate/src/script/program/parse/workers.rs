@@ -16,7 +16,11 @@ impl Parser<'_> {
         expect(cursor, ".")?;
         let method_at = cursor.place();
         let method = cursor.run(is_word);
-        let first = self.program.steps.iter().find(|step| !matches!(step.what, StatementKind::Use { .. }));
+        let first = self
+            .program
+            .steps
+            .iter()
+            .find(|step| !matches!(step.what, StatementKind::Use { .. }));
         // An invalid earlier line may have been the start.
         let is_started =
             first.is_some_and(|step| matches!(step.what, StatementKind::Workers(_))) || !self.errors.is_empty();
@@ -40,7 +44,12 @@ impl Parser<'_> {
 fn start(cursor: &mut Cursor<'_>) -> Read<WorkersCall> {
     expect(cursor, "(")?;
     let place = cursor.place();
-    let Some(threads) = cursor.run(is_word).parse().ok().filter(|threads| (1..=THREADS_MAX).contains(threads)) else {
+    let Some(threads) = cursor
+        .run(is_word)
+        .parse()
+        .ok()
+        .filter(|threads| (1..=THREADS_MAX).contains(threads))
+    else {
         return Err(cursor.parse_error_at(place, message!("program-expected-threads", max = THREADS_MAX)));
     };
     let by_key = cursor.take(",");

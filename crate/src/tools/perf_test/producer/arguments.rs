@@ -57,11 +57,18 @@ pub struct Workload {
 
 pub fn parse(invocation: &Invocation, console: &mut Console) -> Step<(Workload, Properties)> {
     let options = &invocation.options;
-    if let Some(flag) = ["topic", "num-records", "throughput"].iter().find(|flag| !options.has(flag)) {
+    if let Some(flag) = ["topic", "num-records", "throughput"]
+        .iter()
+        .find(|flag| !options.has(flag))
+    {
         return Err(format!("argument --{flag} is required").into());
     }
     let records = positive(options, "num-records")?.unwrap_or_default();
-    let warmup_records = options.number::<i64>("warmup-records")?.unwrap_or(0).max(0).unsigned_abs();
+    let warmup_records = options
+        .number::<i64>("warmup-records")?
+        .unwrap_or(0)
+        .max(0)
+        .unsigned_abs();
     if warmup_records >= records {
         return Err("The value for --warmup-records must be strictly fewer than the number of records in the test, \
                     --num-records."
@@ -72,7 +79,9 @@ pub fn parse(invocation: &Invocation, console: &mut Console) -> Step<(Workload, 
     let reporting_ms = positive(options, "reporting-interval")?.unwrap_or(DEFAULT_REPORTING_INTERVAL_MS);
     let payloads = Payloads::new(invocation, console)?;
     let config = config(invocation, console)?;
-    let transaction_ms = transaction_ms.or(config.contains_key("transactional.id").then_some(DEFAULT_TRANSACTION_MS));
+    let transaction_ms = transaction_ms.or(config
+        .contains_key("transactional.id")
+        .then_some(DEFAULT_TRANSACTION_MS));
     let mut workload = Workload {
         topic: options.required("topic")?.to_owned(),
         records,
@@ -115,19 +124,27 @@ fn config(invocation: &Invocation, console: &mut Console) -> Step<Properties> {
             "Option --{old} has been deprecated and will be removed in a future version. Use --{new} instead."
         ));
     }
-    if let Some(pair) = pair_flags.iter().flat_map(|flag| options.values(flag)).find(|pair| !pair.contains('=')) {
+    if let Some(pair) = pair_flags
+        .iter()
+        .flat_map(|flag| options.values(flag))
+        .find(|pair| !pair.contains('='))
+    {
         return Err(illegal_argument(format!("Invalid property: {pair}")).into());
     }
     let mut config = invocation.client_properties(&ProducerSettings::known_keys(), &pair_flags)?;
     if let Some(bootstrap) = environment.bootstrap.as_deref().or(options.value("bootstrap-server")) {
         config.insert("bootstrap.servers".into(), bootstrap.into());
     }
-    config.entry("client.id".into()).or_insert_with(|| "perf-producer-client".into());
+    config
+        .entry("client.id".into())
+        .or_insert_with(|| "perf-producer-client".into());
     if let Some(id) = options.value("transactional-id") {
         config.insert("transactional.id".into(), id.into());
     } else if options.has("transaction-duration-ms") {
         let id = random_uuid(&mut Rng::new(environment.seed).fork("transactional.id"));
-        config.entry("transactional.id".into()).or_insert_with(|| format!("performance-producer-{id}"));
+        config
+            .entry("transactional.id".into())
+            .or_insert_with(|| format!("performance-producer-{id}"));
     }
     Ok(config)
 }
@@ -142,7 +159,9 @@ impl Workload {
         let duration_ns = SIMULATED_DURATION_MAX.0 * 1000;
         self.interval_ns = self.interval_ns.min(duration_ns);
         let by_size = SIMULATED_BYTES_MAX / record_bytes.clamp(1, SIMULATED_BYTES_MAX);
-        let records_max = SIMULATED_RECORDS_MAX.min(by_size).min(duration_ns / self.interval_ns.max(1));
+        let records_max = SIMULATED_RECORDS_MAX
+            .min(by_size)
+            .min(duration_ns / self.interval_ns.max(1));
         if self.records > records_max {
             console.reduce(message!(
                 "tool-perf-fewer-produced",

@@ -80,7 +80,9 @@ impl ProducerPerfTest {
             wake_at: None,
             awaits_slice: false,
             transaction_start: None,
-            deadline: environment.is_simulated.then(|| now + SIMULATED_DURATION_MAX + SIMULATED_GRACE),
+            deadline: environment
+                .is_simulated
+                .then(|| now + SIMULATED_DURATION_MAX + SIMULATED_GRACE),
             closing: None,
             total: Statistics::new(now),
             window: Statistics::new(now),
@@ -154,7 +156,8 @@ impl ProducerPerfTest {
         let record = ProducerRecord { topic: self.workload.topic.clone(), value: Some(value), ..Default::default() };
         let call = self.client.call(Command::Send(record));
         let is_steady_state = self.steady_state.is_some();
-        self.in_flight.push_back(Sent { call, at: now, bytes: bytes as u64, is_steady_state, is_complete: false });
+        self.in_flight
+            .push_back(Sent { call, at: now, bytes: bytes as u64, is_steady_state, is_complete: false });
         self.sent_records += 1;
         self.blocked_on = Some(call);
         bytes
@@ -205,7 +208,11 @@ impl ProducerPerfTest {
         }
         self.window.record(latency_ms, sent.bytes);
         if now >= self.window.start + self.workload.reporting_interval {
-            if self.steady_state.as_ref().is_some_and(|steady_state| steady_state.records == self.window.records) {
+            if self
+                .steady_state
+                .as_ref()
+                .is_some_and(|steady_state| steady_state.records == self.window.records)
+            {
                 console.println("In steady state.");
             }
             console.println(self.window.progress(now));

@@ -16,7 +16,10 @@ impl<'a> Statements<'_, '_, 'a> {
             .and_then(|local| self.cx.variables.rethrown(local.variable))
             .unwrap_or_else(|| vec![value.of.clone()]);
         self.cx.thrown.add(self.cx.symbols, exception.at, &thrown);
-        let message = self.cx.frame.because_null(&value.described, || "throw exception".into());
+        let message = self
+            .cx
+            .frame
+            .because_null(&value.described, || "throw exception".into());
         Ok(Flow::abrupt(code![self.cx.assign(value, &self.cx.symbols.lang("Throwable")?)?, message, Op::Throw]))
     }
 
@@ -56,10 +59,16 @@ impl<'a> Statements<'_, '_, 'a> {
     fn with_resources(&mut self, resources: &'a [Variable], body: &'a Statement) -> Checked<Flow> {
         let Some((resource, others)) = resources.split_first() else { return self.statement(body) };
         let (open, local) = self.local_variable(resource)?;
-        if !self.cx.symbols.is_erased_subtype(&local.of, &self.cx.symbols.lang("AutoCloseable")?) {
+        if !self
+            .cx
+            .symbols
+            .is_erased_subtype(&local.of, &self.cx.symbols.lang("AutoCloseable")?)
+        {
             let mistake =
                 message!("java-incompatible", found = self.cx.symbols.text(&local.of), wanted = "AutoCloseable");
-            return self.cx.error(resource.at, self.cx.symbols.newer_member(&local.of, "close").unwrap_or(mistake));
+            return self
+                .cx
+                .error(resource.at, self.cx.symbols.newer_member(&local.of, "close").unwrap_or(mistake));
         }
         let methods = self
             .cx
@@ -67,9 +76,13 @@ impl<'a> Statements<'_, '_, 'a> {
             .find_methods(&local.of, "close", &|_, _| true)
             .into_iter()
             .map(|close| &self.cx.symbols.method(close).signature);
-        let throws =
-            methods.filter(|close| close.parameters.is_empty()).map(|close| close.throws.clone()).min_by_key(Vec::len);
-        self.cx.thrown.add(self.cx.symbols, resource.at, &throws.unwrap_or_default());
+        let throws = methods
+            .filter(|close| close.parameters.is_empty())
+            .map(|close| close.throws.clone())
+            .min_by_key(Vec::len);
+        self.cx
+            .thrown
+            .add(self.cx.symbols, resource.at, &throws.unwrap_or_default());
         let (Flow { code, completes }, slot, call) =
             (self.with_resources(others, body)?, self.cx.frame.slot(), self.cx.runtime("close")?);
         let close = |primary: Op| code![Op::Load(local.slot), primary, call.clone(), Op::Pop];
@@ -89,7 +102,10 @@ impl<'a> Statements<'_, '_, 'a> {
                 let instance = code![Op::Load(slot), Op::InstanceOf(self.cx.emitter.class(self.cx.symbols, of))];
                 test.push(code![(index > 0).then_some(Op::ShortCircuit(true, instance.len())), instance]);
             }
-            let of = types.iter().skip(1).fold(types[0].clone(), |common, of| self.cx.symbols.common_type(&common, of));
+            let of = types
+                .iter()
+                .skip(1)
+                .fold(types[0].clone(), |common, of| self.cx.symbols.common_type(&common, of));
             let body = self.scoped(|this| {
                 let local = this.cx.declare(*at, name, of, false)?;
                 this.cx.variables.set_caught(local.variable, caught);

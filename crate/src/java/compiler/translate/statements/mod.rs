@@ -127,7 +127,9 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         let flow = match kind {
             Kind::Block(statements) => return self.block(statements),
             Kind::Variables(variables) => Flow::plain(
-                variables.iter().try_fold(Code::default(), |code, one| Ok(code.then(self.local_variable(one)?.0)))?,
+                variables
+                    .iter()
+                    .try_fold(Code::default(), |code, one| Ok(code.then(self.local_variable(one)?.0)))?,
             ),
             Kind::Class(declaration) => {
                 return declare_class(self.cx, declaration, None).map(|_| Flow::plain(Code::default()));
@@ -167,7 +169,9 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
                 Flow { code: synchronized(self.cx, lock, code)?, completes }
             }
             Kind::Assert(parts) => {
-                parts.iter().try_for_each(|part| self.cx.value(part, None).map(drop))?;
+                parts
+                    .iter()
+                    .try_for_each(|part| self.cx.value(part, None).map(drop))?;
                 Flow::plain(Code::default())
             }
         };
@@ -181,9 +185,15 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             .map(|_| self.cx.symbols.declared_type(variable, self.cx.resolver.place()))
             .transpose()?;
         let mark = self.cx.findings.flow.mark();
-        let value = variable.value.as_ref().map(|value| self.cx.value(value, declared.as_ref())).transpose()?;
+        let value = variable
+            .value
+            .as_ref()
+            .map(|value| self.cx.value(value, declared.as_ref()))
+            .transpose()?;
         let Some(of) = declared.or_else(|| Some(value.as_ref()?.of.clone()).filter(|of| *of != Type::Null)) else {
-            return self.cx.error(variable.at, message!("java-needs-type", name = &*variable.name));
+            return self
+                .cx
+                .error(variable.at, message!("java-needs-type", name = &*variable.name));
         };
         let value = value.map(|value| self.cx.assigned(value, &of)).transpose()?;
         let local = self.cx.declare_variable(variable, of)?;
@@ -191,7 +201,10 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             self.cx.variables.leave_unset(local.variable);
             return Ok((Op::Unset(local.slot).into(), local));
         };
-        self.cx.findings.flow.define(Holder::Variable(local.variable), mark, None);
+        self.cx
+            .findings
+            .flow
+            .define(Holder::Variable(local.variable), mark, None);
         self.cx.variables.initialize(local.variable, constant);
         Ok((code.then(Op::Store(local.slot)), local))
     }
@@ -213,7 +226,9 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         let (then, otherwise) = (branch(&when_true, Some(then))?, branch(&when_false, otherwise)?);
         // After `if (!(o instanceof String s)) return;`, `s` is in scope (JLS 6.3.2.2).
         if then.completes != otherwise.completes {
-            self.cx.resolver.add_locals(if then.completes { &when_true } else { &when_false });
+            self.cx
+                .resolver
+                .add_locals(if then.completes { &when_true } else { &when_false });
         }
         Ok(Flow {
             completes: then.completes || otherwise.completes,
@@ -290,7 +305,10 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         body: &'a Statement,
     ) -> Checked<Flow> {
         let mark = self.cx.findings.flow.mark();
-        let of = self.cx.value(of, None).map_err(|error| self.cx.as_iterable(error, of, variable))?;
+        let of = self
+            .cx
+            .value(of, None)
+            .map_err(|error| self.cx.as_iterable(error, of, variable))?;
         let (at, source) = (variable.at, self.cx.frame.slot());
         let iterable = self.cx.symbols.required("java.lang", "Iterable")?;
         let (start, test, next, step);
@@ -310,7 +328,8 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             let mut call = |name| {
                 Ok::<_, Error>(code![
                     Op::Load(source),
-                    self.cx.invoke(self.cx.symbols.required_method(&iterator, name, None)?, true)?
+                    self.cx
+                        .invoke(self.cx.symbols.required_method(&iterator, name, None)?, true)?
                 ])
             };
             let (has_next, get) = (call("hasNext")?, call("next")?);
@@ -324,7 +343,9 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
                 Typed { erased: Some(self.cx.symbols.object()), ..Typed::new(at, get, element) },
             );
         } else {
-            return self.cx.error(of.at, message!("java-not-iterable", found = self.cx.symbols.text(&of.of)));
+            return self
+                .cx
+                .error(of.at, message!("java-not-iterable", found = self.cx.symbols.text(&of.of)));
         }
         let declared = if variable.declared.is_some() {
             self.cx.symbols.declared_type(variable, self.cx.resolver.place())?
@@ -333,7 +354,10 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         };
         let test = code![self.cx.line(at, true), test];
         let (next, local) = (self.cx.assign(next, &declared)?, self.cx.declare_variable(variable, declared)?);
-        self.cx.findings.flow.define(Holder::Variable(local.variable), mark, None);
+        self.cx
+            .findings
+            .flow
+            .define(Holder::Variable(local.variable), mark, None);
         let enter = code![next, Op::Store(local.slot)];
         let (flow, _) = self.loop_body(labels, Some(test), enter, body, step, None)?;
         Ok(Flow::plain(start.then(flow.code)))
@@ -351,7 +375,9 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             _ => None,
         });
         let Some(target) = found else {
-            return self.cx.error(at, message!("java-misplaced", word = if is_break { "break" } else { "continue" }));
+            return self
+                .cx
+                .error(at, message!("java-misplaced", word = if is_break { "break" } else { "continue" }));
         };
         Ok(Flow::abrupt(Step::exit(target).into()))
     }
@@ -364,7 +390,9 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             (Type::Void, None) => Op::Push(Value::Null).into(),
             (Type::Void, Some(value)) => return self.cx.error(value.at, message!("java-unexpected-result")),
             (_, None) => {
-                return self.cx.error(at, message!("java-missing-result", wanted = self.cx.symbols.text(result)));
+                return self
+                    .cx
+                    .error(at, message!("java-missing-result", wanted = self.cx.symbols.text(result)));
             }
             (_, Some(value)) => self.cx.expression_as(value, result)?,
         };

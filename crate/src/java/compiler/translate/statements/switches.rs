@@ -63,14 +63,19 @@ impl<'a> Statements<'_, '_, 'a> {
         self.cx.inference.spend(cases.len() * cases.len() / 8);
         let on = self.cx.deciding_value(on, None)?;
         let (at, slot, erased) = (on.at, self.cx.frame.slot(), self.cx.symbols.erasure(&on.of));
-        let enumeration =
-            erased.class().filter(|class| self.cx.symbols.class(*class).declaration.kind == ClassKind::Enum);
+        let enumeration = erased
+            .class()
+            .filter(|class| self.cx.symbols.class(*class).declaration.kind == ClassKind::Enum);
         let of = match self.cx.symbols.unboxed(&erased) {
             Some(primitive @ (Primitive::Byte | Primitive::Short | Primitive::Char | Primitive::Int)) => {
                 Type::Primitive(primitive)
             }
             _ if enumeration.is_some() || erased == self.cx.symbols.string() => erased,
-            _ => return self.cx.error(at, message!("java-switch-type", found = self.cx.symbols.text(&on.of))),
+            _ => {
+                return self
+                    .cx
+                    .error(at, message!("java-switch-type", found = self.cx.symbols.text(&on.of)));
+            }
         };
         // Null throws, even if there is a `default` (JLS 14.11.3).
         let mut code =
@@ -101,7 +106,9 @@ impl<'a> Statements<'_, '_, 'a> {
             code.push(code![body.code, (body.completes && !case.falls_through).then(|| Step::exit(end))]);
             completes = body.completes || (completes && !case.falls_through);
             // They are in scope in the later cases, which can be reached without their declarations (JLS 6.3).
-            self.cx.resolver.locals()[outer..].iter().for_each(|local| self.cx.variables.leave_unset(local.variable));
+            self.cx.resolver.locals()[outer..]
+                .iter()
+                .for_each(|local| self.cx.variables.leave_unset(local.variable));
         }
         let code = self.cx.resolver.locals()[outer..]
             .iter()
@@ -109,7 +116,11 @@ impl<'a> Statements<'_, '_, 'a> {
             .fold(Code::default(), Code::then)
             .then(code);
         let is_constant = |field: &&FieldId| {
-            self.cx.symbols.field(**field).declaration.is_some_and(|field| field.modifiers.is_implied)
+            self.cx
+                .symbols
+                .field(**field)
+                .declaration
+                .is_some_and(|field| field.modifiers.is_implied)
         };
         let has_all = enumeration
             .is_some_and(|class| self.cx.symbols.class(class).fields.iter().filter(is_constant).count() == seen.len());
@@ -130,7 +141,10 @@ impl<'a> Statements<'_, '_, 'a> {
             return self.cx.error(label.at, message!("java-not-constant"));
         };
         Ok((
-            code.then(of.is_reference().then(|| code![Op::Native(Native::Compare), Op::Push(Value::Int(0))])),
+            code.then(
+                of.is_reference()
+                    .then(|| code![Op::Native(Native::Compare), Op::Push(Value::Int(0))]),
+            ),
             constant,
         ))
     }

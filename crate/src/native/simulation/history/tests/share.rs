@@ -17,7 +17,11 @@ const NEW: Leader = Leader(ProcessId(2), 1);
 fn written() -> Script {
     let mut script = script().poll("a", TOPIC, &[0]);
     for Leader(process, epoch) in [OLD, NEW] {
-        script.checkers.share.group(SHARE_GROUP).on_load(process, &partition(TOPIC), epoch);
+        script
+            .checkers
+            .share
+            .group(SHARE_GROUP)
+            .on_load(process, &partition(TOPIC), epoch);
     }
     script
 }
@@ -40,14 +44,21 @@ impl Script {
             lock: (cause == Fetched).then_some(Duration::from_ms(LOCK_MS)),
         };
         let now = Instant::ZERO + Duration::from_ms(at_ms);
-        self.found.extend(self.checkers.share.group(SHARE_GROUP).on_transition(leader.0, now, &change).err());
+        self.found.extend(
+            self.checkers
+                .share
+                .group(SHARE_GROUP)
+                .on_transition(leader.0, now, &change)
+                .err(),
+        );
         self
     }
 
     fn member_call(mut self, name: &str, command: Command, reply: Reply) -> Self {
         for reply in [None, Some(&reply)] {
             let call = Call { client: &client(name), started: 0, command: &command, reply };
-            self.found.extend(self.checkers.share.group(SHARE_GROUP).on_call(call, &|_| true).err());
+            self.found
+                .extend(self.checkers.share.group(SHARE_GROUP).on_call(call, &|_| true).err());
         }
         self
     }
@@ -71,7 +82,12 @@ fn committed() -> Script {
 
 #[test]
 fn a_second_member_gets_a_record_only_after_its_lock_has_expired() {
-    let after_expiry = |ms| held().change(OLD, ms, "x", LockExpired).change(OLD, ms, "y", Fetched).receive("y");
+    let after_expiry = |ms| {
+        held()
+            .change(OLD, ms, "x", LockExpired)
+            .change(OLD, ms, "y", Fetched)
+            .receive("y")
+    };
     assert_eq!(after_expiry(LOCK_MS).first_violation(), None);
     for script in [after_expiry(LOCK_MS - 1), held().change(OLD, 0, "y", Fetched), held().receive("y")] {
         assert_eq!(script.first_violation(), Some(Invariant::OneHolderPerRecord));
