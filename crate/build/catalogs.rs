@@ -15,13 +15,16 @@ type Catalog = BTreeMap<String, (String, Pattern<String>)>;
 
 /// Returns Rust source. Fails unless both languages have the same messages, with the same arguments.
 pub fn compile(directory: &Path) -> Result<String, Box<dyn Error>> {
-    let (english, chinese) = (read(&directory.join("en"))?, read(&directory.join("zh"))?);
+    let english = read(&directory.join("en"))?;
+    let chinese = read(&directory.join("zh"))?;
     let mut errors = Vec::new();
     for (catalog, other, language) in [(&english, &chinese, "Chinese"), (&chinese, &english, "English")] {
         let missing = catalog.iter().filter(|(id, _)| !other.contains_key(*id));
         errors.extend(missing.map(|(id, (file, _))| format!("{file}: `{id}` has no {language} text")));
     }
-    let (mut signatures, mut templates, mut singulars) = (Vec::new(), [Vec::new(), Vec::new()], Vec::new());
+    let mut signatures = Vec::new();
+    let mut templates = [Vec::new(), Vec::new()];
+    let mut singulars = Vec::new();
     for (index, (id, (file, pattern))) in english.iter().enumerate() {
         let Some((translated_file, translated)) = chinese.get(id) else { continue };
         let mut compiler = Compiler::default();
@@ -30,7 +33,8 @@ pub fn compile(directory: &Path) -> Result<String, Box<dyn Error>> {
             singulars.push((index, count, compiler.template(pattern, "one")));
         }
         errors.extend(compiler.error.take().map(|error| format!("{file}: `{id}` {error}")));
-        let (arguments, shown) = (compiler.arguments.clone(), std::mem::take(&mut compiler.shown));
+        let arguments = compiler.arguments.clone();
+        let shown = std::mem::take(&mut compiler.shown);
         templates[1].push(compiler.template(translated, "other"));
         if compiler.arguments != arguments || !compiler.shown.is_superset(&shown) {
             compiler.error = Some("must have the arguments of its English text");
@@ -65,7 +69,8 @@ fn read(directory: &Path) -> Result<Catalog, Box<dyn Error>> {
         if path.extension().is_none_or(|extension| extension != "ftl") {
             continue;
         }
-        let (file, text) = (path.display().to_string(), fs::read_to_string(&path)?);
+        let file = path.display().to_string();
+        let text = fs::read_to_string(&path)?;
         let resource = fluent_syntax::parser::parse_runtime(text.clone()).map_err(|(_, errors)| {
             let line = text
                 .bytes()

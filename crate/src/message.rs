@@ -53,9 +53,12 @@ impl Id {
 
     /// The message whose signature begins with these words.
     pub(crate) const fn named(words: &str) -> Option<Id> {
-        let (wanted, mut low, mut high) = (words.as_bytes(), 0, SIGNATURES.len());
+        let wanted = words.as_bytes();
+        let mut low = 0;
+        let mut high = SIGNATURES.len();
         while low < high {
-            let (middle, mut at) = ((low + high) / 2, 0);
+            let middle = (low + high) / 2;
+            let mut at = 0;
             let known = SIGNATURES[middle].as_bytes();
             while at < known.len() && at < wanted.len() && known[at] == wanted[at] {
                 at += 1;

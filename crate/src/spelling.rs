@@ -32,7 +32,8 @@ pub(crate) fn nearest_within<'a>(
 /// Whether an identifier is probably another one, misspelt. `record2` is no typo of `record1`.
 pub(crate) fn is_typo(name: &str, known: &str) -> bool {
     let [name, known] = [name, known].map(|it| it.trim_end_matches(|c: char| c.is_ascii_digit()));
-    let (one, other) = (name.to_ascii_lowercase(), known.to_ascii_lowercase());
+    let one = name.to_ascii_lowercase();
+    let other = known.to_ascii_lowercase();
     let has_same_letters = one.len() == other.len() && one.chars().all(|c| other.contains(c));
     // A swap is two edits.
     name != known && known.len() > 2 && edits(&one, &other, 1 + usize::from(has_same_letters)).is_some()

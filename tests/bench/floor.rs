@@ -13,9 +13,11 @@ fn main() -> Result<()> {
     let path = std::env::args_os().nth(1).expect("usage: socket-to-file FILE");
     let listener = TcpListener::bind("127.0.0.1:0")?;
     println!("{}", listener.local_addr()?.port());
-    let (mut size, mut request) = ([0; 4], Vec::new());
+    let mut size = [0; 4];
+    let mut request = Vec::new();
     for socket in listener.incoming() {
-        let (mut socket, mut file) = (socket?, File::create(&path)?);
+        let mut socket = socket?;
+        let mut file = File::create(&path)?;
         socket.set_nodelay(true)?;
         while socket.read_exact(&mut size).is_ok() {
             request.resize(u32::from_be_bytes(size) as usize, 0);

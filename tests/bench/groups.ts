@@ -27,7 +27,8 @@ async function firstRecordRow(brokers: Pair<Target>, { runs }: Options): Promise
     oracle(oracleHome(), KAFKA_PORT, "disk-lost", 1);
     times.push(await mapPair(brokers, measure));
   }
-  const [ours, theirs] = [median(times.map(({ ours }) => ours)), median(times.map(({ theirs }) => theirs))];
+  const ours = median(times.map(({ ours }) => ours));
+  const theirs = median(times.map(({ theirs }) => theirs));
   return { what: "process start to the first record consumed by a group", ours, theirs, unit: "ms" };
 }
 

@@ -125,7 +125,8 @@ async function delays(page: Page, brokers: string, isDone: (sent: number) => boo
 function startLoad(brokers: string): () => void {
   const kcat = (args: string) =>
     spawn("kcat", ["-qb", brokers, ...args.split(" ")], { stdio: ["pipe", "ignore", "inherit"] });
-  const [producer, consumer] = [kcat("-P -t orders -X client.id=load"), kcat("-X client.id=billing -G billing orders")];
+  const producer = kcat("-P -t orders -X client.id=load");
+  const consumer = kcat("-X client.id=billing -G billing orders");
   const start = performance.now();
   let sent = 0;
   const timer = setInterval(() => {
@@ -146,7 +147,9 @@ async function liveViewRows(browser: Browser, seconds: number): Promise<Row[]> {
   const idle = await delays(page, brokers, (sent) => sent === 20);
   const renderers = await renderersOf(browser);
   const peak = { host: 0, page: 0 };
-  const [end, cpuBefore, stopLoad] = [Date.now() + seconds * 1000, cpuMicros(host.pid), startLoad(brokers)];
+  const end = Date.now() + seconds * 1000;
+  const cpuBefore = cpuMicros(host.pid);
+  const stopLoad = startLoad(brokers);
   const loaded = await delays(page, brokers, () => {
     peak.host = Math.max(peak.host, residentBytes(host.pid));
     peak.page = Math.max(peak.page, ...renderers.map(residentBytes));
@@ -175,7 +178,8 @@ export async function liveRows({ timeScale }: Options): Promise<Row[]> {
 export async function recordReport(file: string, requests = REPORT_REQUESTS, checkout = root): Promise<number> {
   const { createCluster } = (await import(pathToFileURL(join(checkout, "dist/node.js")).href)) as typeof steplog;
   const cluster = await createCluster({ brokers: 3, topics: ["orders"], record: true });
-  const [brokers, before] = [await cluster.listen(), cpuMicros(process.pid)];
+  const brokers = await cluster.listen();
+  const before = cpuMicros(process.pid);
   await produce(brokers.join(), requests, 1);
   const seconds = (cpuMicros(process.pid) - before) / 1e6;
   await cluster.saveReport(file);
@@ -184,10 +188,12 @@ export async function recordReport(file: string, requests = REPORT_REQUESTS, che
 }
 
 export async function reportRows(): Promise<Row[]> {
-  const [directory, browser] = [mkdtempSync(join(tmpdir(), "steplog-report-")), await launch()];
+  const directory = mkdtempSync(join(tmpdir(), "steplog-report-"));
+  const browser = await launch();
   try {
     const file = join(directory, "report.html");
-    const [recording, page] = [await recordReport(file), await browser.newPage()];
+    const recording = await recordReport(file);
+    const page = await browser.newPage();
     page.setDefaultTimeout(0);
     await page.goto(pathToFileURL(file).href);
     // Puppeteer's selectors do not notice changes in a shadow root.

@@ -39,7 +39,8 @@ const CPU_RATIO_MAX = 0.33;
 /** CPU per record of a program that only copies the requests of the last window from a socket to a file. */
 async function floorMicros(workload: Workload, records: number, runs: number) {
   const directory = temporaryDirectory("bench");
-  const [binary, file] = [join(directory, "floor"), join(directory, "log")];
+  const binary = join(directory, "floor");
+  const file = join(directory, "log");
   execFileSync("rustc", ["-O", "--edition=2024", "-o", binary, join(import.meta.dirname, "floor.rs")]);
   const floor = new Program([binary, file]);
   const operation = `copy ${await floor.line(0)}`;
@@ -56,10 +57,12 @@ export async function nativeRows(options: Options & { records: number; names: st
   const brokers = await startBrokers(options);
   const pids = await mapPair(brokers, (broker) => broker.pid(1));
   const memory = (what: string): Row => {
-    const [ours, theirs] = [residentBytes(pids.ours) / 1e6, residentBytes(pids.theirs) / 1e6];
+    const ours = residentBytes(pids.ours) / 1e6;
+    const theirs = residentBytes(pids.theirs) / 1e6;
     return { what, ours, theirs, unit: "MB", ratio: 0.05 };
   };
-  const [ours, theirs] = [cpuMicros(pids.ours) / 1000, cpuMicros(pids.theirs) / 1000];
+  const ours = cpuMicros(pids.ours) / 1000;
+  const theirs = cpuMicros(pids.theirs) / 1000;
   const rows: Row[] = [
     { what: "CPU to start", ours, theirs, unit: "ms", ratio: 0.01 },
     memory("memory after the start"),

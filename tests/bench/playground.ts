@@ -164,7 +164,8 @@ async function javaRows(seconds: number): Promise<Row[]> {
       while (!session.javaProcess(name, false)?.output.length) runFor(FRAME_US);
       session.scene(SCENE);
     });
-  const [first, next] = [toFirstOutput("p", JAVA_PRODUCER), toFirstOutput("c", JAVA_CONSUMER)];
+  const first = toFirstOutput("p", JAVA_PRODUCER);
+  const next = toFirstOutput("c", JAVA_CONSUMER);
   const checks = Array.from({ length: 15 }, (_, edit) =>
     elapsedMs(() => engine.checkJava([{ name: "Listing.java", text: `int edit = ${edit};\n${JAVA_PRODUCER}` }])),
   );
@@ -179,9 +180,12 @@ async function javaRows(seconds: number): Promise<Row[]> {
         session.scene(SCENE);
       }),
     );
-  const [back, forward] = [steps(true, 500), steps(false, 499)];
+  const back = steps(true, 500);
+  const forward = steps(false, 499);
   const afterAnHour = (): number => (runFor(seconds * SECOND_US), megabytes());
-  const [hour, twoHours, threeHours] = [afterAnHour(), afterAnHour(), afterAnHour()];
+  const hour = afterAnHour();
+  const twoHours = afterAnHour();
+  const threeHours = afterAnHour();
   return [
     { what: "Java: the first Run to its first output", ours: first, unit: "ms" },
     { what: "Java: the next program's", ours: next, unit: "ms" },

@@ -209,7 +209,8 @@ async function logRows({ binary, runs }: Options, bytes: number): Promise<Row[]>
   await small.remove();
 
   const log = await LargeLog.write(binary, bytes, PASSES);
-  const [all, firstTwo] = [log.segments, log.segments.slice(0, 2)];
+  const all = log.segments;
+  const firstTwo = log.segments.slice(0, 2);
   const batches = await compare(runs, (implementation) => dump(implementation, all));
   const records = await compare(runs, (implementation) => dump(implementation, firstTwo, "--print-data-log"));
   const clean = await compare(runs, (implementation) => log.start(implementation, { recover: false }));

@@ -21,6 +21,7 @@ export async function toolRows({ binary, runs }: Options): Promise<Row[]> {
   const times: Pair<number>[] = [];
   while (times.length < runs) times.push(await mapPair(commands, listTime));
   await broker.close();
-  const [ours, theirs] = [median(times.map(({ ours }) => ours)), median(times.map(({ theirs }) => theirs))];
+  const ours = median(times.map(({ ours }) => ours));
+  const theirs = median(times.map(({ theirs }) => theirs));
   return [{ what: "`topics --list`", ours, theirs, unit: "ms" }];
 }

@@ -149,7 +149,8 @@ export class Workload {
     const { pids } = this.loads.theirs;
     while (!isFlat() && costs.length < WARM_UP_WINDOWS_MAX) {
       if (before) await this.loads.theirs.program.request(before);
-      const [compiler, all] = [total(pids, compilerMicros), total(pids, cpuMicros)];
+      const compiler = total(pids, compilerMicros);
+      const all = total(pids, cpuMicros);
       costs.push((await this.sample("theirs", { operation, amount })).cpuMicros);
       compilerShares.push((total(pids, compilerMicros) - compiler) / (total(pids, cpuMicros) - all));
     }

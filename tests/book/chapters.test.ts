@@ -17,7 +17,8 @@ test("both languages have the same pages, with the same labs and facts", () => {
       // The build does not run playgrounds, so it would not notice a wrong name.
       for (const [, name = ""] of text.matchAll(/<step-lab [^>]*experiment="([^"]+)"/g))
         assert.ok(existsSync(new URL(name, experiments)), `${page}: ${name}`);
-      const [labs, facts] = [text.match(/<step-lab [^>]*>/g) ?? [], text.match(/<step-fact [^>]*>/g) ?? []];
+      const labs = text.match(/<step-lab [^>]*>/g) ?? [];
+      const facts = text.match(/<step-fact [^>]*>/g) ?? [];
       return [page, { labs, facts: facts.toSorted() }] as const;
     });
     return Object.fromEntries(pages);

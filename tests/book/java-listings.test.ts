@@ -77,7 +77,8 @@ for (const listing of listings)
     const { status, notes, output, sent } = ofPage[index] ?? assert.fail();
     const ownNotes = NOTES[listing.lab ?? ""] ?? [];
     assert.deepEqual([status, notes.filter((note) => !note.startsWith("It failed, as marked"))], ["passed", ownNotes]);
-    const [printed, expected] = [output.join("\n"), RESULTS[listing.lab ?? ""]];
+    const printed = output.join("\n");
+    const expected = RESULTS[listing.lab ?? ""];
     if (expected instanceof RegExp) assert.match(printed, expected);
     else assert.deepEqual([sent, printed], [expected, ""]);
   });

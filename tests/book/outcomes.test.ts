@@ -56,7 +56,8 @@ function compile(name: string, source: string): Uint8Array {
 function run(bytes: Uint8Array, knobs: Knobs) {
   const session = new Session(bytes, undefined, knobs);
   session.work(Infinity);
-  const [lesson, { facts, failures }] = [session.lesson(), session.checks()];
+  const lesson = session.lesson();
+  const { facts, failures } = session.checks();
   const outcome = session.branches()[0]?.outcome ?? assert.fail("the run has no outcome");
   session.free();
   assert.deepEqual(failures, []);
@@ -76,7 +77,8 @@ function checkKnobs(name: string, bytes: Uint8Array, isNarrated: boolean): Run[]
     for (const { value } of knob.values.filter(({ value }) => value !== knob.default)) {
       const choice = `${name} ${knob.name}=${value}`;
       const others = TOGETHER[choice];
-      const [before, after] = [others ? run(bytes, others) : usual, run(bytes, { ...others, [knob.name]: value })];
+      const before = others ? run(bytes, others) : usual;
+      const after = run(bytes, { ...others, [knob.name]: value });
       if (isNarrated) assert.equal(after.counters === before.counters, SAME.includes(choice), choice);
       runs.push(after);
     }
@@ -85,7 +87,8 @@ function checkKnobs(name: string, bytes: Uint8Array, isNarrated: boolean): Run[]
 
 /** A run in which it has no value shows nothing. */
 function assertChanges(harm: string, { knobs, values }: Run, cured: Run[]): void {
-  const [before, after] = [values.get(harm), cured.map((other) => other.values.get(harm))];
+  const before = values.get(harm);
+  const after = cured.map((other) => other.values.get(harm));
   const changes = after.some((value) => value !== undefined && value !== before);
   assert.ok(changes, `${harm} is ${before} with ${JSON.stringify(knobs)}, and ${JSON.stringify(after)} when cured`);
 }

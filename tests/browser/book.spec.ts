@@ -22,7 +22,8 @@ test.describe("without script", () => {
   test("a lesson shows its opening picture, its steps and its last picture", async ({ page, host }) => {
     await openPictures(page);
     await page.goto(`${host.origin}${SITE}book/zh/experiments/acks-and-failover.html`);
-    const [opening, end] = [page.locator(".wide-lab").first(), page.locator(".wide-lab").last()];
+    const opening = page.locator(".wide-lab").first();
+    const end = page.locator(".wide-lab").last();
     await expect(opening.locator(".lab")).toHaveCSS("display", "flex");
     await expect(opening.locator(".brokers .card")).toHaveCount(3);
     await expect(opening.locator(".lost")).toHaveCount(0);

@@ -34,7 +34,9 @@ test("a listing meets its lab's crash and knobs, with the reader's edit, which t
     <step-fact for="crash" name="handled"></step-fact><step-lab src="/crash.toml"></step-lab>
     <step-command for="crash" as="Ledger">${pre(COMMITS_FIRST, "java")}</step-command>
     <step-command for="crash">${pre(tool("consumer-groups", "--describe --group my-group"), "sh")}</step-command>`);
-  const [listing, query, result] = [nth(page, 0), nth(page, 1), page.locator("step-scenario-result [role=status]")];
+  const listing = nth(page, 0);
+  const query = nth(page, 1);
+  const result = page.locator("step-scenario-result [role=status]");
   await expect(page.locator("step-fact")).toHaveText("3");
   await button(listing, "Run").click();
   await expect(result).toHaveText("handled: 3 ✓ matches");
@@ -66,7 +68,8 @@ test("without a lab, a stepped listing crashes at its line, starts again, and lo
   await host.open(
     chapter(`<div data-step-setup hidden>${FILL}</div>`, pre(`${"// …\n".repeat(30)}${COMMITS_LAST}`, "java")),
   );
-  const [block, line] = [nth(page, 0), page.locator(".listing [aria-current]")];
+  const block = nth(page, 0);
+  const line = page.locator(".listing [aria-current]");
   await button(block, "Step through").click();
   await button(block, "Breakpoint on line 35").click();
   await button(block, "Continue").click();
@@ -148,10 +151,8 @@ test("the editor has line numbers, and an error at its line", async ({ host, pag
 
 test("a listing of the book is shown in the lab beside it, and agrees with its lesson", async ({ page }) => {
   await page.goto("/book/en/producer.html#custom-partitioners");
-  const [block, lab] = [
-    page.locator('step-command[for="partitioner"]'),
-    page.locator('.beside [experiment="partitioner-class"]'),
-  ];
+  const block = page.locator('step-command[for="partitioner"]');
+  const lab = page.locator('.beside [experiment="partitioner-class"]');
   await button(block, "Step through").click();
   await button(block, "Step").click();
   await expectSteppingInView(page, block);

@@ -76,7 +76,8 @@ test("a misconception with commands opens a console that runs them", async ({ pa
   await details.getByText("Open the lab").click();
   const commands = await details.locator("> pre code").innerText();
   await details.locator("step-lab").scrollIntoViewIfNeeded();
-  const [entry, output] = [details.locator("step-console textarea"), details.getByRole("log")];
+  const entry = details.locator("step-console textarea");
+  const output = details.getByRole("log");
   await entry.fill(commands.trim());
   await entry.press("Enter");
   await expect(output).toContainText("single:0:1");

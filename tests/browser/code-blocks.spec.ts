@@ -25,7 +25,10 @@ test("blocks share a hidden cluster, and each shows its own output", async ({ ho
   await host.open(
     [CREATE, CONSUME, PRODUCE, `kafka-get-offsets.sh ${SERVER} --topic news`].map((code) => block(code)).join(""),
   );
-  const [create, consume, produce, offsets] = [nth(page, 0), nth(page, 1), nth(page, 2), nth(page, 3)];
+  const create = nth(page, 0);
+  const consume = nth(page, 1);
+  const produce = nth(page, 2);
+  const offsets = nth(page, 3);
   await run(create, "Created topic news.");
   await button(consume, "Run").click();
   await button(produce, "Run").click();
@@ -62,7 +65,8 @@ test("the producer's prompt in a printed session is not sent", async ({ host, pa
 
 test("a block can be edited, and resetting the page undoes edits and commands", async ({ host, page }) => {
   await host.open(block(CREATE) + block(`kafka-topics.sh ${SERVER} --list`));
-  const [create, list] = [nth(page, 0), nth(page, 1)];
+  const create = nth(page, 0);
+  const list = nth(page, 1);
   await button(create, "Edit").click();
   await create.getByRole("textbox").fill(CREATE.replace("news", "sport"));
   await run(create, "Created topic sport.");
@@ -148,7 +152,8 @@ test("each tab of a VitePress code group shows its own listing and controls", as
     <main data-step-commands><div class="vp-code-group"><div class="blocks">${blocks}</div></div></main>`);
   await expect(page.locator("step-command")).toHaveCount(2);
   expect(await page.locator(".blocks").innerHTML()).toBe(blocks);
-  const [listing, controls] = [page.locator(".blocks pre:visible"), page.locator("step-command:visible")];
+  const listing = page.locator(".blocks pre:visible");
+  const controls = page.locator("step-command:visible");
   // As VitePress 1.6 does.
   const select = (tab: number) =>
     page

@@ -56,7 +56,8 @@ test("on a laptop, the tables of topics and groups fit beside the picture", asyn
   await page.setViewportSize({ width: 1366, height: 650 });
   await page.goto("/?experiment=playground&lang=en");
   await page.getByRole("tab", { name: "Console" }).click();
-  const [screen, field] = [page.locator("step-console .screen"), page.locator("step-console .entry textarea")];
+  const screen = page.locator("step-console .screen");
+  const field = page.locator("step-console .entry textarea");
   const run = (line: string): Promise<void> => field.fill(line).then(() => field.press("Enter"));
   await run(`kafka-console-consumer.sh ${BOOTSTRAP} --topic orders --group order-processing-service --from-beginning`);
   await expect(screen).toContainText("apple");

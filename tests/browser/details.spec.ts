@@ -50,7 +50,8 @@ test("the fields and bytes of a frame select each other", async ({ lab }) => {
   await lab.open("acks-and-failover", 'knobs="acks=all" view="sequence" step="3"');
   await lab.element.locator(".frame.produce").last().locator("text").first().click();
   await expect(lab.popover.getByRole("heading")).toContainText("Produce request");
-  const [field, bytes] = [lab.popover.locator(".field.selected"), lab.popover.locator(".byte.selected")];
+  const field = lab.popover.locator(".field.selected");
+  const bytes = lab.popover.locator(".byte.selected");
   await lab.popover.getByRole("option", { name: /^acks / }).click();
   await expect(bytes, "acks=all is the INT16 -1").toHaveText(["ff", "ff"]);
   const at = await bytes.first().getAttribute("data-at");

@@ -26,7 +26,8 @@ test("a changed setting of an inline file is kept too", async ({ lab, host }) =>
   await lab.ready();
   await lab.set("Producer", "linger.ms=50");
   await expect(lab.comparison).toContainText("linger.ms=50");
-  const [{ link }, tag] = [await lab.status(), await embedTag(lab)];
+  const { link } = await lab.status();
+  const tag = await embedTag(lab);
   expect(tag).toContain("&#10;");
   await host.open(tag);
   await expect(lab.element.locator("h2")).toHaveText("<b>Three</b> & more");

@@ -25,7 +25,8 @@ const variable = (within: Locator, name: string): Locator => within.locator(`tr:
 test("a consumer says why it waits, and then reads what a producer and a shell block wrote", async ({ host, page }) => {
   const shell = "echo typed | kafka-console-producer.sh --bootstrap-server localhost:9092 --topic news";
   await host.open(chapter(pre(CONSUMER), pre(PRODUCER), pre(shell, "sh"), pre("int unrelated = 1;")));
-  const [consumer, producer] = [nth(page, 0), nth(page, 1)];
+  const consumer = nth(page, 0);
+  const producer = nth(page, 1);
   await expect(button(page, "Run")).toHaveCount(3);
   await button(consumer, "Run").click();
   await expect(consumer.locator(".hint")).toContainText("There are no records in news yet");
@@ -70,7 +71,9 @@ test("a blocked send says why and is skipped, and Share warns of a password", as
   await host.open(
     chapter(pre('producer.send(new ProducerRecord<>("t", 1, "k", "v"));'), pre(login + PRODUCER)) + PLAYGROUND,
   );
-  const [blocked, secured, share] = [nth(page, 0), nth(page, 1), page.locator("step-share")];
+  const blocked = nth(page, 0);
+  const secured = nth(page, 1);
+  const share = page.locator("step-share");
   await button(blocked, "Run").click();
   await expect(blocked.locator(".hint")).toContainText("t has no partition 1");
   await button(blocked, "Skip 60 s").click();
@@ -86,7 +89,8 @@ test("a blocked send says why and is skipped, and Share warns of a password", as
 
 test("a listing steps forwards and backwards, in time with the picture", async ({ host, page }) => {
   await host.open(chapter(pre(PRODUCER)) + PLAYGROUND);
-  const [block, cells] = [nth(page, 0), page.locator("step-lab .cell.record")];
+  const block = nth(page, 0);
+  const cells = page.locator("step-lab .cell.record");
   const step = async (name: string, line: string): Promise<void> => {
     await button(block, name).click();
     await expect(currentLine(block)).toContainText(line);
@@ -124,7 +128,8 @@ test("stepping keeps its buttons in view and in focus, and its line while anothe
   await host.open(
     chapter(pre(PRODUCER + "\n// more".repeat(15)), pre('producer.send(new ProducerRecord<>("t", "v"));')),
   );
-  const [stepped, other] = [nth(page, 0), nth(page, 1)];
+  const stepped = nth(page, 0);
+  const other = nth(page, 1);
   await button(stepped, "Step through").click();
   await expect(button(stepped, "Step")).toBeFocused();
   await expect(button(stepped, "Step")).toBeInViewport();
@@ -269,7 +274,8 @@ test("a busy loop can be stopped, because the page stays responsive", async ({ h
 
 test("the playground edits a program, keeps it, and leads from a record to its line", async ({ host, page }) => {
   await host.open(PLAYGROUND);
-  const [panel, editor] = [page.locator("step-java-panel"), page.getByRole("textbox", { name: "App1" })];
+  const panel = page.locator("step-java-panel");
+  const editor = page.getByRole("textbox", { name: "App1" });
   await button(page, "+ Java program").click();
   await editor.press("Control+End");
   await editor.pressSequentially("props.getProp");

@@ -11,7 +11,8 @@ const HEIGHT_MIN = 580;
 async function expectInView(lab: Locator): Promise<void> {
   await expect(lab.locator("section.lab")).toBeInViewport({ ratio: 1 });
   await expect(lab.locator(".transport")).toBeInViewport({ ratio: 1 });
-  const [box, header] = [await lab.boundingBox(), await lab.page().locator("body > header").boundingBox()];
+  const box = await lab.boundingBox();
+  const header = await lab.page().locator("body > header").boundingBox();
   expect(box?.height).toBeGreaterThanOrEqual(HEIGHT_MIN);
   expect(box?.y).toBeGreaterThanOrEqual((header?.y ?? 0) + (header?.height ?? 0));
   expect(await lab.page().evaluate(() => document.documentElement.scrollWidth)).toBe(1366);
@@ -77,7 +78,8 @@ for (const viewport of [
 ])
   test(`at ${viewport.width} px the cluster that a chapter's Run changes is in view`, async ({ page }) => {
     await page.setViewportSize(viewport);
-    const [blocks, brokers] = [page.locator("step-command"), page.locator("step-stage .brokers")];
+    const blocks = page.locator("step-command");
+    const brokers = page.locator("step-stage .brokers");
     const run = async (block: Locator, change: string): Promise<void> => {
       await button(block, "Run").evaluate((run) => run.scrollIntoView({ block: "end" }));
       await button(block, "Run").click();

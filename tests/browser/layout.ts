@@ -41,8 +41,10 @@ export async function layoutFaults(host: Element, { heightMax, fits, marksVisibl
       if (scrollsPicture || getComputedStyle(outer).overflowX === "visible") continue;
       const clip = outer.getBoundingClientRect();
       boxes = boxes.flatMap(({ left, top, right, bottom }) => {
-        const [x, y] = [Math.max(left, clip.left), Math.max(top, clip.top)];
-        const [width, height] = [Math.min(right, clip.right) - x, Math.min(bottom, clip.bottom) - y];
+        const x = Math.max(left, clip.left);
+        const y = Math.max(top, clip.top);
+        const width = Math.min(right, clip.right) - x;
+        const height = Math.min(bottom, clip.bottom) - y;
         return width > 0 && height > 0 ? [new DOMRect(x, y, width, height)] : [];
       });
     }

@@ -235,7 +235,9 @@ test("six partitions of JSON fit a laptop, and a retry to another partition is o
 });
 
 test("an application opens on its flow, and one order is followed across its topics", async ({ page, live }) => {
-  const [orders, retries, counts] = ["shop.orders.v1", "shop.orders.v1-retry-1000", "shop.counts"];
+  const orders = "shop.orders.v1";
+  const retries = "shop.orders.v1-retry-1000";
+  const counts = "shop.counts";
   const node = (name: string): Locator => page.locator(`step-flow .node[title^="${name}\\a "]`);
   const rows = page.locator("step-records .row");
   const [admin, audit, shop, billing] = [
@@ -347,7 +349,8 @@ test("a wrong token and a refused fault are explained, in Chinese on a phone", a
 });
 
 test("the end of a report does not keep the caption of an earlier event", async ({ page, live }, info) => {
-  const [caption, file] = [page.locator(".activity"), info.outputPath("report.html")];
+  const caption = page.locator(".activity");
+  const file = info.outputPath("report.html");
   await page.goto(live.url);
   await button(page, "Fail a request…").click();
   await button(page, "Inject").click();

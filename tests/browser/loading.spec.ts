@@ -162,7 +162,8 @@ test("the lists below a playground appear although its download hangs", async ({
 
 test("the playground's picture is in its HTML, and clicks before the engine take effect", async ({ page }) => {
   await openShadowRoots(page);
-  const [releaseScript, releaseEngine] = [await holdBack(page, /core-/), await holdBack(page, /steplog_bg-/)];
+  const releaseScript = await holdBack(page, /core-/);
+  const releaseEngine = await holdBack(page, /steplog_bg-/);
   await page.goto("/?experiment=playground", { waitUntil: "commit" });
   await expect(page.locator(".brokers:visible")).toContainText(/Broker 1.*orders-0.*Broker 3/s);
   const before = await page.locator(".lab:visible").boundingBox();

@@ -23,7 +23,9 @@ test.use({ reducedMotion: "reduce" });
 
 /** From the lab's position, through all steps. */
 async function faultsOfSteps(lab: Lab, name: string): Promise<string[]> {
-  const [frame, faults, places] = [lab.element.locator(".lab"), new Array<string>(), new Map<string, string>()];
+  const frame = lab.element.locator(".lab");
+  const faults = new Array<string>();
+  const places = new Map<string, string>();
   const steps = await frame.locator(".stepper button").all();
   expect(steps.length, name).toBeGreaterThan(0);
   for (const [number, step] of [undefined, ...steps].entries()) {

@@ -4,7 +4,8 @@
 export function cardPlaces(lab: Element): Record<string, number[]> {
   const origin = lab.getBoundingClientRect();
   const place = (card: Element): [string, number[]] => {
-    const [{ x, y, width }, heading] = [card.getBoundingClientRect(), card.querySelector("h3")];
+    const { x, y, width } = card.getBoundingClientRect();
+    const heading = card.querySelector("h3");
     const numbers = [x - origin.x, y - origin.y, width, (heading?.getBoundingClientRect().y ?? y) - origin.y];
     return [heading?.textContent.trim() ?? "", numbers.map(Math.round)];
   };
@@ -67,7 +68,8 @@ export function contentFaults(lab: Element): string[] {
   ];
   const numbers = all(".cluster").length === 0 ? [] : all(".counters p");
   for (const counter of numbers) {
-    const [label, value] = [textOf(counter.querySelector("span")), textOf(counter.querySelector("b"))];
+    const label = textOf(counter.querySelector("span"));
+    const value = textOf(counter.querySelector("b"));
     const count = drawn.find(([pattern]) => pattern.test(label))?.[1];
     if (count !== undefined && /^\d+$/.test(value) && count !== Number(value))
       faults.push(`"${label}" is ${value}, but ${count} are drawn`);
@@ -81,7 +83,8 @@ export function contentFaults(lab: Element): string[] {
 /** The picture and the main button must fit into the window, below a site's header. */
 export function viewFaults(lab: Element): string[] {
   const HEADER_PX = 56;
-  const [button, picture] = [lab.querySelector(".next"), lab.querySelector(".cluster, .chart")];
+  const button = lab.querySelector(".next");
+  const picture = lab.querySelector(".cluster, .chart");
   if (!button) return ["there is no main button"];
   const below = button.getBoundingClientRect().bottom - lab.getBoundingClientRect().top + HEADER_PX - innerHeight;
   const hidden = picture ? picture.scrollHeight - picture.clientHeight : 0;

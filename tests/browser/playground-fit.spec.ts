@@ -91,7 +91,8 @@ for (const [row, { name, isExercise }] of selected.entries())
 
 test("the logs have the room until a tab opens the panel, which keeps its text when folded", async ({ lab, page }) => {
   await page.goto("/?lang=en&experiment=playground");
-  const [brokers, entry] = [lab.element.locator(".brokers"), lab.element.locator(".entry textarea")];
+  const brokers = lab.element.locator(".brokers");
+  const entry = lab.element.locator(".entry textarea");
   const { width } = await boxOf(brokers);
   expect(width).toBeGreaterThanOrEqual(480);
   expect((await boxOf(lab.element.locator("#picture"))).height).toBeGreaterThanOrEqual(440);
@@ -172,7 +173,8 @@ for (const { screen, side, grow, shrink, orientation } of [
   test(`on a ${screen}, the pointer and the keyboard resize the panel within its limits`, async ({ lab, page }) => {
     await page.setViewportSize(SCREENS[screen]);
     await lab.open("playground", PLAYGROUND);
-    const [separator, panel] = [lab.element.getByRole("separator"), lab.element.getByRole("tabpanel")];
+    const separator = lab.element.getByRole("separator");
+    const panel = lab.element.getByRole("tabpanel");
     const stage = await boxOf(lab.element.locator(".stage"));
     const expectShare = async (percent: number): Promise<void> => {
       await expect(separator).toHaveAttribute("aria-valuenow", String(percent));

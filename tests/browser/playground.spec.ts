@@ -122,7 +122,8 @@ test("added topics and clients work, and a refused action says why", async ({ la
 
 test("a lesson continues in the playground from its instant, and comes back", async ({ lab }) => {
   await lab.open("acks-and-failover", 'step="2"');
-  const [narration, { us }] = [await lab.narration.innerText(), await lab.status()];
+  const narration = await lab.narration.innerText();
+  const { us } = await lab.status();
   await lab.button("Playground").click();
   await lab.expectStatus({ mode: "playground", us });
   await choose(lab, "Broker 3", "Cut power");

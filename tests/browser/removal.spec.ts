@@ -14,7 +14,8 @@ async function sweep({ attributes, triggers }: Sweep): Promise<void> {
     count === 0 ? then() : queueMicrotask(() => afterMicrotasks(count - 1, then));
   const lab = document.createElement("step-lab");
   for (const [name, value] of Object.entries(attributes)) lab.setAttribute(name, value);
-  const [remove, move] = [(): void => lab.remove(), (): void => document.body.prepend(lab)];
+  const remove = (): void => lab.remove();
+  const move = (): void => document.body.prepend(lab);
   // Lit renders each level of elements one microtask after the level above it.
   const cases: [wait: (then: () => void) => void, detach: () => void][] = [
     [(then) => then(), remove],

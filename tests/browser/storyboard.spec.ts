@@ -220,7 +220,9 @@ for (const viewport of [COLUMN, PHONE])
       await lab.open(name, step > 1 ? `step="${step - 1}"` : "");
       const seen = await lab.element.evaluate(async (lab) => {
         const root = lab.shadowRoot as ShadowRoot;
-        const [covered, shrunk, heights] = [new Set<string>(), new Set<string>(), new Map<Element, number>()];
+        const covered = new Set<string>();
+        const shrunk = new Set<string>();
+        const heights = new Map<Element, number>();
         let moved = 0;
         root.querySelector<HTMLElement>(".next")?.click();
         do {

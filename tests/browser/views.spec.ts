@@ -87,7 +87,8 @@ test("a raw client has no Java", async ({ lab }) => {
 
 test("full screen shows two views side by side, until Escape", async ({ lab, page }) => {
   await lab.open("acks-and-failover", 'step="last"');
-  const [cluster, sequence] = [lab.element.locator(".cluster"), lab.element.locator("step-sequence")];
+  const cluster = lab.element.locator(".cluster");
+  const sequence = lab.element.locator("step-sequence");
   await lab.button("Full screen").click();
   for (const view of [cluster, sequence]) await expect(view).toBeInViewport({ ratio: 0.99 });
   const [left, right] = await Promise.all([cluster.boundingBox(), sequence.boundingBox()]);

@@ -44,7 +44,8 @@ async function runCheck(check) {
   const reminder = setInterval(() => console.log(`── ${name}: running for ${seconds()} s`), REMINDER_MS);
   const { code, output } = await run(check);
   clearInterval(reminder);
-  let [passed, failed] = [0, 0];
+  let passed = 0;
+  let failed = 0;
   if (counts)
     for (const { of, read } of COUNTS)
       for (const match of output.matchAll(of)) {

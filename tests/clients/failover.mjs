@@ -12,7 +12,8 @@ const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 /** Runs a program to its end and returns its output. */
 async function output([file, ...args]) {
   const child = spawn(file, args, { stdio: ["ignore", "pipe", "pipe"], timeout: 2 * PATIENCE_MS });
-  let [stdout, stderr] = ["", ""];
+  let stdout = "";
+  let stderr = "";
   child.stdout.setEncoding("utf8").on("data", (text) => (stdout += text));
   child.stderr.setEncoding("utf8").on("data", (text) => (stderr += text));
   const status = await new Promise((resolve) => child.once("close", resolve));

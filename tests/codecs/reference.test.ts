@@ -87,7 +87,8 @@ test("zstd: a wrong checksum is rejected in any frame", () => {
 
 test("zstd: the window may be 2^27 bytes and no larger", () => {
   const data = orders(300);
-  const [largest, tooLarge] = [zstd("--zstd=wlog=27")(data), zstd("--zstd=wlog=28")(data)];
+  const largest = zstd("--zstd=wlog=27")(data);
+  const tooLarge = zstd("--zstd=wlog=28")(data);
   assert.deepEqual(native.decompress("zstd", largest, LARGEST), data);
   assertRejected(tooLarge, /too much memory/);
   assertRejected(Buffer.concat([largest, tooLarge]), /too much memory/);

@@ -40,7 +40,8 @@ fn every_message_is_used() {
         let paths = files(Path::new(env!("CARGO_MANIFEST_DIR")).join(directory), extension);
         paths.iter().map(|path| fs::read_to_string(path).unwrap()).collect()
     };
-    let (source, catalog) = (read("crate/src", "rs"), read("crate/messages/en", "ftl"));
+    let source = read("crate/src", "rs");
+    let catalog = read("crate/messages/en", "ftl");
     let used: Vec<&str> = source
         .split("message!(")
         .filter_map(|call| call.split('"').nth(1))

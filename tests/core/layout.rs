@@ -82,7 +82,8 @@ fn references(source: &str, prefix: &str, depth: Option<usize>) -> Vec<String> {
 fn backward_imports(parent: Option<&str>, order: &[&str]) -> Vec<String> {
     let prefix = parent.map_or("crate::".to_owned(), |parent| format!("crate::{parent}::"));
     let rank = |name: &str| order.iter().position(|known| *known == name);
-    let (mut found, mut unseen) = (Vec::new(), order.to_vec());
+    let mut found = Vec::new();
+    let mut unseen = order.to_vec();
     for (path, source) in modules()
         .iter()
         .filter(|(path, _)| parent.is_none_or(|parent| path[0] == parent))

@@ -123,7 +123,8 @@ const parts: Record<string, () => void | Promise<void>> = {
     run(python, ["-m", "pip", "install", "-q", "--disable-pip-version-check", "-r", "requirements.txt"], { cwd });
     const pytest = [python, "-m", "pytest", "-q"];
     const only = (test: string) => [...pytest, `test_checks.py::test_${test}`];
-    const [project, binary] = [withPackage(cwd), nativeBinary()];
+    const project = withPackage(cwd);
+    const binary = nativeBinary();
     project.passes(pytest);
     project.passes(pytest, binary);
     project.sweep(pytest);

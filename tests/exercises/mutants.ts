@@ -28,7 +28,8 @@ export function mutantsOf(solution: string): Map<string, string> {
     );
   for (const [start, line] of lines.entries()) {
     if (!beginsStatement(line)) continue;
-    const [end, name] = [endOf(lines, start), line.trim().slice(0, 50).trim()];
+    const end = endOf(lines, start);
+    const name = line.trim().slice(0, 50).trim();
     const own = lines.slice(start, end);
     add(`drop ${name}`, start, end);
     if (!name.startsWith("props."))

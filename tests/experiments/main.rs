@@ -52,10 +52,12 @@ fn check_facts(variant: &Variant, lab: &Lab, label: &str) {
 
 /// Checks a run that has ended. Returns the trace hash after each event.
 fn check_run(variant: &Variant, lab: &Lab, events: &[&Event]) -> Vec<u64> {
-    let (name, seed) = (&variant.experiment.name, lab.seed());
+    let name = &variant.experiment.name;
+    let seed = lab.seed();
     let label = format!("{name}, seed {seed}");
     check_facts(variant, lab, &label);
-    let (mut hash, mut hashes) = (TraceHash::default(), Vec::new());
+    let mut hash = TraceHash::default();
+    let mut hashes = Vec::new();
     for event in events {
         hash.event(event);
         hashes.push(hash.value());

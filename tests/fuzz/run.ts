@@ -57,7 +57,9 @@ function build() {
 /** Runs one target, and prints its figures and findings. Returns whether it ended without a finding. */
 async function fuzz(target: string, seconds: number): Promise<boolean> {
   const directory = join(root, "target/fuzz/runs", target);
-  const [corpus, seeds, findings] = [join(directory, "corpus"), join(directory, "seeds"), join(directory, "findings")];
+  const corpus = join(directory, "corpus");
+  const seeds = join(directory, "seeds");
+  const findings = join(directory, "findings");
   for (const path of [seeds, findings]) rmSync(path, { recursive: true, force: true });
   for (const path of [corpus, seeds, findings]) mkdirSync(path, { recursive: true });
   const flags = Object.entries({

@@ -71,7 +71,8 @@ describe("a mistake is refused at javac's line, and a gap is named as ours", { c
 });
 
 test("javac accepts the whole file of each fragment", () => {
-  const [fragments, out] = [join(root, "tests/java/fragments"), join(directory, "fragments")];
+  const fragments = join(root, "tests/java/fragments");
+  const out = join(directory, "fragments");
   for (const name of readdirSync(fragments)) execFileSync(steplog, ["java", join(fragments, name), "--out", out]);
   assert.deepEqual(readdirSync(out), ["ConsumerMain.java", "FirstPartition.java", "Send.java", "Transaction.java"]);
   execFileSync("javac", ["-encoding", "UTF-8", "-cp", libraries, ...readdirSync(out).map((name) => join(out, name))]);

@@ -83,7 +83,9 @@ class Generator extends Random {
       () => `show(${this.number(3)});`,
       () => `boxed(${this.number(2)});`,
       () => {
-        const [condition, number, other] = [this.condition(1), this.number(1), this.pick(others)];
+        const condition = this.condition(1);
+        const number = this.number(1);
+        const other = this.pick(others);
         // javac 17 compiles a numeric `switch` beside `null` to code that can throw a ClassCastException.
         return `boxed(${condition} ? ${number} : ${other === "null" && number.startsWith("(switch") ? '"text"' : other});`;
       },

@@ -20,7 +20,8 @@ export async function run(options: Options) {
   let checked = 0;
   for (let round = 1; round <= options.rounds; round += 1) {
     const node = harness.pick(harness.ids);
-    const [upMs, downMs] = [200 + draw() * 500, draw() * 2000];
+    const upMs = 200 + draw() * 500;
+    const downMs = draw() * 2000;
     await untilMoreThan(checked);
     await sleep(upMs);
     await cluster.ask(`kill ${node}`);

@@ -62,8 +62,11 @@ export async function run(options: Options) {
   for (const group of GROUPS)
     await until(`the ${group} group did not start`, () => workers.some((w) => w.group === group && w.commits >= 2));
   for (let round = 1; round <= options.rounds; round += 1) {
-    const [node, worker] = [pick(harness.ids), pick(workers)];
-    const [nodeMs, workerMs, downMs] = [draw() * 600, draw() * 1200, draw() * 2000];
+    const node = pick(harness.ids);
+    const worker = pick(workers);
+    const nodeMs = draw() * 600;
+    const workerMs = draw() * 1200;
+    const downMs = draw() * 2000;
     await Promise.all([
       sleep(workerMs).then(() => worker.killAndRestart()),
       sleep(nodeMs).then(async () => {
@@ -200,8 +203,11 @@ function wasCleaned({ ids, logDirectory }: Harness, topic: string) {
 /** Counts the records in the segment files. Each offset without a record was removed by the cleaner. */
 function reportRemovedRecords({ replicas, report }: Harness, topic: string) {
   // Positions in a batch header. The length counts from its own end.
-  const [LENGTH, LAST_OFFSET_DELTA, RECORD_COUNT] = [8, 23, 57];
-  let [written, kept] = [0, 0];
+  const LENGTH = 8;
+  const LAST_OFFSET_DELTA = 23;
+  const RECORD_COUNT = 57;
+  let written = 0;
+  let kept = 0;
   for (let partition = 0; partition < PARTITIONS; partition += 1)
     for (const { log } of replicas(topic, partition)) {
       let endOffset = 0;

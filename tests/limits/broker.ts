@@ -6,7 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Case, Harness, Process } from "./harness.ts";
 
 const MIB = 2 ** 20;
-const [FETCH, METADATA, API_VERSIONS] = [1, 3, 18];
+const FETCH = 1;
+const METADATA = 3;
+const API_VERSIONS = 18;
 const CREATE_TOPIC = "topics --create --topic t --replica-assignment 1";
 
 /** Sockets to the first broker, which read nothing unless they get a `data` listener. */

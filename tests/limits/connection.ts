@@ -26,7 +26,8 @@ function crc32c(bytes: Buffer) {
 /** A batch with one record whose value is "x". */
 function batch() {
   const record = Buffer.from([14, 0, 0, 0, 1, 2, 120, 0]);
-  const [now, noProducer] = [int64(Date.now()), [int64(-1), int16(-1), int32(-1)]];
+  const now = int64(Date.now());
+  const noProducer = [int64(-1), int16(-1), int32(-1)];
   const checked = Buffer.concat([int16(0), int32(0), now, now, ...noProducer, int32(1), record]);
   const header = [int64(0), int32(checked.length + 9), int32(-1), Buffer.from([2]), int32(crc32c(checked))];
   return Buffer.concat([...header, checked]);

@@ -4,7 +4,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Case } from "./harness.ts";
 
-const [FAILED, INVALID] = [1, 2];
+const FAILED = 1;
+const INVALID = 2;
 
 function producer(program: string): string {
   return `[[topic]]\nname = "t"\n[[client]]\nname = "p"\nkind = "producer"\nprogram = """\n${program}\n"""\n`;

@@ -104,7 +104,8 @@ function doesNotStall(partitions: number): Case {
   return {
     name: `${partitions} partitions on disk do not stall another client`,
     async run(harness) {
-      const [directory, topics] = [harness.directory(), topicsOf(1, partitions)];
+      const directory = harness.directory();
+      const topics = topicsOf(1, partitions);
       const broker = await harness.broker({ directory, settings: DELETE_AT_ONCE });
       const connection = await Connection.open(broker.address);
       const creation = await stallMsOf(broker, () => create(connection, topics).then(() => served(connection, topics)));
@@ -123,7 +124,8 @@ function fitsInto(openFiles: number, partitions: number): Case {
   return {
     name: `${partitions} partitions with ulimit -n ${openFiles}`,
     async run(harness) {
-      const [directory, topics] = [harness.directory(), topicsOf(1, partitions)];
+      const directory = harness.directory();
+      const topics = topicsOf(1, partitions);
       const times = [];
       for (const [round, signal] of (["SIGTERM", "SIGKILL", "SIGTERM"] as const).entries()) {
         const started = performance.now();
@@ -146,10 +148,8 @@ function fitsInto(openFiles: number, partitions: number): Case {
 
 /** The broker has fewer descriptors than it computed at its start. */
 async function lowerLimit(harness: Harness) {
-  const [topics, broker] = [
-    topicsOf(1, 400),
-    await harness.broker({ directory: harness.directory(), openFiles: 1024 }),
-  ];
+  const topics = topicsOf(1, 400);
+  const broker = await harness.broker({ directory: harness.directory(), openFiles: 1024 });
   const connection = await Connection.open(broker.address);
   execFileSync("prlimit", ["--pid", String(broker.pid), "--nofile=40"]);
   await create(connection, topics);
@@ -171,7 +171,8 @@ async function failOver(harness: Harness, partitions: number) {
   const report: string[] = [];
   /** Ends when every partition has an ISR of this size, and has acknowledged a record with acks=all. */
   const step = async (name: string, inSync: number, action: () => Promise<unknown>) => {
-    const [started, cpuBefore] = [performance.now(), cpu()];
+    const started = performance.now();
+    const cpuBefore = cpu();
     await action();
     await until(async () => {
       await sleep(10 * POLL_MS);

@@ -39,7 +39,8 @@ impl Cluster {
             .env("TMPDIR", files.path())
             .spawn()
             .expect("the binary can be started");
-        let (stdin, stdout) = (child.stdin.take().expect("a pipe"), child.stdout.take().expect("a pipe"));
+        let stdin = child.stdin.take().expect("a pipe");
+        let stdout = child.stdout.take().expect("a pipe");
         let (sender, lines) = channel();
         std::thread::spawn(move || {
             BufReader::new(stdout)

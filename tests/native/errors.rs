@@ -142,10 +142,12 @@ fn a_port_above_65535_is_rejected() {
 
 #[test]
 fn a_zookeeper_mode_directory_is_rejected_and_left_unchanged() {
-    let (empty, old) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let empty = tempfile::tempdir().unwrap();
+    let old = tempfile::tempdir().unwrap();
     let meta = "broker.id=1\nversion=0\ncluster.id=4L6g3nShT-eMCtK--X86sw\n";
     std::fs::write(old.path().join("meta.properties"), meta).unwrap();
-    let (empty, old_path) = (empty.path().display(), old.path().to_str().unwrap());
+    let empty = empty.path().display();
+    let old_path = old.path().to_str().unwrap();
     for log_dirs in [format!("log.dirs={old_path}"), format!("log.dirs={empty},{old_path}")] {
         let output = steplog(&["broker", "--set", "listeners=PLAINTEXT://127.0.0.1:0", "--set", &log_dirs]);
         assert_eq!(output.status.code(), Some(1));

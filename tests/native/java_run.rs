@@ -94,7 +94,8 @@ fn every_test_program_prints_what_it_prints_on_the_jvm() {
             .zip(stdout.lines())
             .take_while(|(jvm, ours)| jvm == ours)
             .count();
-        let (jvm, ours) = (recorded.lines().nth(line), stdout.lines().nth(line));
+        let jvm = recorded.lines().nth(line);
+        let ours = stdout.lines().nth(line);
         let place = format!("{}:{}", program.with_extension("out").display(), line + 1);
         (stdout != recorded).then(|| format!("{place}\n JVM: {jvm:?}\nours: {ours:?}\n{stderr}"))
     };
@@ -213,7 +214,8 @@ fn a_login_is_ignored_except_on_an_existing_cluster() {
     let program = files.write("A.java", text);
     let (code, stdout, stderr) = run(&[&program]);
     assert!((code, stdout.as_str()) == (0, "t-0@0") && stderr.contains("SASL settings were ignored"), "{stderr}");
-    let (broker, program) = (Broker::start(&["--memory"]), files.write("B.java", text.replace("sasl.client", "other")));
+    let broker = Broker::start(&["--memory"]);
+    let program = files.write("B.java", text.replace("sasl.client", "other"));
     let (code, _, stderr) = run(&[&program, "--bootstrap", &broker.address]);
     assert!(code == 1 && stderr.contains("security.protocol=sasl_ssl") && !stderr.contains("ignored"), "{stderr}");
 }
@@ -287,7 +289,8 @@ fn a_compile_error_is_shown_above_its_line_however_the_file_was_saved() {
 #[test]
 fn invalid_files_and_options_exit_with_2() {
     let files = Files::new();
-    let (no_main, binary) = (files.write("A.java", "class A {}"), files.write("B.java", b"\n// \xff"));
+    let no_main = files.write("A.java", "class A {}");
+    let binary = files.write("B.java", b"\n// \xff");
     let large = files.write("C.java", " ".repeat(5 << 20));
     let cases: &[(&[&str], &str)] = &[
         (&[&no_main], "there is no `public static void main"),
@@ -403,7 +406,8 @@ fn fragments_run_with_the_customary_variables() {
 /// With `acks=0`, Kafka reports the offset -1.
 #[test]
 fn the_supplied_producer_has_the_props_that_precede_its_first_use() {
-    let (acks, send) = (r#"props.put("acks", "0");"#, r#"producer.send(new ProducerRecord<>("t", "v")).get()"#);
+    let acks = r#"props.put("acks", "0");"#;
+    let send = r#"producer.send(new ProducerRecord<>("t", "v")).get()"#;
     for (before, offset) in [
         (format!("// A producer\n{acks}"), "-1\n"),
         (format!("var props = new HashMap<String, Object>(); {acks}"), "-1\n"),

@@ -93,7 +93,8 @@ fn is_waiting(stream: &TcpStream) -> bool {
 fn above_max_connections_a_connection_waits_until_another_closes() {
     for key in ["max.connections", "listener.name.plaintext.max.connections"] {
         let broker = broker(&[&format!("{key}=2")]);
-        let (first, _second) = (served(&broker.address), served(&broker.address));
+        let first = served(&broker.address);
+        let _second = served(&broker.address);
         let mut third = send(&broker.address, &api_versions(0));
         assert!(is_waiting(&third));
         drop(first);
@@ -111,7 +112,8 @@ fn the_inter_broker_listener_displaces_the_least_recently_used_client() {
         "listener.security.protocol.map=CLIENTS:PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
         "max.connections=2",
     ]);
-    let (mut first, second) = (served(&broker.address), served(&broker.address));
+    let mut first = served(&broker.address);
+    let second = served(&broker.address);
     let _replica = served(&port.to_string());
     assert!(!gets_response(&mut first));
     assert!(is_waiting(&second));
@@ -260,7 +262,8 @@ fn a_loop_without_a_count_is_stopped_in_simulated_and_real_runs() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("loop.toml");
     // The producer rejects each record as too large, so the test stores none of them.
-    let (until, forever) = ("repeat until count(ok) > 0", "repeat forever");
+    let until = "repeat until count(ok) > 0";
+    let forever = "repeat forever";
     for (head, command) in [(until, &["run"][..]), (forever, &["run", "--real"]), (forever, &["trace"])] {
         let text = format!(
             "[[topic]]\nname = 't'\n[[client]]\nname = 'p'\nkind = 'producer'\nprogram = '''\n{head}:\n  \

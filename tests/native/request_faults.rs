@@ -154,7 +154,8 @@ fn a_hold_delays_only_its_connection_and_a_kill_disconnects_it() -> Result<(), E
     let mut held = send(&cluster, &[frame(BY_NAME, 0, &produce("a", 1))]);
     wait_until("the request is held", || long.hits() == 1);
 
-    let (delay, started) = (Duration::from_millis(200), Instant::now());
+    let delay = Duration::from_millis(200);
+    let started = Instant::now();
     cluster.inject(RequestFault::hold(delay))?;
     receive(&mut send(&cluster, &[frame(BY_NAME, 0, &produce("b", 1))]));
     assert!(started.elapsed() >= delay);

@@ -117,7 +117,8 @@ fn hello_runs_against_any_cluster_with_topics_of_its_own() {
 
         let topics =
             || String::from_utf8(steplog(&["topics", "--bootstrap-server", bootstrap, "--list"]).stdout).unwrap();
-        let (left, remarks) = (topics(), stderr(&output));
+        let left = topics();
+        let remarks = stderr(&output);
         assert!(remarks.contains(&format!("topics left on the cluster: {}.", left.trim())), "{left}: {remarks}");
         let delete = remarks
             .split("to delete the topics: steplog ")

@@ -209,7 +209,8 @@ fn a_failover_is_logged_and_a_restart_is_not_taken_for_a_duplicate() {
 #[test]
 fn a_broker_starts_without_a_failed_directory_and_refuses_an_empty_one() {
     let directory = tempfile::tempdir().unwrap();
-    let (one, two) = (directory.path().join("one"), directory.path().join("two"));
+    let one = directory.path().join("one");
+    let two = directory.path().join("two");
     let log_dirs = format!("log.dirs={},{}", one.display(), two.display());
     let start = || Broker::start(&["--set", &log_dirs]);
     start().end(Some(Signal::TERM));
@@ -269,14 +270,16 @@ fn a_broker_with_more_partitions_than_descriptors_serves_and_restarts() {
 /// The keys of `config/controller.properties` and `config/broker.properties`, with other ports and directories.
 #[test]
 fn kafkas_stock_controller_and_broker_files_are_one_cluster_whichever_starts_first() {
-    let (directory, reserved) = (tempfile::tempdir().unwrap(), reserve_port());
+    let directory = tempfile::tempdir().unwrap();
+    let reserved = reserve_port();
     let controller_at = reserved.local_addr().unwrap();
     let command = |role: &str, id: i32| {
         let listeners = match role {
             "controller" => format!("CONTROLLER://{controller_at}"),
             _ => "PLAINTEXT://127.0.0.1:0".to_owned(),
         };
-        let (file, data) = (directory.path().join(format!("{role}.properties")), directory.path().join(role));
+        let file = directory.path().join(format!("{role}.properties"));
+        let data = directory.path().join(role);
         let text = format!(
             "process.roles={role}\nnode.id={id}\ncontroller.quorum.bootstrap.servers={controller_at}\n\
              listeners={listeners}\nadvertised.listeners={listeners}\ncontroller.listener.names=CONTROLLER\nlog.dirs={}\n",

@@ -62,7 +62,8 @@ fn the_page_and_explain_report_a_run_that_the_time_limit_cut_off() {
 
 #[test]
 fn simulate_runs_exactly_the_seeds_that_it_counts() {
-    let (text, last) = (file(&["await send(t, v)"], &fact("count(ok)", 2)), u64::MAX);
+    let text = file(&["await send(t, v)"], &fact("count(ok)", 2));
+    let last = u64::MAX;
     assert_exit("simulate --seeds 0", &text, 2, "--seeds 0 checks nothing");
     assert_exit(&format!("simulate --from {last} --seeds 2"), &text, 2, "lower --from or --seeds");
     assert_exit(&format!("simulate --from {last} --seeds 1"), &text, 1, "0 passed, 1 failed");

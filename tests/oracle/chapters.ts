@@ -56,7 +56,8 @@ const scratch = temporaryDirectory("chapters");
 
 /** What Kafka's tools print, by command. */
 function runTools(commands: string[]): Map<string, string> {
-  const [session, output] = [join(scratch, "session.txt"), join(scratch, "output.jsonl")];
+  const session = join(scratch, "session.txt");
+  const output = join(scratch, "output.jsonl");
   writeFileSync(session, commands.join("\n").replaceAll(LOGS, logDir));
   const program = "tests/oracle/programs/ToolSession.java";
   const [command, args] = javaCommand(program, kafka.address, session, output) as [string, string[]];

@@ -217,10 +217,8 @@ function batchesOf(port, broker, partition, from, to) {
     const file = readFileSync(join(directory, segment));
     for (let at = 0; at + 12 <= file.length;) {
       const end = at + 12 + file.readInt32BE(at + 8);
-      const [base, last] = [
-        Number(file.readBigInt64BE(at)),
-        Number(file.readBigInt64BE(at)) + file.readInt32BE(at + 23),
-      ];
+      const base = Number(file.readBigInt64BE(at));
+      const last = Number(file.readBigInt64BE(at)) + file.readInt32BE(at + 23);
       if (last >= from && base < to) batches.push(file.subarray(at, end).toString("hex"));
       at = end;
     }

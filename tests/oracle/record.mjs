@@ -170,7 +170,8 @@ function summary({ sends, landed, sends_done_ms, elapsed_ms }) {
   const inLog = new Set(landed);
   const lost = ids(ok).filter((id) => !inLog.has(id));
   const failedButLanded = ids(failed).filter((id) => inLog.has(id));
-  const [firstFailed, lastFailed] = [failed.at(0)?.id ?? null, failed.at(-1)?.id ?? null];
+  const firstFailed = failed.at(0)?.id ?? null;
+  const lastFailed = failed.at(-1)?.id ?? null;
   return {
     sent: sends.length,
     ok: ok.length,
@@ -243,7 +244,8 @@ function ranges(ids) {
 
 /** Splits the scalar figures into stable and varying ones. A varying one becomes [min, max], or every text seen. */
 function compare(observed) {
-  const [stable, varying] = [{}, {}];
+  const stable = {};
+  const varying = {};
   const isPlain = (value) => value === null || typeof value !== "object";
   for (const key of Object.keys(observed[0]).filter((key) => key !== "run" && isPlain(observed[0][key]))) {
     const values = observed.map((run) => run[key]);

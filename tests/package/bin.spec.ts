@@ -34,7 +34,8 @@ test("run applies knobs and a seed to a built-in experiment", async () => {
 });
 
 test("new --from writes the native command's copy, whose twin and narration run in the package", async () => {
-  const [directory, native] = [newDirectory(), newDirectory()];
+  const directory = newDirectory();
+  const native = newDirectory();
   const args = ["new", "mine", "--from", "hanging-transaction"];
   await Promise.all([steplog(directory, ...args), start(native, nativeBinary, ...args).ended]);
   for (const file of ["mine.toml", "experiment.schema.json"])
@@ -116,7 +117,8 @@ const COMMAND_LINES: [line: string, status: number, output: RegExp][] = [
 
 for (const [line, status, output] of COMMAND_LINES)
   test(`${line} prints what the native command prints, and exits with ${status}`, async () => {
-    const [directory, args] = [newDirectory(), line.split(" ")];
+    const directory = newDirectory();
+    const args = line.split(" ");
     for (const [name, content] of Object.entries(FILES)) writeFileSync(join(directory, name), content);
     const result = await steplog(directory, ...args);
     expect(result).toEqual(await start(directory, nativeBinary, ...args).ended);

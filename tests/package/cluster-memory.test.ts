@@ -25,7 +25,8 @@ test("at steplog.memory.max.bytes records are rejected until a topic is deleted,
 test("a real client gets POLICY_VIOLATION, a warning says why, and the limit can be raised", async (t) => {
   const cluster = await createCluster({ config: LIMIT, topics: ["t"] });
   const kafka = new kafkajs.Kafka({ brokers: await cluster.listen(), logLevel: kafkajs.logLevel.NOTHING });
-  const [producer, admin] = [kafka.producer(), kafka.admin()];
+  const producer = kafka.producer();
+  const admin = kafka.admin();
   t.after(() => Promise.all([producer.disconnect(), admin.disconnect()]).then(() => cluster.close()));
   const warn = t.mock.method(console, "warn", () => {});
   await Promise.all([producer.connect(), admin.connect()]);

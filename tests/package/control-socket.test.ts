@@ -79,7 +79,8 @@ test("without the token, nothing has an effect", async (t) => {
 
 test("an endless line closes its connection, and close() the others", async (t) => {
   const { control, token, helper } = await sweepCluster(t);
-  const [endless, other] = [helper(), helper()];
+  const endless = helper();
+  const other = helper();
   await other.send(token);
   await new Promise((resolve) => endless.socket.on("close", resolve).write("x".repeat(2 << 20)));
   assert.equal(await other.send("faults"), "[]");

@@ -122,7 +122,8 @@ describe("producers", () => {
   test("an unclean election loses a record that was acknowledged in response to a retry", async (t) => {
     const config = { "unclean.leader.election.enable": true };
     const { cluster, newProducer, expectFindings, log } = await start(t, { brokers: 2, config });
-    const [producer, leader] = [await newProducer({ idempotent: true }), await cluster.leader(topic)];
+    const producer = await newProducer({ idempotent: true });
+    const leader = await cluster.leader(topic);
     await producer.send(records("a"));
     await cluster.shutdown(3 - leader);
     await cluster.inject({ kind: "cut-after", api: "Produce" });
@@ -443,7 +444,8 @@ describe("groups", () => {
   for (const ending of ["a dead-letter topic", "a commit"])
     test(`a record that keeps returning to its topic is reported until ${ending} ends that`, async (t) => {
       const { newProducer, newMember, expectFindings } = await start(t, { topics: [topic, "dead"] });
-      const [producer, member] = [await newProducer(), await newMember()];
+      const producer = await newProducer();
+      const member = await newMember();
       await producer.send(records("a"));
       for (let round = 1; round <= 22; round++) {
         await member.receives("a".repeat(round));
@@ -460,7 +462,8 @@ describe("groups", () => {
   for (const commitEvery of [1, 7, 100])
     test(`a heartbeat is not republished, with a commit after every ${commitEvery}`, async (t) => {
       const { newProducer, newMember, expectFindings } = await start(t);
-      const [producer, member] = [await newProducer(), await newMember()];
+      const producer = await newProducer();
+      const member = await newMember();
       for (let round = 1; round <= 27; round++) {
         await producer.send(records("a"));
         await member.receives("a".repeat(round));
@@ -604,7 +607,8 @@ describe("transactions", () => {
   test("an aborted transaction may be repeated with the same input and output", async (t) => {
     const { cluster, newProducer, newMember, expectFindings } = await start(t);
     await cluster.produce(topic, "a");
-    const [member, producer] = [await newMember(), await newProducer({ transactionalId: "checkout" })];
+    const member = await newMember();
+    const producer = await newProducer({ transactionalId: "checkout" });
     async function transform() {
       const transaction = await producer.transaction();
       await transaction.send(records("b"));

@@ -86,9 +86,11 @@ for (const file of filesBelow(join(root, "docs")).filter((file) => file.endsWith
   test(`the examples of ${file} work`, async ({ page }, { config }) => {
     test.skip(isWindows, "the manual's commands are for a POSIX shell");
     test.slow();
-    const [reader, isUpdating] = [new Reader(), config.updateSnapshots === "changed"];
+    const reader = new Reader();
+    const isUpdating = config.updateSnapshots === "changed";
     const path = join(root, "docs", file);
-    let [markdown, growth] = [readFileSync(path, "utf8"), 0];
+    let markdown = readFileSync(path, "utf8");
+    let growth = 0;
     try {
       for (const step of steps) {
         if (step.kind === "picture") {

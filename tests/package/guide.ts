@@ -26,7 +26,8 @@ const COMMAND = /^\$ ((?:.*\\\n)*.*)\n((?:(?!\$ ).*\n)*)/gm;
 const SAVE = /(?:[Ss]ave\s+(?:this|it)\s+as|保存为)\s+`([^`]+)`[:：]\s+$/;
 const APPEND = /(?:end\s+of|追加到)\s+`([^`]+)`[:：]\s+$/;
 const SERVER = /^(npx )?steplog (lab|broker|cluster) ?(?!.*--help)/;
-const [PAGE_PORT, BROKER_PORT] = [8080, 9092];
+const PAGE_PORT = 8080;
+const BROKER_PORT = 9092;
 
 /** `page` is relative to the repository. */
 export function stepsOf(page: string): Step[] {

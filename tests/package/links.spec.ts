@@ -29,7 +29,8 @@ test("the site has no dead link", () => {
 });
 
 test("every published page and anchor exists, or is redirected to one that does", () => {
-  const [site, redirects] = [new Tree(SITE), readRedirects()];
+  const site = new Tree(SITE);
+  const redirects = readRedirects();
   const exists = (url: string): boolean => site.resolves("index.html", url);
   const lines = readFileSync(join(root, "tests/fixtures/published-urls.txt"), "utf8").trim().split("\n");
   const missing = lines.flatMap((line) => {
@@ -81,7 +82,8 @@ test("every page of the manual that a source file names exists", async () => {
 });
 
 test("each page of the manual is in both tables of contents, with the anchors that it has on GitHub", async () => {
-  const [sources, site] = [await repository(), new Tree(SITE)];
+  const sources = await repository();
+  const site = new Tree(SITE);
   const listedIn = (directory: string): string[] =>
     [...sources.document(`${directory}/README.md`).links].map((link) => posix.join(directory, link));
   const pages = sources.files.filter((file) => /^(docs\/.*(?<!README)|ARCHITECTURE|CONTRIBUTING)\.md$/.test(file));

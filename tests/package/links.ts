@@ -29,7 +29,8 @@ function childrenOf(node: Node): Node[] {
 const textOf = (node: Node): string => ("value" in node ? node.value : childrenOf(node).map(textOf).join(""));
 
 function readDocument(file: string): Document {
-  const [text, isMarkdown] = [readFileSync(file, "utf8"), file.endsWith(".md")];
+  const text = readFileSync(file, "utf8");
+  const isMarkdown = file.endsWith(".md");
   const { links, ids, headings }: Document = { links: new Set(), ids: new Set(), headings: [] };
   const slugger = new Slugger();
   const visit = (node: Node): void => {

@@ -5,7 +5,8 @@ import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import kafkajs from "kafkajs";
 
 const [role, flag] = process.argv.slice(2);
-const [topic, orders] = ["orders", ["order-1", "order-2"]];
+const topic = "orders";
+const orders = ["order-1", "order-2"];
 const bills = () => readFileSync("bills", "utf8").split("\n").filter(Boolean);
 const kafka = new kafkajs.Kafka({
   brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(","),
@@ -88,7 +89,8 @@ if (role === "setup") {
   await consumer.run({
     autoCommit: false,
     async eachMessage({ partition, message }) {
-      const [order, offset] = [String(message.value), String(Number(message.offset) + 1)];
+      const order = String(message.value);
+      const offset = String(Number(message.offset) + 1);
       const commit = (next = offset) => consumer.commitOffsets([{ topic, partition, offset: next }]);
       await stopping;
       if (role === "commit-first") await commit();

@@ -125,10 +125,8 @@ test("a slow response convicts a producer that sends again after its own timeout
 });
 
 test("a failover loses a record with acks=1, and none with acks=all", async () => {
-  const [one, all] = [
-    await sweep("--faults failover --runs 1", PRODUCER, "acks-1"),
-    await sweep("--faults failover --runs 1", PRODUCER, "idempotent"),
-  ];
+  const one = await sweep("--faults failover --runs 1", PRODUCER, "acks-1");
+  const all = await sweep("--faults failover --runs 1", PRODUCER, "idempotent");
   expect(one).toMatchObject({ status: 1, stdout: expect.stringMatching(/^failover api=Produce\n {2}lost: /) });
   expect(all).toMatchObject({ status: 0, stdout: expect.stringMatching(/^0 of 1 fault/) });
 });

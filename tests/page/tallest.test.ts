@@ -34,6 +34,7 @@ test("both are kept if it depends on the width which is taller", () => {
 });
 
 test("each card may be tallest in another picture", () => {
-  const [full, half] = [{ records: ["a", "b"] }, { records: ["a"] }];
+  const full = { records: ["a", "b"] };
+  const half = { records: ["a"] };
   assert.deepEqual(kept([full, {}], [half, half], [{}, full]), [0, 2]);
 });

@@ -49,7 +49,8 @@ test("a setting that names no program is an error", () => {
 });
 
 test("a browser is found where the installers of Windows and macOS put it", () => {
-  const [windows, mac] = ["Google/Chrome/Application/chrome.exe", "Google Chrome.app/Contents/MacOS/Google Chrome"];
+  const windows = "Google/Chrome/Application/chrome.exe";
+  const mac = "Google Chrome.app/Contents/MacOS/Google Chrome";
   const home = directoryWith(windows, `Applications/${mac}`);
   const found = (options) => call("install.mjs", "chromium()", options).stdout.trim();
   assert.equal(found({ platform: "win32", LOCALAPPDATA: home }), join(home, windows));

@@ -181,7 +181,8 @@ fn run_workers(start: &str, then: &str) -> (Vec<i64>, u64) {
     );
     let producer = client("P", "producer", "repeat 3:\n  send(t, k, v{i})\nclose");
     let lab = run_clients(&(producer + &client("C", "consumer", &consumer)), None);
-    let (programs, measures) = (lab.programs(), lab.programs().measures());
+    let programs = lab.programs();
+    let measures = lab.programs().measures();
     let index = lab
         .experiment()
         .clients

@@ -94,8 +94,10 @@ impl Replayable for Counter {
     type Action = u64;
 
     fn step(&mut self, trace: &mut dyn Trace) -> bool {
-        let (id, what) = (self.next, EventKind::Woke { token: self.sum });
-        (self.next.ordinal, self.sum) = (id.ordinal + 1, self.sum + self.increment);
+        let id = self.next;
+        let what = EventKind::Woke { token: self.sum };
+        self.next.ordinal = id.ordinal + 1;
+        self.sum = self.sum + self.increment;
         trace.event(Event { id, at: self.now(), cause: self.last.replace(id).map(Into::into), earlier: vec![], what });
         true
     }

@@ -225,8 +225,8 @@ fn braces_that_are_not_replaced_stay_literal_with_a_warning() {
         ("for each record:\n  print \"{headers.n}\"", "headers.n"),
         ("for each record:\n  handle\nprint \"{handled.count}\"", "handled.count"),
     ] {
-        let (found, expected) =
-            (warnings(&client("C", "consumer", program)), format!("`{{{word}}}` is not a placeholder"));
+        let found = warnings(&client("C", "consumer", program));
+        let expected = format!("`{{{word}}}` is not a placeholder");
         assert!(matches!(&found[..], [one] if one.contains(&expected)), "{program}: {found:?}");
     }
     let intended = "print `\\\\{count(ok)}`\nif count(matching(printed, \"{n}\")) > 0:\n  close";

@@ -235,7 +235,8 @@ fn check_runs(experiment: &Experiment, fact: &Fact, label: &str, mismatches: &mu
         }
     }
     if fact.kind == FactKind::Timing {
-        let (min, max) = (numbers.iter().min().copied(), numbers.iter().max().copied());
+        let min = numbers.iter().min().copied();
+        let max = numbers.iter().max().copied();
         if fact.expected != (Expected::Range { min, max }) {
             mismatches.push(format!("{label}: {} is not {}", Expected::Range { min, max }, fact.expected));
         }

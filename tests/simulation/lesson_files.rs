@@ -38,7 +38,8 @@ fn variant<'a>(lesson: &'a Lesson, choices: &[(&str, &str)]) -> &'a Variant {
 /// The error must point at the `§` in `marked`.
 pub(crate) fn assert_mistake(marked: &str, message: &str) {
     let (before, after) = marked.split_once('§').expect("a marked position");
-    let (line, column) = (before.split('\n').count(), before.rsplit('\n').next().unwrap().chars().count() + 1);
+    let line = before.split('\n').count();
+    let column = before.rsplit('\n').next().unwrap().chars().count() + 1;
     let error = read_lesson("mine", "mine.toml", &format!("{before}{after}")).expect_err(message);
     assert_eq!(error.to_string(), format!("mine.toml:{line}:{column}: {message}"));
 }
@@ -137,7 +138,9 @@ fn a_twin_replaces_the_scenario_and_is_given_the_other_knobs() {
 
 #[test]
 fn a_mistake_in_a_knob_or_a_switch_is_reported_with_its_position_and_its_fix() {
-    let (values, switch, only) = (r#"values = ["1", "all"]"#, r#"{ knob = "acks" }"#, r#"{ acks = "all" }"#);
+    let values = r#"values = ["1", "all"]"#;
+    let switch = r#"{ knob = "acks" }"#;
+    let only = r#"{ acks = "all" }"#;
     let no_two = "knob `acks` has no value `2`: its values are 1, all";
     for (from, to, message) in [
         (
@@ -184,7 +187,8 @@ fn a_mistake_in_a_knob_or_a_switch_is_reported_with_its_position_and_its_fix() {
 
 #[test]
 fn a_mistake_in_the_presentation_is_reported_with_its_position_and_its_fix() {
-    let (value, answer) = ("acknowledges {count(ok)}", r#"question.answer = "count(ok)""#);
+    let value = "acknowledges {count(ok)}";
+    let answer = r#"question.answer = "count(ok)""#;
     for (from, to, message) in [
         (value, "§{count(ok)", "this `{` is not closed: add `}`, or write `{{` for a literal brace (with acks=1)"),
         (value, "count(ok)§}", "this `}` has no `{`: write `}}` for a literal brace (with acks=1)"),

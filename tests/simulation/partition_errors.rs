@@ -306,7 +306,8 @@ impl ShareSession {
 
 #[test]
 fn a_failed_share_request_acquires_and_acknowledges_nothing_and_keeps_the_session() {
-    let (of_group, of_record) = (ErrorCode::GROUP_AUTHORIZATION_FAILED.0, ErrorCode::INVALID_RECORD_STATE.0);
+    let of_group = ErrorCode::GROUP_AUTHORIZATION_FAILED.0;
+    let of_record = ErrorCode::INVALID_RECORD_STATE.0;
     for version in [1, 2] {
         let mut session = ShareSession::open(version);
         for api in ["ShareFetch", "ShareAcknowledge"] {

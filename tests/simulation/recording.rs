@@ -94,7 +94,8 @@ fn at_its_limit_a_recording_stops_and_stays_viewable_while_the_cluster_serves() 
     let mut client = recording_client();
     client.produce(&["orders"]);
     let mut session = open(&mut client);
-    let (early_us, value) = (session.recording().unwrap().end_us, "x".repeat(1_000_000));
+    let early_us = session.recording().unwrap().end_us;
+    let value = "x".repeat(1_000_000);
     let stops = (0..280).flat_map(|_| {
         client.send_record("orders", 1, &value);
         advance(&mut client.cluster, 10)
@@ -229,7 +230,8 @@ fn real_share_consumers_have_cards_and_locks_and_may_come_and_go_without_finding
 fn a_topic_filter_does_not_change_a_clients_counts() {
     let mut client = recording_client();
     client.produce(&["orders"; 2]);
-    let (mut session, mut options) = (open(&mut client), SceneOptions::new(12, 6));
+    let mut session = open(&mut client);
+    let mut options = SceneOptions::new(12, 6);
     scene_at(&mut session, i64::MAX);
     options.topics = vec!["audit".into()];
     let scene = session.scene(&options).unwrap();

@@ -62,7 +62,8 @@ impl Client {
     }
 
     pub fn connect_to(&mut self, broker: i32) {
-        (self.socket, self.is_closed) = (self.socket + 1, false);
+        self.socket = self.socket + 1;
+        self.is_closed = false;
         self.cluster.socket_input(self.socket, SocketInput::Open { broker });
     }
 
@@ -134,7 +135,8 @@ impl Client {
         let mut request =
             ProduceRequest { transactional_id: None, acks, timeout_ms: 1_000, ..example(13, self.topic_id(topic)) };
         let data = &mut request.topic_data[0].partition_data[0];
-        (data.index, data.records) = (partition, Some(Records::Bytes(batch)));
+        data.index = partition;
+        data.records = Some(Records::Bytes(batch));
         self.send(13, &request);
     }
 
@@ -224,7 +226,8 @@ fn injected_errors_keep_the_order_of_responses_and_append_nothing() {
     let mut client = Client::new();
     client.inject("error api=Produce error=NOT_ENOUGH_REPLICAS skip=1 times=2");
     client.inject("error api=Produce error=7 skip=2");
-    let (first, second) = (Err("NOT_ENOUGH_REPLICAS"), Err("REQUEST_TIMED_OUT"));
+    let first = Err("NOT_ENOUGH_REPLICAS");
+    let second = Err("REQUEST_TIMED_OUT");
     assert_eq!(client.produce(&["orders"; 5]), [Ok(0), first, first, second, Ok(1)]);
     assert!(client.cluster.faults().iter().all(|fault| !fault.active));
 
@@ -278,7 +281,9 @@ fn every_version_has_the_error_where_kafka_puts_it() {
         }
     }
     let client = &mut Client::new();
-    let (topic, group, both) = ("topic=orders", "group=orders", "topic=orders group=orders");
+    let topic = "topic=orders";
+    let group = "group=orders";
+    let both = "topic=orders group=orders";
     check::<ProduceRequest>(client, topic, &[(0, &[2])]);
     check::<FetchRequest>(client, topic, &[(0, &[2])]);
     check::<ListOffsetsRequest>(client, topic, &[(0, &[2])]);
@@ -442,7 +447,9 @@ fn why_names_the_injected_error_that_reordered_a_record() {
     assert!(session.work(&mut || false).unwrap().done);
     session.seek(end_us).unwrap();
     let mut query = WhyQuery::default();
-    (query.record, query.offset, query.anomaly) = (Some(0), Some(1), Some(Anomaly::Reordered));
+    query.record = Some(0);
+    query.offset = Some(1);
+    query.anomaly = Some(Anomaly::Reordered);
     let fault = json!(session.explain(&query).unwrap().cause.unwrap().fault);
     assert_eq!([&fault["verb"], &fault["detail"]], ["error", "NOT_ENOUGH_REPLICAS"]);
 }

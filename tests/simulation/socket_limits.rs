@@ -12,7 +12,8 @@ use crate::request_faults::{Client, example};
 /// `orders` has a record of 900 KB.
 fn client_with(key: &str, value: &str) -> Client {
     let mut setup = Setup::default();
-    (setup.record, setup.config) = (true, [(key.into(), value.into())].into());
+    setup.record = true;
+    setup.config = [(key.into(), value.into())].into();
     let mut client = Client::with_setup(setup);
     client.send_record("orders", 1, &"x".repeat(900_000));
     client.receive();

@@ -35,7 +35,8 @@ export function checkLast(...blocks: (string | Partial<Source>)[]): JavaCheck {
 
 /** Presses Run on a new cluster, and then Stop if the program has not ended. The others start with it. */
 export function runListing(files: Source[], ...others: Source[][]): JavaProcess {
-  const [session, name] = [new Session(cluster, undefined, {}), "Listing"];
+  const session = new Session(cluster, undefined, {});
+  const name = "Listing";
   const processAt = (us: number): JavaProcess => {
     session.runUntil(us);
     session.work(Infinity);

@@ -49,7 +49,8 @@ pub fn copy(prefix: &str, disk: &mut MemoryDisk) {
 pub fn dump_log(disk: &mut MemoryDisk, line: &str) -> Dump {
     use steplog::tools::dump_log::{Stream, run};
     let args: Vec<String> = line.split_whitespace().map(str::to_owned).collect();
-    let (mut stdout, mut stderr) = (String::new(), String::new());
+    let mut stdout = String::new();
+    let mut stderr = String::new();
     let exit_code = run(&args, disk, &mut |stream, text| {
         (if stream == Stream::Stdout { &mut stdout } else { &mut stderr }).push_str(text);
         std::ops::ControlFlow::Continue(())

@@ -17,13 +17,15 @@ test("a program's first session can pause after each function, and has the same 
   let ms = 0;
   t.mock.method(performance, "now", () => ms++);
   const run = () => {
-    const [session, before] = [new Session(compiled, undefined, {}), ms];
+    const session = new Session(compiled, undefined, {});
+    const before = ms;
     session.runUntil(1_000_000);
     session.work(Infinity);
     session.seek(1_000_000);
     return { chancesToPause: ms - before, position: session.position() };
   };
-  const [first, second] = [run(), run()];
+  const first = run();
+  const second = run();
   assert.ok(first.chancesToPause - second.chancesToPause > FUNCTIONS_MIN);
   assert.deepEqual(first.position, second.position);
 });

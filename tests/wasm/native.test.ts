@@ -23,7 +23,8 @@ function assertSameRun(name: string, seed: number, native: Report): void {
   const session = new Session(compiled(name), BigInt(seed), {});
   while (!session.work(SLICE_MS).done);
   session.seekEnd();
-  const [hash, { facts }] = [session.hash(), session.checks()];
+  const hash = session.hash();
+  const { facts } = session.checks();
   session.free();
   assert.equal(hash, native.trace_hash, `${label}: the trace hash`);
   assert.equal(facts.length, native.facts.length, `${label}: the number of facts`);

@@ -57,6 +57,7 @@ async function bytesOfRun(sends: number): Promise<number> {
 }
 
 test("four times the sends need about four times the memory", async () => {
-  const [few, many] = [await bytesOfRun(5_000), await bytesOfRun(20_000)];
+  const few = await bytesOfRun(5_000);
+  const many = await bytesOfRun(20_000);
   assert.ok(many < 5 * few, `${String(few)} bytes grew to ${String(many)}`);
 });

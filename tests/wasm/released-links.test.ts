@@ -21,12 +21,14 @@ loadEngine();
 engine.setJavaLibrary(readJavaLibrary());
 
 function outcomeOf(link: URLSearchParams): Released["outcome"] {
-  const [name, file] = [link.get("preset") ?? link.get("lab") ?? "", link.get("file")];
+  const name = link.get("preset") ?? link.get("lab") ?? "";
+  const file = link.get("file");
   const compiled = file
     ? engine.compile(name, "experiment.toml", inflateRawSync(Buffer.from(file, "base64url")).toString())
     : builtIn(name);
   const session = new engine.Session(compiled, BigInt(link.get("seed") ?? ""), knobsOf(link));
-  const [isLive, us] = [link.get("mode") === "playground", Number(link.get("at"))];
+  const isLive = link.get("mode") === "playground";
+  const us = Number(link.get("at"));
   if (isLive) session.runUntil(0);
   session.openLink(link.getAll("act"));
   if (isLive) session.runUntil(us);

@@ -16,7 +16,8 @@ test("restoring visits each text that was discarded, the newest first", () => {
 });
 
 test("a second tab keeps what the first has typed", () => {
-  const [first, second] = [new SavedTexts("tabs"), new SavedTexts("tabs")];
+  const first = new SavedTexts("tabs");
+  const second = new SavedTexts("tabs");
   for (const name of ["App", "Other"]) first.set(name, "a");
   for (const text of ["b", "bb"]) second.set("App", text);
   const reloaded = new SavedTexts("tabs");

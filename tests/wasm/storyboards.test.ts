@@ -56,7 +56,8 @@ function appending(before: Shot, { scene }: Shot): string[] {
 for (const lesson of lessons)
   test(`${lesson}: each stored shot is a state of a fresh run, in order`, () => {
     const compiled = readFileSync(join(root, `www/public/experiments/${lesson}.bin`));
-    const [choices, storyboards] = [knobChoices(compiled), stored(lesson)];
+    const choices = knobChoices(compiled);
+    const storyboards = stored(lesson);
     assert.equal(storyboards.length, choices.length);
     for (const [variant, { steps, timeline, lesson: info }] of storyboards.entries()) {
       const session = new Session(compiled, undefined, choices[variant] ?? {});

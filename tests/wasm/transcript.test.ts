@@ -8,12 +8,15 @@ import { LineQueue, type Origin } from "../../www/src/run/line-queue.js";
 import { withoutShellPrompt } from "../../www/src/run/prompt.js";
 import { readTranscript } from "../../www/src/run/transcript.js";
 
-const [PRODUCE, LIST] = ["kafka-console-producer.sh --topic t", "kafka-topics.sh --list"];
+const PRODUCE = "kafka-console-producer.sh --topic t";
+const LIST = "kafka-topics.sh --list";
 
 /** Pastes into a terminal whose producer reads until its input ends. `rest` has run at the shell, or is held back. */
 function paste(text: string, origin: Origin, state: TerminalView["state"] = "ready") {
   const view = (): TerminalView => ({ state, running: state === "producing", prompt: "", lines: [] });
-  const [queue, records, rest] = [new LineQueue(), [] as string[], [] as string[]];
+  const queue = new LineQueue();
+  const records = [] as string[];
+  const rest = [] as string[];
   queue.add(0, view(), text, origin);
   for (let action = queue.next([view()]); action; action = queue.next([view()])) {
     if (action.kind !== "console") state = "ready";
@@ -108,7 +111,8 @@ test("a record that only begins like a prompt is sent", () => {
 });
 
 test("each line of a transcript is a command, input, a record or output", () => {
-  const [list, produce] = ["kafka-topics.sh --list", "kafka-console-producer.sh --topic <t>"];
+  const list = "kafka-topics.sh --list";
+  const produce = "kafka-console-producer.sh --topic <t>";
   const warning = "[2024-05-01 10:00:00,123] WARN [Producer] Error (org.apache.kafka.clients.NetworkClient)";
   const prompts = [
     "$ ",

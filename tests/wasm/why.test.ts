@@ -46,7 +46,8 @@ function recordsOf({ partitions, clients }: Scene): RecordView[] {
 /** Every lost, duplicated, reordered and skipped record at the position. */
 function explain(session: Session): Explained[] {
   const topics = session.lesson().topics.map(({ name }) => name);
-  const [scene, timeline] = [session.scene({ ...ROOM, topics }), session.timeline()];
+  const scene = session.scene({ ...ROOM, topics });
+  const timeline = session.timeline();
   const queries = recordsOf(scene).map((record) => ({ record, query: whyQuery(record, scene) }));
   const distinct = new Map(queries.filter(({ query }) => query.anomaly).map((of) => [JSON.stringify(of.query), of]));
   return [...distinct.values()].map(({ record, query }) => {

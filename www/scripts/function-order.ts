@@ -1,6 +1,8 @@
 // Orders a wasm module's functions so that similar ones are within gzip's 32 KB window of each other.
 
-const [CUSTOM_SECTION, CODE_SECTION, FUNCTION_NAMES] = [0, 10, 1];
+const CUSTOM_SECTION = 0;
+const CODE_SECTION = 10;
+const FUNCTION_NAMES = 1;
 const HEADER_BYTES = 8;
 const WINDOW_BYTES = 28_000;
 /** Functions are compared by their byte sequences of this length. */
@@ -57,7 +59,8 @@ function candidatesOf(bodies: Buffer[]): Candidate[] {
 /** The position of each function. The next is always the one with the largest share of its sequences in the window. */
 function ranks(bodies: Buffer[]): number[] {
   const all = candidatesOf(bodies);
-  const [waiting, window] = [[...all], [] as Candidate[]];
+  const waiting = [...all];
+  const window = [] as Candidate[];
   let windowBytes = 0;
   const move = ({ bytes, shingles }: Candidate, step: 1 | -1): void => {
     windowBytes += step * bytes;

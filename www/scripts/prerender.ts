@@ -75,7 +75,8 @@ export async function prerender(site: string): Promise<void> {
 
 /** src/site/preload.ts shows the picture. */
 function addPlayground(site: string, renderer: Renderer): void {
-  const [page, opening] = [join(site, "index.html"), join(site, openingFile(DEFAULT_PLAYGROUND))];
+  const page = join(site, "index.html");
+  const opening = join(site, openingFile(DEFAULT_PLAYGROUND));
   const stored = JSON.parse(gunzipSync(readFileSync(opening)).toString()) as StoredOpening;
   const templates = Object.entries({
     styles: escape(renderer.playgroundStylesheet),

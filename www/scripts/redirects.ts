@@ -39,7 +39,8 @@ export async function writeRedirects(site: string, ...directories: ("book" | "ma
     if (!directories.some((directory) => page.startsWith(`${directory}/`))) continue;
     const relative = (url: string): string => posix.relative(posix.dirname(page), url);
     const table = Object.fromEntries(Object.entries(targets).map(([anchor, url]) => [anchor, relative(url)]));
-    const [file, pageTarget] = [join(site, page), table[""]];
+    const file = join(site, page);
+    const pageTarget = table[""];
     if (existsSync(file) === (pageTarget !== undefined))
       throw new Error(`${FILE}: ${page} needs the key "" if it has been removed, and only then`);
     const html = pageTarget === undefined ? readFileSync(file, "utf8") : removedPage(pageTarget);

@@ -76,7 +76,8 @@ function build(files: string[], state: Built): { page: Promise<void>; site: Prom
 }
 
 export async function start(files: string[]): Promise<void> {
-  const [port, brokerPort] = [portFrom("PORT", 8080), portFrom("BROKER_PORT", 9092, LIVE_BROKERS)];
+  const port = portFrom("PORT", 8080);
+  const brokerPort = portFrom("BROKER_PORT", 9092, LIVE_BROKERS);
   // Fails before the build, not after it.
   files.forEach(readExperiment);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => process.exit(0));

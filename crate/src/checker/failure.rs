@@ -62,8 +62,10 @@ impl Failure {
             Problem::EndlessRetry(value) => (std::slice::from_ref(value), None),
             _ => (&[][..], None),
         };
-        let (trial, item) = (&round.trial, items.first().map(String::as_str));
-        let (steps, last_fault) = (&trial.trace.steps, trial.points.last());
+        let trial = &round.trial;
+        let item = items.first().map(String::as_str);
+        let steps = &trial.trace.steps;
+        let last_fault = trial.points.last();
         let repeated = trial.trace.repeated_step(REPEATS_MAX);
         let call = match last_fault {
             Some(point) => [&point.step, &point.previous]

@@ -124,7 +124,8 @@ impl History {
     }
 
     pub fn add_commit(&mut self, request: &Step, partition: &TopicPartition, to: i64) {
-        let (from, is_in_transaction) = (self.committed_offset(partition), request.kind == StepKind::SendOffsets);
+        let from = self.committed_offset(partition);
+        let is_in_transaction = request.kind == StepKind::SendOffsets;
         if from == to && self.committed.iter().any(|(of, _)| of == partition) {
             return;
         }
@@ -181,7 +182,8 @@ impl History {
     /// `name_of` gives the name of a process, if the run has several.
     pub fn describe(&self, subject: &Subject<'_>, name_of: &dyn Fn(usize) -> Option<String>) -> Vec<Message> {
         // `holders` are the processes whose last poll had the subject.
-        let (mut sentences, mut holders) = (Vec::<Sentence>::new(), Vec::new());
+        let mut sentences = Vec::<Sentence>::new();
+        let mut holders = Vec::new();
         for (index, Entry { owner, line, incident }) in self.entries.iter().map(|entry| &**entry).enumerate() {
             let sentence = subject
                 .sentence(incident, *line)
@@ -230,7 +232,8 @@ struct Sentence {
 
 impl Sentence {
     fn message(&self) -> Message {
-        let (sentence, count) = (self.text.clone(), self.count);
+        let sentence = self.text.clone();
+        let count = self.count;
         if count == 1 { sentence } else { message!("history-times", sentence, count) }
     }
 }
@@ -335,7 +338,8 @@ impl Subject<'_> {
                 if line.is_some() { message!("history-seek", place) } else { message!("history-position", place) }
             }
             Incident::Committed { partition, from, to, is_in_transaction } => {
-                let (place, what) = (place(partition, *to), self.sources_in(partition, *from.min(to)..*from.max(to))?);
+                let place = place(partition, *to);
+                let what = self.sources_in(partition, *from.min(to)..*from.max(to))?;
                 let place = if from < to {
                     message!("history-past", place, what)
                 } else {
@@ -353,7 +357,8 @@ impl Subject<'_> {
                 message!("history-threw", call, what = named(&mut step.items.iter())?)
             }
             Incident::Failed(Step { kind, items, .. }, class) => {
-                let (what, class) = (self.among(items)?, class.rsplit('.').next()?);
+                let what = self.among(items)?;
+                let class = class.rsplit('.').next()?;
                 match kind {
                     StepKind::Send => message!("history-send-failed", what, class),
                     StepKind::EndTransaction { .. } => message!("history-transaction-failed", class),

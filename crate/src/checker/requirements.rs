@@ -35,7 +35,8 @@ pub(super) fn first_unmet<'a>(
     let state = State { lab, trace };
     let unmet = |Requirement { condition, text, .. }: &Requirement| {
         let Some(item) = state.violation(condition)? else { return Ok(None) };
-        let (subjects, call) = (state.subjects(condition, &item)?, call(trace, condition));
+        let subjects = state.subjects(condition, &item)?;
+        let call = call(trace, condition);
         Ok(Some(Unmet::Requirement { text: text.clone(), item, subjects, call }))
     };
     requirements.find_map(|requirement| unmet(requirement).unwrap_or_else(|partition| Some(Unmet::Offline(partition))))
@@ -68,7 +69,8 @@ impl State<'_> {
         let peak = peak(self.trace, condition).value;
         Ok(match condition {
             Condition::AllIn { items, within } | Condition::NoneIn { items, within } => {
-                let (within, is_forbidden) = (self.items(within)?, matches!(condition, Condition::NoneIn { .. }));
+                let within = self.items(within)?;
+                let is_forbidden = matches!(condition, Condition::NoneIn { .. });
                 self.items(items)?
                     .into_iter()
                     .find(|item| within.contains(item) == is_forbidden)
@@ -114,7 +116,8 @@ impl State<'_> {
     }
 
     fn items(&self, Items { values, topics, tables, handled, acknowledged }: &Items) -> Read<Vec<String>> {
-        let (measures, clients) = (self.lab.programs().measures(), &self.lab.experiment().clients);
+        let measures = self.lab.programs().measures();
+        let clients = &self.lab.experiment().clients;
         let mut items = values.clone();
         for topic in topics {
             items.extend(self.records(topic)?.into_iter().map(|record| record.value));
@@ -133,7 +136,8 @@ impl State<'_> {
 
     /// What a `read_committed` consumer gets, partition by partition.
     fn read(&self, topic: &str) -> Read<Vec<Stored>> {
-        let (lab, mut all) = (self.lab, Vec::new());
+        let lab = self.lab;
+        let mut all = Vec::new();
         for partition in 0..lab
             .topics()
             .iter()

@@ -101,7 +101,8 @@ pub(super) struct Round {
 
 impl Round {
     pub fn new(DataSet { experiment, exercise, choice }: DataSet, kind: RoundKind) -> Result<Round, RunError> {
-        let (experiment, exercise) = (Arc::new(experiment), Arc::new(exercise));
+        let experiment = Arc::new(experiment);
+        let exercise = Arc::new(exercise);
         let mut lab = Lab::create(Arc::clone(&experiment), None).map_err(RunError::Config)?;
         while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
         let trial = Trial::new(lab, Arc::clone(&exercise), kind.timing());
@@ -162,7 +163,8 @@ impl Round {
 
     pub fn advance(&mut self) -> Status {
         self.pairs.count_event();
-        let (steps, status) = (self.trial.trace.steps.len(), self.trial.advance());
+        let steps = self.trial.trace.steps.len();
+        let status = self.trial.advance();
         if self.trial.trace.steps.len() > steps && self.trial.points.is_empty() {
             self.commits_automatically |= self
                 .trial
@@ -217,7 +219,8 @@ impl Round {
                     self.untried.retain(|point| point.begins() > self.keyframes[0].now());
                     self.drop_unmet_requirements();
                 }
-                (self.baseline, self.exits) = (self.trial.trace.history.clone(), self.trial.has_exited());
+                self.baseline = self.trial.trace.history.clone();
+                self.exits = self.trial.has_exited();
                 self.largest_poll = self.trial.trace.largest_poll;
             }
             [first] => {

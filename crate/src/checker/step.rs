@@ -77,7 +77,8 @@ impl StepKind {
         let partitions = topics
             .flat_map(|topic| topic.partition_data.iter().map(|it| (topic.topic_id, it.index)))
             .collect();
-        let (mut is_first, mut values) = (false, Vec::new());
+        let mut is_first = false;
+        let mut values = Vec::new();
         for partition in request.topic_data.into_iter().flat_map(|topic| topic.partition_data) {
             let Some(Slice::Bytes(bytes)) = partition.records else { continue };
             let batch = Batch::<Bytes>::new(bytes).ok()?;

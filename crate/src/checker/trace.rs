@@ -218,12 +218,14 @@ impl ProgramTrace {
 
     /// `lab` is right after the event. Returns the program's requests in it.
     pub fn add(&mut self, event: &Event, lab: &Lab) -> Vec<Step> {
-        let (programs, now) = (lab.programs(), event.at);
+        let programs = lab.programs();
+        let now = event.at;
         let sender = match event.what {
             EventKind::Handled { process, .. } => client_of(lab, process).map(|client| programs.owner_of(client)),
             _ => None,
         };
-        let (mut processes, mut requests) = (std::mem::take(&mut self.processes), Vec::new());
+        let mut processes = std::mem::take(&mut self.processes);
+        let mut requests = Vec::new();
         for process in &mut processes {
             let owner = process.owner;
             let operations = programs.notes().iter().filter_map(|(of, note)| match note {
@@ -269,7 +271,8 @@ impl ProgramTrace {
     }
 
     fn note_activity(&mut self, process: &mut Process, now: Instant) {
-        (self.active_at, process.has_committed) = (self.active_at.max(now), false);
+        self.active_at = self.active_at.max(now);
+        process.has_committed = false;
     }
 
     fn finish_handling(&mut self, process: &mut Process, now: Instant) {

@@ -546,7 +546,8 @@ pub(super) fn describe_response(response: &MetadataResponse) -> ClusterMetadata 
                 partitions: partitions.collect(),
             }
         });
-    let (cluster_id, controller) = (response.cluster_id.clone(), response.controller_id);
+    let cluster_id = response.cluster_id.clone();
+    let controller = response.controller_id;
     ClusterMetadata { version: None, cluster_id, controller, brokers: brokers.collect(), topics: topics.collect() }
 }
 

@@ -76,7 +76,8 @@ pub fn compress_block(input: &[u8], level: i32) -> Vec<u8> {
     let newest = vec![0; 1 << HASH_BITS];
     let mut chains = Chains { input, newest, before: Vec::with_capacity(input.len()), attempts };
     let mut out = Vec::with_capacity(input.len());
-    let (mut anchor, mut at) = (0, 0);
+    let mut anchor = 0;
+    let mut at = 0;
     while at + MATCH_START_MARGIN <= input.len() {
         let Some(mut best) = chains.longest(at) else {
             at += 1;

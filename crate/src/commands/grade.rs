@@ -107,7 +107,9 @@ impl Grade<'_> {
         let headings = [message!("grade-file"), message!("grade-result"), message!("grade-reason")]
             .each_ref()
             .map(cell);
-        let (mut rows, mut files, mut passed) = (table::new(&headings.each_ref().map(String::as_str)), Vec::new(), 0);
+        let mut rows = table::new(&headings.each_ref().map(String::as_str));
+        let mut files = Vec::new();
+        let mut passed = 0;
         let path_cell = |path: &str| escape_controls(path).replace('\n', "\\n").replace('\t', "\\t");
         for Answer { path, files: sources } in answers(submissions) {
             let verdict = sources
@@ -143,7 +145,8 @@ impl Grade<'_> {
             rows.add_row([path_cell(path), cell(&message!("grade-skipped")), cell(&why)]);
             skipped.push(json!({ "file": path, "reason": why.text(self.language) }));
         }
-        let (name, count) = (&self.variant.experiment.name, files.len());
+        let name = &self.variant.experiment.name;
+        let count = files.len();
         let total = match skipped.len() {
             0 => message!("grade-total", passed, count),
             skipped => message!("grade-total-skipped", passed, count, skipped),

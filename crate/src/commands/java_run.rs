@@ -54,13 +54,15 @@ pub(crate) fn compile_files(
 ) -> Result<Vec<CompiledFile>, Vec<ReadError>> {
     let source = |(path, text): &(String, String)| Source::new(file_name(path).to_owned(), &normalize(text), "");
     let all: Vec<Source> = files.iter().map(source).collect();
-    let (mut compiled, mut errors) = (Vec::new(), Vec::new());
+    let mut compiled = Vec::new();
+    let mut errors = Vec::new();
     for (index, (path, _)) in files.iter().enumerate() {
         let mut ordered = all.clone();
         ordered[..=index].reverse();
         ordered[0].arguments = arguments.to_vec();
         let check = JavaCheck::in_text(ordered, Some(index));
-        let (notes, sources) = (notes(&check, path), check.sources);
+        let notes = notes(&check, path);
+        let sources = check.sources;
         for CompileError { source, line, column, message, .. } in check.errors {
             let file = all
                 .iter()
@@ -88,7 +90,8 @@ pub(crate) fn compile_files(
 
 /// Each file that can run is the program of the client after which it is named. Also returns the notes on them.
 pub(crate) fn client_listings(files: Vec<CompiledFile>) -> Result<(Vec<ClientListing>, Vec<Message>), Message> {
-    let (mut listings, mut notes) = (Vec::<ClientListing>::new(), Vec::new());
+    let mut listings = Vec::<ClientListing>::new();
+    let mut notes = Vec::new();
     for file in files.into_iter().filter(|file| file.compilation.can_run) {
         let client = file_name(&file.path).trim_end_matches(".java").to_owned();
         if listings.iter().any(|other| other.client == client) {
@@ -163,7 +166,8 @@ impl JavaOptions {
         until: Option<Duration>,
         language: Language,
     ) -> JavaOptions {
-        let (seed, until) = (seed.unwrap_or(DEFAULT_SEED), until.or(Some(RUN_MAX)));
+        let seed = seed.unwrap_or(DEFAULT_SEED);
+        let until = until.or(Some(RUN_MAX));
         JavaOptions { brokers: Some(brokers), topics, seed, until, language }
     }
 
@@ -228,7 +232,9 @@ impl JavaRun {
     /// Each file with a `main` or statements is a program. The error names an invalid option, or says that there is none.
     pub fn new(files: Vec<CompiledFile>, options: JavaOptions) -> Result<JavaRun, Message> {
         options.check()?;
-        let (mut clients, mut programs, mut tests) = (Vec::new(), Vec::new(), Vec::new());
+        let mut clients = Vec::new();
+        let mut programs = Vec::new();
+        let mut tests = Vec::new();
         for CompiledFile { path, sources, compilation, .. } in files.iter().filter(|file| file.compilation.can_run) {
             let is_unique = files
                 .iter()
@@ -299,7 +305,8 @@ impl JavaRun {
             if !lab.step_within_limits(Instant(u64::MAX), &mut NoTrace) {
                 return Ok(self.conclude(lab.programs(), RunMode::Run));
             } else if self.options.until == Some(RUN_MAX) && lab.world().next_ordinal() > DEFAULT_EVENTS_MAX {
-                let (time, millions) = (seconds(lab.elapsed()), DEFAULT_EVENTS_MAX / 1_000_000);
+                let time = seconds(lab.elapsed());
+                let millions = DEFAULT_EVENTS_MAX / 1_000_000;
                 let why = message!("run-java-too-many-events", time, millions).text(self.options.language);
                 return Ok(Conclusion { stderr: format!("steplog: {why}\n"), status: 1 });
             }
@@ -343,7 +350,8 @@ impl JavaRun {
         let stopped = exits.iter().filter(|(.., is_timed)| *is_timed);
         let stopped: Vec<Message> = stopped.map(|(name, ..)| Message::verbatim(name)).collect();
         if let Some(until) = self.options.until.filter(|_| !stopped.is_empty()) {
-            let (names, time) = (Message::list(stopped), seconds(until));
+            let names = Message::list(stopped);
+            let time = seconds(until);
             lines.push(match mode {
                 RunMode::Page | RunMode::Run => message!("run-java-stopped-virtual", names, time),
                 RunMode::Real | RunMode::Bootstrap => message!("run-java-stopped", names, time),

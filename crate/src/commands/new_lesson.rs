@@ -49,7 +49,8 @@ impl NewLesson<'_> {
             Some(name) => standalone_copy(name, self.catalog, self.language).map_err(invalid)?,
             None => self.template.to_string(),
         };
-        let (path, schema) = (format!("{stem}.toml"), format!("{directory}{SCHEMA_FILE}"));
+        let path = format!("{stem}.toml");
+        let schema = format!("{directory}{SCHEMA_FILE}");
         if create(&path, &format!("#:schema ./{SCHEMA_FILE}\n\n{text}"))?.is_some() {
             return Err(invalid(message!("new-exists", path)));
         }

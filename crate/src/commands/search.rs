@@ -147,7 +147,8 @@ struct Dictionary<'a> {
 impl Dictionary<'_> {
     /// Ignored words, section numbers and left-over characters count only if there is no other word.
     fn words<'q>(&self, query: &'q str) -> Vec<&'q str> {
-        let (mut words, mut rest) = (Vec::new(), query);
+        let mut words = Vec::new();
+        let mut rest = query;
         while let Some(start) = rest.find(|c| is_latin(c) || is_chinese(c)) {
             let (word, after) = rest[start..].split_at(self.word_length(&rest[start..]));
             words.push(word);

@@ -111,7 +111,8 @@ impl<T> Chunks<T> {
         compare: fn(&T, &Q) -> Ordering,
     ) -> Option<Result<Position, Position>> {
         let (chunk, index) = Position(self.hint.load(Relaxed)).parts();
-        let (items, start) = (self.chunks.get(chunk)?, index.saturating_sub(HINT_RADIUS));
+        let items = self.chunks.get(chunk)?;
+        let start = index.saturating_sub(HINT_RADIUS);
         let near = items.get(start..items.len().min(index + HINT_RADIUS + 1))?;
         match bisect(near, |item| compare(item, key)) {
             Ok(index) => Some(Ok(Position::new(chunk, start + index))),
@@ -139,7 +140,8 @@ impl<T> Chunks<T> {
                 let rest = full.split_off(kept);
                 self.chunks.insert(chunk + 1, rest);
                 if index >= kept {
-                    (chunk, index) = (chunk + 1, index - kept);
+                    chunk = chunk + 1;
+                    index = index - kept;
                 }
             }
             Some(_) => {}
@@ -213,15 +215,16 @@ impl<T> Chunks<T> {
     }
 
     pub fn range_mut(&mut self, range: Range<Position>) -> impl DoubleEndedIterator<Item = &mut T> + use<'_, T> {
-        let ((first, start), (last, end)) = (range.start.parts(), range.end.parts());
+        let (first, start) = range.start.parts();
+        let (last, end) = range.end.parts();
         self.chunks
             .get_mut(first..=last)
             .unwrap_or_default()
             .iter_mut()
             .zip(first..last + 1)
             .flat_map(move |(items, chunk)| {
-                let (start, end) =
-                    (if chunk == first { start } else { 0 }, if chunk == last { end } else { items.len() });
+                let start = if chunk == first { start } else { 0 };
+                let end = if chunk == last { end } else { items.len() };
                 items.get_mut(start..end).unwrap_or_default()
             })
     }
@@ -231,7 +234,9 @@ impl<T> Chunks<T> {
 /// tries the last item first, because many keys are ascending ids or offsets.
 #[inline(always)]
 fn bisect<T>(items: &[T], compare: impl Fn(&T) -> Ordering) -> Result<usize, usize> {
-    let (mut start, mut end, mut probe) = (0, items.len(), items.len().saturating_sub(1));
+    let mut start = 0;
+    let mut end = items.len();
+    let mut probe = items.len().saturating_sub(1);
     while start < end {
         match compare(&items[probe]) {
             Ordering::Less => start = probe + 1,

@@ -22,7 +22,8 @@ impl Difference {
                 .filter(|mark| mark.event >= from && mark.at >= 0 && !mark.background);
             marks.copied().collect()
         };
-        let (mut here, there) = (foreground_marks(new), foreground_marks(old));
+        let mut here = foreground_marks(new);
+        let there = foreground_marks(old);
         here.retain(|mark| mark.event != action_event);
         let same = |a: &Mark, b: &Mark| (a.lane, a.kind, content(new, a)) == (b.lane, b.kind, content(old, b));
         let common = here
@@ -30,7 +31,8 @@ impl Difference {
             .zip(&there)
             .take_while(|(a, b)| a.at == b.at && same(a, b))
             .count();
-        let (a, b) = (here.get(common), there.get(common));
+        let a = here.get(common);
+        let b = there.get(common);
         match (a, b) {
             (Some(mark), other) if other.is_none_or(|other| mark.at < other.at) => {
                 let other = there.iter().skip(common).find(|other| same(mark, other));

@@ -77,7 +77,10 @@ fn released(story: &Story, view: typed::MarkView) -> MarkView {
         .or_else(|| story.text_of(mark))
         .unwrap_or_default()
         .to_owned();
-    let (a, b, quantities, in_share_group) = (mark.a, mark.b, what.numbers(None), view.in_share_group);
+    let a = mark.a;
+    let b = mark.b;
+    let quantities = what.numbers(None);
+    let in_share_group = view.in_share_group;
     MarkView {
         event,
         us,

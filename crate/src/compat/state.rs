@@ -99,7 +99,8 @@ fn log(viewer: &Viewer, partition: usize) -> Option<TransactionalLogView> {
         return None;
     }
     let markers: Vec<_> = batches.iter().filter_map(marker).collect();
-    let (mut aborted, mut open) = (Vec::new(), Vec::new());
+    let mut aborted = Vec::new();
+    let mut open = Vec::new();
     for batch in batches.iter().filter(|batch| !batch.is_control_batch()) {
         let offsets = batch.base_offset()..batch.next_offset();
         let later = &markers[markers.partition_point(|marker| marker.offset < offsets.end)..];
@@ -116,7 +117,8 @@ fn log(viewer: &Viewer, partition: usize) -> Option<TransactionalLogView> {
 }
 
 fn applications(lab: &Lab) -> Vec<ApplicationView> {
-    let (experiment, programs) = (lab.experiment(), lab.programs());
+    let experiment = lab.experiment();
+    let programs = lab.programs();
     let views = experiment.programs.iter().filter_map(|program| {
         let client = experiment
             .clients

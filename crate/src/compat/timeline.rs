@@ -52,7 +52,8 @@ struct Branch<T: Replayable> {
 
 impl<T: Replayable> Branch<T> {
     fn new(fork: Option<(u32, Taken<T::Action>)>, start: &T, store: Store) -> Branch<T> {
-        let (keyframes, frontier) = (vec![start.clone()], start.clone());
+        let keyframes = vec![start.clone()];
+        let frontier = start.clone();
         Branch { fork, keyframes, checks: BTreeMap::new(), store, frontier, ended: false }
     }
 }
@@ -73,7 +74,8 @@ impl<T: Replayable> Timeline<T> {
     /// Creates a timeline at `start`. `history` holds the earlier (warm-up) events, from ordinal 0.
     pub fn new(seed: u64, experiment: &str, start: T, history: Store) -> Timeline<T> {
         let position = Position { branch: 0, ordinal: start.next_ordinal(), at: start.now() };
-        let (experiment, branches) = (experiment.to_owned(), vec![Branch::new(None, &start, history)]);
+        let experiment = experiment.to_owned();
+        let branches = vec![Branch::new(None, &start, history)];
         Timeline { seed, experiment, keyframe_every: KEYFRAME_EVERY, branches, position, state: start, state_of: 0 }
     }
 
@@ -213,13 +215,15 @@ impl<T: Replayable> Timeline<T> {
 
     /// Takes an action at the position, on a new branch, and switches to it.
     pub fn act(&mut self, action: T::Action) -> Position {
-        let (Position { branch: current, ordinal, at }, branch) = (self.position, self.branch_count());
+        let Position { branch: current, ordinal, at } = self.position;
+        let branch = self.branch_count();
         self.state.set_branch(branch);
         self.state.act(at, &action);
         let fork = (self.owner(current, ordinal), Taken { at, ordinal, action });
         self.branches
             .push(Branch::new(Some(fork), &self.state, Store::starting_at(ordinal)));
-        (self.state_of, self.position.branch) = (branch, branch);
+        self.state_of = branch;
+        self.position.branch = branch;
         self.position
     }
 
@@ -267,7 +271,8 @@ impl<T: Replayable> Timeline<T> {
             .saturating_sub(1)];
         // If the current state lies between the keyframe and the target, replaying from it is cheaper.
         if self.state_of != owner || !(keyframe.next_ordinal()..=ordinal).contains(&self.state.next_ordinal()) {
-            (self.state, self.state_of) = (keyframe.clone(), owner);
+            self.state = keyframe.clone();
+            self.state_of = owner;
         }
         while self.state.next_ordinal() < ordinal && self.state.step(&mut NoTrace) {
             let at = self.state.next_ordinal();
@@ -275,7 +280,8 @@ impl<T: Replayable> Timeline<T> {
                 return Err(ReplayDiverged { branch: owner, ordinal: at });
             }
         }
-        (self.position.ordinal, self.position.at) = (self.state.next_ordinal(), self.state.now());
+        self.position.ordinal = self.state.next_ordinal();
+        self.position.at = self.state.now();
         Ok(self.position)
     }
 }

@@ -207,7 +207,8 @@ impl Viewer {
 
     /// Begins a branch with this action, and moves to just after its event.
     pub(super) fn fork(&mut self, intervention: Intervention) -> Result<(), ReplayDiverged> {
-        let (at, ordinal) = (self.at(), self.ordinal());
+        let at = self.at();
+        let ordinal = self.ordinal();
         let deed = match intervention.clone() {
             Intervention::Reconfigure(setting) => Some(ViewerAction::Set(setting)),
             Intervention::FrameFault(write, action) => self.story().frame_of(write).map(|frame| ViewerAction::Frame {

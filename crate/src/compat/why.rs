@@ -89,7 +89,9 @@ fn released(step: typed::WhyStep) -> WhyStep {
     let typed::WhyStep { event, us, lane, kind, what, frame, partition, client, java_line } = step;
     let verb = if let LinkEvent::Fault { fault, .. } = &what { Some(fault.verb) } else { None };
     let quantities = what.numbers();
-    let (a, b, detail) = (quantities.a(), quantities.b(), what.detail().to_owned());
+    let a = quantities.a();
+    let b = quantities.b();
+    let detail = what.detail().to_owned();
     WhyStep { event, us, lane, kind, a, b, quantities, verb, detail, frame, partition, client, java_line }
 }
 

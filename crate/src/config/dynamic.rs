@@ -118,7 +118,8 @@ impl BrokerConfigs<'_> {
 fn check_reconfiguration(current: BrokerConfigs<'_>, changed: BrokerConfigs<'_>) -> Result<(), ConfigError> {
     let conflict = |text: String| Err(ConfigError::Conflict(text));
     for name in THREAD_POOLS {
-        let (old, new) = (current.number(name), changed.number(name));
+        let old = current.number(name);
+        let new = changed.number(name);
         let failed = format!("Dynamic thread count update validation failed for {name}={new}");
         if new < old / 2 {
             return conflict(format!("{failed}, value should be at least half the current value {old}"));
@@ -127,10 +128,8 @@ fn check_reconfiguration(current: BrokerConfigs<'_>, changed: BrokerConfigs<'_>)
             return conflict(format!("{failed}, value should not be greater than double the current value {old}"));
         }
     }
-    let (old, new) = (
-        current.get(broker_key!("log.cleaner.threads" as i64)),
-        changed.get(broker_key!("log.cleaner.threads" as i64)),
-    );
+    let old = current.get(broker_key!("log.cleaner.threads" as i64));
+    let new = changed.get(broker_key!("log.cleaner.threads" as i64));
     if new < 1 {
         return conflict("Log cleaner threads should be at least 1".to_string());
     }
@@ -159,8 +158,10 @@ fn check_local_retention(
     local: BrokerKey<i64>,
     total: BrokerKey<Option<i64>>,
 ) -> Result<(), ConfigError> {
-    let (kept, all) = (changed.get(local), changed.get(total).unwrap_or(-1));
-    let (local, total) = (local.name(), total.name());
+    let kept = changed.get(local);
+    let all = changed.get(total).unwrap_or(-1);
+    let local = local.name();
+    let total = total.name();
     if all == -1 || kept == -2 {
         return Ok(());
     }

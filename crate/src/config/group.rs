@@ -79,7 +79,8 @@ pub fn check_group_configs(own: &BTreeMap<String, String>, broker: BrokerConfigs
         }
     }
     for kind in ["consumer", "share", "streams"] {
-        let (session, heartbeat) = (format!("{kind}.session.timeout.ms"), format!("{kind}.heartbeat.interval.ms"));
+        let session = format!("{kind}.session.timeout.ms");
+        let heartbeat = format!("{kind}.heartbeat.interval.ms");
         let of = |name: &str| GROUP_KEYS.find(name).map(|key| number(&key));
         if of(&session) <= of(&heartbeat) {
             return conflict(format!("{session} must be greater than {heartbeat}"));

@@ -173,7 +173,8 @@ impl Table {
 
 /// `str::split_once` for constants. The second part is empty if there is no separator.
 const fn split(text: &str, separator: u8) -> (&str, &str) {
-    let (bytes, length) = (text.as_bytes(), text.len());
+    let bytes = text.as_bytes();
+    let length = text.len();
     let mut index = 0;
     while index < length {
         if bytes[index] == separator {

@@ -60,10 +60,8 @@ pub fn check_topic_configs(configs: &BTreeMap<String, String>, broker: BrokerCon
     }
     value::check_all(TOPIC_KEYS, configs)?;
     let layers = TopicConfigs { topic: Some(configs), broker };
-    let (min, max) = (
-        layers.get(topic_key!("min.compaction.lag.ms" as i64)),
-        layers.get(topic_key!("max.compaction.lag.ms" as i64)),
-    );
+    let min = layers.get(topic_key!("min.compaction.lag.ms" as i64));
+    let max = layers.get(topic_key!("max.compaction.lag.ms" as i64));
     if min > max {
         return conflict(format!(
             "conflict topic config setting min.compaction.lag.ms ({min}) > max.compaction.lag.ms ({max})"

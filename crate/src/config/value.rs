@@ -158,7 +158,8 @@ fn out_of_range(rule: &str, parsed: &str) -> Option<String> {
     }
     let (or_minus_one, range) = rule.strip_prefix("-1|").map_or((false, rule), |range| (true, range));
     let (low, high) = range.split_once("..")?;
-    let (too_low, too_high) = (is(Ordering::Less, low), is(Ordering::Greater, high));
+    let too_low = is(Ordering::Less, low);
+    let too_high = is(Ordering::Greater, high);
     match (too_low || too_high, or_minus_one) {
         (false, _) => None,
         (true, true) if parsed == "-1" => None,

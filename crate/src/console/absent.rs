@@ -65,7 +65,8 @@ pub(super) fn followed_file(call: &Call<'_>) -> Option<Outcome> {
 impl Corrector<'_> {
     /// Offers the tool's successor, if it has one.
     pub fn absent_tool(&self, call: &Call<'_>, tool: &AbsentTool) -> Outcome {
-        let (name, (_, mut arguments)) = (tool.name, call.split_program());
+        let name = tool.name;
+        let (_, mut arguments) = call.split_program();
         let mut outcome = Outcome::refusal(tool.explanation());
         outcome.hints.extend(
             call.is_one_of(ZOOKEEPER_SHELLS)
@@ -115,7 +116,8 @@ impl Corrector<'_> {
 
     /// For a name that is not in the table of commands.
     pub fn unknown_command(&self, call: &Call<'_>) -> Outcome {
-        let (name, (_, arguments)) = (call.name, call.split_program());
+        let name = call.name;
+        let (_, arguments) = call.split_program();
         if let Some(start) = call.args.iter().position(|arg| is_kafka_script(sh::base_name(arg))) {
             // Such as `watch`, `timeout`, or a prompt that is not recognized.
             let rest: Vec<&str> = call.program[1 + start..]

@@ -75,7 +75,8 @@ impl Shell<'_> {
         if self.console.dry_line.is_some() && call.is_one_of(ON_CLUSTER) {
             return Ok(self.list_call(call));
         }
-        let (files, tool) = (&mut self.console.files, ToolKind::from_name(name));
+        let files = &mut self.console.files;
+        let tool = ToolKind::from_name(name);
         let has_suffix = |suffix: &str| args.iter().any(|arg| arg.ends_with(suffix));
         let installed = || Outcome::ignored().hint(message!("console-installed"));
         Ok(match name {

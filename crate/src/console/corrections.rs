@@ -20,7 +20,8 @@ pub(super) const SECURITY_KEYS: [&str; 3] = ["security.protocol", "sasl.", "ssl.
 /// Replaces `--from-beginning`, which a share consumer lacks, with a command that configures its group.
 fn configure_share_group(arguments: &mut Arguments) -> String {
     arguments.replace("from-beginning", &[]);
-    let (bootstrap, group) = (BOOTSTRAP.join(" "), quote(arguments.value("group").unwrap_or("console-share-consumer")));
+    let bootstrap = BOOTSTRAP.join(" ");
+    let group = quote(arguments.value("group").unwrap_or("console-share-consumer"));
     format!("kafka-configs.sh {bootstrap} --group {group} --alter --add-config share.auto.offset.reset=earliest")
 }
 
@@ -70,7 +71,8 @@ impl Corrector<'_> {
         mut arguments: Arguments,
         given: Option<&Arguments>,
     ) -> Outcome {
-        let (mut program, mut outcome) = (program.to_owned(), Outcome::default());
+        let mut program = program.to_owned();
+        let mut outcome = Outcome::default();
         let left_out = update_flags(kind, &mut arguments);
         outcome
             .hints
@@ -103,7 +105,8 @@ impl Corrector<'_> {
             outcome.hints.push(message!("correction-topic-configs"));
         }
         if first.is_some() || given != Some(&arguments) {
-            let (first, program) = (first.unwrap_or_default(), arguments.after(&program));
+            let first = first.unwrap_or_default();
+            let program = arguments.after(&program);
             outcome.offers.insert(0, Offer::Corrected { first, program });
         }
         // A guess must not change another topic.
@@ -234,12 +237,10 @@ impl Corrector<'_> {
         }
         let tool = format!("{}.sh {}", kind.script(), BOOTSTRAP.join(" "));
         outcome.offers.push(Offer::Command(format!("{tool} --list")));
-        let (id, topic) = (
-            quote(id),
-            arguments
-                .value("topic")
-                .map_or_else(|| self.cluster.example_topic(), quote),
-        );
+        let id = quote(id);
+        let topic = arguments
+            .value("topic")
+            .map_or_else(|| self.cluster.example_topic(), quote);
         let create = format!("{tool} --group {id} --topic {topic} --reset-offsets --to-earliest --execute");
         (!arguments.has("delete")).then_some(create)
     }
@@ -255,7 +256,8 @@ impl Corrector<'_> {
             .or(entity)
             .map(|named| {
                 let mut parts = named.split(':');
-                let (topic, partition) = (parts.next().unwrap_or(named), parts.next());
+                let topic = parts.next().unwrap_or(named);
+                let partition = parts.next();
                 let partition = partition.or(arguments.value("partition")).or(arguments.value("p"));
                 let partition = partition
                     .and_then(|list| list.rsplit(',').next()?.parse().ok())

@@ -95,7 +95,8 @@ impl Files {
 
     /// A tutorial's directories are not ours, so the only file of that name serves too. `outcome` gets a hint then.
     pub fn text_of(&self, cluster: &dyn Cluster, path: &str, outcome: &mut Outcome) -> Option<String> {
-        let (absolute, files) = (self.absolute(path), &self.texts);
+        let absolute = self.absolute(path);
+        let files = &self.texts;
         let name = file_name(&absolute);
         let namesakes: Vec<_> = files
             .iter()
@@ -145,7 +146,8 @@ impl Files {
 
     /// Creates or empties it, and returns its absolute path.
     pub fn open(&mut self, cluster: &dyn Cluster, path: &str, appends: bool) -> Check<(String, Outcome)> {
-        let (absolute, mut outcome) = (self.absolute(path), Outcome::default());
+        let absolute = self.absolute(path);
+        let mut outcome = Outcome::default();
         let text = self
             .text_of(cluster, path, &mut outcome)
             .filter(|_| appends)
@@ -278,7 +280,8 @@ impl Files {
         let read = self.read(cluster, call.node, call.name, &[from.to_owned()])?;
         let to =
             if self.is_directory(&self.absolute(to)) { format!("{to}/{}", file_name(from)) } else { to.to_owned() };
-        let (from, (to, outcome)) = (self.absolute(from), self.open(cluster, &to, false)?);
+        let from = self.absolute(from);
+        let (to, outcome) = self.open(cluster, &to, false)?;
         self.append(&to, &read.stdout)?;
         if call.name == "mv" && from != to {
             Arc::make_mut(&mut self.texts).remove(&from);
@@ -293,7 +296,8 @@ impl Files {
                 .any(|arg| arg.starts_with('-') && arg.contains(option))
         };
         for path in call.operands() {
-            let (absolute, before) = (self.absolute(path), self.texts.len());
+            let absolute = self.absolute(path);
+            let before = self.texts.len();
             let is_named = |known: &str| match absolute.contains('*') {
                 true => {
                     matches(&absolute, known) && (has('r') || known.split('/').count() == absolute.split('/').count())

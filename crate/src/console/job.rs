@@ -64,7 +64,8 @@ impl Job {
     }
 
     pub fn spend(&mut self, commands: usize, bytes: usize) -> Check {
-        (self.commands, self.bytes) = (self.commands + commands, self.bytes + bytes);
+        self.commands = self.commands + commands;
+        self.bytes = self.bytes + bytes;
         if self.commands > COMMANDS_MAX || self.bytes > BYTES_MAX {
             let mebibytes = BYTES_MAX >> 20;
             return Err(message!("console-line-limit", max = COMMANDS_MAX, mebibytes));

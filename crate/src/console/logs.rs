@@ -124,7 +124,8 @@ impl<'a> Container<'a> {
 
 pub(super) fn matches(pattern: &str, name: &str) -> bool {
     let mut parts = pattern.split('*');
-    let (first, last) = (parts.next().unwrap_or_default(), parts.next_back().unwrap_or_default());
+    let first = parts.next().unwrap_or_default();
+    let last = parts.next_back().unwrap_or_default();
     let middle = name.strip_prefix(first).and_then(|rest| rest.strip_suffix(last));
     middle
         .and_then(|middle| parts.try_fold(middle, |rest, part| Some(rest.split_once(part)?.1)))
@@ -220,8 +221,10 @@ impl NodeFiles<'_> {
         let patterns = Some(call.operands())
             .filter(|paths| !paths.is_empty())
             .unwrap_or(vec!["."]);
-        let (container, mut outcome) = (self.files_of(call.node, &patterns)?, Outcome::default());
-        let (mut copy, mut paths) = (is_long.then(|| container.copy()), Vec::new());
+        let container = self.files_of(call.node, &patterns)?;
+        let mut outcome = Outcome::default();
+        let mut copy = is_long.then(|| container.copy());
+        let mut paths = Vec::new();
         let mut size = |path: &str| copy.as_mut()?.size(path);
         for pattern in patterns {
             if let Some(listing) = self.files.ls_text_files(self.cluster, pattern, is_long) {

@@ -209,7 +209,8 @@ impl Console {
 
     pub fn signal(&mut self, cluster: &mut dyn Cluster, id: usize, signal: Signal, event: EventId) {
         let Some(terminal) = self.terminals.get_mut(id) else { return };
-        (terminal.continued, terminal.editing) = (String::new(), None);
+        terminal.continued = String::new();
+        terminal.editing = None;
         match signal {
             Signal::Interrupt => {
                 terminal.echo_interrupt();

@@ -74,7 +74,8 @@ impl NodeCommands<'_> {
     }
 
     pub fn docker(&mut self, call: &Call<'_>) -> Done {
-        let (verb, operands) = (call.args.first().map_or("", String::as_str), call.operands());
+        let verb = call.args.first().map_or("", String::as_str);
+        let operands = call.operands();
         let names = operands.get(1..).unwrap_or_default();
         let is_compose = call.program.iter().any(|field| field.value.ends_with("compose"));
         let command = match verb {

@@ -92,7 +92,8 @@ impl Shell<'_> {
         let refusal = followed_file(&call);
         let (own, files) = if refusal.is_none() { self.filter(&stage)?.unzip() } else { (None, None) };
         let is_filter = own.is_some();
-        let (mut stdout, mut filters) = (stage.stdout.clone(), Vec::from_iter(own));
+        let mut stdout = stage.stdout.clone();
+        let mut filters = Vec::from_iter(own);
         while stdout == Sink::Pipe
             && let Some(next) = self
                 .job
@@ -136,7 +137,10 @@ impl Shell<'_> {
         }
         let pipeline = &mut self.job.pipeline;
         pipeline.piped = Some(String::new());
-        (pipeline.current, pipeline.filters, pipeline.stdout, pipeline.is_closed) = (stage, filters, stdout, false);
+        pipeline.current = stage;
+        pipeline.filters = filters;
+        pipeline.stdout = stdout;
+        pipeline.is_closed = false;
         if !self.job.has_process {
             return self.end_stage(outcome);
         }
@@ -177,7 +181,8 @@ impl Shell<'_> {
     }
 
     fn end_process(&mut self, status: i32) -> Check {
-        (self.job.has_process, self.job.reads_terminal) = (false, false);
+        self.job.has_process = false;
+        self.job.reads_terminal = false;
         let stage = self.job.pipeline.current.clone();
         let launch = Launch::of(&stage.words);
         let mut outcome = Outcome::default();

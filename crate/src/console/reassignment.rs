@@ -17,7 +17,8 @@ pub(crate) struct Reassignments<'a> {
 
 impl<'a> Reassignments<'a> {
     pub fn new(image: Option<&'a MetadataImage>) -> Reassignments<'a> {
-        let (mut partitions, mut counts) = (Vec::new(), BTreeMap::new());
+        let mut partitions = Vec::new();
+        let mut counts = BTreeMap::new();
         for topic in image
             .into_iter()
             .flat_map(MetadataImage::topics_by_name)
@@ -44,7 +45,8 @@ impl<'a> Reassignments<'a> {
         if has_share || !self.image?.is_active(node) {
             return None;
         }
-        let (mut counts, mut moves) = (self.counts.clone(), Vec::new());
+        let mut counts = self.counts.clone();
+        let mut moves = Vec::new();
         counts.insert(node, own);
         for (topic, index, replicas) in self
             .partitions

@@ -70,7 +70,8 @@ impl Shell<'_> {
 
     /// With the files that the arguments name.
     pub fn environment(&self, kind: ToolKind, args: &[String], input: Option<&str>) -> Check<(Environment, Outcome)> {
-        let (mut environment, mut outcome) = (Environment::new(0), Outcome::default());
+        let mut environment = Environment::new(0);
+        let mut outcome = Outcome::default();
         environment.bootstrap = Some(self.cluster.experiment().simulated_bootstrap());
         environment.is_simulated = true;
         let files = &self.console.files;

@@ -45,7 +45,8 @@ impl Shell<'_> {
             hints.into_iter().for_each(|hint| self.hint(&hint));
             let Some(correction) = correction else { return };
             let text = without_prompt(&line);
-            let (before, after) = (text.get(..statement.start), text.get(statement.end..));
+            let before = text.get(..statement.start);
+            let after = text.get(statement.end..);
             line = format!("{}{correction}{}", before.unwrap_or_default(), after.unwrap_or_default());
         }
     }
@@ -53,7 +54,8 @@ impl Shell<'_> {
     /// Ends the trial, if this is one, with its first failure.
     pub fn fail_trial(&mut self, outcome: &Outcome) {
         if matches!(self.console.terminals[self.terminal].trial, Some(Trial::Running)) {
-            let (statement, hints) = (self.job.statement.range.clone(), outcome.hints.clone());
+            let statement = self.job.statement.range.clone();
+            let hints = outcome.hints.clone();
             // A choice, such as the node to stop, is the reader's.
             let mut corrections = outcome.offers.iter().filter_map(|offer| self.corrected_line(offer));
             let correction = corrections.next().filter(|_| corrections.next().is_none());
@@ -72,7 +74,9 @@ impl Shell<'_> {
 
     /// The other terminals give the copy no further input.
     fn try_line(&self, line: &str) -> Option<Trial> {
-        let (mut copy, mut cluster, id) = (self.console.clone(), self.cluster.fork(), self.terminal);
+        let mut copy = self.console.clone();
+        let mut cluster = self.cluster.fork();
+        let id = self.terminal;
         copy.terminals = Default::default();
         copy.terminals[id].clone_from(&self.console.terminals[id]);
         copy.terminals[id].typed_ahead.clear();

@@ -122,7 +122,9 @@ impl Cluster {
         let partition = self.partition();
         let leader = if partition.leader == NO_LEADER { "none".to_string() } else { partition.leader.to_string() };
         let list = |ids: &[i32]| ids.iter().map(i32::to_string).collect::<Vec<_>>().join(",");
-        let (isr, elr, last_known) = (list(&partition.isr), list(&partition.elr), list(&partition.last_known_elr));
+        let isr = list(&partition.isr);
+        let elr = list(&partition.elr);
+        let last_known = list(&partition.last_known_elr);
         let words = ["Leader:", &leader, "Isr:", &isr, "Elr:", &elr, "LastKnownElr:", &last_known];
         words
             .into_iter()

@@ -84,7 +84,8 @@ pub struct ReplicaPlacer {
 
 impl ReplicaPlacer {
     pub fn new(brokers: impl Iterator<Item = UsableBroker>, draw: Draw<'_>) -> ReplicaPlacer {
-        let (mut total, mut unfenced) = (0, 0);
+        let mut total = 0;
+        let mut unfenced = 0;
         let mut racks: BTreeMap<Option<String>, Rack> = BTreeMap::new();
         for UsableBroker { id, rack, fenced } in brokers {
             let rack = racks.entry(rack).or_default();
@@ -144,7 +145,9 @@ impl ReplicaPlacer {
     }
 
     fn next_replicas(&mut self, factor: usize) -> Vec<i32> {
-        let (epoch, racks, first) = (self.epoch, self.racks.len(), self.offset);
+        let epoch = self.epoch;
+        let racks = self.racks.len();
+        let first = self.offset;
         let mut replicas = Vec::with_capacity(factor);
         // The leader: from the first rack in turn that has an unfenced broker left.
         let mut leader_turn = None;

@@ -48,7 +48,8 @@ impl Reassignment {
             left.shared_sort();
             left
         };
-        let (adding, removing) = (difference(target, current), difference(current, target));
+        let adding = difference(target, current);
+        let removing = difference(current, target);
         let replicas = target.iter().chain(&removing).copied().collect();
         Reassignment { replicas, adding, removing }
     }

@@ -203,6 +203,7 @@ pub fn is_eligible(partition: &PartitionRegistration, broker_id: i32) -> bool {
 }
 
 pub(super) fn registration_change(broker: &BrokerRegistration) -> BrokerRegistrationChangeRecord {
-    let (broker_id, broker_epoch) = (broker.broker_id, broker.broker_epoch);
+    let broker_id = broker.broker_id;
+    let broker_epoch = broker.broker_epoch;
     BrokerRegistrationChangeRecord { broker_id, broker_epoch, ..Default::default() }
 }

@@ -187,7 +187,8 @@ impl TopicControl<'_> {
         let Some(topic) = self.image.topic(&requested.name) else {
             return Err((ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, None));
         };
-        let (topic_id, existing) = (topic.id, topic.partitions.len() as i32);
+        let topic_id = topic.id;
+        let existing = topic.partitions.len() as i32;
         let factor = topic
             .partitions
             .values()

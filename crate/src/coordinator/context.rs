@@ -86,7 +86,8 @@ impl<S: Shard> Context<'_, S> {
         self.progress.written += i64::from(builder.record_count());
         let mut identity = ProducerIdentity { base_sequence: S::BASE_SEQUENCE, ..ProducerIdentity::NONE };
         if let Some(producer) = producer {
-            (identity.producer_id, identity.producer_epoch) = (producer.id, producer.epoch);
+            identity.producer_id = producer.id;
+            identity.producer_epoch = producer.epoch;
         }
         let batch = builder.build(identity);
         self.queues

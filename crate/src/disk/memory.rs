@@ -140,7 +140,8 @@ impl MemoryDisk {
         }
         // The surviving data is on stable storage, so a second power cut must not lose it.
         for inode in self.inodes.values_mut() {
-            (inode.flushed, inode.is_name_flushed) = (inode.written.clone(), true);
+            inode.flushed = inode.written.clone();
+            inode.is_name_flushed = true;
         }
         self.process_kill();
     }
@@ -439,7 +440,8 @@ impl Content {
             && data.len() < CHUNK_BYTES_MAX
         {
             let (fits, rest) = bytes.split_at(bytes.len().min(CHUNK_BYTES_MAX - data.len()));
-            let (len, data) = (data.len() + fits.len(), Arc::make_mut(data));
+            let len = data.len() + fits.len();
+            let data = Arc::make_mut(data);
             // Doubling the capacity could take it beyond the size of a chunk.
             data.reserve_exact(len.next_power_of_two() - data.len());
             data.extend_from_slice(fits);

@@ -68,18 +68,18 @@ impl Cluster {
             .server(CONTROLLER)
             .and_then(|server| server.config().queued_request_bytes_max());
         let holders = self.sockets.values().filter(|socket| socket.has_reservation);
-        let (mut reserved, now) = (
-            holders
-                .filter_map(Socket::large_request)
-                .map(|size| size as u64)
-                .sum::<u64>(),
-            self.now(),
-        );
+        let mut reserved = holders
+            .filter_map(Socket::large_request)
+            .map(|size| size as u64)
+            .sum::<u64>();
+        let now = self.now();
         for (id, socket) in self.sockets.iter_mut().filter(|(_, socket)| !socket.has_reservation) {
             if let Some(size) = socket.large_request().map(|size| size as u64)
                 && (reserved == 0 || limit.is_none_or(|limit| reserved + size <= limit))
             {
-                (socket.has_reservation, socket.active_at, reserved) = (true, now, reserved + size);
+                socket.has_reservation = true;
+                socket.active_at = now;
+                reserved = reserved + size;
                 self.events.push(Event::Socket(*id, socket.forwarded()));
             }
         }
@@ -92,8 +92,8 @@ impl Cluster {
     pub(super) fn close_silent_sockets(&mut self) {
         let now = self.now();
         let Some(server) = self.server(CONTROLLER).filter(|_| now >= self.limits.next_check) else { return };
-        let (idle_max, is_full) =
-            (server.config().connections_max_idle, self.sockets.values().any(Socket::awaits_reservation));
+        let idle_max = server.config().connections_max_idle;
+        let is_full = self.sockets.values().any(Socket::awaits_reservation);
         self.limits.next_check = now + CHECK_INTERVAL;
         self.reject_all(CloseReason::Finished, &|socket| {
             let silence = now.since(socket.active_at);

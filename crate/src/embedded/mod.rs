@@ -200,7 +200,8 @@ impl Cluster {
     /// Runs at most `steps_max` events up to `limit`. Stops at the first reply, so that the caller can continue at that
     /// instant, and when a socket has enough to write.
     pub fn run(&mut self, limit: Instant, steps_max: u32) -> Vec<Event> {
-        let (mut appends, mut last) = (Appends::default(), Vec::<sim::Event>::new());
+        let mut appends = Appends::default();
+        let mut last = Vec::<sim::Event>::new();
         // Only real clients need warnings and findings, and a trace slows the world down.
         let needs_trace = self.is_listening || self.is_recording() || !self.sockets.is_empty();
         self.resume_sockets();
@@ -343,7 +344,8 @@ impl Cluster {
         let found = self.broker_processes().find(|(id, _)| *id == broker);
         let (_, process) = found.ok_or_else(|| format!("there is no broker {broker}"))?;
         let is_isolated = self.lab.is_isolated(broker);
-        let (world, subject) = (self.lab.world(), Message::verbatim(format!("broker {broker}")));
+        let world = self.lab.world();
+        let subject = Message::verbatim(format!("broker {broker}"));
         if let Some(obstacle) =
             command.obstacle(&subject, world.state(process), world.is_shutting_down(process), is_isolated)
         {

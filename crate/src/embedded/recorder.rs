@@ -165,7 +165,9 @@ impl Cluster {
     }
 
     pub(super) fn record_status(&mut self, stopped: Option<RecordingLimit>) -> Option<()> {
-        let (world, faults, is_last) = (self.lab.world(), self.faults(), stopped.is_some());
+        let world = self.lab.world();
+        let faults = self.faults();
+        let is_last = stopped.is_some();
         let before_next = world
             .next_at()
             .map_or(self.clock, |next| Instant(next.0.saturating_sub(1)));
@@ -186,7 +188,8 @@ impl Cluster {
             finding_count,
             stopped,
         };
-        (recorder.reported_at, recorder.reported_faults) = (at, faults);
+        recorder.reported_at = at;
+        recorder.reported_faults = faults;
         let trace_hash = world.trace_hash().value();
         self.record(at, || EntryKind::Status { trace_hash, status: encode(&status).into() });
         self.recorder.as_mut()?.is_stopped = is_last;

@@ -75,7 +75,8 @@ impl Setup {
         let controller = ServerNode { id: 0, roles: vec![Role::Controller], config: config.clone() };
         let brokers = (1..=self.brokers).map(|id| {
             let mut node = ServerNode { id: id.into(), roles: vec![Role::Broker], config: config.clone() };
-            let (internal, external) = (simulated_address(&node, Role::Broker), gateway_address(node.id));
+            let internal = simulated_address(&node, Role::Broker);
+            let external = gateway_address(node.id);
             node.config
                 .insert("listeners".to_owned(), format!("PLAINTEXT://{internal},EXTERNAL://{external}"));
             node

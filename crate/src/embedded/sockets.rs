@@ -149,7 +149,8 @@ impl Cluster {
     }
 
     fn receive(&mut self, id: SocketId, bytes: Bytes) -> Option<()> {
-        let (now, socket) = (self.now(), self.sockets.get_mut(&id)?);
+        let now = self.now();
+        let socket = self.sockets.get_mut(&id)?;
         socket.frames.push(bytes);
         socket.active_at = now;
         let had_reservation = socket.has_reservation;
@@ -173,7 +174,8 @@ impl Cluster {
     }
 
     fn request(&mut self, id: SocketId, frame: Bytes) -> Option<()> {
-        let (&Socket { broker, gateway, .. }, request) = (self.sockets.get(&id)?, without_prefix(&frame));
+        let &Socket { broker, gateway, .. } = self.sockets.get(&id)?;
+        let request = without_prefix(&frame);
         if gateway.is_none() {
             self.sockets.get_mut(&id)?.gateway = Some(self.gateway_for(&request));
             self.forward(id, GatewayInput::Open { broker });

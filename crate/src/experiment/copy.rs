@@ -27,7 +27,9 @@ pub(crate) fn standalone_copy(name: &str, catalog: Catalog<'_>, language: Langua
 
 /// Leaves out the [`OMITTED`] keys, and puts `prefix` before the name in each header.
 fn copy_lines(text: &str, prefix: &str) -> String {
-    let (mut copy, mut header, mut in_string) = (String::new(), "", false);
+    let mut copy = String::new();
+    let mut header = "";
+    let mut in_string = false;
     for line in text.lines() {
         let key = line.split([' ', '.', '=']).next().unwrap_or(line);
         if !in_string && line.starts_with('[') {

@@ -213,7 +213,8 @@ impl FaultKind {
                 (sim::Fault::Stop(process), Some(sim::Fault::Continue(process)))
             }
             FaultKind::CutLink { between: [one, other], one_way, .. } => {
-                let (between, one_way) = ((party(one)?, party(other)?), *one_way);
+                let between = (party(one)?, party(other)?);
+                let one_way = *one_way;
                 (sim::Fault::CutLink { between, one_way }, Some(sim::Fault::MendLink { between, one_way }))
             }
             FaultKind::LogDir { node: selector, log_dir } => {

@@ -21,7 +21,8 @@ impl ExerciseFault {
 /// middle of each gap.
 pub(crate) fn spread(count: usize, limit: usize) -> Vec<usize> {
     let last = count.saturating_sub(1);
-    let (mut order, mut gaps) = (vec![0, last], std::collections::VecDeque::from([(0, last)]));
+    let mut order = vec![0, last];
+    let mut gaps = std::collections::VecDeque::from([(0, last)]);
     while let Some((low, high)) = gaps.pop_front().filter(|_| order.len() < limit) {
         if high - low > 1 {
             let middle = low.midpoint(high);

@@ -42,7 +42,8 @@ impl Aborted {
                 is_read_committed: false,
                 ..
             }) => {
-                let (Offsets { aborted, fetched, .. }, client) = (self.0.get_mut(partition)?, (cx.process, *client));
+                let Offsets { aborted, fetched, .. } = self.0.get_mut(partition)?;
+                let client = (cx.process, *client);
                 let (reader, fetched) = fetched.entry(group.clone()).or_insert((client, Ranges::default()));
                 let mut new = Ranges::of(*fetch_offset..*next_offset);
                 new.subtract(fetched);

@@ -63,6 +63,7 @@ impl Batching {
             }
             _ => *producer = Producer::default(),
         }
-        (producer.last_batch, producer.acknowledged_at) = (batch, None);
+        producer.last_batch = batch;
+        producer.acknowledged_at = None;
     }
 }

@@ -31,7 +31,8 @@ impl Commits {
             {
                 // A consumer that assigns partitions itself usually keeps its own offsets.
                 cx.lab.real_client(cx.process, *client)?.member_id.as_ref()?;
-                let (reader, due) = ((cx.process, *client), Some(cx.event.at + FIRST_COMMIT_WITHIN));
+                let reader = (cx.process, *client);
+                let due = Some(cx.event.at + FIRST_COMMIT_WITHIN);
                 let finding =
                     Finding { group: Some(group.clone()), ..cx.finding(FindingKind::NeverCommits, Some(reader), 1) };
                 self.uncommitted

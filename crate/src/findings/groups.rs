@@ -71,9 +71,11 @@ impl Groups {
                 let group = self.0.get_mut(id)?;
                 group.vacancies += 1;
                 group.rebalances_with_same_members = 0;
-                let (client_id, real) = (group.members.remove(member_id)?.client_id, cx.lab.real_member(member_id));
+                let client_id = group.members.remove(member_id)?.client_id;
+                let real = cx.lab.real_member(member_id);
                 let client = Some(real.map_or(client_id, |member| member.name.clone()));
-                let (group, cause) = (Some(id.clone()), Some(timeout_of(cx, member_id, *reason)?));
+                let group = Some(id.clone());
+                let cause = Some(timeout_of(cx, member_id, *reason)?);
                 // Neither a killed process nor a client that starts over after a cut connection can leave its group.
                 let is_disconnected = real.is_some_and(|member| member.connections.is_empty());
                 let is_restart = is_disconnected && cause != Some(FindingCause::PollTimeout);

@@ -72,7 +72,8 @@ impl Findings {
     pub fn observe(&mut self, event: &Event, lab: &Lab) {
         let Some(process) = event.process() else { return };
         event.notes().for_each(|note| self.forget_recreated_topic(note, lab));
-        (self.us, self.ordinal) = (event.at.since(lab.begun().unwrap_or_default()).0 as i64, event.id.ordinal);
+        self.us = event.at.since(lab.begun().unwrap_or_default()).0 as i64;
+        self.ordinal = event.id.ordinal;
         if let Some(limit) = lab.frame_observer(process).and_then(|frames| frames.exceeded_limit()) {
             self.mark_incomplete(match limit {
                 ObserverLimit::Clients => FindingCause::TooManyClients,

@@ -92,7 +92,8 @@ mod tests {
 
     #[test]
     fn no_gap_is_forgotten() {
-        let (mut even, mut all) = (Ranges::default(), Ranges::of(0..5));
+        let mut even = Ranges::default();
+        let mut all = Ranges::of(0..5);
         (0..5_000).for_each(|index| even.insert(2 * index..2 * index + 1));
         all.subtract(&even);
         assert_eq!((even.count(), all.0), (5_000, vec![1..2, 3..4]));

@@ -55,7 +55,8 @@ impl Reads {
                 records,
                 ..
             }) => {
-                let (reads, offsets) = (self.partition(partition), *fetch_offset.max(&0)..*next_offset);
+                let reads = self.partition(partition);
+                let offsets = *fetch_offset.max(&0)..*next_offset;
                 let Some(group) = group else {
                     reads.exempt.insert(offsets);
                     return None;
@@ -66,7 +67,8 @@ impl Reads {
                 progress.check_skip(cx, groups, group, partition, &reads.exempt);
             }
             Note::Observed(Observation::CommitFailed { client, group, partition, offset, error_code }) => {
-                let (client, reads) = ((cx.process, *client), self.0.get_mut(partition)?);
+                let client = (cx.process, *client);
+                let reads = self.0.get_mut(partition)?;
                 let progress = reads.groups.get_mut(group)?;
                 progress.was_removed = ErrorCode(*error_code) == ErrorCode::UNKNOWN_MEMBER_ID;
                 if progress.reader == Some(client) {
@@ -219,7 +221,8 @@ impl Progress {
 
     fn commit(&mut self, offset: i64) {
         self.committed = self.reader.and(self.committed).max(Some(offset));
-        (self.interruption, self.was_removed) = (None, false);
+        self.interruption = None;
+        self.was_removed = false;
     }
 
     /// Of records that are fetched again. Any rebalance can make a commit fail, but only a member that is too slow is

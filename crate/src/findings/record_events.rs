@@ -64,7 +64,8 @@ impl RecordEvents {
 impl RecordEvent {
     fn of(cx: &Context<'_>, note: &Note, writes: &Writes) -> Option<RecordEvent> {
         use RecordEventKind as Kind;
-        let (mut value, mut error) = (None, None);
+        let mut value = None;
+        let mut error = None;
         let (kind, group, partition, offset, count) = match note {
             Note::Observed(Observation::Batch { partition, records, .. }) => {
                 value = records
@@ -111,7 +112,8 @@ impl RecordEvent {
             }
             _ => return None,
         };
-        let (group, partition) = (group.cloned(), partition.cloned());
+        let group = group.cloned();
+        let partition = partition.cloned();
         Some(RecordEvent { kind, us: cx.us, group, partition, offset, count, value, error })
     }
 }

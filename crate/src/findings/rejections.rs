@@ -35,7 +35,8 @@ impl Rejections {
                 });
             }
             Note::Observed(Observation::Rejected { client, partition, error_code, is_retriable, payloads }) => {
-                let (error, client) = (ErrorCode(*error_code), (cx.process, *client));
+                let error = ErrorCode(*error_code);
+                let client = (cx.process, *client);
                 // A transaction with a rejected batch cannot commit, so its application notices.
                 if NO_REJECTIONS.contains(&error) || cx.lab.real_client(client.0, client.1)?.transactional_id.is_some()
                 {

@@ -135,7 +135,8 @@ impl Chain {
         writes: &Writes,
         reads: &Reads,
     ) -> Option<Finding> {
-        let (previous, rounds) = (self.previous.replace(self.newest), std::mem::take(&mut self.rounds));
+        let previous = self.previous.replace(self.newest);
+        let rounds = std::mem::take(&mut self.rounds);
         let fetched = self
             .newest
             .locate(writes)

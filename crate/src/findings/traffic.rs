@@ -112,9 +112,13 @@ impl Consumers {
 impl Findings {
     /// Since the last [`Findings::reset_traffic`].
     pub fn traffic(&self) -> Traffic {
-        let (fetched, consumers) = (self.consumers.fetched, self.consumer_progress());
-        let (mut uncommitted, mut dropped, mut delivered) = (0, BTreeSet::<u64>::new(), Vec::new());
-        let (mut copies, mut by_topic) = (0, BTreeMap::<String, BTreeSet<u64>>::new());
+        let fetched = self.consumers.fetched;
+        let consumers = self.consumer_progress();
+        let mut uncommitted = 0;
+        let mut dropped = BTreeSet::<u64>::new();
+        let mut delivered = Vec::new();
+        let mut copies = 0;
+        let mut by_topic = BTreeMap::<String, BTreeSet<u64>>::new();
         for SentBatch { id, payloads } in self.sent.0.iter().flatten() {
             match self.writes.locate(*id) {
                 Some((_, None)) => dropped.extend(payloads.iter().copied()),
@@ -146,7 +150,8 @@ impl Findings {
     }
 
     pub fn reset_traffic(&mut self) {
-        (self.consumers, self.writes.written) = (Consumers::default(), 0);
+        self.consumers = Consumers::default();
+        self.writes.written = 0;
         self.sent = SentBatches(Some(Vec::new()));
         self.record_events = Some(RecordEvents::default());
         self.republished.forget_senders();
@@ -174,7 +179,8 @@ impl Findings {
             } else {
                 own.fetched.max(unknown.fetched)
             };
-            let (position, mut records) = (position.unwrap_or(0), self.writes.committed_offsets(partition));
+            let position = position.unwrap_or(0);
+            let mut records = self.writes.committed_offsets(partition);
             self.aborted.remove_unreadable(partition, &mut records);
             let sum = progress.get_or_insert_with(|| ConsumerProgress { group: group.to_owned(), consumed: 0, lag: 0 });
             sum.consumed += records.count_in(0..position);

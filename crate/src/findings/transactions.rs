@@ -46,8 +46,9 @@ impl Transactions {
                 if (last_stable_offset..high_watermark).contains(&next_offset)
                     && self.blocks.iter().all(|block| block.partition != *partition)
                 {
-                    let (partition, group, deadline) =
-                        (partition.clone(), group.clone(), Some(cx.event.at + BLOCKED_MAX));
+                    let partition = partition.clone();
+                    let group = group.clone();
+                    let deadline = Some(cx.event.at + BLOCKED_MAX);
                     self.blocks
                         .push(Block { partition, last_stable_offset, group, deadline });
                 }
@@ -72,7 +73,8 @@ impl Transactions {
                 let is_open = offset == Some(*last_stable_offset);
                 if is_open {
                     let producer = writes.writer_at(partition, *last_stable_offset);
-                    let (group, partition) = (group.take(), Some(partition.clone()));
+                    let group = group.take();
+                    let partition = Some(partition.clone());
                     cx.report(Finding {
                         group,
                         partition,

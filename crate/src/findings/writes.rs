@@ -91,7 +91,8 @@ impl Batch {
     }
 
     fn report(&self, cx: &mut Context<'_>, kind: FindingKind, count: i64, cause: Option<FindingCause>) {
-        let (partition, offset) = (Some(self.partition.clone()), Some(self.base_offset));
+        let partition = Some(self.partition.clone());
+        let offset = Some(self.base_offset);
         cx.report(Finding { partition, offset, cause, ..cx.finding(kind, Some(self.client), count) });
     }
 }
@@ -237,7 +238,8 @@ impl Writes {
 
     fn forget_oldest(&mut self, cx: &mut Context<'_>) -> Option<()> {
         let batch = self.batches.pop_front()?;
-        (self.forgotten, self.forgotten_sent) = (self.forgotten + 1, batch.sent);
+        self.forgotten = self.forgotten + 1;
+        self.forgotten_sent = batch.sent;
         if batch.is_repeated && batch.state == State::Appended {
             cx.report_incomplete();
         }
@@ -280,14 +282,16 @@ impl Writes {
             .remove(partition.unappended.iter().position(is_appended)?)?
             - self.forgotten;
         let batch = &mut self.batches[index];
-        (batch.base_offset, batch.leader_epoch) = (base_offset, leader_epoch);
+        batch.base_offset = base_offset;
+        batch.leader_epoch = leader_epoch;
         if leader_epoch < partition.leader_epoch {
             batch.state = State::Truncated;
             self.check_loss(cx, index);
             return None;
         }
         batch.state = State::Appended;
-        (partition.leader, partition.leader_epoch) = (Some(cx.process), leader_epoch);
+        partition.leader = Some(cx.process);
+        partition.leader_epoch = leader_epoch;
         while partition
             .uncommitted
             .pop_front_if(|position| *position < self.forgotten)
@@ -364,7 +368,8 @@ impl Writes {
         if leader_epoch < partition.leader_epoch {
             return None;
         }
-        (partition.leader, partition.leader_epoch) = (Some(cx.process), leader_epoch);
+        partition.leader = Some(cx.process);
+        partition.leader_epoch = leader_epoch;
         let is_truncated = |(offset, epoch)| {
             offset >= leader.log.log_start_offset()
                 && leader.log.leader_epochs().epoch_for_offset(offset) != Some(epoch)

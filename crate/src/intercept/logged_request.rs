@@ -66,7 +66,8 @@ pub struct LoggedRequest {
 impl LoggedRequest {
     pub(super) fn of(entry: &Entry, resources: Resources, topic_names: TopicNames<'_>) -> LoggedRequest {
         let request = &entry.request;
-        let (api, version) = (request.api_key(), request.version());
+        let api = request.api_key();
+        let version = request.version();
         let response = entry
             .response
             .as_ref()
@@ -94,7 +95,8 @@ impl LoggedRequest {
     /// One line, with the fields that the JavaScript API has.
     pub fn to_json(&self) -> String {
         let LoggedRequest { time_ms, version, broker, correlation_id, request, .. } = self;
-        let (api, outcome) = (self.api.name(), self.outcome.name());
+        let api = self.api.name();
+        let outcome = self.outcome.name();
         let [client_id, group, fault] =
             [Some(self.client_id.as_str()), self.group.as_deref(), self.fault].map(Value::from);
         let topics: Value = self.topics.iter().map(String::as_str).collect();

@@ -93,14 +93,16 @@ impl Resources {
         let mut partitions = None;
         // The enclosing fields, with their depths.
         let mut path: Vec<(u8, &str)> = Vec::new();
-        let (mut config_type, mut key_type) = (0, GROUP_KEY);
+        let mut config_type = 0;
+        let mut key_type = GROUP_KEY;
         for node in tree::request(request.bytes()).0.nodes {
             path.retain(|(depth, _)| *depth < node.depth);
             if let Label::Field(name) = node.label {
                 path.push((node.depth, name));
             }
             let name_above = |levels| path.iter().nth_back(levels).map_or("", |(_, name)| *name);
-            let (parent, field) = (name_above(1), name_above(0));
+            let parent = name_above(1);
+            let field = name_above(0);
             match (node.value, ResourceType::of(parent, field, config_type)) {
                 (Leaf::Int(value), _) if field == "resource_type" => config_type = value,
                 (Leaf::Int(value), _) if field == "key_type" => key_type = value,

@@ -37,12 +37,14 @@ impl Library {
             units > offset
         };
         let (before, after) = text.split_at(text.find(is_after).unwrap_or(text.len()));
-        let (before, after) = (before.trim_end_matches(syntax::is_word), after.trim_start_matches(syntax::is_word));
+        let before = before.trim_end_matches(syntax::is_word);
+        let after = after.trim_start_matches(syntax::is_word);
         let head = format!("{before}{CURSOR}{}", if after.starts_with('(') { "" } else { "()" });
         let Some(closers) = syntax::closers(&head, CURSOR) else { return Vec::new() };
         let (line, rest) = after.split_at(after.find('\n').unwrap_or(after.len()));
         let statement = closers.split(';').next().unwrap_or_default();
-        let (mut sources, mut found) = (sources.to_vec(), Vec::new());
+        let mut sources = sources.to_vec();
+        let mut found = Vec::new();
         for tail in [after.into(), format!("{line};{rest}"), format!("{statement};{rest}"), format!("{closers};")] {
             sources[0].text = head.clone() + &tail;
             if let Ok(listings) = self.read(&sources) {

@@ -24,7 +24,8 @@ pub(crate) struct Correction {
 
 /// The whole corrected text, and the new form of each call. The calls are in the order of the text.
 pub(super) fn correct(listing: &Listing<'_>, replacement: &str, calls: &[Position]) -> (String, Vec<Option<String>>) {
-    let (mut text, mut codes) = (listing.source.text.clone(), Vec::new());
+    let mut text = listing.source.text.clone();
+    let mut codes = Vec::new();
     // From the last, so that the positions of the others stay valid.
     for at in calls.iter().take(CALLS_MAX).rev() {
         let found =

@@ -33,7 +33,9 @@ impl<'a> OtherListings<'a> {
 /// identifier, or by its name in a string literal. The earliest of several with one class name wins.
 fn needed_sources(first: &Source, others: &[Outline<'_>]) -> Vec<usize> {
     let Ok(first) = Outline::of(first) else { return Vec::new() };
-    let (mut needed, mut pending, mut known) = (Vec::new(), vec![&first], Vec::from_iter(first.classes()));
+    let mut needed = Vec::new();
+    let mut pending = vec![&first];
+    let mut known = Vec::from_iter(first.classes());
     while let Some(user) = pending.pop() {
         let mut words: Vec<&str> = user
             .tokens
@@ -67,7 +69,8 @@ pub(crate) fn is_only_classes(setup: &str) -> bool {
 pub(super) fn keep_classes(outlines: &mut [Outline<'_>], library: &Library) {
     for index in 1..outlines.len() {
         let (earlier, [outline, ..]) = outlines.split_at_mut(index) else { continue };
-        let (first, is_excerpt) = (&earlier[0], outline.lacks_imports() && outline.package.is_none());
+        let first = &earlier[0];
+        let is_excerpt = outline.lacks_imports() && outline.package.is_none();
         // A text may quote Kafka's `Partitioner`, or have an example class that is called `Producer`.
         let hides = |name: &str, text: &str| {
             earlier.iter().any(|other| other.classes().any(|class| class == name))

@@ -244,8 +244,8 @@ pub(crate) fn offer_repair(sources: &[Source], mut errors: Vec<CompileError>) ->
             .and_then(|source| syntax::repaired(&source.text))
     {
         error.message = message!("fragment-copied", message = error.message);
-        (error.correction, error.unresolved) =
-            (Some(Correction { needs_edit: false, label: message!("fragment-repair"), text }), None);
+        error.correction = Some(Correction { needs_edit: false, label: message!("fragment-repair"), text });
+        error.unresolved = None;
         errors.truncate(1);
     }
     errors
@@ -253,7 +253,8 @@ pub(crate) fn offer_repair(sources: &[Source], mut errors: Vec<CompileError>) ->
 
 /// Every result, or every error. The first result is that of the unit `first`.
 fn all<T>(first: usize, results: impl Iterator<Item = Result<T, SyntaxError>>) -> Result<Vec<T>, Vec<Error>> {
-    let (mut values, mut errors) = (Vec::new(), Vec::new());
+    let mut values = Vec::new();
+    let mut errors = Vec::new();
     for (unit, result) in (first..).zip(results) {
         match result {
             Ok(value) => values.push(value),

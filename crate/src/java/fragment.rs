@@ -52,7 +52,8 @@ pub(super) struct Listing<'a> {
 impl Listing<'_> {
     /// The listing itself, if that is a whole file.
     pub fn complete(&self, context: &Context) -> Completed {
-        let (outline, mut file) = (self.outline, Completed::default());
+        let outline = self.outline;
+        let mut file = Completed::default();
         let length: usize = outline.parts.iter().map(|part| part.text.len()).sum();
         let lacks_package = outline
             .package
@@ -176,7 +177,8 @@ impl Listing<'_> {
 
     /// Statements that are only set-up precede the listing's own `main`.
     fn add_statements(&self, file: &mut Completed, context: &Context) {
-        let (parts, mut depth) = (&self.outline.parts, 2);
+        let parts = &self.outline.parts;
+        let mut depth = 2;
         for index in 0..=parts.len() {
             for (_, inserted) in context
                 .inserted
@@ -222,7 +224,8 @@ fn public_class<'a>(part: &Part<'a>) -> Option<&'a str> {
 
 /// javac needs a file for each. The first keeps the other classes.
 pub(super) fn split_public_classes(name: String, text: &str) -> Vec<Source> {
-    let (outline, mut files) = (Outline::of_text(text), vec![Source::new(name, text, "")]);
+    let outline = Outline::of_text(text);
+    let mut files = vec![Source::new(name, text, "")];
     for (class, part) in outline
         .parts
         .iter()

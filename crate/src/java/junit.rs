@@ -30,10 +30,8 @@ pub(crate) fn test_statements(classes: &[DeclaredClass]) -> Option<String> {
             code += &format!("System.out.println(\"{name} skipped\");\n");
             continue;
         }
-        let (before, after) = (
-            calls("        testInstance", "Before BeforeEach", false),
-            calls("        testInstance", "After AfterEach", true),
-        );
+        let before = calls("        testInstance", "Before BeforeEach", false);
+        let after = calls("        testInstance", "After AfterEach", true);
         code += &calls(name, "BeforeClass BeforeAll", false);
         for test in methods(class, "Test") {
             code += &match methods(class, SKIPPED).contains(&test) {

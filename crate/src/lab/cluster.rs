@@ -192,7 +192,8 @@ impl Cluster {
             .servers
             .get(&node)
             .ok_or_else(|| message!("no-such-node", id = node))?;
-        let (state, is_shutting_down) = (self.world.state(process), self.world.is_shutting_down(process));
+        let state = self.world.state(process);
+        let is_shutting_down = self.world.is_shutting_down(process);
         command
             .obstacle(&message!("file-node", id = node), state, is_shutting_down, self.is_isolated(node))
             .map_or(Ok(()), Err)

@@ -102,7 +102,8 @@ impl Execution<'_> {
                 let (client, of_group) = Client::share_member(&name, &group, acknowledgement, &config);
                 // One request for each, so that a refused value does not undo the others.
                 for (key, value) in of_group {
-                    let (resource, changes) = (ConfigResource::Group(group.clone()), vec![(key, Some(value))]);
+                    let resource = ConfigResource::Group(group.clone());
+                    let changes = vec![(key, Some(value))];
                     self.administer(AdminCommand::AlterConfigs { resource, changes })?;
                 }
                 let program = consumer_program(&name, client.kind, &topics, &acknowledgement.source(&topics))?;
@@ -111,14 +112,16 @@ impl Execution<'_> {
             }
             Control::Acknowledge { client, acknowledgement } => self.set_acknowledgement(&client, acknowledgement)?,
             Control::Client { name, command } => {
-                let (now, client) = (self.scenario.cluster.world.now(), self.scenario.client_named(&name)?);
+                let now = self.scenario.cluster.world.now();
+                let client = self.scenario.client_named(&name)?;
                 self.scenario
                     .programs
                     .command_client(now, client, action, command, self.orders);
             }
             Control::Send { client, topic, key, value, partition } => {
                 self.focus_on(&topic);
-                let (key, value) = (key.map(Bytes::from), value.map(Bytes::from));
+                let key = key.map(Bytes::from);
+                let value = value.map(Bytes::from);
                 let record = ProducerRecord { topic, partition, key, value, ..ProducerRecord::default() };
                 self.scenario
                     .programs
@@ -128,7 +131,8 @@ impl Execution<'_> {
                 if per_second > 0 {
                     self.focus_on(&topic);
                 }
-                let (now, client) = (self.scenario.cluster.world.now(), self.scenario.client_named(&client)?);
+                let now = self.scenario.cluster.world.now();
+                let client = self.scenario.client_named(&client)?;
                 self.scenario
                     .programs
                     .set_stream(now, client, action, Stream { topic, per_second, keys });
@@ -291,7 +295,8 @@ impl Execution<'_> {
     }
 
     fn configure_client(&mut self, setting: Setting) -> Check {
-        let (index, experiment) = (self.scenario.client_named(&setting.client)?, self.scenario.experiment().clone());
+        let index = self.scenario.client_named(&setting.client)?;
+        let experiment = self.scenario.experiment().clone();
         let Some(client) = experiment.clients.get(index) else { return Ok(()) };
         let before = self.scenario.config_of(client);
         self.scenario
@@ -304,7 +309,8 @@ impl Execution<'_> {
         else {
             return Ok(());
         };
-        let (program, config) = (&experiment.programs[at], self.scenario.config_of(client));
+        let program = &experiment.programs[at];
+        let config = self.scenario.config_of(client);
         let topics = program.topics();
         if commits_manually(&before) != commits_manually(&config)
             && is_unedited(program, &consumer_source(&topics, &before))

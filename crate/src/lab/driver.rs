@@ -264,7 +264,8 @@ impl Driver {
 
     fn deliver(&mut self, scenario: &mut Scenario, order: Order, event: EventId) {
         let Some(&process) = scenario.cluster.clients().get(order.client) else { return };
-        let (now, because) = (scenario.cluster.world.now(), Some(event.into()));
+        let now = scenario.cluster.world.now();
+        let because = Some(event.into());
         match order.command {
             Command::Crash => scenario.cluster.world.fault(now, Fault::Kill(process), because),
             Command::Restart => {

@@ -146,7 +146,8 @@ impl Scenario {
         let mut topics: Vec<TopicSummary> = existing.filter(|topic| !topic.name.starts_with("__")).collect();
         for new in self.programs.pending_topics() {
             if topics.iter().all(|topic| topic.name != new.name) {
-                let (partitions, replication_factor) = (new.partitions, new.replication_factor);
+                let partitions = new.partitions;
+                let replication_factor = new.replication_factor;
                 topics.push(TopicSummary { name: new.name.clone(), partitions, replication_factor });
             }
         }

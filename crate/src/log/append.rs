@@ -418,7 +418,8 @@ impl Log {
             let base_offset = batch.base_offset();
             return Err(AppendError::BaseOffset { topic_partition: topic_partition(), base_offset });
         }
-        let (size, max) = (batch.size_in_bytes(), self.config.max_message_bytes);
+        let size = batch.size_in_bytes();
+        let max = self.config.max_message_bytes;
         if size > max {
             return Err(AppendError::RecordTooLarge { topic_partition: topic_partition(), size, max });
         }
@@ -429,7 +430,8 @@ impl Log {
             let error = RecordError::UnknownCodec { id };
             return Err(AppendError::Undecodable { topic_partition: topic_partition(), error });
         }
-        let (last_offset, count) = (batch.last_offset(), batch.record_count());
+        let last_offset = batch.last_offset();
+        let count = batch.record_count();
         if last_offset < 0 {
             return Err(AppendError::OffsetRange { topic_partition: topic_partition(), last_offset });
         }
@@ -443,7 +445,8 @@ impl Log {
             return Err(AppendError::ControlBatch { topic_partition: topic_partition() });
         }
         if origin != Origin::Coordinator && batch.has_producer_id() && batch.base_sequence() < 0 {
-            let (producer_id, sequence) = (batch.producer_id(), batch.base_sequence());
+            let producer_id = batch.producer_id();
+            let sequence = batch.base_sequence();
             return Err(AppendError::Sequence { topic_partition: topic_partition(), producer_id, sequence });
         }
         Ok(())

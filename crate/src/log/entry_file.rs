@@ -122,7 +122,8 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
         holds: impl Fn([u8; ENTRY_BYTES]) -> bool,
     ) -> Result<u64, DiskError> {
         let holding = |bytes: &[u8]| bytes.as_chunks().0.partition_point(|entry| holds(*entry)) as u64;
-        let (mut low, mut high) = (0, self.written_entries());
+        let mut low = 0;
+        let mut high = self.written_entries();
         if let pending @ 1.. = holding(&self.pending) {
             return Ok(high + pending);
         }

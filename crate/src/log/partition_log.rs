@@ -286,7 +286,8 @@ impl Log {
 
     /// The age at which a segment is rolled. Its jitter is a function of the partition and the segment.
     fn segment_ms(&self, segment: &Segment) -> i64 {
-        let (segment_ms, cleanup) = (self.config.segment_ms, &self.cleanup);
+        let segment_ms = self.config.segment_ms;
+        let cleanup = &self.cleanup;
         let jitter_ms = match u64::try_from(cleanup.segment_jitter_ms.min(segment_ms)) {
             Ok(0) | Err(_) => 0,
             Ok(bound) => Rng::new((segment.created_ms ^ segment.base_offset) as u64)
@@ -458,7 +459,8 @@ impl Log {
 
     /// Rebuilds the producer state at the log end offset from the newest snapshot and the batches after it.
     fn rebuild_producers(&mut self, disk: &mut dyn Disk, now_ms: i64) -> Result<(), LogError> {
-        let (start, end) = (self.log_start_offset, self.log_end_offset);
+        let start = self.log_start_offset;
+        let end = self.log_end_offset;
         let expiration_ms = self.config.producer_id_expiration_ms;
         self.producers
             .truncate_and_reload(disk, &self.directory, start, end, now_ms, expiration_ms)?;

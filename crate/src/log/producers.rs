@@ -139,7 +139,8 @@ impl ProducerStates {
         let state = self
             .get(batch.producer_id())
             .filter(|state| state.producer_epoch == batch.producer_epoch())?;
-        let (first, last) = (batch.base_sequence(), batch.last_sequence());
+        let first = batch.base_sequence();
+        let last = batch.last_sequence();
         state
             .batches
             .iter()
@@ -154,7 +155,8 @@ impl ProducerStates {
         batch: &Batch<T>,
         offset: i64,
     ) -> Result<(), AppendError> {
-        let (producer_id, unknown) = (batch.producer_id(), ProducerState::empty());
+        let producer_id = batch.producer_id();
+        let unknown = ProducerState::empty();
         let state = self.get(producer_id).unwrap_or(&unknown);
         check_epoch(topic_partition, batch, state, offset)?;
         check_sequence(topic_partition, batch, state, offset)?;

@@ -159,10 +159,13 @@ fn max_timestamp_record(disk: &dyn Disk, segment: &Segment) -> Result<Option<Tim
         return Ok(Some(found));
     }
     // The indexed timestamp is that of a batch which compaction has emptied.
-    let (mut scan, mut position, mut timestamp) = (segment.scan(0), 0, NO_TIMESTAMP);
+    let mut scan = segment.scan(0);
+    let mut position = 0;
+    let mut timestamp = NO_TIMESTAMP;
     while let Some(found) = scan.next_whole(disk)? {
         if found.header().has_records() && found.header().max_timestamp() > timestamp {
-            (position, timestamp) = (found.position, found.header().max_timestamp());
+            position = found.position;
+            timestamp = found.header().max_timestamp();
         }
     }
     find(position, timestamp)
@@ -191,7 +194,8 @@ fn first_record(
         for record in batch.records_in(&decompressed) {
             let record = record.map_err(|error| ReadError::Records { base_offset, error })?;
             if wanted(record.timestamp, record.offset) {
-                let (timestamp, offset) = (record.timestamp, record.offset);
+                let timestamp = record.timestamp;
+                let offset = record.offset;
                 return Ok(Some(TimestampAndOffset { timestamp, offset, leader_epoch }));
             }
         }

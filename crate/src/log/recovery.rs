@@ -151,7 +151,8 @@ impl Recovery {
     /// else the first one; after a clean shutdown, none. An earlier segment with missing or corrupt indexes takes
     /// precedence.
     fn first_to_recover(&self, disk: &dyn Disk) -> Result<Option<i64>, LogError> {
-        let (segments, point) = (&self.log.segments, self.options.recovery_point);
+        let segments = &self.log.segments;
+        let point = self.options.recovery_point;
         let crashed = if self.options.clean_shutdown {
             None
         } else {
@@ -172,7 +173,8 @@ impl Recovery {
     }
 
     fn reload_producers(&mut self, disk: &mut dyn Disk, until: i64, then: AfterProducers) -> Result<(), LogError> {
-        let (log, options) = (&mut self.log, &self.options);
+        let log = &mut self.log;
+        let options = &self.options;
         let start = log.log_start_offset;
         let expiration_ms = log.config.producer_id_expiration_ms;
         log.producers
@@ -183,7 +185,8 @@ impl Recovery {
 
     fn step_producers(&mut self, disk: &mut dyn Disk, left: &mut u32) -> Result<(), LogError> {
         let Phase::Producers { until, scan, then } = &mut self.phase else { return Ok(()) };
-        let (until, then) = (*until, *then);
+        let until = *until;
+        let then = *then;
         while *left > 0 {
             let end_offset = self.log.producers.end_offset;
             if scan.is_none() && end_offset < until {
@@ -319,7 +322,8 @@ impl Recovery {
 
     /// Called once all segments are valid: finds the log end offset and starts the final rebuild of the producer state.
     fn load_end_offset(&mut self, disk: &mut dyn Disk) -> Result<(), LogError> {
-        let (log, options) = (&mut self.log, &self.options);
+        let log = &mut self.log;
+        let options = &self.options;
         if let Some(mut last) = log.segments.last_entry() {
             log.log_end_offset = last.get_mut().load_end(disk)?;
             last.get_mut().txn_index.truncate_to(disk, log.log_end_offset)?;

@@ -58,7 +58,8 @@ impl Log {
     ) -> Result<Replicated, ReplicationError> {
         let batches = checked_batches(records, leader_epoch)?;
         let (Some(first), Some(last)) = (batches.first(), batches.last()) else { return Ok(Replicated::default()) };
-        let (first_offset, last_offset) = (first.base_offset(), last.last_offset());
+        let first_offset = first.base_offset();
+        let last_offset = last.last_offset();
         if first_offset < self.log_end_offset {
             // After DeleteRecords, the leader's log start offset may be inside a batch. An empty log restarts at that
             // batch's base offset.

@@ -113,7 +113,8 @@ impl Scan {
 
     /// The error for invalid data at the current position.
     pub fn corrupt(&self, error: BatchError) -> LogError {
-        let (base_offset, position) = (self.base_offset, self.position);
+        let base_offset = self.base_offset;
+        let position = self.position;
         match error {
             // Not the old format, which `next` would have recognised.
             BatchError::Magic { magic: 0 | 1 } => LogError::Damaged { base_offset, position },

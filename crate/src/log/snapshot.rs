@@ -84,7 +84,8 @@ impl ProducerStates {
         expiration_ms: i64,
     ) -> Result<(), DiskError> {
         self.clear();
-        (self.end_offset, self.snapshot_offset) = (log_start_offset, log_start_offset);
+        self.end_offset = log_start_offset;
+        self.snapshot_offset = log_start_offset;
         let mut offsets = list(disk, directory)?;
         while let Some(offset) = offsets.pop() {
             let in_range = offset > log_start_offset && offset <= log_end_offset;
@@ -98,7 +99,8 @@ impl ProducerStates {
                     self.insert(producer_id, state);
                 }
             }
-            (self.end_offset, self.snapshot_offset) = (offset, offset);
+            self.end_offset = offset;
+            self.snapshot_offset = offset;
             // Older snapshots are kept, except those at or below the log start offset.
             for &older in offsets.iter().filter(|older| **older <= log_start_offset) {
                 remove(disk, directory, older)?;

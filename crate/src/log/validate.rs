@@ -78,7 +78,8 @@ impl Log {
             base_sequence: batch.base_sequence(),
         };
         let bytes = builder.transactional(batch.is_transactional()).build(producer);
-        let (size, max) = (bytes.len() as u64, self.config.max_message_bytes);
+        let size = bytes.len() as u64;
+        let max = self.config.max_message_bytes;
         let topic_partition = || self.name().to_owned();
         if size > max {
             return Err(AppendError::RebuiltTooLarge { topic_partition: topic_partition(), size, max });
@@ -117,7 +118,8 @@ impl Log {
     /// As observed with Kafka, a CreateTime topic accepts a batch marked LogAppendTime if its records have timestamps.
     fn check_timestamp(&self, batch: &Batch<Bytes>, record: &Record<'_>, now_ms: i64) -> Option<String> {
         let timestamp = record.timestamp;
-        let (before, after) = (self.config.message_timestamp_before_max_ms, self.config.message_timestamp_after_max_ms);
+        let before = self.config.message_timestamp_before_max_ms;
+        let after = self.config.message_timestamp_after_max_ms;
         if self.config.message_timestamp_type == TimestampType::CreateTime && timestamp != NO_TIMESTAMP {
             let age = now_ms.wrapping_sub(timestamp);
             (age > before || age.wrapping_neg() > after).then(|| {

@@ -109,7 +109,8 @@ impl SnapshotBuilder {
         }
         for ((resource_type, resource_name), configs) in &image.configs {
             records.extend(configs.iter().map(|(name, value)| {
-                let (resource_name, value) = (resource_name.clone(), Some(value.clone()));
+                let resource_name = resource_name.clone();
+                let value = Some(value.clone());
                 let name = name.clone();
                 ConfigRecord { resource_type: *resource_type, resource_name, name, value, ..Default::default() }.into()
             }));
@@ -121,7 +122,8 @@ impl SnapshotBuilder {
                 ..Default::default()
             };
             records.extend(quotas.iter().map(|(key, bits)| {
-                let (entity, key) = (entity.iter().map(part).collect(), key.clone());
+                let entity = entity.iter().map(part).collect();
+                let key = key.clone();
                 ClientQuotaRecord { entity, key, value: f64::from_bits(*bits), ..Default::default() }.into()
             }));
         }

@@ -64,7 +64,8 @@ impl BoundPort {
     }
 
     pub fn listen(self) -> io::Result<Listener> {
-        let (port, socket) = (self.port, self.socket.listen(BACKLOG)?);
+        let port = self.port;
+        let socket = self.socket.listen(BACKLOG)?;
         let other_family = self.other_family.map(|socket| socket?.listen(BACKLOG)).transpose().unwrap_or_else(|error| {
             // Any other error means that the machine lacks the family.
             if error.kind() == io::ErrorKind::AddrInUse {

@@ -82,7 +82,8 @@ mod tests {
     #[test]
     fn unflushed_bytes_are_lost_even_after_a_rename() {
         let directory = tempfile::tempdir().unwrap();
-        let (logs, flushes) = (directory.path().join("logs"), directory.path().join("flushes"));
+        let logs = directory.path().join("logs");
+        let flushes = directory.path().join("flushes");
         std::fs::create_dir_all(logs.join("t-0")).unwrap();
         let log = FlushLog::open(&flushes).unwrap();
         let write = |name: &str, bytes: &[u8]| {

@@ -63,7 +63,8 @@ pub(super) fn discover_quorum(config: &mut ServerConfig) -> Result<Discovery, St
         return Err(format!("the controllers have the cluster id {cluster_id}, not {given}. Omit it, or give theirs."));
     }
     info!(target: CONTROLLER, cluster_id, voters = ?voters.keys(), "Found the controller quorum");
-    (config.cluster_id, config.voters) = (Some(cluster_id), voters);
+    config.cluster_id = Some(cluster_id);
+    config.voters = voters;
     Ok(Discovery::Found)
 }
 

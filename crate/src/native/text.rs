@@ -26,7 +26,8 @@ pub(super) fn decode(bytes: &[u8]) -> String {
 
 /// Lines that end in LF, CRLF or CR, as `BufferedReader.readLine` reads them. It does not wait for the byte after a CR.
 pub(super) fn lines(reader: impl Read) -> impl Iterator<Item = io::Result<Vec<u8>>> {
-    let (mut bytes, mut previous) = (BufReader::new(reader).bytes().fuse(), 0);
+    let mut bytes = BufReader::new(reader).bytes().fuse();
+    let mut previous = 0;
     std::iter::from_fn(move || {
         let mut line = Vec::new();
         for byte in &mut bytes {

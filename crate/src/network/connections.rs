@@ -250,7 +250,8 @@ impl Connections {
             }
             return None;
         }
-        let (cause, listener) = (connection.last_bytes, connection.listener);
+        let cause = connection.last_bytes;
+        let listener = connection.listener;
         let frame = match connection.frames.next_frame() {
             Ok(Some(frame)) => frame,
             Ok(None) => {
@@ -278,14 +279,17 @@ impl Connections {
             self.refuse(&mut cx, conn);
             return None;
         };
-        let (api_key, api_version, correlation_id) = (request.api_key().0, request.version(), request.correlation_id());
+        let api_key = request.api_key().0;
+        let api_version = request.version();
+        let correlation_id = request.correlation_id();
         cx.out
             .note(Note::RequestReceived { conn, api_key, api_version, correlation_id });
         let Some(request) = connection.apply_injected_error(request) else {
             self.refuse(&mut cx, conn);
             return None;
         };
-        let (api_version, correlation_id) = (request.version(), request.correlation_id());
+        let api_version = request.version();
+        let correlation_id = request.correlation_id();
         Some((RequestId { conn, listener, api_version, correlation_id, cause }, request))
     }
 

@@ -162,7 +162,8 @@ impl Peers {
         let number = self.next_number;
         self.next_number += 1;
         let at = out.at();
-        let (deadline, cause) = (at.now.mono + timeout, at.event);
+        let deadline = at.now.mono + timeout;
+        let cause = at.event;
         (number, Request { number: Some(number), version, correlation_id, api_key, deadline, cause })
     }
 
@@ -395,8 +396,10 @@ mod tests {
         let at = At { event: EventId::default(), now: Now { mono: Instant::ZERO, wall_ms: 0 } };
         let mut effects = Vec::new();
         let out = &mut Outbox::new(at, &mut effects);
-        let (conn, address) = (ConnId(1), Address { host: "broker-2".to_owned(), port: 9092 });
-        let (body, timeout) = (ApiVersionsRequest::default(), Duration::from_ms(1000));
+        let conn = ConnId(1);
+        let address = Address { host: "broker-2".to_owned(), port: 9092 };
+        let body = ApiVersionsRequest::default();
+        let timeout = Duration::from_ms(1000);
         let mut peers = Peers::new(1);
         let [first, second, third] =
             std::array::from_fn(|_| peers.send(out, Channel::Replicas(2), &address, 0, &body, timeout));

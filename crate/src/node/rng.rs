@@ -30,7 +30,8 @@ impl Rng {
     }
 
     pub fn bytes16(&mut self) -> [u8; 16] {
-        let (high, low) = (self.next_u64().to_be_bytes(), self.next_u64().to_be_bytes());
+        let high = self.next_u64().to_be_bytes();
+        let low = self.next_u64().to_be_bytes();
         std::array::from_fn(|i| if i < 8 { high[i] } else { low[i - 8] })
     }
 }

@@ -62,7 +62,8 @@ impl Metadata {
 
     /// Stops at the first corrupt batch, where recovery will truncate the segment.
     fn replay_segment(&mut self, disk: &dyn Disk, file: FileId, from: i64) -> Result<(), QuorumError> {
-        let (mut position, mut window) = (0, READ_BYTES);
+        let mut position = 0;
+        let mut window = READ_BYTES;
         loop {
             let start = position;
             for batch in Batches::new(disk.read(file, position, window)?).map_while(Result::ok) {

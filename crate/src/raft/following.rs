@@ -82,7 +82,8 @@ impl Quorum {
                     .collect()
             }
             Role::Resigned { unacknowledged, successors, .. } => {
-                let (recipients, successors) = (ready(&mut unacknowledged.iter().copied()), successors.clone());
+                let recipients = ready(&mut unacknowledged.iter().copied());
+                let successors = successors.clone();
                 recipients
                     .into_iter()
                     .map(|voter| (voter, self.end_epoch_request(&successors)))

@@ -139,13 +139,15 @@ impl Quorum {
     fn fetch_response(&self, request: &RequestFrame, found: FetchResult) -> Option<Bytes> {
         let leader_id = self.election.leader.unwrap_or(-1);
         let high_watermark = self.high_watermark.filter(|_| found.error == ErrorCode::NONE);
-        let (mut diverging_epoch, mut snapshot_id) = (EpochEndOffset::default(), SnapshotId::default());
+        let mut diverging_epoch = EpochEndOffset::default();
+        let mut snapshot_id = SnapshotId::default();
         match found.divergence {
             Some(Divergence::Epoch(end)) => {
                 (diverging_epoch.epoch, diverging_epoch.end_offset) = (end.epoch, end.end_offset)
             }
             Some(Divergence::Snapshot(snapshot)) => {
-                (snapshot_id.epoch, snapshot_id.end_offset) = (snapshot.epoch, snapshot.end_offset);
+                snapshot_id.epoch = snapshot.epoch;
+                snapshot_id.end_offset = snapshot.end_offset;
             }
             None => {}
         }

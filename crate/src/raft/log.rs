@@ -303,8 +303,11 @@ impl OpenedLog {
     fn read(disk: &mut dyn Disk, config: LogConfig, from: i64, now_ms: i64) -> Result<OpenedLog, QuorumError> {
         let options = OpenOptions { clean_shutdown: false, recovery_point: 0, log_start_offset: 0, now_ms };
         let (log, _) = Log::open(disk, DIRECTORY, config, options)?.run(disk)?;
-        let (mut epochs, mut records, mut written_bytes) = (Vec::<EpochEntry>::new(), Vec::new(), 0);
-        let (mut offset, end) = (log.log_start_offset(), log.log_end_offset());
+        let mut epochs = Vec::<EpochEntry>::new();
+        let mut records = Vec::new();
+        let mut written_bytes = 0;
+        let mut offset = log.log_start_offset();
+        let end = log.log_end_offset();
         while offset < end {
             let before = offset;
             let bytes = log
@@ -314,7 +317,8 @@ impl OpenedLog {
                 .to_bytes()?;
             for batch in Batches::new(bytes) {
                 let batch = batch.map_err(|error| corrupt(offset, error))?;
-                let (epoch, start_offset) = (batch.partition_leader_epoch(), batch.base_offset());
+                let epoch = batch.partition_leader_epoch();
+                let start_offset = batch.base_offset();
                 if epochs.last().is_none_or(|last| last.epoch < epoch) {
                     epochs.push(EpochEntry { epoch, start_offset });
                 }

@@ -80,7 +80,9 @@ impl Quorum {
     }
 
     fn decide_vote(&mut self, now: Instant, voter_id: i32, vote: &VotePartition) -> Result<bool, ErrorCode> {
-        let (epoch, last_epoch, last_offset) = (vote.replica_epoch, vote.last_offset_epoch, vote.last_offset);
+        let epoch = vote.replica_epoch;
+        let last_epoch = vote.last_offset_epoch;
+        let last_offset = vote.last_offset;
         // A candidate has increased its epoch, so its log has no record of that epoch. A pre-vote keeps the epoch.
         let is_valid = if vote.pre_vote { last_epoch <= epoch } else { last_epoch < epoch };
         if last_epoch < 0 || last_offset < 0 || !is_valid {

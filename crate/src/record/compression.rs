@@ -132,7 +132,8 @@ impl CompressionRatio {
     /// The estimate after a batch with the `observed` ratio. It rises quickly and falls slowly.
     #[must_use]
     pub fn updated(self, observed: CompressionRatio) -> CompressionRatio {
-        let (current, observed) = (self.value(), observed.value());
+        let current = self.value();
+        let observed = observed.value();
         let next = if observed > current {
             (current + CompressionRatio::DETERIORATE_STEP).max(observed)
         } else {

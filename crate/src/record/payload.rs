@@ -67,7 +67,8 @@ fn as_number(bytes: &[u8]) -> Option<(PayloadFormat, String)> {
         return Some((PayloadFormat::Int32, i32::from_be_bytes(bytes).to_string()));
     }
     let bytes = bytes.try_into().ok()?;
-    let (integer, double) = (i64::from_be_bytes(bytes), f64::from_be_bytes(bytes));
+    let integer = i64::from_be_bytes(bytes);
+    let double = f64::from_be_bytes(bytes);
     if integer.unsigned_abs() < INTEGER_MAX {
         return Some((PayloadFormat::Int64, integer.to_string()));
     }

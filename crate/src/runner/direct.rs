@@ -103,7 +103,9 @@ impl DirectControl {
     pub fn observe(&mut self, call: CallId, command: &Command) {
         match command {
             Command::Crash => {
-                (self.current, self.closing, self.process) = (None, None, ProcessStatus::default());
+                self.current = None;
+                self.closing = None;
+                self.process = ProcessStatus::default();
                 self.queue.clear();
                 self.sends.clear();
             }

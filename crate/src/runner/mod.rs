@@ -128,7 +128,8 @@ impl Programs {
 
     /// Adds the process and the program of the experiment's next client.
     fn load(&mut self, client: &Client) {
-        let (index, is_created) = (self.programs.len(), self.experiment.is_created_by_program(&client.name));
+        let index = self.programs.len();
+        let is_created = self.experiment.is_created_by_program(&client.name);
         self.processes
             .add(client, self.declared_producer(index).filter(|_| !is_created));
         if is_created {

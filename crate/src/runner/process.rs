@@ -114,7 +114,8 @@ impl Process {
     }
 
     pub fn end(&mut self) {
-        (self.phase, self.line) = (Phase::Ended, None);
+        self.phase = Phase::Ended;
+        self.line = None;
     }
 
     /// As [`Process::end`], but keeps the line, which shows where it failed.
@@ -167,7 +168,8 @@ impl Process {
     ) {
         recorder.add_processed(list, &record, delivery_count);
         let ConsumerRecord { partition, offset, key, value, .. } = record;
-        let (at, run) = (recorder.since_begin(now), self.restarts);
+        let at = recorder.since_begin(now);
+        let run = self.restarts;
         self.processed
             .push(ProcessedRecord { list: list.into(), partition, offset, key, value, at, run });
     }
@@ -208,7 +210,8 @@ impl Processes {
     /// Starts a client in the process of `owner`, and returns its index. The declaration's name is used only if no place
     /// is free.
     pub fn create(&mut self, owner: usize, declaration: Client, out: &mut Vec<Order>) -> usize {
-        let (kind, config) = (declaration.kind, declaration.config.clone());
+        let kind = declaration.kind;
+        let config = declaration.config.clone();
         let is_free = |of: &Created| (of.owner, of.kind, of.is_taken) == (owner, kind, false);
         let client = self
             .iter()
@@ -223,7 +226,9 @@ impl Processes {
         }
         let call = self.order(client, Command::Restart, out);
         if let Some(created) = &mut self[client].created {
-            (created.config, created.is_taken, created.booting) = (Some(config), true, Some((call, Vec::new())));
+            created.config = Some(config);
+            created.is_taken = true;
+            created.booting = Some((call, Vec::new()));
         }
         client
     }

@@ -176,9 +176,11 @@ impl Recorder {
 
     /// Returns the send's id. `value` is its [`identifying_value`].
     pub fn add_send(&mut self, now: Instant, client: &str, topic: &str, value: String) -> usize {
-        let (id, sent_at) = (self.measures.sends.len(), self.since_begin(now));
+        let id = self.measures.sends.len();
+        let sent_at = self.since_begin(now);
         self.add_bytes(ITEM_BYTES + value.len());
-        let (topic, value): (Arc<str>, Arc<str>) = (topic.into(), value.into());
+        let topic: Arc<str> = topic.into();
+        let value: Arc<str> = value.into();
         let sent_to = Arc::make_mut(&mut self.send_ids).entry(topic.clone()).or_default();
         sent_to.entry(value.clone()).or_insert(id);
         self.tally.sent(client, id);
@@ -197,7 +199,8 @@ impl Recorder {
     pub fn complete_send(&mut self, now: Instant, id: usize, result: Result<Acked, Thrown>, threw: bool) {
         let at = self.since_begin(now);
         let sent = &mut self.edit().sends[id];
-        (sent.threw, sent.outcome) = (threw, Some(Outcome { at, result }));
+        sent.threw = threw;
+        sent.outcome = Some(Outcome { at, result });
         self.tally.completed(&self.measures.sends[id]);
     }
 

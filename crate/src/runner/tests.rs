@@ -70,7 +70,8 @@ fn the_repeat_interval_starts_when_the_last_send_returns() {
     };
     assert_eq!(record.value.as_deref(), Some(&b"v0"[..]));
     assert_eq!(programs.next_timeout(), None, "send() has not returned");
-    let (call, mut out) = (*call, Vec::new());
+    let call = *call;
+    let mut out = Vec::new();
     programs.reply(Instant(5_001_000), 0, call, &Reply::Returned, &mut out);
     assert_eq!(programs.next_timeout(), Some(Instant(5_021_000)));
     programs.reply(Instant(5_002_000), 0, call, &acked(-1), &mut out);
@@ -279,7 +280,8 @@ fn a_failed_awaited_send_ends_a_program_without_on_error() {
 fn an_exception_from_send_itself_skips_the_callback() {
     let text = "send(t, v)\n  on error: print \"callback\"\n  on throw: print \"{class}: {message}\"\nflush";
     let mut programs = Programs::new(experiment(text));
-    let (mut out, mut next) = (Vec::new(), Vec::new());
+    let mut out = Vec::new();
+    let mut next = Vec::new();
     programs.begin(Instant(0), &mut out);
     let thrown = Exception::new("IllegalStateException", "closed".to_string());
     programs.reply(Instant(1), 0, out[0].call, &Reply::Threw(thrown), &mut next);
@@ -341,7 +343,8 @@ fn admin_program(program: &str) -> Programs {
 }
 
 fn led_by(leader: i32, isr: &[i32]) -> Reply {
-    let (isr, replicas) = (isr.to_vec(), vec![2, 1]);
+    let isr = isr.to_vec();
+    let replicas = vec![2, 1];
     Reply::Partition(PartitionState { leader, isr, replicas, ..PartitionState::default() })
 }
 
@@ -440,7 +443,8 @@ fn a_fault_waits_for_a_label_to_begin_and_for_another_condition_to_end() {
 #[test]
 fn a_send_in_an_endless_loop_has_its_topic_and_its_await_throws() {
     let program = "repeat forever every 1 ms:\n  await send(t, v)\n    on ok: print \"{metadata}\"";
-    let (mut programs, mut out) = (Programs::new(experiment(program)), Vec::new());
+    let mut programs = Programs::new(experiment(program));
+    let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
     for (now, callback) in [(Instant(0), acked(7)), (Instant(MS), failed("TimeoutException"))] {
         programs.tick(now, &mut out);

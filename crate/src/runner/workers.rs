@@ -99,7 +99,8 @@ impl WorkerPool {
         for Scheduled { task, thread, starts_at, finishes_at } in &self.tasks {
             let Some(Thread { records, percent }) = threads.get_mut(*thread) else { continue };
             if records.is_empty() {
-                let (passed, needed) = (now.max(*starts_at).since(*starts_at), finishes_at.since(*starts_at));
+                let passed = now.max(*starts_at).since(*starts_at);
+                let needed = finishes_at.since(*starts_at);
                 *percent = (passed.0.saturating_mul(100) / needed.0.max(1)).min(100) as u8;
             }
             records.extend((self.by_key || records.is_empty()).then_some(&task.record));

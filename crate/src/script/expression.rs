@@ -456,7 +456,8 @@ fn binary(operator: Operator, a: Value, b: Value) -> Option<Value> {
         (Or, Value::Bool(a), Value::Bool(b)) => Value::Bool(a || b),
         (Multiply, Value::Int(a), Value::Int(b)) => Value::Int(a.checked_mul(b)?),
         (DivideDown, Value::Int(a), Value::Int(b)) => {
-            let (quotient, rest) = (a.checked_div(b)?, a.checked_rem(b)?);
+            let quotient = a.checked_div(b)?;
+            let rest = a.checked_rem(b)?;
             Value::Int(if rest != 0 && (rest < 0) != (b < 0) { quotient - 1 } else { quotient })
         }
         (Add, Value::Int(a), Value::Int(b)) => Value::Int(a.checked_add(b)?),

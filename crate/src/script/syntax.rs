@@ -138,7 +138,8 @@ pub(crate) fn outside_strings(text: &str) -> impl Iterator<Item = (usize, char)>
         while rest.starts_with(is_quote) {
             (_, rest) = split_string(rest)?;
         }
-        let (at, c) = (text.len() - rest.len(), rest.chars().next()?);
+        let at = text.len() - rest.len();
+        let c = rest.chars().next()?;
         rest = &rest[c.len_utf8()..];
         Some((at, c))
     })

@@ -110,7 +110,8 @@ impl Router {
     }
 
     fn route(&mut self, cx: &mut Context<'_>, input: Input) -> Result<(), ExitReason> {
-        let (event, now) = (cx.event(), cx.now());
+        let event = cx.event();
+        let now = cx.now();
         match input {
             Input::Listening { listener, address } => {
                 if let Some(broker) = &mut self.broker {

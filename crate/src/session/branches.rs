@@ -68,7 +68,8 @@ impl Session {
         let journal = self.journal();
         if journal.is_scripted() && !was_scripted {
             // No action applied, so the run is replayed with its narration.
-            let (journal, unapplied) = (journal.clone(), std::mem::take(&mut self.unapplied));
+            let journal = journal.clone();
+            let unapplied = std::mem::take(&mut self.unapplied);
             self.abandon_branch()?;
             self.show(journal)?;
             self.unapplied = unapplied;
@@ -134,7 +135,8 @@ impl Session {
         };
         let run = self.run()?;
         let is_live = run.is_live() || matches!(intervention, Intervention::Control(_));
-        let (us, is_newest) = (run.at(), is_live && run.ordinal() >= run.story().next_ordinal());
+        let us = run.at();
+        let is_newest = is_live && run.ordinal() >= run.story().next_ordinal();
         let timed: Vec<Placement> = self
             .replay
             .act(intervention)
@@ -158,7 +160,8 @@ impl Session {
         let write = run
             .frame_named(&frame)
             .filter(|write| run.at_event(write.ordinal) >= 0);
-        let (write, ordinal) = (write.ok_or(SessionError::UnknownFrame(frame.clone()))?, run.ordinal());
+        let write = write.ok_or(SessionError::UnknownFrame(frame.clone()))?;
+        let ordinal = run.ordinal();
         if !run.seek_in_flight(write)? {
             run.seek_ordinal(ordinal)?;
             return Err(SessionError::UnknownFrame(frame));
@@ -184,7 +187,8 @@ impl Session {
     /// Replaces the timed actions of the current branch.
     fn rewrite(&mut self, timed: Vec<Placement>) {
         let branch = &mut self.branches[self.current];
-        (branch.journal.timed, branch.outcome) = (timed, None);
+        branch.journal.timed = timed;
+        branch.outcome = None;
         self.unapplied.clear();
     }
 
@@ -213,7 +217,8 @@ impl Session {
         self.enter(journal);
         if is_last && undone > 0 {
             self.branches.remove(undone);
-            (self.current, self.previous) = (self.current - usize::from(self.current > undone), None);
+            self.current = self.current - usize::from(self.current > undone);
+            self.previous = None;
         }
         Ok(true)
     }
@@ -228,7 +233,8 @@ impl Session {
 
     /// Makes the branch with this journal current, and adds it if it is new.
     fn enter(&mut self, journal: Journal) {
-        (self.translation, self.unapplied) = (None, Vec::new());
+        self.translation = None;
+        self.unapplied = Vec::new();
         if *self.journal() == journal {
             return;
         }
@@ -283,7 +289,9 @@ impl Session {
             .position(|branch| branch.id == id)
             .ok_or(SessionError::UnknownBranch(id))?;
         self.replay = Replay::new(&self.lesson, &self.branches[index].journal, self.seed)?;
-        (self.current, self.translation, self.unapplied) = (index, None, Vec::new());
+        self.current = index;
+        self.translation = None;
+        self.unapplied = Vec::new();
         Ok(())
     }
 }

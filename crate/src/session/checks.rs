@@ -113,7 +113,8 @@ impl Session {
             true => (run.lab(), run.lab().programs().ended()),
             false => (run.frontier(), run.has_ended()),
         };
-        let (measures, failures) = (lab.programs().measures(), run.failures());
+        let measures = lab.programs().measures();
+        let failures = run.failures();
         let is_judged = has_ended && failures.is_empty() && self.journal().is_scripted();
         let report = self.variant().report(lab.report(RunMode::Page, is_judged), measures);
         let facts = lab.experiment().facts.iter().zip(report.facts);

@@ -126,7 +126,8 @@ impl Session {
     /// The nodes, clients and topics at the position, with the commands that apply to each.
     pub fn controls(&self) -> Result<Controls, SessionError> {
         let lab = self.run()?.lab();
-        let (experiment, reassignments) = (lab.experiment(), lab.reassignments());
+        let experiment = lab.experiment();
+        let reassignments = lab.reassignments();
         let clients = experiment.clients.iter().enumerate();
         Ok(Controls {
             nodes: experiment
@@ -181,7 +182,8 @@ fn client_controls(lab: &Lab, index: usize, client: &Client) -> Option<ClientCon
         ClientKind::ShareConsumer => "share-consumer",
         ClientKind::Admin | ClientKind::Raw => return None,
     };
-    let (programs, transaction_commands) = (lab.programs(), TransactionControl::ALL.iter().copied());
+    let programs = lab.programs();
+    let transaction_commands = TransactionControl::ALL.iter().copied();
     let (stream, interval) = programs.stream_of(index).unzip();
     Some(ClientControls {
         name: client.name.clone(),

@@ -39,10 +39,13 @@ impl Session {
             .first()?
             .text
             .clone();
-        let (task, hints, solution, explanation) =
-            (exercise.task, exercise.hints, exercise.solution, exercise.explanation);
+        let task = exercise.task;
+        let hints = exercise.hints;
+        let solution = exercise.solution;
+        let explanation = exercise.explanation;
         let data_sets = self.lesson.data_sets(self.variant());
-        let (checked_with, faults) = (checked_with(&data_sets), faults(&data_sets).collect());
+        let checked_with = checked_with(&data_sets);
+        let faults = faults(&data_sets).collect();
         Some(ExerciseView {
             program: exercise.client,
             task,

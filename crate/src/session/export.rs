@@ -12,7 +12,8 @@ impl Session {
     /// Instants in programs are approximate, since a call may block. Facts are kept only if there are no actions, and
     /// otherwise replaced with counts of records.
     pub fn export_toml(&self) -> Result<String, SessionError> {
-        let (run, journal) = (self.run()?, self.journal());
+        let run = self.run()?;
+        let journal = self.journal();
         let mut experiment = journal
             .experiment(&self.lesson)
             .map_err(crate::history::unplayable::RunError::Config)?;

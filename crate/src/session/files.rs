@@ -22,7 +22,8 @@ impl Session {
     pub fn last_compaction(&mut self, node: i32, name: &str) -> Result<Option<[Directory; 2]>, SessionError> {
         let run = self.run_mut()?;
         let Some(ends) = last_cleaning(run, node, name) else { return Ok(None) };
-        let (ordinal, at) = (run.ordinal(), run.at());
+        let ordinal = run.ordinal();
+        let at = run.at();
         let mut states = Vec::new();
         for end in ends {
             run.seek_ordinal(end)?;

@@ -132,7 +132,8 @@ impl Session {
     /// `None` if there is no such program at the position. Threads are costly, and are left out unless asked for.
     pub fn java_process(&self, name: &str, with_threads: bool) -> Result<Option<JavaProcess>, SessionError> {
         let run = self.run()?;
-        let (programs, clients) = (run.lab().programs(), &run.lab().experiment().clients);
+        let programs = run.lab().programs();
+        let clients = &run.lab().experiment().clients;
         let Some(index) = clients.iter().position(|client| client.name == name) else { return Ok(None) };
         let Some(java) = programs.inspect(index, with_threads) else { return Ok(None) };
         let lifecycle = programs.lifecycle(index);
@@ -156,8 +157,8 @@ impl Session {
         let stalls = own
             .clone()
             .filter_map(|client| observer.why_stalled(Sender::Client(client), Instant(clock_us)));
-        let (mut idle, mut waiting_consumers) =
-            (Vec::from_iter(stalls.chain(lifecycle.busy_notice.clone())), Vec::new());
+        let mut idle = Vec::from_iter(stalls.chain(lifecycle.busy_notice.clone()));
+        let mut waiting_consumers = Vec::new();
         for (client, deserializers) in java.activity.consumers.iter().cloned() {
             let Some(Idle { why, reads }) = observer.why_idle(Sender::Client(client)) else { continue };
             idle.extend((!idle.contains(&why)).then_some(why));
@@ -240,7 +241,8 @@ impl Session {
             let is_breakpoint = |lines: &Vec<Location>| stop.at.is_some_and(|at| lines.contains(&at));
             Some(stop.client) == client && query.breakpoints.as_ref().is_none_or(is_breakpoint)
         };
-        let (stops, from) = (&run.story().stops, query.event.unwrap_or(run.last_event()));
+        let stops = &run.story().stops;
+        let from = query.event.unwrap_or(run.last_event());
         let found = match query.is_backward {
             true => stops[..stops.partition_point(|stop| stop.event < from)]
                 .iter()

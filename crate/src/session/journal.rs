@@ -75,10 +75,12 @@ impl Journal {
 
     /// Keeps the settings that are still valid, except for keys that the knob itself changes.
     pub fn with_knob(&self, lesson: &Lesson, name: String, value: String) -> Result<Journal, UnknownChoice> {
-        let (mut knobs, is_data_set) = (self.knobs.clone(), self.variant(lesson).selects_data_set(&name));
+        let mut knobs = self.knobs.clone();
+        let is_data_set = self.variant(lesson).selects_data_set(&name);
         knobs.insert(name, value);
         let mut journal = Journal::new(lesson, &knobs)?;
-        let (old, new) = (&self.variant(lesson).experiment, &journal.variant(lesson).experiment);
+        let old = &self.variant(lesson).experiment;
+        let new = &journal.variant(lesson).experiment;
         let value_in = |experiment, setting: &InitialSetting| config(experiment, &setting.target)?.get(&setting.key);
         // A knob may choose another program, which the reader's would hide.
         let is_same = |client: &str| is_data_set || old.java_program(client) == new.java_program(client);
@@ -105,7 +107,9 @@ impl Journal {
     }
 
     pub fn without_timed(&self) -> Journal {
-        let (knobs, settings, programs) = (self.knobs.clone(), self.settings.clone(), self.programs.clone());
+        let knobs = self.knobs.clone();
+        let settings = self.settings.clone();
+        let programs = self.programs.clone();
         Journal { knobs, variant: self.variant, settings, programs, timed: Vec::new() }
     }
 

@@ -153,8 +153,11 @@ fn pairs(config: &BTreeMap<String, String>) -> Vec<(String, String)> {
 impl Session {
     /// Available before the run is ready.
     pub fn lesson(&self) -> LessonInfo {
-        let (lesson, journal, experiment) = (&self.lesson, self.journal(), self.replay.experiment());
-        let (presentation, opening) = (&self.variant().presentation, &experiment.opening);
+        let lesson = &self.lesson;
+        let journal = self.journal();
+        let experiment = self.replay.experiment();
+        let presentation = &self.variant().presentation;
+        let opening = &experiment.opening;
         let knobs = lesson.knobs.iter().map(|knob| KnobInfo {
             name: knob.name.clone(),
             label: knob.label.clone(),

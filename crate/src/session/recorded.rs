@@ -90,7 +90,8 @@ impl Recorded {
 
     fn update(&mut self, Status { end_us, faults, findings, finding_count, stopped }: Status) {
         let info = &mut self.info;
-        (info.end_us, self.has_status) = (end_us, true);
+        info.end_us = end_us;
+        self.has_status = true;
         info.stop_message = stopped.map(|limit| limit.to_message());
         info.stopped = info.stop_message.as_ref().map(Message::to_string);
         if let Some(faults) = faults {
@@ -128,10 +129,12 @@ impl Session {
         let mut session = Session::create(lesson(&setup)?, None, &BTreeMap::new())?;
         let journal = SharedJournal::default();
         journal.lock().append(&header);
-        let (header_bytes, info) = (journal.lock().len(), RecordingInfo { bytes: bytes.len(), ..Default::default() });
+        let header_bytes = journal.lock().len();
+        let info = RecordingInfo { bytes: bytes.len(), ..Default::default() };
         let recorded =
             Recorded { setup, journal, header_bytes, received, info, controls: Vec::new(), has_status: false };
-        (session.replay, session.is_live) = (recorded.replay()?, true);
+        session.replay = recorded.replay()?;
+        session.is_live = true;
         session.recorded = Some(recorded);
         session.append_recording(&[])?;
         Ok(session)

@@ -189,7 +189,8 @@ impl Replay {
         }
         let Stage::Running(run) = &mut self.stage else { return Vec::new() };
         run.act(intervention);
-        (self.is_ready, self.narrator) = (run.is_live(), None);
+        self.is_ready = run.is_live();
+        self.narrator = None;
         self.horizon_us = run.is_live().then(|| run.at());
         run.entries()
     }
@@ -201,7 +202,8 @@ impl Replay {
         if !run.remove_action(index)? {
             return Ok(None);
         }
-        let (us, entries) = (run.at(), run.entries());
+        let us = run.at();
+        let entries = run.entries();
         self.horizon_us = Some(us);
         Ok(Some(entries))
     }

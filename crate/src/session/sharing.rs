@@ -35,7 +35,8 @@ impl Session {
             .with_link(&self.lesson, actions);
         let applied = count - journal.timed.len();
         self.show(journal)?;
-        (self.unapplied, self.link_error) = (actions[applied..].to_vec(), None);
+        self.unapplied = actions[applied..].to_vec();
+        self.link_error = None;
         Ok(())
     }
 
@@ -92,6 +93,7 @@ impl Session {
         let experiment = &self.branches[0].journal.variant(&self.lesson).experiment;
         let seed = self.seed.unwrap_or(experiment.seed);
         self.translation = Some(Translation::new(table, hash, actions, experiment, seed));
-        (self.unapplied, self.link_error) = (actions.to_vec(), None);
+        self.unapplied = actions.to_vec();
+        self.link_error = None;
     }
 }

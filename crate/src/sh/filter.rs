@@ -98,7 +98,8 @@ impl Filter {
 
     /// The rest of the output, and the exit code.
     pub fn finish(mut self) -> (String, i32) {
-        let (line, mut output) = (std::mem::take(&mut self.partial), String::new());
+        let line = std::mem::take(&mut self.partial);
+        let mut output = String::new();
         if !line.is_empty() {
             self.take_line(&line, &mut output);
         }
@@ -234,7 +235,8 @@ impl Kind {
                     true => given,
                     false => extended(&given),
                 };
-                let (case, edge) = (if has('i') { "(?i)" } else { "" }, if has('w') { r"\b" } else { "" });
+                let case = if has('i') { "(?i)" } else { "" };
+                let edge = if has('w') { r"\b" } else { "" };
                 options
                     .get(&'A')
                     .map_or(Some(0), |count| count.parse::<usize>().ok())?;
@@ -264,7 +266,8 @@ impl Kind {
 
 /// The options by letter, and the other arguments. `None` for an unknown option.
 fn parse_options(args: &[String], switches: &str, with_value: &str) -> Option<(BTreeMap<char, String>, Vec<String>)> {
-    let (mut options, mut operands) = (BTreeMap::new(), Vec::new());
+    let mut options = BTreeMap::new();
+    let mut operands = Vec::new();
     let mut args = args
         .iter()
         .filter(|arg| !arg.starts_with("--color") && *arg != "--line-buffered" && *arg != "-");
@@ -295,7 +298,8 @@ fn parse_options(args: &[String], switches: &str, with_value: &str) -> Option<(B
 
 /// A basic regular expression as an extended one, in which the backslash has the opposite meaning for some characters.
 fn extended(basic: &str) -> String {
-    let (mut pattern, mut chars) = (String::new(), basic.chars().peekable());
+    let mut pattern = String::new();
+    let mut chars = basic.chars().peekable();
     let is_swapped = |c: &char| "+?(){}|".contains(*c);
     while let Some(c) = chars.next() {
         match c {

@@ -87,7 +87,8 @@ pub struct Statement {
 impl Statement {
     /// Its text before and after a range of the line.
     pub fn around(&self, range: std::ops::Range<usize>) -> Option<(&str, &str)> {
-        let (start, end) = (range.start.checked_sub(self.range.start)?, range.end - self.range.start);
+        let start = range.start.checked_sub(self.range.start)?;
+        let end = range.end - self.range.start;
         Some((self.text.get(..start)?, self.text.get(end..)?))
     }
 }

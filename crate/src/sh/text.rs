@@ -35,7 +35,8 @@ pub fn printf(args: &[String]) -> Result<String, Message> {
     let mut values = values.iter();
     let mut text = String::new();
     loop {
-        let (mut rest, unused) = (format.as_str(), values.len());
+        let mut rest = format.as_str();
+        let unused = values.len();
         while let Some((before, after)) = rest.split_once('%') {
             let (width, conversion) =
                 after.split_at(after.find(|c: char| !c.is_ascii_digit() && c != '-').unwrap_or(0));

@@ -151,7 +151,8 @@ impl Frames {
                 kept[index] = true;
             }
         }
-        let (mut of_frames, mut of_numbers) = (kept.iter(), kept.iter());
+        let mut of_frames = kept.iter();
+        let mut of_numbers = kept.iter();
         self.frames.retain(|_| of_frames.next() == Some(&true));
         self.numbers.retain(|_| of_numbers.next() == Some(&true));
         self.by_write

@@ -441,7 +441,8 @@ mod tests {
     }
 
     fn appended(offset: i64, leader_epoch: i32) -> EffectKind {
-        let (base_offset, last_offset) = (offset, offset);
+        let base_offset = offset;
+        let last_offset = offset;
         EffectKind::Note(Note::Appended { partition: partition(), base_offset, last_offset, leader_epoch, size: 70 })
     }
 

@@ -30,7 +30,9 @@ impl<M: Machine> World<M> {
 
     pub(super) fn syn(&mut self, connection: u64, cause: Option<Cause>, trace: &mut dyn Trace) -> Option<Stepped> {
         let Connection { ends, address, token, .. } = self.connections.get(&connection)?;
-        let (from, run, token) = (ends[0].process, ends[0].run, *token);
+        let from = ends[0].process;
+        let run = ends[0].run;
+        let token = *token;
         if self.check_run(from, run).is_none() {
             self.connections.remove(&connection);
             return None;
@@ -70,7 +72,8 @@ impl<M: Machine> World<M> {
 
     pub(super) fn syn_ack(&mut self, connection: u64, cause: Option<Cause>, trace: &mut dyn Trace) -> Option<Stepped> {
         let end = self.end(connection, 0)?;
-        let (process, run) = (end.process, end.run);
+        let process = end.process;
+        let run = end.run;
         if self.check_run(process, run).is_none() {
             // The connecting process has gone down, so its kernel responds with RST.
             let at = self.arrival(connection, 0, self.now)?;
@@ -126,7 +129,9 @@ impl<M: Machine> World<M> {
         };
         let link = self.connections.get_mut(&connection)?;
         let end = &link.ends[1 - side];
-        let (conn, len, cause) = (conn_of(connection, 1 - side), write.len(), write.cause);
+        let conn = conn_of(connection, 1 - side);
+        let len = write.len();
+        let cause = write.cause;
         if !end.open {
             let why = end.loss_reason;
             link.pipes[side].read(len);
@@ -199,7 +204,8 @@ impl<M: Machine> World<M> {
             self.queue.push(back, None, Item::Acknowledge { connection, side });
         }
         let end = &mut link.ends[1 - side];
-        let (process, conn) = (end.process, conn_of(connection, 1 - side));
+        let process = end.process;
+        let conn = conn_of(connection, 1 - side);
         if !write.fin {
             let input = Input::Bytes { conn, bytes: write.bytes };
             let earlier = write.held_by.into_iter().collect();

@@ -146,7 +146,8 @@ impl<M: Machine> World<M> {
 /// The time of the first retransmission after `now`. The timeout starts as `first` at `since` and doubles with every
 /// attempt, up to [`TIMEOUT_MAX`].
 fn next_retransmission(since: Instant, now: Instant, first: Duration) -> Instant {
-    let (mut at, mut wait) = (since + first, first);
+    let mut at = since + first;
+    let mut wait = first;
     while at <= now {
         wait = Duration(wait.0 * 2).min(TIMEOUT_MAX);
         at += wait;

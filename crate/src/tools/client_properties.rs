@@ -30,7 +30,8 @@ impl ToolKind {
 impl Invocation {
     /// The file's values for these keys, overridden by their `key=value` pairs of `pair_flags`.
     pub fn client_properties(&self, keys: &[KnownKey], pair_flags: &[&str]) -> Step<Properties> {
-        let (mut properties, pairs) = (self.properties(&FILE_FLAGS, pair_flags)?, self.properties(&[], pair_flags)?);
+        let mut properties = self.properties(&FILE_FLAGS, pair_flags)?;
+        let pairs = self.properties(&[], pair_flags)?;
         properties.retain(|name, _| {
             keys.iter()
                 .any(|key| key.name == name && !SERDE_KEYS.contains(&key.name))

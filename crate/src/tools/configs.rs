@@ -112,7 +112,8 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         (true, None) => Err(format!("An entity name must be specified with --alter of {}", entity_type.name).into()),
     };
     rethrow(result, |exception| {
-        let (args, trace) = (invocation.args.join(" "), java::stack_trace(&java::execution(exception)));
+        let args = invocation.args.join(" ");
+        let trace = java::stack_trace(&java::execution(exception));
         Stop::error(format!("Error while executing config command with args '{args}'\n{trace}"))
     })
 }
@@ -248,7 +249,8 @@ fn existing(resource_type: i8, admin: &mut Admin<'_>) -> Step<Vec<String>> {
 }
 
 fn describe(entity_type: &EntityType, name: Option<&str>, all: bool, admin: &mut Admin<'_>) -> Step<()> {
-    let (resource_type, singular) = (entity_type.resource_type, entity_type.singular());
+    let resource_type = entity_type.resource_type;
+    let singular = entity_type.singular();
     let names = match name {
         None => existing(resource_type, admin)?,
         Some(name)

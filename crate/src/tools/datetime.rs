@@ -9,7 +9,8 @@ const EPOCH_DAYS: i64 = 719_468;
 
 /// `2026-01-31 23:59:59,999`, as log4j prints it.
 pub fn format(wall_ms: i64) -> String {
-    let (days, ms) = (wall_ms.div_euclid(DAY_MS) + EPOCH_DAYS, wall_ms.rem_euclid(DAY_MS));
+    let days = wall_ms.div_euclid(DAY_MS) + EPOCH_DAYS;
+    let ms = wall_ms.rem_euclid(DAY_MS);
     let day_of_era = days.rem_euclid(ERA_DAYS);
     let year_of_era = (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
     let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
@@ -17,7 +18,9 @@ pub fn format(wall_ms: i64) -> String {
     let day = day_of_year - (153 * months_since_march + 2) / 5 + 1;
     let month = (months_since_march + 2) % 12 + 1;
     let year = year_of_era + days.div_euclid(ERA_DAYS) * 400 + i64::from(month <= 2);
-    let (hour, minute, second) = (ms / 3_600_000, ms / 60_000 % 60, ms / 1000 % 60);
+    let hour = ms / 3_600_000;
+    let minute = ms / 60_000 % 60;
+    let second = ms / 1000 % 60;
     format!("{year}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02},{:03}", ms % 1000)
 }
 

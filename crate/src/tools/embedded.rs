@@ -73,7 +73,8 @@ impl Embedded {
         }
         let first = out.len();
         self.client.handle(at, input, out);
-        let (mut polled, mut notes) = (0, Vec::new());
+        let mut polled = 0;
+        let mut notes = Vec::new();
         for effect in out.extract_if(first.., |effect| matches!(effect.kind, EffectKind::Reply(..))) {
             if let EffectKind::Reply(call, reply) = effect.kind {
                 if let Reply::Polled { records, .. } | Reply::Acquired { records, .. } = &reply {

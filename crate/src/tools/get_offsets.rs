@@ -42,7 +42,8 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 }
 
 fn print_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
-    let (rules, timestamp) = (rules(options)?, timestamp(options)?);
+    let rules = rules(options)?;
+    let timestamp = timestamp(options)?;
     let mut partitions = Vec::new();
     for topic in admin
         .list_topics()?

@@ -86,7 +86,8 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let failed = with(&|error| error.is_error() && error != ErrorCode::ELECTION_NOT_NEEDED);
     for (partition, entry) in &failed {
         if let Err(exception) = result(entry.error_code, entry.error_message.as_deref()) {
-            let (partition, exception) = (display(partition), java::to_string(&exception));
+            let partition = display(partition);
+            let exception = java::to_string(&exception);
             admin.console.println(format!(
                 "Error completing leader election ({type_name}) for partition: {partition}: {exception}"
             ));

@@ -107,7 +107,8 @@ impl Context for Observer<'_> {
             (Observation::Cluster(field), []) => self.quorum_field(field),
             (Observation::Cluster(field), _) => self.partition_field(field, partition?),
             (Observation::Log(wanted), [_, Argument::Value(node)]) => {
-                let (log, node) = (self.logs().partitions.get(partition?)?, node.node_id(self)?);
+                let log = self.logs().partitions.get(partition?)?;
+                let node = node.node_id(self)?;
                 log_value(wanted, log.replicas.iter().find(|replica| replica.node == node)?)
             }
             (Observation::Log(wanted), _) => log_value(wanted, self.logs().partitions.get(partition?)?.reference()),
@@ -234,7 +235,8 @@ impl Observer<'_> {
         partition: &TopicPartition,
         last: &Argument,
     ) -> Option<Value> {
-        let (share, log) = (self.history.shares.partition(id, partition), self.logs().partitions.get(partition)?);
+        let share = self.history.shares.partition(id, partition);
+        let log = self.logs().partitions.get(partition)?;
         let mut states = share
             .map(|share| share.states(log.reference().high_watermark))
             .unwrap_or_default()

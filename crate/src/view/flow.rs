@@ -126,7 +126,8 @@ impl FlowClients {
 
 impl Snapshot<'_> {
     pub(crate) fn flow(&self) -> Flow {
-        let (observer, now) = (Observer::new(*self), self.lab.world().now());
+        let observer = Observer::new(*self);
+        let now = self.lab.world().now();
         let mut nodes = groups(&observer);
         for client in clients(&observer) {
             let client_id = &self.story.lanes[client.lane].name;
@@ -153,7 +154,8 @@ fn groups(observer: &Observer<'_>) -> Vec<FlowClients> {
     let mut nodes = Vec::new();
     for group in observer.groups() {
         let mut node = FlowClients::new(FlowKind::Group, group.id.clone());
-        (node.active, node.state) = (group.members.len(), Some(group.state));
+        node.active = group.members.len();
+        node.state = Some(group.state);
         for offset in &group.offsets {
             let link = node.link(&offset.partition.topic);
             link.lag = offset.lag.map(|lag| lag.max(0) + link.lag.unwrap_or(0)).or(link.lag);
@@ -164,7 +166,8 @@ fn groups(observer: &Observer<'_>) -> Vec<FlowClients> {
 }
 
 fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
-    let (Snapshot { lab, story, .. }, history) = (observer.snapshot, observer.history);
+    let Snapshot { lab, story, .. } = observer.snapshot;
+    let history = observer.history;
     let mut clients = Vec::new();
     for (lane, of) in story.lanes.iter().enumerate() {
         for (index, client) in lab
@@ -208,7 +211,8 @@ fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
 }
 
 fn topics(observer: &Observer<'_>, now: Instant) -> Vec<FlowTopic> {
-    let (lab, mut topics) = (observer.snapshot.lab, Vec::<FlowTopic>::new());
+    let lab = observer.snapshot.lab;
+    let mut topics = Vec::<FlowTopic>::new();
     for (name, log) in &observer.logs().partitions {
         let Some(history) = observer.history.partitions.get(name) else { continue };
         let same = topics.pop_if(|last| last.name == name.topic);

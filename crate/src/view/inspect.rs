@@ -118,7 +118,8 @@ pub fn frame_fields(frame: &Bytes, tree: &Tree) -> Vec<Field> {
 /// Adds a tree's fields, which begin `from` bytes after the first of `bytes`.
 fn add_tree(fields: &mut Vec<Field>, bytes: &Bytes, tree: &Tree, from: usize) {
     for node in &tree.nodes {
-        let (start, end) = (from + node.start as usize, from + node.end as usize);
+        let start = from + node.start as usize;
+        let end = from + node.end as usize;
         fields.push(Field { name: name(node.label), value: value(node), start, end, depth: node.depth });
         if let Leaf::Records { length } = node.value {
             add_batches(fields, bytes, end.saturating_sub(length as usize), end, node.depth + 1);
@@ -220,10 +221,12 @@ pub(super) fn signed(bytes: &[u8]) -> i64 {
 fn add_record(fields: &mut Vec<Field>, rest: &mut &[u8], mut start: usize, index: i32, depth: u8) -> Option<()> {
     let (record, after) = split_record(rest)?;
     *rest = after;
-    let (name, size) = (format!("record [{index}]"), record.len());
+    let name = format!("record [{index}]");
+    let size = record.len();
     fields.push(Field { name, value: format!("{size} B"), start, end: start + size, depth });
     visit_fields(record, &mut |field, bytes, number| {
-        let (value, end) = (number.map_or_else(|| text(bytes), |number| number.to_string()), start + bytes.len());
+        let value = number.map_or_else(|| text(bytes), |number| number.to_string());
+        let end = start + bytes.len();
         fields.push(Field { name: RECORD_FIELDS[field].to_owned(), value, start, end, depth: depth + 1 });
         start = end;
     })

@@ -21,7 +21,8 @@ pub struct Scope {
 impl Scope {
     /// Without the exchanges of other clients, and those about only other topics or groups.
     pub(super) fn retain_frames(&self, run: &Run, frames: &mut Vec<usize>) {
-        let (story, mut excluded) = (run.story(), BTreeSet::new());
+        let story = run.story();
+        let mut excluded = BTreeSet::new();
         let exchange = |frame: &FrameRow| (frame.conn, frame.correlation_id);
         frames.retain(|id| {
             let Some(frame) = story.frame(*id) else { return false };

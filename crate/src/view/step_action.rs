@@ -61,7 +61,8 @@ impl Step<'_, '_> {
 
     /// `None` unless the mark's lane is drawn.
     fn card(&self, mark: &MarkRow) -> Option<String> {
-        let (lab, lane) = (self.snapshot.lab, self.snapshot.story.lanes.get(mark.lane)?);
+        let lab = self.snapshot.lab;
+        let lane = self.snapshot.story.lanes.get(mark.lane)?;
         let is_broker = |id| {
             lab.experiment()
                 .cluster
@@ -75,7 +76,8 @@ impl Step<'_, '_> {
 
     /// Whether the mark's lane is a Java program that no fault kills. Its exit kills its clients.
     fn ends_by_itself(&self, mark: &MarkRow) -> bool {
-        let (experiment, name) = (self.snapshot.lab.experiment(), &self.snapshot.story.lanes[mark.lane].name);
+        let experiment = self.snapshot.lab.experiment();
+        let name = &self.snapshot.story.lanes[mark.lane].name;
         let kills_it = |fault: &Fault| matches!(&fault.what, FaultKind::KillClient { client, .. } if client == name);
         experiment.is_created_by_program(name) && !experiment.faults.iter().any(kills_it)
     }

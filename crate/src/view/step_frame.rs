@@ -27,7 +27,8 @@ pub struct StepFrame {
 
 /// The last matching frame that was sent between t = 0 and the observer's position.
 pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<StepFrame, Message> {
-    let (snapshot, api) = (observer.snapshot, ApiKey(focus.api_key));
+    let snapshot = observer.snapshot;
+    let api = ApiKey(focus.api_key);
     let (kind, name) = match focus.direction {
         Direction::Request => (FrameKind::Request, message!("narration-request", api = api.name())),
         Direction::Response => (FrameKind::Response, message!("narration-response", api = api.name())),
@@ -46,7 +47,8 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
         .frame_bytes(frame)
         .ok_or_else(|| message!("narration-no-bytes", name))?;
     let inspected = inspect::frame(bytes, frame);
-    let (tree, mut fields) = (inspect::tree(&inspected.bytes, frame), Vec::new());
+    let tree = inspect::tree(&inspected.bytes, frame);
+    let mut fields = Vec::new();
     for path in &focus.fields {
         let found = (0..inspected.fields.len()).filter(|index| has_path(&inspected.fields[..=*index], path));
         let values: Vec<String> = found.map(|index| value(&inspected, &tree, index, api)).collect();

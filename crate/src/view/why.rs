@@ -94,7 +94,8 @@ fn real_client(run: &Run, link: &Link, query: &WhyQuery) -> Option<String> {
     | LinkEvent::LockExpired { .. }
     | LinkEvent::ShareSessionClosed { .. } = link.what
     {
-        let (partition, offset) = (query.partition.as_ref()?, query.offset?);
+        let partition = query.partition.as_ref()?;
+        let offset = query.offset?;
         let mut own = transitions(run.event(link.event)?)
             .filter(|of| covers(of, query.group.as_ref().unwrap_or(&of.group), partition, offset));
         // One event can release a record and then give it to another member.

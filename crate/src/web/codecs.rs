@@ -42,7 +42,8 @@ fn call(
                 .as_ref()
                 .expect("the codec wasm is loaded before a run that uses a codec"),
         );
-        let (codec, bytes) = (JsValue::from(codec as u8), JsValue::from(Uint8Array::from(bytes)));
+        let codec = JsValue::from(codec as u8);
+        let bytes = JsValue::from(Uint8Array::from(bytes));
         function
             .call3(&JsValue::NULL, &codec, &bytes, &number.into())
             .map(|output| Uint8Array::new(&output).to_vec())

@@ -176,7 +176,8 @@ pub fn grade_command(
     json: bool,
     lang: &str,
 ) -> Result<Ts<CommandOutput>> {
-    let (lesson, language) = (Lesson::from_bytes(compiled)?, language(lang));
+    let lesson = Lesson::from_bytes(compiled)?;
+    let language = language(lang);
     let grade = chosen_variant(&lesson, &knobs.to_rust()?, language).map(|variant| Grade {
         lesson: &lesson,
         variant,
@@ -257,7 +258,9 @@ pub fn new_command(
     #[wasm_bindgen(unchecked_param_type = "(path: string, text: string) => string | undefined")] create: &Function,
 ) -> Result<Ts<CommandOutput>> {
     let BuiltInSources(experiments) = sources.to_rust()?;
-    let (catalog, from, language) = (Catalog { experiments: &experiments }, from.as_deref(), language(lang));
+    let catalog = Catalog { experiments: &experiments };
+    let from = from.as_deref();
+    let language = language(lang);
     let lesson = NewLesson { name, from, language, template, schema, catalog, program: "npx steplog" };
     output_to_js(lesson.write(&|path, text| {
         let existing = create.call2(&JsValue::NULL, &JsValue::from(path), &JsValue::from(text));

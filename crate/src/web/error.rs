@@ -19,7 +19,8 @@ impl<T: Argument> From<T> for Thrown {
 
 impl From<Thrown> for JsValue {
     fn from(Thrown(message): Thrown) -> JsValue {
-        let (error, property) = (Error::new(&message.to_string()), Object::new());
+        let error = Error::new(&message.to_string());
+        let property = Object::new();
         let texts = serde_wasm_bindgen::to_value(&message).unwrap_or_default();
         if Reflect::set(&property, &"value".into(), &texts).is_ok() {
             Object::define_property(error.unchecked_ref::<Object>(), &"texts".into(), &property);

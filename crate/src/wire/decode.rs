@@ -41,7 +41,8 @@ fn read_message(
 }
 
 pub(super) fn check_version(schema: &Schema, version: i16) -> Result<(), WireError> {
-    let (min, max) = (schema.first_version, schema.last_version);
+    let min = schema.first_version;
+    let max = schema.last_version;
     if (min..=max).contains(&version) {
         return Ok(());
     }

@@ -31,7 +31,8 @@ pub fn encode<M: Message>(message: &M, version: i16) -> Result<Bytes, WireError>
 // The frame encoders below are not generic, so that they are compiled once rather than per message type.
 
 fn request_frame(header: &RequestHeader, schema: &Schema, body: &dyn Struct) -> Result<Vec<Slice>, WireError> {
-    let (key, version) = (header.request_api_key, header.request_api_version);
+    let key = header.request_api_key;
+    let version = header.request_api_version;
     if schema.kind != Kind::Request(key) {
         return Err(WireError::new(0, WireErrorKind::UnknownMessage { key }));
     }

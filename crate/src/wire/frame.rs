@@ -94,7 +94,8 @@ impl FrameSplitter {
             let whole = self.partial.split_to(end).freeze();
             self.chunk = self.partial.split().freeze();
             if end > KEPT_BYTES_MAX {
-                (self.chunk, self.partial) = (Bytes::copy_from_slice(&self.chunk), BytesMut::new());
+                self.chunk = Bytes::copy_from_slice(&self.chunk);
+                self.partial = BytesMut::new();
             }
             whole
         };

@@ -24,7 +24,8 @@ pub fn record_type(value: &Bytes) -> Result<(i16, i16, usize), WireError> {
         let number = reader.unsigned_varint()?;
         i16::try_from(number).map_err(|_| WireError::new(at, WireErrorKind::UnknownMessage { key: i16::MAX }))
     };
-    let (key, version) = (number()?, number()?);
+    let key = number()?;
+    let version = number()?;
     Ok((key, version, reader.position))
 }
 

@@ -53,7 +53,8 @@ impl RequestFrame {
 
     /// Reads only the start of a Produce request's body.
     fn acks(&self) -> Option<i16> {
-        let (schema, version) = (ProduceRequest::SCHEMA, self.version());
+        let schema = ProduceRequest::SCHEMA;
+        let version = self.version();
         let mut reader = Reader::new(&self.frame, self.body_at, version, schema.is_flexible(version));
         let transactional_id = schema.root.fields.first()?;
         let length = reader.length(transactional_id, &transactional_id.ty).ok()?;

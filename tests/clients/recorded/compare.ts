@@ -70,7 +70,8 @@ function normalize(result: unknown, isCluster: boolean) {
 
 /** The number of values compared, and a message for each that differs. */
 export function compare(actual: unknown, expected: unknown, nodes: number) {
-  const [ours, kafka] = [normalize(actual, nodes > 1), normalize(expected, nodes > 1)];
+  const ours = normalize(actual, nodes > 1);
+  const kafka = normalize(expected, nodes > 1);
   const differences = [...new Set([...kafka.keys(), ...ours.keys()])]
     .filter((path) => ours.get(path) !== kafka.get(path))
     .map(

@@ -49,10 +49,12 @@ export function connect(context: Context) {
   return context.withTarget(async (target) => {
     const check = (name: string, action: () => Promise<unknown>) => context.check("file source and sink", name, action);
     const directory = temporaryDirectory("connect");
-    const [source, sink] = [join(directory, "source.txt"), join(directory, "sink.txt")];
+    const source = join(directory, "source.txt");
+    const sink = join(directory, "sink.txt");
     const lines: string[] = [];
     await createTopics(target, ["lines"]);
-    const [first, second] = [await startWorker(target), await startWorker(target)];
+    const first = await startWorker(target);
+    const second = await startWorker(target);
     const copiesMore = async () => {
       const more = Array.from({ length: 10 }, (_, index) => `line ${lines.length + index}`);
       lines.push(...more);

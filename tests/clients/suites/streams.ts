@@ -60,7 +60,8 @@ export function streams(context: Context) {
     const start = () =>
       new Program([...wordCount, target.address, idOnFirstPartition("count"), temporaryDirectory("streams")]);
     await createTopics(target, ["lines", "counts"], 4);
-    const [survivor, victim] = [start(), start()];
+    const survivor = start();
+    const victim = start();
     const input = new Input(target);
     const progresses = (...instances: Program[]) => sleep(2000).then(() => assertCounts(target, input, instances));
     await check("two instances", async () => {

@@ -256,7 +256,8 @@ fn without_long_numbers(text: &str) -> String {
     if text.bytes().all(|byte| byte.is_ascii_digit()) {
         return text.to_string();
     }
-    let (mut out, mut digits) = (String::new(), String::new());
+    let mut out = String::new();
+    let mut digits = String::new();
     for character in text.chars().chain(['\0']) {
         if character.is_ascii_digit() {
             digits.push(character);

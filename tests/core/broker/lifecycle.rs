@@ -192,7 +192,8 @@ fn a_torn_tail_is_truncated_after_a_kill() {
 fn an_append_completes_a_delayed_fetch_and_the_response_records_both_causes() {
     let mut shell = Shell::start(config(&[]));
     create_topic(&mut shell, "orders");
-    let (reader, writer) = (shell.connect(), shell.connect());
+    let reader = shell.connect();
+    let writer = shell.connect();
     shell.send(reader, fetch(0, 500));
     assert!(shell.paused.contains(&reader), "muted while it waits");
     assert_eq!(shell.next_frame(reader), None);
@@ -227,7 +228,8 @@ fn a_delayed_fetch_returns_empty_after_max_wait_ms() {
 fn a_delayed_request_blocks_only_its_own_connection() {
     let mut shell = Shell::start(config(&[]));
     create_topic(&mut shell, "orders");
-    let (conn, other) = (shell.connect(), shell.connect());
+    let conn = shell.connect();
+    let other = shell.connect();
     let behind = frame(0, 10, &ApiVersionsRequest::default());
     shell.send(conn, [fetch(0, 500), behind.clone()].concat());
     assert_eq!(shell.next_frame(conn), None);
@@ -339,7 +341,8 @@ fn every_listed_behaviour_difference_is_demonstrated() {
             Shell::start(config(&[])).server.disk().exists("meta.properties")
         }),
         ("streams groups are reported as disabled", || {
-            let (client_software_name, client_software_version) = ("test".to_string(), "1".to_string());
+            let client_software_name = "test".to_string();
+            let client_software_version = "1".to_string();
             let request = ApiVersionsRequest { client_software_name, client_software_version, ..Default::default() };
             let response: ApiVersionsResponse = Shell::start(config(&[])).request(4, &request);
             let names: Vec<_> = response

@@ -41,7 +41,9 @@ fn restart(mut shell: Shell) -> Shell {
 }
 
 fn heartbeat(shell: &mut Shell, member_epoch: i32) -> ShareGroupHeartbeatResponse {
-    let (group_id, member_id, subscribed_topic_names) = (ID.into(), "m".into(), Some(vec!["orders".into()]));
+    let group_id = ID.into();
+    let member_id = "m".into();
+    let subscribed_topic_names = Some(vec!["orders".into()]);
     shell.request(
         1,
         &ShareGroupHeartbeatRequest { group_id, member_id, member_epoch, subscribed_topic_names, ..Default::default() },

@@ -123,7 +123,8 @@ impl Record {
 }
 
 fn random_fetch(queue: &mut Queue, rng: &mut Rng, member: usize, records: &mut [Record]) {
-    let (max_records, mode) = (1 + rng.below(30) as i32, rng.below(2) as i8);
+    let max_records = 1 + rng.below(30) as i32;
+    let mode = rng.below(2) as i8;
     let limits = ShareFetchRequest {
         batch_size: rng.below(12) as i32,
         max_bytes: 1 + rng.below(900) as i32,
@@ -144,7 +145,8 @@ fn random_fetch(queue: &mut Queue, rng: &mut Rng, member: usize, records: &mut [
         assert_eq!((record.holder, record.is_finished, record.deliveries + 1), (None, false, deliveries), "{offset}");
         // The limit on records in flight is rounded up to a whole batch.
         assert!((offset as usize) < start + 100 + 9);
-        (record.holder, record.deliveries) = (Some(member), deliveries);
+        record.holder = Some(member);
+        record.deliveries = deliveries;
     }
 }
 
@@ -169,7 +171,9 @@ fn random_acknowledgement(queue: &mut Queue, rng: &mut Rng, member: usize, recor
 
 #[test]
 fn random_requests_expiries_and_crashes_agree_with_a_model_of_single_records() {
-    let (mut queue, mut rng, mut records) = (Queue::new(), Rng::new(1), Vec::<Record>::new());
+    let mut queue = Queue::new();
+    let mut rng = Rng::new(1);
+    let mut records = Vec::<Record>::new();
     for step in 1..=2500 {
         let member = rng.below(3) as usize;
         let held = records.iter_mut().filter(|record| record.holder.is_some());
@@ -275,7 +279,8 @@ fn a_broker_that_does_not_lead_names_the_leader_and_its_address() {
     let created: CreateTopicsResponse =
         shell.request(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
     let response: ShareFetchResponse = shell.request(1, &fetch_request(created.topics[0].topic_id, 0));
-    let (data, endpoint) = (&response.responses[0].partitions[0], &response.node_endpoints[0]);
+    let data = &response.responses[0].partitions[0];
+    let endpoint = &response.node_endpoints[0];
     assert_eq!((data.error_code, data.current_leader.leader_id), (ErrorCode::NOT_LEADER_OR_FOLLOWER.0, 2));
     assert_eq!((endpoint.node_id, endpoint.port), (2, 29092));
 }

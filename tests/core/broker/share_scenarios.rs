@@ -148,7 +148,8 @@ impl Replay {
                 assert_eq!(delete(&mut self.shell, &self.topics[&topic.topic_id].0), 0)
             }
             MetadataRecord::Partition(added) if added.partition_id > 0 => {
-                let (name, count) = (self.topics[&added.topic_id].0.clone(), added.partition_id + 1);
+                let name = self.topics[&added.topic_id].0.clone();
+                let count = added.partition_id + 1;
                 let topics = vec![CreatePartitionsTopic { name, count, assignments: None, ..Default::default() }];
                 let response: CreatePartitionsResponse = self
                     .shell

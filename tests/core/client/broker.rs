@@ -94,7 +94,9 @@ impl Broker {
     /// Returns the size-prefixed response, if there is one.
     pub fn request(&mut self, now_ms: i64, frame: Bytes) -> Option<Vec<Slice>> {
         let (header, at) = wire::decode_request_header(&frame).expect("a request header");
-        let (key, version, id) = (header.request_api_key, header.request_api_version, header.correlation_id);
+        let key = header.request_api_key;
+        let version = header.request_api_version;
+        let id = header.correlation_id;
         self.requests.push((now_ms, key, version));
         if self.silent {
             return None;

@@ -163,7 +163,8 @@ fn first_damaged(path: &str, bytes: &Bytes, position: u64) -> i64 {
         .next()
         .and_then(|name| name.trim_end_matches(".log").parse().ok())
         .unwrap_or(0);
-    let (mut end, mut next) = (0, base);
+    let mut end = 0;
+    let mut next = base;
     for batch in Batches::new(bytes.clone()).map_while(Result::ok) {
         end += batch.size_in_bytes();
         if end > position {

@@ -83,7 +83,8 @@ fn two_passes_write_the_same_batches_as_kafka() {
 #[test]
 fn a_log_is_cleaned_only_above_the_dirty_ratio_or_after_the_maximum_lag() {
     let mut config = compacting();
-    (config.min_cleanable_dirty_millionths, config.max_compaction_lag_ms) = (500_000, 5000);
+    config.min_cleanable_dirty_millionths = 500_000;
+    config.max_compaction_lag_ms = 5000;
     let (mut log, mut disk) = compacted(config);
     ["a=1", "b=1"]
         .iter()
@@ -255,7 +256,8 @@ fn a_damaged_batch_fails_the_pass_instead_of_getting_a_new_crc() {
 
 #[test]
 fn a_log_in_real_files_is_compacted_and_reopens() {
-    let (directory, config) = (tempfile::tempdir().unwrap(), LogConfig { compact: true, ..LogConfig::default() });
+    let directory = tempfile::tempdir().unwrap();
+    let config = LogConfig { compact: true, ..LogConfig::default() };
     let mut disk = steplog::native::file_disk::FileDisk::open(directory.path()).unwrap();
     let mut log = create(&mut disk, &config, compacting());
     ["a=1 b=1", "a=2", "z=1"]

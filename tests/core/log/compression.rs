@@ -82,7 +82,8 @@ fn our_batches_are_within_a_tenth_of_kafkas_size() {
     for (codec, plain, batch) in recorded() {
         let ours = recompressed(&plain, Some(codec));
         assert_eq!(ours.decompressed_records(LIMIT).unwrap(), plain.compressed_records(), "{codec:?}");
-        let (ours, kafkas) = (ours.size_in_bytes(), batch.size_in_bytes());
+        let ours = ours.size_in_bytes();
+        let kafkas = batch.size_in_bytes();
         assert!(is_within_a_tenth(ours, kafkas), "{codec:?}: {ours} for Kafka's {kafkas}");
     }
     assert_eq!(recompressed(&recorded_batch("gzip-297"), None).size_in_bytes(), 11_406);
@@ -120,7 +121,8 @@ fn stored_batches_match_kafka_for_every_producer_and_topic_codec() {
     let rows = facts["stable"]["rows"].as_array().expect("rows");
     assert_eq!(rows.len(), 30);
     for row in rows {
-        let (topic, producer) = (row["topic"].as_str().unwrap(), row["producer"].as_str().unwrap());
+        let topic = row["topic"].as_str().unwrap();
+        let producer = row["producer"].as_str().unwrap();
         let compression = match topic {
             "producer" => None,
             topic => Some(codec_named(topic).map_or(Compression::NONE, Compression::of)),
@@ -128,7 +130,8 @@ fn stored_batches_match_kafka_for_every_producer_and_topic_codec() {
         let sent = users(codec_named(producer));
         let stored = appended(LogConfig { compression, ..LogConfig::default() }, &sent).unwrap();
         let recorded = &row["stored"][0];
-        let (codec, kafkas) = (recorded["codec"].as_str().unwrap(), recorded["bytes"].as_u64().unwrap());
+        let codec = recorded["codec"].as_str().unwrap();
+        let kafkas = recorded["bytes"].as_u64().unwrap();
         assert_eq!(stored.compression_type().name(), codec, "{producer} to {topic}");
         let ours = stored.size_in_bytes();
         assert!(is_within_a_tenth(ours, kafkas), "{producer} to {topic}: {ours} for {kafkas}");

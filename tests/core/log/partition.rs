@@ -18,8 +18,10 @@ pub fn cleanup(change: impl FnOnce(&mut CleanupConfig)) -> CleanupConfig {
 /// Compacts whenever something is dirty, and keeps tombstones for one second.
 pub fn compacting() -> CleanupConfig {
     cleanup(|config| {
-        (config.delete, config.compact) = (false, true);
-        (config.min_cleanable_dirty_millionths, config.delete_retention_ms) = (0, 1000);
+        config.delete = false;
+        config.compact = true;
+        config.min_cleanable_dirty_millionths = 0;
+        config.delete_retention_ms = 1000;
     })
 }
 

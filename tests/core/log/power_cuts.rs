@@ -102,7 +102,8 @@ fn numbered(offsets: std::ops::Range<i64>) -> String {
 
 #[test]
 fn appends_and_rolls_recover_to_a_prefix_with_everything_flushed() {
-    let (mut disk, config) = (Recorder::default(), small_segments(false));
+    let mut disk = Recorder::default();
+    let config = small_segments(false);
     let mut log = create(&mut disk, &config, Default::default());
     for offset in 0..10 {
         let flushed = log.recovery_point();
@@ -119,16 +120,19 @@ fn appends_and_rolls_recover_to_a_prefix_with_everything_flushed() {
 
 #[test]
 fn a_log_torn_at_any_byte_recovers_to_the_batches_before_it() {
-    let (mut written, config) = (MemoryDisk::new(), small_segments(false));
+    let mut written = MemoryDisk::new();
+    let config = small_segments(false);
     let mut log = create(&mut written, &config, Default::default());
     (0..7).for_each(|offset| append(&mut log, &mut written, NOW_MS, &format!("k={offset}")));
     let batch_bytes = log.size_in_bytes() / 7;
     for position in 0..log.size_in_bytes() {
         // The file ends there, or its length reached the disk and the bytes from there on did not.
         for has_zeros in [false, true] {
-            let (mut disk, offset) = (written.clone(), position / batch_bytes);
+            let mut disk = written.clone();
+            let offset = position / batch_bytes;
             let file = disk.open(&format!("t-0/{:020}.log", offset / 3 * 3), false).unwrap();
-            let (len, kept) = (disk.len(file).unwrap(), position % (3 * batch_bytes));
+            let len = disk.len(file).unwrap();
+            let kept = position % (3 * batch_bytes);
             disk.set_len(file, kept).unwrap();
             disk.set_len(file, if has_zeros { len } else { kept }).unwrap();
             disk.process_kill();
@@ -143,7 +147,8 @@ fn a_log_torn_at_any_byte_recovers_to_the_batches_before_it() {
 #[test]
 fn a_deletion_recovers_to_a_suffix_and_offsets_never_restart() {
     for is_flushed in [true, false] {
-        let (mut disk, config) = (Recorder::default(), small_segments(false));
+        let mut disk = Recorder::default();
+        let config = small_segments(false);
         let mut log = create(&mut disk, &config, cleanup(|config| config.retention_ms = Some(10)));
         for offset in 0..8 {
             append(&mut log, &mut disk, NOW_MS + offset, &format!("k={offset}"));
@@ -190,7 +195,8 @@ fn committed_state(log: &Log, disk: &MemoryDisk) -> String {
 
 #[test]
 fn cleaning_and_its_recovery_keep_the_latest_value_of_every_key() {
-    let (mut disk, config) = (Recorder::default(), small_segments(true));
+    let mut disk = Recorder::default();
+    let config = small_segments(true);
     let mut log = create(&mut disk, &config, compacting());
     ["a=1 b=1", "c=1", "d=1"]
         .iter()
@@ -232,7 +238,8 @@ fn cleaning_and_its_recovery_keep_the_latest_value_of_every_key() {
 
 #[test]
 fn a_flushed_value_is_not_removed_in_favour_of_an_unflushed_one() {
-    let (mut disk, config) = (Recorder::default(), LogConfig { segment_bytes: 100, ..small_segments(true) });
+    let mut disk = Recorder::default();
+    let config = LogConfig { segment_bytes: 100, ..small_segments(true) };
     let mut log = create(&mut disk, &config, compacting());
     append(&mut log, &mut disk, NOW_MS, "a=1");
     flush(&mut log, &mut disk);

@@ -35,7 +35,8 @@ fn the_nine_recorded_cases_recover_as_in_kafka() {
         Batch::new(builder.build(ProducerIdentity { producer_id, producer_epoch: 0, base_sequence })).unwrap()
     };
     for case in cases.map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap()) {
-        let (mut disk, is_clean) = (MemoryDisk::new(), case["shutdown"] == "SIGTERM");
+        let mut disk = MemoryDisk::new();
+        let is_clean = case["shutdown"] == "SIGTERM";
         let size = |disk: &MemoryDisk, name| disk.files().find(|(path, _)| *path == name).unwrap().1.len();
         let mut log = open(&mut disk, &LogConfig::default(), true).unwrap();
         PartitionMetadata { topic_id: "VFSTQTHZTuicqadrqhsxCw".into() }
@@ -90,7 +91,8 @@ fn a_gap_between_segments_does_not_cut_a_log_that_was_compacted_under_an_earlier
     assert_eq!(contents(&log, &disk), "0:a=1 2:b=2 3:c=1 4:d=1");
 
     // A follower that copies it has no cleaner checkpoint.
-    let (mut copy, config) = (MemoryDisk::new(), LogConfig { segment_bytes: 100, ..config });
+    let mut copy = MemoryDisk::new();
+    let config = LogConfig { segment_bytes: 100, ..config };
     let mut follower = open(&mut copy, &config, true).unwrap();
     for batch in batches(&log, &disk) {
         follower
@@ -116,7 +118,8 @@ fn a_segment_with_magic_0_or_1_is_refused_by_name_and_left_intact() {
         let mut disk = MemoryDisk::new();
         // The torn first segment would otherwise cause the removal of the second.
         disk.replace(LOG, &[0x7f; 50]).unwrap();
-        let (path, message) = ("t-0/00000000000000000005.log", legacy_message(5, magic));
+        let path = "t-0/00000000000000000005.log";
+        let message = legacy_message(5, magic);
         disk.replace(path, &message).unwrap();
         let error = open(&mut disk, &LogConfig::default(), is_clean)
             .unwrap_err()

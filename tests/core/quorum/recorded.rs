@@ -62,7 +62,8 @@ impl Voter {
             voters: (1..=3).map(|id| (id, address(id))).collect(),
             ..config(node_id, 3)
         };
-        let (mut disk, now) = (MemoryDisk::new(), Instant(1));
+        let mut disk = MemoryDisk::new();
+        let now = Instant(1);
         let quorum = Quorum::open(&mut disk, config, Rng::new(1), at(now).now).unwrap();
         let mut voter = Voter { quorum, disk, now };
         voter.with(|quorum, disk, out| quorum.start(disk, out).unwrap());

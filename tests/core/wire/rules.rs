@@ -73,7 +73,8 @@ fn an_unsupported_version_is_a_typed_error_both_ways() {
 fn an_empty_list_is_not_the_null_that_a_tagged_field_defaults_to() {
     let nothing = PartitionChangeRecord::default();
     let emptied = PartitionChangeRecord { isr: Some(Vec::new()), ..Default::default() };
-    let (nothing, emptied) = (encode_record(&nothing, 2).unwrap(), encode_record(&emptied, 2).unwrap());
+    let nothing = encode_record(&nothing, 2).unwrap();
+    let emptied = encode_record(&emptied, 2).unwrap();
     assert_eq!(emptied.len(), nothing.len() + 3, "tag, size and a count of none");
     assert_eq!(decode_record::<PartitionChangeRecord>(&emptied).unwrap().isr, Some(Vec::new()));
     assert_eq!(decode_record::<PartitionChangeRecord>(&nothing).unwrap().isr, None);

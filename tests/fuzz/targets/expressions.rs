@@ -129,7 +129,8 @@ fn file(text: &str, runs: bool) {
             }
         }
         Err(error) => {
-            let (diagnostics, length) = (diagnose(text), text.encode_utf16().count() as u32);
+            let diagnostics = diagnose(text);
+            let length = text.encode_utf16().count() as u32;
             assert!(!diagnostics.is_empty(), "the editor does not report {error}");
             assert!(diagnostics.iter().all(|one| one.from <= one.to && one.to <= length), "{diagnostics:?}");
         }

@@ -50,7 +50,8 @@ fn run(input: &[u8]) {
 /// A stream gives the same frames however it is cut.
 fn split(stream: &[u8]) {
     let frames = |chunk_bytes| {
-        let (mut splitter, mut frames) = (FrameSplitter::new(1 << 20), Vec::new());
+        let mut splitter = FrameSplitter::new(1 << 20);
+        let mut frames = Vec::new();
         for chunk in stream.chunks(chunk_bytes) {
             splitter.push(Bytes::copy_from_slice(chunk));
             frames.extend(std::iter::from_fn(|| splitter.next_frame().ok().flatten()));

@@ -14,7 +14,8 @@ fn run(input: &[u8]) {
     let Some((&cursor, text)) = input.split_first() else { return };
     let text = String::from_utf8_lossy(text);
     let mut parts = text.split(SEPARATOR);
-    let (listing, setup) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
+    let listing = parts.next().unwrap_or_default();
+    let setup = parts.next().unwrap_or_default();
     let first = json!({ "name": "Fuzz.java", "text": listing, "setup": setup });
     let others = parts.map(|text| json!({ "name": "Other.java", "text": text }));
     let sources: Vec<_> = serde_json::from_value([first].into_iter().chain(others).collect()).unwrap();
@@ -27,7 +28,8 @@ fn run(input: &[u8]) {
         return;
     }
     JavaCompletions::at(sources, listing.len() * usize::from(cursor) / 255);
-    let (listing, setup) = (Value::from(listing), Value::from(setup));
+    let listing = Value::from(listing);
+    let setup = Value::from(setup);
     let file = |kind| format!("[[client]]\nname = 'Fuzz'\nkind = '{kind}'\njava = {listing}\nsetup = {setup}");
     let mut kinds = ["admin", "producer", "consumer", "share-consumer"].into_iter();
     if let Some(lesson) = kinds.find_map(|kind| read_lesson("fuzz", "fuzz.toml", &file(kind)).ok()) {

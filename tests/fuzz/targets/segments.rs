@@ -51,7 +51,8 @@ fn run(input: &[u8]) {
 
 fn file(part: &[u8], options: u8) -> Option<(&str, Bytes)> {
     let (name, bytes) = part.split_at(part.iter().position(|byte| *byte == b'\n')?);
-    let (name, mut bytes) = (std::str::from_utf8(name).ok()?, bytes[1..].to_vec());
+    let name = std::str::from_utf8(name).ok()?;
+    let mut bytes = bytes[1..].to_vec();
     if bit(options, KEEPS_CHECKSUMS) {
     } else if name.contains(".log") || name.ends_with(".checkpoint") {
         repair_checksums(&mut bytes);
@@ -95,7 +96,8 @@ fn recover(disk: &mut MemoryDisk, options: u8) -> Result<(), LogError> {
     let open = |disk: &mut MemoryDisk, options| {
         let (mut log, loaded) = Log::open(disk, PARTITION, config.clone(), options)?.run(disk)?;
         let mut cleanup = CleanupConfig::default();
-        (cleanup.compact, cleanup.min_cleanable_dirty_millionths) = (compact, 0);
+        cleanup.compact = compact;
+        cleanup.min_cleanable_dirty_millionths = 0;
         log.update_cleanup_config(cleanup);
         Ok::<_, LogError>((log, loaded))
     };
@@ -111,7 +113,8 @@ fn recover(disk: &mut MemoryDisk, options: u8) -> Result<(), LogError> {
         assert_eq!((again.log_end_offset(), loaded.truncated_bytes), (end_offset, 0));
         log = again;
     }
-    let (start, end) = (log.log_start_offset(), log.log_end_offset());
+    let start = log.log_start_offset();
+    let end = log.log_end_offset();
     assert!(start <= end, "the log runs from {start} to {end}");
     for offset in [start, start.midpoint(end), end] {
         let _ = (log.read(disk, offset, 200, end, true), log.aborted_transactions(disk, offset, end));

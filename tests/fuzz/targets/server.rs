@@ -83,7 +83,8 @@ impl TestServer {
     /// `None` if the server does not listen there.
     pub fn connect(&mut self, listener: ListenerId) -> Option<ConnId> {
         self.listeners.contains(&listener).then(|| {
-            let (conn, peer) = (ConnId(self.events), Address { host: "127.0.0.1".to_owned(), port: 40000 });
+            let conn = ConnId(self.events);
+            let peer = Address { host: "127.0.0.1".to_owned(), port: 40000 };
             self.connections.insert(conn, 0);
             self.feed(Input::Opened { conn, by: OpenedBy::Listener(listener), peer });
             conn

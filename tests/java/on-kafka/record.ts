@@ -9,7 +9,8 @@ import { oracle, oracleHome, startKafka, temporaryDirectory } from "../../suppor
 
 const PROPERTIES = { ClientLog: ["-Dlevel=INFO"], SendTimes: ["-Dlevel=OFF", "-Drounds=30"] };
 
-const [cwd, classes] = [join(root, "tests/java/on-kafka"), temporaryDirectory("on-kafka")];
+const cwd = join(root, "tests/java/on-kafka");
+const classes = temporaryDirectory("on-kafka");
 const classPath = ["-cp", `${classes}:${oracle(oracleHome(), 0, "cp")}`];
 const { address } = startKafka({ port: Number(process.env.ORACLE_PORT ?? 21092) });
 for (const [name, own] of Object.entries(PROPERTIES)) {

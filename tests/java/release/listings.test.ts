@@ -15,12 +15,11 @@ import { FEED, LISTINGS } from "../listings.ts";
 process.setMaxListeners(0);
 
 function runOnJvm(address: string, ...blocks: string[]): string {
-  const [cwd, files] = [temporaryDirectory("listing"), jvmFiles(checkLast(...blocks).sources, ["fed"])];
+  const cwd = temporaryDirectory("listing");
+  const files = jvmFiles(checkLast(...blocks).sources, ["fed"]);
   for (const { name, text } of files) writeFileSync(join(cwd, name), text.replaceAll("localhost:9092", address));
-  const [classPath, options] = [
-    ["-cp", `${libraries}${delimiter}.`],
-    { cwd, encoding: "utf8", stdio: "pipe", timeout: 120_000 } as const,
-  ];
+  const classPath = ["-cp", `${libraries}${delimiter}.`];
+  const options = { cwd, encoding: "utf8", stdio: "pipe", timeout: 120_000 } as const;
   execFileSync(
     "javac",
     [...QUICK_JVM.map((flag) => `-J${flag}`), "-encoding", "UTF-8", ...classPath, ...files.map(({ name }) => name)],

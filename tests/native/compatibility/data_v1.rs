@@ -10,7 +10,8 @@ const DIRECTORIES: [&str; 2] = ["data-clean-shutdown", "data-killed-with-interna
 
 fn written_records() -> Vec<String> {
     let records = (0..10).map(|offset| {
-        let (codec, index) = (["none", "gzip", "snappy", "lz4", "zstd"][offset / 2], offset % 2);
+        let codec = ["none", "gzip", "snappy", "lz4", "zstd"][offset / 2];
+        let index = offset % 2;
         format!("0 {offset} k{index} source=test {codec}-{index}{}", "-paid".repeat(8))
     });
     records.chain(["1 0   other".to_owned()]).collect()

@@ -46,7 +46,8 @@ impl Live {
     }
 
     fn recording(&self, from: usize) -> Vec<u8> {
-        let (line, mut response) = (format!("POST /api/live/recording?from={from}"), Vec::new());
+        let line = format!("POST /api/live/recording?from={from}");
+        let mut response = Vec::new();
         self.lab
             .send(&line, &self.lab.run_headers(&self.lab.host), "")
             .read_to_end(&mut response)
@@ -181,7 +182,8 @@ fn a_paused_broker_stops_reading_its_sockets() {
 
 #[test]
 fn a_bad_flag_or_a_port_in_use_is_named() {
-    let (directory, taken) = (site(), TcpListener::bind("127.0.0.1:0").unwrap());
+    let directory = site();
+    let taken = TcpListener::bind("127.0.0.1:0").unwrap();
     let site = directory.path().join("site");
     for (flags, code, reason) in [
         ("--topic orders:1", 2, "--listen"),

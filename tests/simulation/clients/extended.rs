@@ -75,7 +75,8 @@ fn a_timeout_for_one_call_replaces_the_default() {
         (Command::Extended(ExtendedCommand::Commit { offsets, is_async: false }), "leaderEpoch=0, metadata='m'}"),
         (Command::Extended(ExtendedCommand::TopicMetadata { topic: None }), "while fetching topic metadata"),
     ] {
-        let (start, timeout) = (cluster.world.now(), Duration::from_ms(700));
+        let start = cluster.world.now();
+        let timeout = Duration::from_ms(700);
         let timed = ExtendedCommand::WithTimeout { timeout, command: Box::new(command) };
         let exception = cluster.fails(consumer, Command::Extended(timed));
         assert!(exception.message.contains(expected), "{exception}");

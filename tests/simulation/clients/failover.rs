@@ -28,7 +28,8 @@ fn members_keep_their_partitions_and_commit_to_the_new_coordinator() {
 fn a_member_survives_the_restart_of_the_only_broker() {
     for key in [CLASSIC, KIP_848] {
         let mut cluster = Cluster::new(1);
-        let (consumer, process) = (cluster.join(&[key]), cluster.brokers[0]);
+        let consumer = cluster.join(&[key]);
+        let process = cluster.brokers[0];
         cluster.fault(Fault::Kill(process));
         cluster.fault(Fault::Start { process, boot: Duration::from_ms(8000) });
         cluster.produce(0, 2);

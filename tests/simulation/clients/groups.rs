@@ -153,7 +153,8 @@ fn a_static_member_restarts_without_a_rebalance() {
     for key in [CLASSIC, KIP_848] {
         let one = [key, ("group.instance.id", "one")];
         let mut cluster = Cluster::new(4);
-        let (a, b) = (cluster.join(&one), cluster.join(&[key]));
+        let a = cluster.join(&one);
+        let b = cluster.join(&[key]);
         cluster.events(b);
         cluster.stop_polling(a);
         cluster.ok(a, CLOSE);
@@ -237,7 +238,8 @@ fn poll_throws_what_the_coordinator_rejects() {
 fn invalid_subscriptions_are_refused() {
     let mut cluster = Cluster::new(1);
     let pattern = |text: &str| Command::Subscribe { to: SubscribeTo::Pattern(text.into()), listener: false };
-    let (assigned, subscribed) = (cluster.assigned(&[]), cluster.subscriber(&[]));
+    let assigned = cluster.assigned(&[]);
+    let subscribed = cluster.subscriber(&[]);
     let assign = Command::Assign { partitions: vec![t(0)] };
     for (consumer, command) in [(assigned, subscribe("t")), (subscribed, assign), (subscribed, pattern("t"))] {
         let message = cluster.fails(consumer, command).message;

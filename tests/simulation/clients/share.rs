@@ -100,7 +100,8 @@ impl Cluster {
 
 #[test]
 fn a_commit_or_poll_accepts_implicitly_and_close_releases() {
-    let (mut cluster, java) = (Cluster::for_share_group(1, &[]), java("implicit"));
+    let mut cluster = Cluster::for_share_group(1, &[]);
+    let java = java("implicit");
     cluster.produce_batch(3);
     let member = cluster.member(&[TWO_PER_POLL]);
     assert_eq!(cluster.deliveries(member), java["a batch exceeds max.poll.records"]);
@@ -119,7 +120,8 @@ fn a_commit_or_poll_accepts_implicitly_and_close_releases() {
 
 #[test]
 fn explicit_acknowledgements_are_sent_by_commit_and_close() {
-    let (mut cluster, java) = (Cluster::for_share_group(1, &[]), java("explicit"));
+    let mut cluster = Cluster::for_share_group(1, &[]);
+    let java = java("explicit");
     cluster.produce_batch(5);
     let member = cluster.member(&[EXPLICIT]);
     assert_eq!(cluster.deliveries(member), java["first poll"]);
@@ -140,7 +142,8 @@ fn explicit_acknowledgements_are_sent_by_commit_and_close() {
 
 #[test]
 fn misuse_throws_what_java_throws() {
-    let (mut cluster, java) = (Cluster::new(1), java("misuse"));
+    let mut cluster = Cluster::new(1);
+    let java = java("misuse");
     let thrown = |settings: Result<ShareConsumerSettings, ConfigError>| match settings {
         Err(ConfigError::Thrown(exception)) => as_recorded(&exception),
         other => panic!("{other:?}"),
@@ -164,7 +167,8 @@ fn misuse_throws_what_java_throws() {
 
 #[test]
 fn record_limit_splits_a_batch_and_nothing_is_fetched_ahead() {
-    let (mut cluster, java) = (Cluster::for_share_group(1, &[]), java("members"));
+    let mut cluster = Cluster::for_share_group(1, &[]);
+    let java = java("members");
     cluster.produce_batch(6);
     for index in 0..3 {
         let member = cluster.member(&[EXPLICIT, RECORD_LIMIT, TWO_PER_POLL]);
@@ -194,7 +198,8 @@ fn record_limit_acquires_from_one_leader_at_a_time() {
 
 #[test]
 fn a_commit_fails_after_the_lock_has_expired() {
-    let (mut cluster, java) = (Cluster::for_share_group(1, &[]), java("expiry"));
+    let mut cluster = Cluster::for_share_group(1, &[]);
+    let java = java("expiry");
     cluster.produce_batch(2);
     let member = cluster.member(&[RECORD_LIMIT]);
     cluster.deliveries(member);
@@ -285,9 +290,11 @@ fn a_member_leaves_after_max_poll_interval_and_rejoins_at_its_next_poll() {
 
 #[test]
 fn a_member_opens_a_new_session_after_the_broker_restarts() {
-    let (mut cluster, java) = (Cluster::for_share_group(1, &[]), java("restart"));
+    let mut cluster = Cluster::for_share_group(1, &[]);
+    let java = java("restart");
     cluster.produce_batch(4);
-    let (member, process) = (cluster.member(&[EXPLICIT]), cluster.brokers[0]);
+    let member = cluster.member(&[EXPLICIT]);
+    let process = cluster.brokers[0];
     cluster.deliveries(member);
     for (offset, kind) in (0..).zip([Accept, Release, Reject, Accept]) {
         cluster.ok(member, acknowledge(offset, kind));

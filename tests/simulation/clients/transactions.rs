@@ -40,7 +40,8 @@ impl Cluster {
 /// Runs the steps of a recorded case, which are named after their calls, and compares each result.
 fn replay(case: &Value, version: i16, keys: Keys) {
     let mut cluster = Cluster::with(1, 1, version);
-    let (first, second) = (cluster.begun(keys), cluster.producer(&[ID]));
+    let first = cluster.begun(keys);
+    let second = cluster.producer(&[ID]);
     for (step, kafkas) in case.as_object().unwrap() {
         let context = format!("transaction.version {version}, {}, {step}", case["case"]);
         let offsets = send_offset(1, GroupMetadata::new("g".into()));
@@ -194,7 +195,8 @@ fn offsets_of_a_member_that_has_left_its_group_abort_the_transaction() {
     for key in [CLASSIC, KIP_848] {
         let mut cluster = Cluster::new(1);
         let consumer = cluster.join(&[key, MANUAL, ("max.poll.interval.ms", "2000")]);
-        let (producer, member) = (cluster.begun(&[]), cluster.group_metadata(consumer));
+        let producer = cluster.begun(&[]);
+        let member = cluster.group_metadata(consumer);
         cluster.all_ok(producer, [send_offset(1, member), COMMIT, BEGIN]);
         cluster.stop_polling(consumer);
         cluster.run(3000);

@@ -34,7 +34,8 @@ fn the_preset_opens_with_a_group_that_has_read_its_records() {
 #[test]
 fn a_record_keeps_its_text_and_reaches_an_added_consumer() {
     let mut playground = single();
-    let (key, value) = (Some("订单/~1".to_owned()), Some("say \"{i}\"\n好".to_owned()));
+    let key = Some("订单/~1".to_owned());
+    let value = Some("say \"{i}\"\n好".to_owned());
     let record =
         |value| Control::Send { client: "p".into(), topic: "t".into(), key: key.clone(), value, partition: Some(0) };
     playground

@@ -128,7 +128,9 @@ fn a_program_with_declared_settings_takes_the_readers_setting_and_processing_tim
         .act(Control::ProcessingTime { client: "Billing".into(), ms: 1_000 })
         .wait(1_500);
     assert_eq!(playground.processed("Billing"), 1);
-    let (client, key, value) = ("Billing".into(), "max.poll.records".into(), "1".into());
+    let client = "Billing".into();
+    let key = "max.poll.records".into();
+    let value = "1".into();
     playground
         .0
         .apply(UserAction::Reconfigure { client, key, value })

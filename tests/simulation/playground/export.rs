@@ -39,7 +39,8 @@ fn every_experiment_is_read_back_as_it_was_written() {
         let read = compile(&experiment.to_toml()).variants.remove(0).experiment;
         let read = Experiment { name: experiment.name.clone(), ..read };
         if read != *experiment {
-            let (read, written) = (format!("{read:#?}"), format!("{experiment:#?}"));
+            let read = format!("{read:#?}");
+            let written = format!("{experiment:#?}");
             panic!(
                 "{}: {:?}",
                 lesson.name,

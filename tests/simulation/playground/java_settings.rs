@@ -48,7 +48,8 @@ fn a_fixed_key_reaches_each_client_that_has_it() {
 #[test]
 fn the_readers_setting_replaces_that_of_the_code_also_in_a_link_and_an_export() {
     for java in [CLASS, FRAGMENT] {
-        let (mut playground, mut linked) = (open("", java), open("", java));
+        let mut playground = open("", java);
+        let mut linked = open("", java);
         assert_eq!(offsets(&mut playground), ["0", "1"]);
         playground.0.apply(setting("acks", "0")).unwrap();
         assert_eq!(offsets(&mut playground), ["-1", "-1"]);

@@ -35,7 +35,8 @@ fn acting_at_the_newest_instant_extends_the_branch_and_acting_earlier_starts_one
 #[test]
 fn undo_returns_to_the_run_without_the_action() {
     let mut playground = with_two_sends();
-    let (hash, link) = (playground.wait(500).0.hash().unwrap(), playground.0.link_actions());
+    let hash = playground.wait(500).0.hash().unwrap();
+    let link = playground.0.link_actions();
     playground.wait(1).act(node(1, Kill)).wait(500);
     assert!(playground.0.undo().unwrap());
     playground.0.work(&mut || false).unwrap();

@@ -36,7 +36,8 @@ fn every_offer_for_a_tutorials_command_succeeds() {
     let mut problems = Vec::new();
     for (sign, command) in COMMANDS.lines().map(|line| line.split_once(' ').unwrap()) {
         let mut playground = after("playground", command);
-        let (offers, offered_at) = (playground.lines(0, Offer), playground.us());
+        let offers = playground.lines(0, Offer);
+        let offered_at = playground.us();
         if offers.is_empty() == (sign == "+") {
             problems.push(format!("{sign} {command}: {:?}", playground.0.terminal(0).unwrap().lines));
         }

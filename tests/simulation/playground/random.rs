@@ -29,7 +29,9 @@ fn pick<T: Clone>(rng: &mut Rng, items: &[T]) -> T {
 }
 
 fn random_control(rng: &mut Rng) -> Control {
-    let (topic, name, id) = (pick(rng, &TOPICS), pick(rng, &CLIENTS), pick(rng, &[1, 2, 3, 4]));
+    let topic = pick(rng, &TOPICS);
+    let name = pick(rng, &CLIENTS);
+    let id = pick(rng, &[1, 2, 3, 4]);
     let producer = pick(rng, &["Producer", "p", "事务"]);
     match rng.next_u64() % 20 {
         0 if id == 4 => Control::AddBroker,
@@ -74,7 +76,8 @@ fn setting(name: &str, default: u64) -> u64 {
 #[test]
 fn random_actions_replay_from_their_link_and_export_to_a_valid_file() {
     for seed in 1..=setting("STEPLOG_RANDOM_SEEDS", 2) {
-        let (mut rng, mut playground) = (Rng::new(seed), Playground::open("playground"));
+        let mut rng = Rng::new(seed);
+        let mut playground = Playground::open("playground");
         let mut taken = 0;
         while taken < setting("STEPLOG_RANDOM_ACTIONS", 80) {
             match rng.next_u64() % 40 {

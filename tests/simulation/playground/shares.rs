@@ -54,7 +54,8 @@ impl Playground {
 
     fn cause_of_first_record(&self) -> (WhyKind, WhyReason) {
         let mut query = WhyQuery::default();
-        (query.partition, query.offset) = (Some(TopicPartition { topic: "t".into(), partition: 0 }), Some(0));
+        query.partition = Some(TopicPartition { topic: "t".into(), partition: 0 });
+        query.offset = Some(0);
         let cause = self.0.explain(&query).unwrap().cause.unwrap();
         (cause.fault.kind, cause.reason)
     }

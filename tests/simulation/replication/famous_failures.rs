@@ -24,7 +24,8 @@ impl Variant {
             .pointer(&format!("/{failure}/elr{elr}/{name}"))
             .expect("a recorded variant")
             .clone();
-        let (min_isr, unclean) = (if name.contains("min1") { 1 } else { 2 }, name.ends_with("unclean"));
+        let min_isr = if name.contains("min1") { 1 } else { 2 };
+        let unclean = name.ends_with("unclean");
         let scenario = format!(
             r#"
 [cluster]

@@ -32,8 +32,10 @@ fn hash_of(events: &[Event]) -> TraceHash {
 
 #[test]
 fn one_seed_gives_one_trace() {
-    let (mut one, mut other) = (busy(7), busy(7));
-    let (events, again) = (one.run_until(300_000), other.run_until(300_000));
+    let mut one = busy(7);
+    let mut other = busy(7);
+    let events = one.run_until(300_000);
+    let again = other.run_until(300_000);
     assert!(events.len() > 500);
     assert_eq!(events, again);
     assert_eq!(one.world.trace_hash(), other.world.trace_hash());

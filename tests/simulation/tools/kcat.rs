@@ -16,7 +16,8 @@ fn with_topic(partitions: u32) -> Cluster {
 #[test]
 fn typed_lines_reach_a_running_consumer() {
     let mut cluster = with_topic(1);
-    let (consumer, producer) = (cluster.start("kcat -b kafka -t t"), cluster.start("kcat -b kafka:1 -t t -P"));
+    let consumer = cluster.start("kcat -b kafka -t t");
+    let producer = cluster.start("kcat -b kafka:1 -t t -P");
     cluster.sleep(1000);
     assert_eq!((cluster.prompt(consumer), cluster.prompt(producer)), ("", ">"));
     cluster.input(producer, ConsoleInput::Line("typed".into()));

@@ -80,7 +80,8 @@ fn assert_matches_kafka(recording: &str, actual: &[(String, Output)]) {
     );
     let mut differences = String::new();
     for ((line, expected), (_, actual)) in expected.iter().zip(actual) {
-        let (mut expected, actual) = (normalize(expected), normalize(actual));
+        let mut expected = normalize(expected);
+        let actual = normalize(actual);
         if line.starts_with("kafka-delete-records")
             || line.starts_with("kafka-share-groups") && line.ends_with("--list --state")
         {
@@ -98,7 +99,8 @@ fn assert_matches_kafka(recording: &str, actual: &[(String, Output)]) {
 }
 
 fn replay(session: &str, mut cluster: Cluster) -> Vec<(String, Output)> {
-    let (mut outputs, mut background) = (Vec::new(), Vec::new());
+    let mut outputs = Vec::new();
+    let mut background = Vec::new();
     for line in std::fs::read_to_string(path(&format!("tests/fixtures/tools/{session}")))
         .unwrap()
         .lines()

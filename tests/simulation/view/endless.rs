@@ -189,12 +189,14 @@ fn a_long_run_discards_old_events_and_keeps_its_totals() {
     let full = std::iter::repeat_with(|| advance(&mut session))
         .find(|(from, _)| *from > 0)
         .unwrap();
-    let (middle, scene_in_middle) = (session.position().unwrap().us, scene(&session));
+    let middle = session.position().unwrap().us;
+    let scene_in_middle = scene(&session);
     let later = advance(&mut session);
     assert!(later.0 > full.0 && later.1 < full.1 * 11 / 10, "{full:?} {later:?}");
 
     let now = scene(&session);
-    let (totals, seconds) = (now.totals, (us / SECOND) as usize);
+    let totals = now.totals;
+    let seconds = (us / SECOND) as usize;
     let in_leaders = now
         .partitions
         .iter()

@@ -132,7 +132,8 @@ at = "2 s"
 #[test]
 fn a_group_appears_once_and_keeps_its_offset_when_its_coordinator_is_killed() {
     let mut session = open_experiment(experiment::read("failover", "failover", FAILOVER).unwrap());
-    let (before, after) = (scenes_at_visible(&mut session, MarkKind::Killed).remove(0), final_scene(&mut session));
+    let before = scenes_at_visible(&mut session, MarkKind::Killed).remove(0);
+    let after = final_scene(&mut session);
     let ([old], [new]) = (&before.groups[..], &after.groups[..]) else { panic!("{before:?} {after:?}") };
     assert_eq!((old.coordinator.running, new.coordinator.running, new.coordinator.partition), (false, true, 1));
     assert_ne!(old.coordinator.node, new.coordinator.node);

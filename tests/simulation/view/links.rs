@@ -50,7 +50,8 @@ fn without_positions(actions: &[String]) -> Vec<Vec<&str>> {
 pub(crate) fn assert_released_results(open_link: impl Fn(&Link) -> (Vec<String>, Story)) {
     let mut wrong = Vec::new();
     for link in released_links() {
-        let ((actions, story), expected) = (open_link(&link), &link.version_2);
+        let (actions, story) = open_link(&link);
+        let expected = &link.version_2;
         let mut records = BTreeMap::new();
         for record in &story.records {
             *records

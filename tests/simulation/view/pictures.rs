@@ -80,7 +80,9 @@ fn the_records_that_retention_deleted_unread_are_missed_and_have_a_cause() {
     assert_eq!(json!(scene.totals)["missed"], 5);
 
     let mut query = WhyQuery::default();
-    (query.record, query.partition, query.offset) = (missed[0].record, missed[0].partition.clone(), missed[0].offset);
+    query.record = missed[0].record;
+    query.partition = missed[0].partition.clone();
+    query.offset = missed[0].offset;
     query.anomaly = Some(Anomaly::Missed);
     let why = session.explain(&query).unwrap();
     assert_eq!(why.cause.unwrap().reason, WhyReason::DeletedUnread { is_retention: true });

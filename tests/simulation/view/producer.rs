@@ -14,7 +14,8 @@ fn lost(session: &Session) -> Vec<usize> {
 #[test]
 fn the_lost_records_match_the_lost_fact() {
     let session = at_end("acks-0");
-    let (lost, totals) = (lost(&session), scene(&session).totals);
+    let lost = lost(&session);
+    let totals = scene(&session).totals;
     assert!(!lost.is_empty());
     assert_eq!(fact(&session, "lost"), lost.len() as i64);
     assert_eq!(lost.len() + totals.failed + totals.in_log, 400);
@@ -105,7 +106,8 @@ fn a_fault_on_a_past_frame_starts_a_branch_and_keeps_the_original() {
     let mut session = open("acks-0");
     let frame = produce_requests(&mut session, "v10").remove(0);
     assert_eq!(frame.outcome, FrameOutcome::Delivered);
-    let (hash, lost_before) = (final_hash(&mut session), fact(&session, "lost"));
+    let hash = final_hash(&mut session);
+    let lost_before = fact(&session, "lost");
     let cut = frame_fault(&mut session, "v10", FrameFaultKind::CutBefore);
     apply(&mut session, cut.clone());
     let position = session.position().unwrap();
@@ -122,7 +124,8 @@ fn a_fault_on_a_past_frame_starts_a_branch_and_keeps_the_original() {
     let kinds: Vec<WhyKind> = session.why(10).unwrap().iter().map(|step| step.kind).collect();
     assert!(kinds.starts_with(&[WhyKind::FrameCut, WhyKind::Cut]), "{kinds:?}");
     assert!(kinds.contains(&WhyKind::SendCalled), "{kinds:?}");
-    let (link, branch_hash) = (session.link_actions(), final_hash(&mut session));
+    let link = session.link_actions();
+    let branch_hash = final_hash(&mut session);
     session.switch_to(0).unwrap();
     assert_eq!(final_hash(&mut session), hash);
 
@@ -171,7 +174,8 @@ fn later_marks(session: &mut Session) -> Vec<(i64, MarkKind, Value)> {
 #[test]
 fn switching_to_acks_all_before_the_kill_loses_no_acknowledged_record() {
     let mut session = open("acks-0");
-    let (us, before) = (session.position().unwrap().us, later_marks(&mut session));
+    let us = session.position().unwrap().us;
+    let before = later_marks(&mut session);
     apply(&mut session, acks("all"));
     assert_eq!((session.branches()[1].current, session.position().unwrap().us), (true, us));
     // An idempotent producer first requests a producer id, which delays its next record.

@@ -309,7 +309,8 @@ fn a_gap_in_a_compressed_batch_can_be_opened() {
     let session = at_end("compression");
     assert_eq!(evaluate(&session, "log_bytes(sizes.none-0)"), recorded(&session, "none"));
     let mut options = SceneOptions::new(8, 8);
-    (options.topics, options.around) = (vec!["sizes.zstd".into()], Some(Around::new(4, 100)));
+    options.topics = vec!["sizes.zstd".into()];
+    options.around = Some(Around::new(4, 100));
     let scene = session.scene(&options).unwrap();
     let [partition] = &scene.partitions[..] else { panic!("only one topic is drawn") };
     assert!(partition.columns.len() <= 8 && partition.columns.windows(2).all(|pair| pair[0].to == pair[1].from));

@@ -133,7 +133,8 @@ fn a_run_can_be_read_while_it_is_computed_and_its_frame_ids_are_stable() {
         }
     };
     assert_eq!((in_flight.outcome, session.position().unwrap().at_end), (FrameOutcome::InFlight, false));
-    let (event, scene) = (session.position().unwrap().event, session.scene(&SceneOptions::new(12, 6)).unwrap());
+    let event = session.position().unwrap().event;
+    let scene = session.scene(&SceneOptions::new(12, 6)).unwrap();
     assert!(finish(&mut session).done);
     assert_eq!((session.position().unwrap().event, session.scene(&SceneOptions::new(12, 6)).unwrap()), (event, scene));
     let delivered = produce_requests(&mut session, "v0").remove(0);
@@ -237,7 +238,9 @@ fn actions_give_the_trace_of_an_edited_experiment_and_survive_links_and_switches
     session.seek(105_000).unwrap();
     apply(&mut session, reconfigure("linger.ms", "50"));
     assert_eq!(session.latest_marks().unwrap()[0].detail, "linger.ms=50");
-    let (position, link, hash) = (session.position(), session.link_actions(), final_hash(&mut session));
+    let position = session.position();
+    let link = session.link_actions();
+    let hash = final_hash(&mut session);
     assert_eq!(link[..2], ["topic.orders.eu.retention.ms=5000000", "brokers.num.partitions=2"]);
 
     session.switch_to(0).unwrap();

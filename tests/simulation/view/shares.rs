@@ -99,7 +99,8 @@ fn why_names_the_expired_lock_the_delivery_limit_and_the_rejection() {
     session.seek(i64::MAX).unwrap();
     let causes = [0, 1, 2].map(|offset| {
         let mut query = WhyQuery::default();
-        (query.partition, query.offset) = (Some(TopicPartition { topic: "t".into(), partition: 0 }), Some(offset));
+        query.partition = Some(TopicPartition { topic: "t".into(), partition: 0 });
+        query.offset = Some(offset);
         let cause = session.explain(&query).unwrap().cause.unwrap();
         (cause.fault.kind, cause.reason)
     });

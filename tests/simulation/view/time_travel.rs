@@ -20,7 +20,8 @@ fn state_at(session: &mut Session, us: i64) -> (u64, u64, usize) {
 #[test]
 fn seeking_there_and_back_shows_the_same_state() {
     let mut session = open("acks-0");
-    let (near, far) = (state_at(&mut session, 500_000), state_at(&mut session, 2_500_000));
+    let near = state_at(&mut session, 500_000);
+    let far = state_at(&mut session, 2_500_000);
     assert!(far.2 > near.2);
     for detour in [499_999, 0, 5_000_000] {
         state_at(&mut session, detour);
@@ -67,7 +68,8 @@ fn a_step_goes_to_the_next_event_or_the_next_line() {
 #[test]
 fn a_branch_can_seek_into_the_history_before_its_action() {
     let mut session = open("acks-0");
-    let (early, late) = (state_at(&mut session, 500_000), state_at(&mut session, 2_500_000));
+    let early = state_at(&mut session, 500_000);
+    let late = state_at(&mut session, 2_500_000);
     session.seek(1_000_000).unwrap();
     apply(&mut session, reconfigure("AcksLab", "linger.ms", "500"));
     assert_ne!(state_at(&mut session, 2_500_000), late);

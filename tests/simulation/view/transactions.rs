@@ -39,7 +39,9 @@ fn why_names_the_marker_that_aborted_a_record() {
         .flatten()
         .filter_map(|cell| {
             let mut query = WhyQuery::default();
-            (query.record, query.partition, query.offset) = (cell.record, cell.partition.clone(), cell.offset);
+            query.record = cell.record;
+            query.partition = cell.partition.clone();
+            query.offset = cell.offset;
             let cause = session.explain(&query).unwrap().cause?;
             Some((cell.offset, cause.reason, cause.fault.kind, cause.fault.a))
         });
@@ -57,7 +59,8 @@ fn the_coordinator_prepares_before_the_markers_and_completes_after_them() {
     assert_eq!((transaction.id.as_str(), transaction.state, transaction.partitions.len()), ("bank", "Ongoing", 2));
     assert_eq!(final_scene(&mut session).transactions[0].state, "CompleteCommit");
     assert!(texts(&session, MarkKind::TransactionState).ends_with(&["bank: PrepareCommit", "bank: CompleteCommit"]));
-    let (state, marker) = (MarkKind::TransactionState, MarkKind::CommitMarker);
+    let state = MarkKind::TransactionState;
+    let marker = MarkKind::CommitMarker;
     let marks = session.sequence(0, false).unwrap().marks;
     let kinds = marks
         .iter()

@@ -22,7 +22,8 @@ pub fn fixture(name: &str) -> Value {
 
 /// The member id that Kafka generated for a response, with ours. They have the same length.
 pub fn member_id_pair(kafkas: &Value, ours: &Value) -> Option<(Vec<u8>, Vec<u8>)> {
-    let (kafkas, ours) = (kafkas["memberId"].as_str()?, ours["memberId"].as_str()?);
+    let kafkas = kafkas["memberId"].as_str()?;
+    let ours = ours["memberId"].as_str()?;
     (kafkas != ours && kafkas.len() == ours.len()).then(|| (kafkas.into(), ours.into()))
 }
 

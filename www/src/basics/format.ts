@@ -3,7 +3,8 @@
 /** `3.000 120 s`: to the µs, thousands apart by a thin space. */
 export function clock(us: number): string {
   const sign = us < 0 ? "−" : "";
-  const [seconds, micros] = [Math.trunc(Math.abs(us) / 1e6), String(Math.abs(us) % 1e6).padStart(6, "0")];
+  const seconds = Math.trunc(Math.abs(us) / 1e6);
+  const micros = String(Math.abs(us) % 1e6).padStart(6, "0");
   return `${sign}${seconds}.${micros.slice(0, 3)}\u2009${micros.slice(3)} s`;
 }
 

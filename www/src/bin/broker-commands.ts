@@ -151,7 +151,9 @@ async function leader(cluster: Cluster, rest: string): Promise<string> {
 async function moveLeader(cluster: Cluster, rest: string): Promise<string> {
   const usage = "move-leader needs a topic, a partition and a broker, e.g. `move-leader orders 0 2`";
   const [topic = "", index = "", id = ""] = words(rest, 3, usage);
-  const [partition, broker, running] = [numberOf(index, usage), numberOf(id, usage), runningBrokers(cluster)];
+  const partition = numberOf(index, usage);
+  const broker = numberOf(id, usage);
+  const running = runningBrokers(cluster);
   checkPartition(cluster, topic, partition);
   if (!running.includes(broker)) {
     const why = `the running brokers are ${running.join(", ")}`;

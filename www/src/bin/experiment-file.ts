@@ -37,7 +37,8 @@ export function readJava(file: string | Buffer, language: Language): string {
       return decodeUnicode(bytes);
     } catch {
       // GB 18030 includes GBK. Node's own "gbk" accepts invalid bytes.
-      const [text, say] = [new TextDecoder("gb18030", { fatal: true }).decode(bytes), commandMessages[language]];
+      const text = new TextDecoder("gb18030", { fatal: true }).decode(bytes);
+      const say = commandMessages[language];
       console.error(`steplog: ${say.warning(say.readAsGbk(String(file)))}`);
       return text;
     }

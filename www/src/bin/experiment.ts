@@ -44,7 +44,8 @@ export function knobsOf(texts?: string[]): Record<string, string> {
 }
 
 export function openExperiment(nameOrPath: string, options: { knob?: string[]; seed?: string }): Experiment {
-  const [knobs, seed] = [knobsOf(options.knob), seedOf(options.seed)];
+  const knobs = knobsOf(options.knob);
+  const seed = seedOf(options.seed);
   const source = loadExperiment(nameOrPath);
   try {
     return { ...source, session: new engine.Session(source.compiled, seed, knobs) };

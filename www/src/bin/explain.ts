@@ -12,7 +12,8 @@ export const explain: Command = {
     const [name] = positionals;
     if (name === undefined) throw new UsageError((say) => say.expectedExperiment("steplog explain acks-and-failover"));
     const { knob, all = false } = values;
-    const [knobs, lang] = [knobsOf(knob), oneOf("--lang", values.lang, ["en", "zh"])];
+    const knobs = knobsOf(knob);
+    const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     return printOutput(explainCommand(loadExperiment(name, lang).compiled, knobs, name, lang, all));
   },
 };

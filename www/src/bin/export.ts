@@ -63,7 +63,8 @@ export const exportCommand: Command = {
       await writeOutput(output, storyboardOf(experiment, lesson), language);
       return 0;
     }
-    const [link, page] = [linkOf(lesson, experiment, values.step), values.link];
+    const link = linkOf(lesson, experiment, values.step);
+    const page = values.link;
     const job = { format, name: basename(output, extname(output)), language, theme, toml: experiment.toml, link, page };
     const files = (await inBrowser(job)).map(({ name, base64 }, index) => ({
       path: index === 0 ? output : join(dirname(output), basename(name)),

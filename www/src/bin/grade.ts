@@ -16,10 +16,12 @@ import { printOutput } from "./output.js";
 export const grade: Command = {
   async execute(args) {
     const { values, positionals } = parse("grade", args);
-    const [[name, ...paths], { json = false, starter, solution = false }] = [positionals, values];
+    const [name, ...paths] = positionals;
+    const { json = false, starter, solution = false } = values;
     if (name === undefined || name.endsWith(".java") || (paths.length === 0 && !starter && !solution))
       throw new UsageError((say) => say.expectedExerciseAndFile);
-    const [knobs, lang] = [knobsOf(values.knob), oneOf("--lang", values.lang, ["en", "zh"])];
+    const knobs = knobsOf(values.knob);
+    const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     const { compiled } = loadExperiment(name, lang);
     const files = paths.map((given): GradedFiles[number] => [given, submissions(given, Buffer.from(given), lang)]);
     return printOutput(gradeCommand(compiled, knobs, files, solution, json, lang));

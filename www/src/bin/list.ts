@@ -20,7 +20,8 @@ function prepareCompiler(): Sources {
 export const list: Command = {
   async execute(args) {
     const { values, positionals } = parse("list", args);
-    const [query, lang] = [positionals.join(" "), oneOf("--lang", values.lang, ["en", "zh"])];
+    const query = positionals.join(" ");
+    const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     loadEngine();
     const compiled = isPathQuery(query, existsSync(fileAt(query))) ? loadExperiment(query, lang).compiled : undefined;
     return printOutput(

@@ -83,6 +83,7 @@ function unlessRefused(request: IncomingMessage, callEngine: () => Reply): Reply
 
 /** The page accepts JSON, which has an error in every language. */
 function errorReply({ headers }: IncomingMessage, status: number, error: unknown): Reply {
-  const [texts, type] = [textsOf(error), "application/json"];
+  const texts = textsOf(error);
+  const type = "application/json";
   return headers.accept?.includes(type) ? { status, body: JSON.stringify(texts), type } : { status, body: texts.en };
 }

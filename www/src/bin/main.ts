@@ -87,7 +87,8 @@ async function main([name, ...args]: string[]): Promise<number> {
 }
 
 async function handOver(error: unknown): Promise<number> {
-  const [binary, args] = [error instanceof NeedsNative && nativeBinary(), process.argv.slice(2)];
+  const binary = error instanceof NeedsNative && nativeBinary();
+  const args = process.argv.slice(2);
   if (!binary) throw error;
   if (args[0] !== "run" || !args.some(isChapter)) return runNative(binary, args);
   return (await import("./chapter/run.js")).withJavaFiles(args, languageOfErrors(args), (args) =>

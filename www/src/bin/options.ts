@@ -51,7 +51,8 @@ export function parse<C extends CommandName>(
   args: string[],
   surplus = (argument: string) => new UsageError((say) => say.unexpectedArgument(argument)),
 ): Parsed<Options<C>> {
-  const [options, parameters] = [entriesOf(command, "options"), entriesOf(command, "arguments").filter(isInNpm)];
+  const options = entriesOf(command, "options");
+  const parameters = entriesOf(command, "arguments").filter(isInNpm);
   const { values: given, positionals } = read(withImpliedValues(args, options), options);
   const extra = positionals[parameters.length];
   if (extra !== undefined && !parameters.at(-1)?.multiple) throw surplus(extra);

@@ -25,7 +25,8 @@ A Java program exits with its own status, or with 0 if it gets Ctrl-C at --until
     const { until, "time-limit": timeLimit, full = false, json = false, brokers = "1", topic: topics = [] } = values;
     const untilUs = until === undefined ? undefined : microseconds("--until", until);
     const timeLimitUs = microseconds("--time-limit", timeLimit ?? "10min");
-    const [knobs, seed] = [knobsOf(values.knob), seedOf(values.seed)];
+    const knobs = knobsOf(values.knob);
+    const seed = seedOf(values.seed);
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     const given = (options: string[]): string[] => options.flatMap((option) => (option in values ? `--${option}` : []));
     if (isJava(positionals[0] ?? "")) {
@@ -40,7 +41,8 @@ A Java program exits with its own status, or with 0 if it gets Ctrl-C at --until
         others,
       });
     }
-    const [[name, ...files], [forJava]] = [positionals, given(["brokers", "topic", "arg"])];
+    const [name, ...files] = positionals;
+    const [forJava] = given(["brokers", "topic", "arg"]);
     if (positionals.some(isChapter))
       return (await import("./chapter/run.js")).withJavaFiles(args, lang, (args) => run.execute(args));
     const extra = files.find((path) => !isJava(path));

@@ -40,7 +40,8 @@ function storyboardOf(compiled: Uint8Array, knobs: Knobs): Storyboard {
   const session = new Session(compiled, undefined, knobs);
   try {
     session.work(Infinity);
-    const [lesson, timeline] = [session.lesson(), session.timeline()];
+    const lesson = session.lesson();
+    const timeline = session.timeline();
     const steps = timeline.steps.map(({ view = lesson.view, us }, step) => ({
       shots: session.shots(step),
       position: session.position(),

@@ -99,10 +99,13 @@ export function readChapter(parts: (Fence | Tag)[], pageScope = "off"): Chapter 
   const fences = parts.filter((part) => "tags" in part);
   const forKafka = kafkaCommands(fences);
   const chapter: Chapter = { fences, blocks: [], java: [], skipped: [], unused: [] };
-  const [javaSetup, shellSetup, commands] = [new Array<Fence>(), new Array<Fence>(), new Set<Tag>()];
+  const javaSetup = new Array<Fence>();
+  const shellSetup = new Array<Fence>();
+  const commands = new Set<Tag>();
   let [section, last]: [Tag?, Block?] = [];
   const add = (fence: Fence): Block | undefined => {
-    const [command, scope] = [commandOf(fence), attribute(fence, ALL_BLOCKS) ?? pageScope];
+    const command = commandOf(fence);
+    const scope = attribute(fence, ALL_BLOCKS) ?? pageScope;
     const reason = command ? undefined : reasonToSkip(fence, scope, forKafka);
     if (fence.language === "java") chapter.java.push({ fence, setup: javaSetup.splice(0) });
     if (reason) return void chapter.skipped.push({ fence, reason });

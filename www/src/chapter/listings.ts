@@ -23,7 +23,8 @@ const mainClass = (text: string): string | undefined => (/\bvoid\s+main\b/.test(
 /** After its client, or its class if it has a `main`. It is unique in the chapter. `word` names any other. */
 export function programName({ java }: Chapter, block: Block, word: string): string {
   const listings = java.flatMap(({ fence, setup }) => (setup ? fence : []));
-  const [names, index] = [listings.map(({ text }) => mainClass(text)), listings.indexOf(block)];
+  const names = listings.map(({ text }) => mainClass(text));
+  const index = listings.indexOf(block);
   const name = names[index]?.slice(0, 50);
   return block.client || (name !== undefined && names.indexOf(name) === index ? name : `${name ?? word} ${index + 1}`);
 }
@@ -38,7 +39,8 @@ export function compileBlock(
 ): JavaCheck {
   const index = java.findIndex(({ fence }) => fence === block);
   const sources = java.map(({ fence, setup = [] }): Source => {
-    const [text, isOwn] = [read(fence), fence === block];
+    const text = read(fence);
+    const isOwn = fence === block;
     const name = `${(isOwn ? mainClass(text) : className(text)) ?? FRAGMENT}.java`;
     return { name, text, setup: setup.map(read).join("\n"), arguments: isOwn ? args : [] };
   });

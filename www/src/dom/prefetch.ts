@@ -12,7 +12,8 @@ export const isPrerendering = (): boolean => "prerendering" in document && docum
 
 export function mayPrefetch(element: Element): boolean {
   const { connection } = navigator as { connection?: { saveData?: boolean } };
-  const [root, value] = [element.getRootNode(), element.closest(`[${PREFETCH}]`)?.getAttribute(PREFETCH)];
+  const root = element.getRootNode();
+  const value = element.closest(`[${PREFETCH}]`)?.getAttribute(PREFETCH);
   return root instanceof ShadowRoot && !value ? mayPrefetch(root.host) : !connection?.saveData && value !== "off";
 }
 

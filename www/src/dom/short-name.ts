@@ -12,7 +12,8 @@ export function shortName(name: string, endCharacters: number): TemplateResult |
   if (characters.length <= Math.max(WHOLE_CHARACTERS_MAX, endCharacters + 2)) return name;
   const separator = characters.slice(-endCharacters, -endCharacters / 2).findIndex((one) => "-._".includes(one));
   const split = Math.max(0, separator) - endCharacters;
-  const [start, end] = [characters.slice(0, split).join(""), characters.slice(split).join("")];
+  const start = characters.slice(0, split).join("");
+  const end = characters.slice(split).join("");
   return html`<span class="short-name"><span>${start}</span><span>${end}</span></span>`;
 }
 

@@ -316,7 +316,8 @@ export abstract class BlockControls extends LitElement {
   };
 
   #editStatus(): unknown {
-    const [edit, { text }] = [this.#edit, this];
+    const edit = this.#edit;
+    const { text } = this;
     return html`${edit?.canRestore ? this.button(text.restoreEdit, () => this.edit(edit.takeBackup()), "link") : nothing}
     ${edit?.isChanged ? html`<span>${edit.isSaved ? text.edited : text.editNotSaved}</span>` : nothing}`;
   }

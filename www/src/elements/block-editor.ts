@@ -60,7 +60,8 @@ export class BlockEditor extends LitElement {
 
   /** An edit makes them out of date. */
   #diagnostics(): Diagnostic[] {
-    const [editor, { check, language }] = [this.#editor, this];
+    const editor = this.#editor;
+    const { check, language } = this;
     if (!editor || check?.sources[0]?.text !== editor.text) return [];
     return check.errors.map((error) => editor.diagnosticAt(error, error.message[language]));
   }
@@ -70,7 +71,8 @@ export class BlockEditor extends LitElement {
   }
 
   protected override updated(changed: PropertyValues): void {
-    const [root, parent] = [this.shadowRoot, this.shadowRoot?.querySelector("div")];
+    const root = this.shadowRoot;
+    const parent = this.shadowRoot?.querySelector("div");
     if (!root || !parent || !this.isConnected) return;
     const editor: CodeEditor = (this.#editor ??= new CodeEditor({
       root,

@@ -30,6 +30,7 @@ function trackOf(element: Element): Element | null {
 }
 
 function distance(from: Element, lab: Element): number {
-  const [own, { top, bottom, height }] = [from.getBoundingClientRect(), lab.getBoundingClientRect()];
+  const own = from.getBoundingClientRect();
+  const { top, bottom, height } = lab.getBoundingClientRect();
   return height === 0 ? Number.MAX_VALUE : Math.max(0, top - own.bottom, own.top - bottom);
 }

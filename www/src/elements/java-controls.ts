@@ -132,7 +132,8 @@ export class JavaControls extends BlockControls {
   }
 
   protected override buttons(): TemplateResult {
-    const [language, start] = [languageOf(this), (steps: boolean) => this.start(steps)];
+    const language = languageOf(this);
+    const start = (steps: boolean) => this.start(steps);
     const toggleFiles = async (): Promise<void> => {
       const check = this.files ? undefined : await this.#compile();
       this.files = check && (await loadJava()).jvmFiles(check.sources, this.#programs?.topics ?? []);
@@ -142,8 +143,11 @@ export class JavaControls extends BlockControls {
   }
 
   protected override below(): TemplateResult {
-    const [language, { check, files }, programs] = [languageOf(this), this, this.#programs];
-    const [text, process] = [javaMessages[language], programs?.process(this.#name)];
+    const language = languageOf(this);
+    const { check, files } = this;
+    const programs = this.#programs;
+    const text = javaMessages[language];
+    const process = programs?.process(this.#name);
     // The advice for a waiting consumer is to send records, which its lab does.
     const awaitsLab = this.command.as && process?.waitingConsumers.length && process.earlierOutput.length === 0;
     const actions = {
@@ -173,7 +177,8 @@ export class JavaControls extends BlockControls {
   }
 
   #error(error: CompileError, sources: Source[]): TemplateResult {
-    const [language, { source, message, correction }] = [languageOf(this), error];
+    const language = languageOf(this);
+    const { source, message, correction } = error;
     const text = javaMessages[language];
     const correct = (corrected: string) => async (): Promise<unknown> => {
       await this.edit(corrected);

@@ -46,7 +46,8 @@ export async function reveal(lab: Element, behavior: ScrollBehavior): Promise<vo
   if (top < 0 || bottom > innerHeight + 1) lab.scrollIntoView({ block: "nearest", behavior });
   // Some headers appear only once the page has scrolled.
   await scrollingEnded(lab);
-  const [header, now] = [headerBottom(lab), lab.getBoundingClientRect()];
+  const header = headerBottom(lab);
+  const now = lab.getBoundingClientRect();
   const covered = header - now.top;
   // Meanwhile the reader may have gone elsewhere.
   if (covered >= 1 && latest === lab && now.bottom > header)
@@ -57,7 +58,8 @@ async function scrollingEnded(element: Element): Promise<void> {
   for (let frame = 0, still = 0, top = NaN; still < STILL_FRAMES && frame < FRAMES_MAX; frame++) {
     await new Promise(requestAnimationFrame);
     const now = element.getBoundingClientRect().top;
-    [still, top] = [now === top ? still + 1 : 0, now];
+    still = now === top ? still + 1 : 0;
+    top = now;
   }
 }
 

@@ -48,7 +48,8 @@ export class ScenarioResult extends LitElement {
   }
 
   #fact(fact: Checks["facts"][number]): TemplateResult {
-    const [{ language }, { value = "–", expected }] = [this, fact];
+    const { language } = this;
+    const { value = "–", expected } = fact;
     const holds = this.isEdited ? undefined : fact.holds;
     const text = checksMessages[language];
     const verdict = holds

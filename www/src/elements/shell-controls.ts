@@ -58,7 +58,8 @@ export class ShellControls extends BlockControls {
   }
 
   #screen({ view, isRunning: running, awaitsReader, block }: ShellJob): TemplateResult {
-    const [text, language] = [this.text, languageOf(this)];
+    const text = this.text;
+    const language = languageOf(this);
     const { lines } = view;
     const editing = awaitsReader && view.editing;
     // The field stays while a line is being entered, and so keeps the focus.

@@ -263,8 +263,10 @@ export class Stage extends Viewer<LiveRun> {
   protected override parts(run: LiveRun, scene: Scene): Parts {
     const { state, marks, controls } = run;
     const { view: panel, fold } = this;
-    const [{ language, listener }, { lesson, timeline }] = [this, state];
-    const [text, isScenario] = [proseMessages[language], listener.rerun !== undefined];
+    const { language, listener } = this;
+    const { lesson, timeline } = state;
+    const text = proseMessages[language];
+    const isScenario = listener.rerun !== undefined;
     const offered = lesson.knobs.filter(({ name }) => !this.paced.offers?.fixedKnobs.includes(name));
     return {
       heading: html`<h2 id="title">${isScenario ? lesson.title[language] : text.stageTitle}</h2>

@@ -177,8 +177,10 @@ export class StepLab extends LitElement implements StepLabElement {
       const restored = this.hidden ? undefined : saved.link;
       if (!asLesson && (this.mode === "playground" || link?.playground || restored))
         return await this.#openPlayground(saved, restored ?? link, signal);
-      const [start, view] = [link?.destination ?? this.#start(), link?.view ?? parseView(this.view, text)];
-      const [seed, knobs] = [parseSeed(link?.seed || this.seed, text), parseKnobs(link?.knobs || this.knobs, text)];
+      const start = link?.destination ?? this.#start();
+      const view = link?.view ?? parseView(this.view, text);
+      const seed = parseSeed(link?.seed || this.seed, text);
+      const knobs = parseKnobs(link?.knobs || this.knobs, text);
       const changed = (): void => this.requestUpdate();
       const opening = openLesson(
         { source, seed, knobs, link, start },
@@ -439,7 +441,8 @@ export class StepLab extends LitElement implements StepLabElement {
     const skipped = [...(this.#linkProblem?.unread ?? []), ...unapplied];
     if (this.#linkProblem?.truncated) return text.linkTruncated;
     if (skipped.length > 0) return text.linkUnapplied(skipped);
-    const [{ problems }, [warning]] = [state.timeline, state.lesson.warnings];
+    const { problems } = state.timeline;
+    const [warning] = state.lesson.warnings;
     if (warning) return text.warning(warning[this.#language]);
     return problems.length > 0 ? text.narrationProblems(problems.map((problem) => problem[this.#language])) : "";
   }
@@ -447,7 +450,9 @@ export class StepLab extends LitElement implements StepLabElement {
   protected override updated(): void {
     const { player } = this;
     if (!player || this.playground) return;
-    const [before, now, { isAtStart }] = [this.#shown, player.run.state, player];
+    const before = this.#shown;
+    const now = player.run.state;
+    const { isAtStart } = player;
     const samples = lessons.samplesOf(player, this.#room.space, this.#language);
     if (samples) this.#room.measureLesson(samples, player.playback.phase !== undefined);
     else this.#room.measure(now, now.lesson);

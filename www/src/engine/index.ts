@@ -88,10 +88,8 @@ export async function compile(
   text: string,
   listings: ClientListing[] = [],
 ): Promise<Uint8Array> {
-  const [engine, clients] = [
-    await (mayHaveJava(text) ? loadJava() : loadEngine()),
-    listings.map(({ client }) => client),
-  ];
+  const engine = await (mayHaveJava(text) ? loadJava() : loadEngine());
+  const clients = listings.map(({ client }) => client);
   return withListings(engine.compile(name, file, text, clients), listings);
 }
 

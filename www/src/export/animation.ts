@@ -64,7 +64,8 @@ async function planOf({ player }: StepFigure, steps: Step[]): Promise<Planned[]>
     const { destination } = step;
     await player.run.go(destination);
     const captioning = { hasTitle: true, step, number: `${index + 1}/${steps.length}` };
-    const [previous, before] = [steps[index - 1], plan.at(-1)];
+    const previous = steps[index - 1];
+    const before = plan.at(-1);
     if (previous && before && !player.step) plan.push(...between(previous, step, before.captioning));
     // The first frame is the one that a preview shows, so it is the first step's own scene.
     const phases = index > 0 ? player.phases() : [];

@@ -20,7 +20,10 @@ function path(strings: TemplateStringsArray, ...numbers: number[]): string {
 
 /** `inset` may be negative. */
 function roundedBox(box: DOMRect, radii: number[], inset = 0): string {
-  const [left, top, right, bottom] = [box.left + inset, box.top + inset, box.right - inset, box.bottom - inset];
+  const left = box.left + inset;
+  const top = box.top + inset;
+  const right = box.right - inset;
+  const bottom = box.bottom - inset;
   const fit = (radius: number): number =>
     radius && Math.max(0, Math.min(radius - inset, (right - left) / 2, (bottom - top) / 2));
   const [a = 0, b = 0, c = 0, d = 0] = radii.map(fit);
@@ -36,7 +39,8 @@ function roundedBox(box: DOMRect, radii: number[], inset = 0): string {
 }
 
 function strokeOf(style: CSSStyleDeclaration, prefix: string): Shape["stroke"] {
-  const [width, kind] = [px(style, `${prefix}-width`), style.getPropertyValue(`${prefix}-style`)];
+  const width = px(style, `${prefix}-width`);
+  const kind = style.getPropertyValue(`${prefix}-style`);
   const color = visible(style.getPropertyValue(`${prefix}-color`));
   const dashes = { dashed: [3 * width, 2 * width], dotted: [width, width] }[kind] ?? [];
   return color && width > 0 && kind !== "none" ? { color, width, dashes } : undefined;
@@ -46,7 +50,8 @@ export function boxShapes(box: DOMRect, style: CSSStyleDeclaration): Shape[] {
   // An elliptical corner is drawn with its vertical radius.
   const radiusOf = (value: string): number => parseFloat(value.split(" ").at(-1) ?? "") || 0;
   const radii = CORNERS.map((corner) => radiusOf(style.getPropertyValue(`border-${corner}-radius`)));
-  const [fill, outline] = [visible(style.backgroundColor), strokeOf(style, "outline")];
+  const fill = visible(style.backgroundColor);
+  const outline = strokeOf(style, "outline");
   const borders = SIDES.map((side) => strokeOf(style, `border-${side}`));
   const [top] = borders;
   const isUniform = borders.every((border) => JSON.stringify(border) === JSON.stringify(top));
@@ -89,7 +94,8 @@ function gradientShapes({ left, top, bottom, width, height }: DOMRect, image: st
     return [{ path: path`M${left} ${bottom}l${width} ${-height}`, stroke: { color, width: 1, dashes: [] } }];
   const lines = Array.from({ length: Math.floor((width + height) / HATCH.gap) }, (_, line) => {
     const sum = (line + 1) * HATCH.gap;
-    const [x, y] = [Math.min(sum, width), Math.min(sum, height)];
+    const x = Math.min(sum, width);
+    const y = Math.min(sum, height);
     return path`M${left + x} ${top + sum - x}L${left + sum - y} ${top + y}`;
   });
   return [{ path: lines.join(""), stroke: { color, width: HATCH.width, dashes: [] } }];

@@ -42,11 +42,10 @@ export function capture(element: Element, origin: DOMPoint): Mark[] {
   /** The browser measures only the bounds of a rotated element, so it is measured upright. */
   const visitRotated = (element: HTMLElement, angle: string, outer: Placement): void => {
     element.style.setProperty("rotate", "none", "important");
-    const [box, [left = 0, top = 0]] = [
-      boxOf(element),
-      getComputedStyle(element).transformOrigin.split(" ").map(parseFloat),
-    ];
-    const [x, y] = [box.x + left, box.y + top];
+    const box = boxOf(element);
+    const [left = 0, top = 0] = getComputedStyle(element).transformOrigin.split(" ").map(parseFloat);
+    const x = box.x + left;
+    const y = box.y + top;
     const rotation = new DOMMatrix(`translate(${x}px, ${y}px) rotate(${angle}) translate(${-x}px, ${-y}px)`);
     visit(element, { ...outer, transform: outer.transform.multiply(rotation) });
     element.style.removeProperty("rotate");
@@ -73,6 +72,7 @@ function isIn(clip: DOMRect | undefined): (part: { y: number; width: number; hei
 }
 
 function intersection(box: DOMRect, other = box): DOMRect {
-  const [left, top] = [Math.max(box.left, other.left), Math.max(box.top, other.top)];
+  const left = Math.max(box.left, other.left);
+  const top = Math.max(box.top, other.top);
   return new DOMRect(left, top, Math.min(box.right, other.right) - left, Math.min(box.bottom, other.bottom) - top);
 }

@@ -118,7 +118,10 @@ interface Patch {
 /** The smallest rectangle around the changed pixels, in which the others are transparent. It is never empty. */
 function changes(before: Uint32Array | undefined, after: Uint32Array, stride: number, palette: Palette): Patch {
   const rows = after.length / stride;
-  let [left, top, right, bottom] = [stride - 1, rows - 1, 0, 0];
+  let left = stride - 1;
+  let top = rows - 1;
+  let right = 0;
+  let bottom = 0;
   for (let y = 0, at = 0; y < rows; y++)
     for (let x = 0; x < stride; x++, at++) {
       if (before?.[at] === after[at]) continue;
@@ -127,7 +130,8 @@ function changes(before: Uint32Array | undefined, after: Uint32Array, stride: nu
       top = Math.min(top, y);
       bottom = y;
     }
-  const [width, height] = [Math.max(1, right - left + 1), Math.max(1, bottom - top + 1)];
+  const width = Math.max(1, right - left + 1);
+  const height = Math.max(1, bottom - top + 1);
   const indices = new Uint8Array(width * height);
   for (let y = 0; y < height; y++)
     for (let x = 0, at = (top + y) * stride + left; x < width; x++, at++)

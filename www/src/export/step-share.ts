@@ -82,7 +82,8 @@ export class StepShare extends LitElement {
   }
 
   override render(): TemplateResult {
-    const [lab, text] = [labMessages[this.language], exportMessages[this.language]];
+    const lab = labMessages[this.language];
+    const text = exportMessages[this.language];
     const { outcome, progress } = this;
     const row = (label: string, formats: Format[]): TemplateResult =>
       html`<div class="formats" role="group" aria-label=${label}>
@@ -128,7 +129,8 @@ export class StepShare extends LitElement {
     const { name } = subject.source;
     // The reader may close the popover meanwhile.
     const theme = (this.getRootNode() as ShadowRoot).host;
-    [this.progress, this.outcome] = [0, undefined];
+    this.progress = 0;
+    this.outcome = undefined;
     try {
       const { exportFiles, zipped } = await loadChunk(import("./index.js"));
       const progressed = (fraction: number): void => void (this.progress = fraction);

@@ -106,7 +106,8 @@ export function beforeAndAfter(
     },
   );
   const changes = compared.filter(({ was, value }) => was !== value);
-  const [from, to] = [describe(before, lesson, language, after), describe(after, lesson, language, before)];
+  const from = describe(before, lesson, language, after);
+  const to = describe(after, lesson, language, before);
   return html`<p class="comparison">
     <span class="change" title="${from} → ${to}">${from ? `${from} → ` : ""}${to || text.originalRun}</span>
     ${compared.length > 0 ? html`<span>${changes.length > 0 ? text.result : text.sameResult}</span>` : nothing}

@@ -19,7 +19,8 @@ export function countersOf(outcome: Outcome, language: Language, also?: Outcome)
 
 /** English puts a number before its label, Chinese after. */
 export function counter({ label, value, alarm }: Counter, language: Language): TemplateResult {
-  const [number, name] = [html`<b>${value}</b>`, html`<span>${label}</span>`];
+  const number = html`<b>${value}</b>`;
+  const name = html`<span>${label}</span>`;
   return html`<p class=${alarm ? "alarm" : ""}>${language === "zh" ? [name, " ", number] : [number, " ", name]}</p>`;
 }
 

@@ -62,7 +62,8 @@ export class Drawer {
   /** The scene at the session's position. */
   draw({ state, session }: OpenRun, space: Space, filter: SceneFilter): Drawing {
     this.#groups = filter.groups;
-    const [around, { lesson, position, storyboard }] = [this.#around, state];
+    const around = this.#around;
+    const { lesson, position, storyboard } = state;
     const sceneOf = (width: Width): Scene => {
       const options = { ...width, ...filter, ...(around && { around }) };
       return this.#scene.of([state, JSON.stringify(options)], () => session.scene(options));
@@ -84,7 +85,8 @@ export class Drawer {
   #inLesson(storyboard: StepShots[], lesson: LessonInfo, space: Space, sceneOf: SceneOf): Omit<Drawing, "us"> {
     const scenes = this.#lessonScenes.of([storyboard], () => {
       const scenes = storyboard.flatMap(({ shots }) => shots.map(({ scene }) => scene));
-      [this.#labels, this.#keys] = [NO_LABELS, []];
+      this.#labels = NO_LABELS;
+      this.#keys = [];
       for (const scene of scenes) this.#addLabels(scene, lesson);
       return scenes;
     });
@@ -109,7 +111,8 @@ export class Drawer {
 
   /** Cells only grow, so that they do not jump back and forth. */
   #addLabels(scene: Scene, lesson: LessonInfo): void {
-    [this.#labels, this.#keys] = [widestLabels(scene, lesson, this.#labels), withKeysOf(scene, lesson, this.#keys)];
+    this.#labels = widestLabels(scene, lesson, this.#labels);
+    this.#keys = withKeysOf(scene, lesson, this.#keys);
   }
 
   #layout(scenes: Scene[], lesson: LessonInfo, space: Space): Layout {

@@ -51,7 +51,8 @@ export class EngineStatus implements ReactiveController {
 
   /** Shows progress until the work is done. */
   async during<T>(work: Promise<T>): Promise<T> {
-    [this.failure, this.#waiting] = [undefined, this.#waiting + 1];
+    this.failure = undefined;
+    this.#waiting = this.#waiting + 1;
     this.#host.requestUpdate();
     try {
       return await work;

@@ -80,7 +80,8 @@ export function stepList({ steps }: TimelineInfo, language: Language): TemplateR
 }
 
 function stepText(text: Parts, step: StepView, player: Player, scene: Scene, language: Language): TemplateResult {
-  const [{ question }, { lesson, timeline }] = [step, player.run.state];
+  const { question } = step;
+  const { lesson, timeline } = player.run.state;
   if (!question)
     return html`<p>${text} ${whyLink(player, scene, language)}</p>
       ${step === timeline.steps[lesson.stepCount - 1] ? verdict(player, language) : nothing}`;
@@ -105,7 +106,8 @@ function verdict({ prediction, run }: Player, language: Language): TemplateResul
   if (prediction === undefined || answer === undefined) return nothing;
   const question = steps.find((step) => step.question)?.question;
   const choices = question?.choices ?? [];
-  const [guess, right] = [choices[prediction]?.[language] ?? "", choices[answer]?.[language] ?? ""];
+  const guess = choices[prediction]?.[language] ?? "";
+  const right = choices[answer]?.[language] ?? "";
   return html`<p class="verdict ${prediction === answer ? "right" : ""}">
     <span>${markup(question?.text[language] ?? "")}</span>
     ${prediction === answer ? text.predictionRight(right) : text.predictionWrong(guess, right)}

@@ -57,7 +57,8 @@ export class ReservedHeights {
     if ((lesson.unmeasured ??= samples.pictures()).length === 0) return false;
     measureEach(cluster, takeFor(budgetMs, lesson.unmeasured), (sample) => {
       for (const part of partsIn(sample)) {
-        const [name, { height }] = [part.dataset["part"], part.getBoundingClientRect()];
+        const name = part.dataset["part"];
+        const { height } = part.getBoundingClientRect();
         lesson.heights.set(name, Math.max(lesson.heights.get(name) ?? 0, Math.ceil(height)));
       }
     });

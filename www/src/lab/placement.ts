@@ -6,7 +6,8 @@ const MARGIN = 8;
 
 /** Lays an element over a pane of the lab. */
 export function dock(element: HTMLElement, pane: Element, lab: Element): void {
-  const [{ x, y, width, height }, origin] = [pane.getBoundingClientRect(), lab.getBoundingClientRect()];
+  const { x, y, width, height } = pane.getBoundingClientRect();
+  const origin = lab.getBoundingClientRect();
   const box = {
     left: x - origin.x - lab.clientLeft,
     top: y - origin.y - lab.clientTop,

@@ -139,7 +139,8 @@ export class Playback {
   }
 
   #begin(): void {
-    [this.#phases, this.#phaseElapsedMs] = [this.#played.phases(), 0];
+    this.#phases = this.#played.phases();
+    this.#phaseElapsedMs = 0;
   }
 
   async #animate(signal: AbortSignal): Promise<void> {
@@ -149,7 +150,8 @@ export class Playback {
       if (signal.aborted) return;
       this.#phaseElapsedMs += elapsedMs;
       if (this.#phaseElapsedMs < this.phase.ms) continue;
-      [this.#phases, this.#phaseElapsedMs] = [this.#phases.slice(1), 0];
+      this.#phases = this.#phases.slice(1);
+      this.#phaseElapsedMs = 0;
       this.#changed();
     }
   }

@@ -132,7 +132,8 @@ export class Player {
   }
 
   #programOf(scene: Scene): string[] {
-    const [client, { lesson }] = [application(scene)?.name, this.run.state];
+    const client = application(scene)?.name;
+    const { lesson } = this.run.state;
     return client === undefined ? [] : this.#program.of([lesson, client], () => this.run.program(client));
   }
 
@@ -227,7 +228,8 @@ export class Player {
       case "seek":
         return run.go({ us: command.us });
       case "show-line":
-        [this.chosenView, this.shownProgram] = ["code", command.program];
+        this.chosenView = "code";
+        this.shownProgram = command.program;
         return run.go({ event: command.event });
       case "seek-event":
         return run.go({ event: command.event });

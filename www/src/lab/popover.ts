@@ -96,6 +96,7 @@ export class Popover<Content> implements ReactiveController {
 }
 
 function boundsWithin(element: Element, parent: Element): DOMRect {
-  const [{ x, y, width, height }, origin] = [element.getBoundingClientRect(), parent.getBoundingClientRect()];
+  const { x, y, width, height } = element.getBoundingClientRect();
+  const origin = parent.getBoundingClientRect();
   return new DOMRect(x - origin.x, y - origin.y, width, height);
 }

@@ -94,7 +94,8 @@ export class Room implements ReactiveController {
     const rowHeights = this.#rowHeights.of([...samples.inputs, lab.clientWidth], () =>
       measureEach(lab, samples.rows(), heightOf),
     );
-    const [rowsMax, openingRows] = [Math.max(...rowHeights), rowHeights[0] ?? 0];
+    const rowsMax = Math.max(...rowHeights);
+    const openingRows = rowHeights[0] ?? 0;
     // A record's details can take the place of the caption.
     const hasCaption = heightOf(lab.querySelector(".caption")) > 0;
     const height = Math.round(heightOf(cluster) + (hasCaption ? rows - rowsMax : 0)) - PADDING;
@@ -133,10 +134,12 @@ export class Room implements ReactiveController {
 
   #pause(cluster: Element): void {
     if (this.#isPaused) return;
-    [this.#isPaused, cluster.ariaBusy] = [true, "true"];
+    this.#isPaused = true;
+    cluster.ariaBusy = "true";
     cluster.toggleAttribute("data-replaces-picture", this.#host.querySelector(":scope > .picture") !== null);
     void new Promise(requestAnimationFrame).then(nextTask).then(() => {
-      [this.#isPaused, cluster.ariaBusy] = [false, null];
+      this.#isPaused = false;
+      cluster.ariaBusy = null;
       this.#host.requestUpdate();
     });
   }

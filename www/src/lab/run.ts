@@ -66,7 +66,8 @@ export class Run implements OpenRun {
         else this.session.switchTo(change.branch);
         this.replaying = true;
       }
-      [repeated, reached] = [stored.changes.length, stored.state];
+      repeated = stored.changes.length;
+      reached = stored.state;
       if (!(await this.go({ step: reached.step ?? 0 }))) return false;
     }
     return true;
@@ -150,7 +151,8 @@ export class Run implements OpenRun {
 
   /** A step's layout depends on all steps. This moves the session. */
   async #makeStoryboard({ stepCount }: LessonInfo, signal: AbortSignal): Promise<void> {
-    const [{ session }, steps] = [this, new Array<StepShots>()];
+    const { session } = this;
+    const steps = new Array<StepShots>();
     await workUntil(session, () => this.#covers({ step: stepCount - 1 }, 0), signal);
     while (!signal.aborted && steps.length < session.timeline().steps.length) {
       steps.push({ shots: session.shots(steps.length) });

@@ -51,7 +51,8 @@ export class StoredRun {
     if (!next || next === this.#current) return;
     this.changes.push({ action });
     if (!this.#branches.includes(next)) this.#branches.push(next);
-    [this.#previous, this.#current] = [this.#current, next];
+    this.#previous = this.#current;
+    this.#current = next;
     await this.go(counterpart(this.state));
   }
 

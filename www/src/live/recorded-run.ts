@@ -34,7 +34,8 @@ export class RecordedRun extends LiveRun {
   constructor(session: Session, host: Host | undefined, listener: RecordingListener) {
     super(session, listener);
     this.recording = session.recording();
-    [this.#host, this.#listener] = [host, listener];
+    this.#host = host;
+    this.#listener = listener;
   }
 
   /** The host and its faults remain after the recording has stopped. */
@@ -82,7 +83,8 @@ export class RecordedRun extends LiveRun {
 
   /** Goes to the present, and stays there. */
   follow(): void {
-    [this.#follows, this.speed] = [true, 1];
+    this.#follows = true;
+    this.speed = 1;
     this.play();
   }
 

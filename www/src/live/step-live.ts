@@ -108,7 +108,8 @@ class StepLive extends Viewer<RecordedRun> {
     if (this.#note) run.recording.findings = this.#note.findings;
     const { findings, endUs } = run.recording;
     await run.seek(host ? 0 : openingUs(endUs, findings, this.#note));
-    [this.run, this.panel] = [run, host ? "sequence" : "findings"];
+    this.run = run;
+    this.panel = host ? "sequence" : "findings";
     this.onShown?.();
     if (!host) return;
     run.follow();

@@ -42,7 +42,8 @@ const becauseEn =
   (outcome: string) =>
   ({ value, fault }: Facts): string =>
     `${value || "The record"} ${outcome} because ${fault}`;
-const [lostEn, twiceEn] = [becauseEn("is lost"), becauseEn("is in the log twice")];
+const lostEn = becauseEn("is lost");
+const twiceEn = becauseEn("is in the log twice");
 const repeatedEn = becauseEn("was delivered again");
 const archivedEn = becauseEn("is archived");
 const unflushedEn = ({ faultKind }: Facts): string =>
@@ -198,8 +199,11 @@ const becauseZh =
   (outcome: string) =>
   (facts: Facts): string =>
     `${recordZh(facts)}${outcome}，是因为${/^[A-Za-z]/.test(facts.fault) ? " " : ""}${facts.fault}`;
-const [lostZh, twiceZh, repeatedZh] = [becauseZh("丢失"), becauseZh("在日志中重复"), becauseZh("被重复消费")];
-const [redeliveredZh, archivedZh] = [becauseZh("被再次投递"), becauseZh("被归档")];
+const lostZh = becauseZh("丢失");
+const twiceZh = becauseZh("在日志中重复");
+const repeatedZh = becauseZh("被重复消费");
+const redeliveredZh = becauseZh("被再次投递");
+const archivedZh = becauseZh("被归档");
 const unflushedZh = ({ faultKind }: Facts): string =>
   faultKind === "power-cut" ? "时还没有达到 `flush.messages` 的刷盘条件" : "";
 const resentZh = (facts: Facts): string =>

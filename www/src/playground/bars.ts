@@ -74,7 +74,8 @@ export function timeSlider(
   marked: { us: number }[],
   language: Language,
 ): TemplateResult {
-  const [min, max] = [Math.floor(fromUs / stepUs), Math.ceil(toUs / stepUs)];
+  const min = Math.floor(fromUs / stepUs);
+  const max = Math.ceil(toUs / stepUs);
   const seek = ({ currentTarget: slider }: Event): void => {
     if (slider instanceof HTMLInputElement)
       command(slider, { do: "seek", us: Math.max(fromUs, Math.min(toUs, slider.valueAsNumber * stepUs)) });

@@ -113,7 +113,8 @@ export class StepConsole extends LitElement {
 
   /** The engine refused a line, so those after it are dropped. */
   discardWaiting(): void {
-    [this.#waiting, this.#sent] = [new LineQueue(), undefined];
+    this.#waiting = new LineQueue();
+    this.#sent = undefined;
   }
 
   override render(): TemplateResult {
@@ -163,8 +164,10 @@ export class StepConsole extends LitElement {
 
   #waitingLines(): unknown {
     const text = playgroundMessages[this.language].console;
-    const [terminal, view] = [this.selected, this.#views[this.selected]];
-    const [lines, obstacle] = [this.#waiting.of(terminal), view && this.#waiting.obstacle(terminal, view)];
+    const terminal = this.selected;
+    const view = this.#views[this.selected];
+    const lines = this.#waiting.of(terminal);
+    const obstacle = view && this.#waiting.obstacle(terminal, view);
     if (!obstacle || lines.every((line) => line.trim() === "")) return nothing;
     const button = (label: string, act: () => void): TemplateResult => html`<button @click=${act}>${label}</button>`;
     const move = (): void => void this.runInFreeTerminal(this.#waiting.take(terminal).join("\n"));
@@ -208,7 +211,8 @@ export class StepConsole extends LitElement {
   }
 
   #select(terminal: number): void {
-    [this.selected, this.#follows] = [terminal, true];
+    this.selected = terminal;
+    this.#follows = true;
     this.field.focus({ preventScroll: true });
   }
 
@@ -226,7 +230,8 @@ export class StepConsole extends LitElement {
     const { style } = this.field;
     style.height = "auto";
     style.height = `${this.field.scrollHeight}px`;
-    [this.candidates, this.#follows] = [[], true];
+    this.candidates = [];
+    this.#follows = true;
   };
 
   #setField(value: string): void {

@@ -149,7 +149,8 @@ export class Exercise {
     this.#isTaskReopened = false;
     const { signal } = (this.#checking = new AbortController());
     this.#show({ runs: 0, total: 1, survived: [] });
-    [this.result, this.showsSolution] = [undefined, false];
+    this.result = undefined;
+    this.showsSolution = false;
     await nextTask();
     if (signal.aborted || this.#run.isClosed) return undefined;
     let checker;
@@ -191,7 +192,8 @@ export class Exercise {
   }
 
   banner(catalog: Catalog | undefined, language: Language): TemplateResult {
-    const [text, { task, hints, solution }] = [exerciseMessages[language], this.view];
+    const text = exerciseMessages[language];
+    const { task, hints, solution } = this.view;
     const changes = (change: () => void) => (): void => {
       change();
       this.#listener.changed();

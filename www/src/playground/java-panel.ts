@@ -224,7 +224,8 @@ export class StepJavaPanel extends LitElement {
   }
 
   #diagnostics({ errors, sources }: JavaCheck): Diagnostic[] {
-    const [editor, text] = [this.#editor, javaMessages[this.language]];
+    const editor = this.#editor;
+    const text = javaMessages[this.language];
     if (!editor) return [];
     const diagnose = (error: CompileError): Diagnostic & ListedError => {
       const { source, message, correction } = error;
@@ -287,7 +288,8 @@ export class StepJavaPanel extends LitElement {
   }
 
   #toggleFiles(): void {
-    const [{ programs, name }, sources] = [this, this.files ? undefined : this.#compile()?.sources];
+    const { programs, name } = this;
+    const sources = this.files ? undefined : this.#compile()?.sources;
     this.files =
       sources &&
       (programs.reruns(name) ? programs.jvmFiles(name, sources[0]?.text ?? "") : jvmFiles(sources, programs.topics));
@@ -295,7 +297,8 @@ export class StepJavaPanel extends LitElement {
 
   /** Without a text, it restores a backup. Only the reader's own text becomes one. */
   #replaceText(text?: string): void {
-    const [{ exercise, name }, saved] = [this, this.saved.java];
+    const { exercise, name } = this;
+    const saved = this.saved.java;
     const old = this.#editor?.text ?? "";
     saved.set(name, [text, exercise?.view.starter, exercise?.view.solution].includes(old) ? "" : old);
     if (text === undefined) text = saved.restore(name);
@@ -326,7 +329,8 @@ export class StepJavaPanel extends LitElement {
   }
 
   #draftNote(button: Button): TemplateResult | typeof nothing {
-    const [text, ran] = [javaMessages[this.language], this.#runText];
+    const text = javaMessages[this.language];
+    const ran = this.#runText;
     if (ran !== undefined && ran === (this.#editor?.text ?? ran)) return nothing;
     return html`<p class="interpreter">
       ${text.draft} ${ran === undefined ? nothing : button(text.showRunText, () => this.#replaceText(ran), "link")}
@@ -344,7 +348,8 @@ export class StepJavaPanel extends LitElement {
   override render(): TemplateResult {
     const { programs, name, language, files, exercise } = this;
     const stepped = this.#shownNames.find((one) => programs.isStepped(one) && programs.process(one));
-    const [text, process] = [javaMessages[language], programs.process(stepped ?? name)];
+    const text = javaMessages[language];
+    const process = programs.process(stepped ?? name);
     const button: Button = (label, act, style = "") =>
       html`<button class=${style} @click=${this.#buttons.onClick(() => this.#attempt(act))}>${label}</button>`;
     const choose = ({ currentTarget: select }: Event): void => {

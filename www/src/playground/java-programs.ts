@@ -48,7 +48,8 @@ export class JavaPrograms {
   /** As it is drawn. Undefined before the program's first start. */
   process(name: string): JavaProcess | undefined {
     const { state, session, progress, playing, isClosed } = this.#run;
-    const [read, withThreads] = [this.#read.get(name), this.isStepped(name) && !playing];
+    const read = this.#read.get(name);
+    const withThreads = this.isStepped(name) && !playing;
     if (isClosed || progress !== undefined || (read?.state === state && read.withThreads === withThreads))
       return read?.process;
     const process = session.javaProcess(name, withThreads);
@@ -114,7 +115,9 @@ export class JavaPrograms {
 
   /** Until its group has removed the crashed member, a consumer would step through empty polls. */
   #restartButton(name: string, button: Button, language: Language): TemplateResult {
-    const [text, run, waits] = [javaMessages[language], this.#run, hasConsumer(this.#run.controls, name)];
+    const text = javaMessages[language];
+    const run = this.#run;
+    const waits = hasConsumer(this.#run.controls, name);
     const restart = async (): Promise<void> => {
       if (waits) await run.skip(SKIP_S * 1e6);
       await run.apply({ kind: "client", name, command: "restart" }, false);
@@ -207,7 +210,9 @@ export class JavaPrograms {
     language: Language,
     hasEditor = true,
   ): TemplateResult {
-    const [text, run, process] = [javaMessages[language], this.#run, this.process(name)];
+    const text = javaMessages[language];
+    const run = this.#run;
+    const process = this.process(name);
     const stopLabel = process?.state.kind === "stopping" ? text.kill : text.stop;
     const samples =
       this.#consumerForSamples(name) && !this.reruns(name)
@@ -225,7 +230,8 @@ export class JavaPrograms {
     const step = (direction: "next" | "previous") => () => run.stepProgram(name, direction);
     const play = (style?: string): TemplateResult =>
       button(run.playing ? text.pause : text.resume, () => (run.playing ? this.showSteps(name) : this.resume()), style);
-    const [hasSteps, isOfScenario] = [isAlive(process) || process.willRestart, this.#isOfScenario(name)];
+    const hasSteps = isAlive(process) || process.willRestart;
+    const isOfScenario = this.#isOfScenario(name);
     const canCrash = !run.state.lesson.isExercise && isAlive(process) && !run.playing;
     const crash = (): Promise<void> => run.apply({ kind: "client", name, command: "crash" }, false);
     // Starting a scenario's program again would replace the run, and with it the faults that the reader is following.

@@ -10,7 +10,9 @@ const SKIPPED_SHOWN = 5;
 
 /** `unread` are the link's actions that this version cannot read. */
 export function openingNotice(run: LiveRun, link: Link | undefined, unread: string[], language: Language): string {
-  const [text, skipped, { session, state }] = [labMessages[language], [...unread, ...run.unapplied], run];
+  const text = labMessages[language];
+  const skipped = [...unread, ...run.unapplied];
+  const { session, state } = run;
   if (link?.truncated) return text.linkTruncated;
   const problems =
     skipped.length > 0

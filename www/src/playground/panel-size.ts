@@ -116,7 +116,8 @@ export class PanelSize implements ReactiveController {
   /** While the picture is hidden, the button that folds the panel is named after it. */
   buttons(language: Language): TemplateResult {
     const text = playgroundMessages[language].panelSize;
-    const [isFolded, isEnlarged] = [this.#isFolded, this.mode === "enlarged"];
+    const isFolded = this.#isFolded;
+    const isEnlarged = this.mode === "enlarged";
     const label = isFolded ? text.unfold : text.fold;
     return html`<span class="size-buttons">
       <button

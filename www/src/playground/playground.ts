@@ -195,7 +195,8 @@ export class StepPlayground extends Viewer<LiveRun> {
     const isFirst = !this.open;
     this.dialog.close();
     this.open?.run.close();
-    const [changed, view] = [(): void => this.requestUpdate(), run.session.exercise()];
+    const changed = (): void => this.requestUpdate();
+    const view = run.session.exercise();
     const checked = ({ failure }: Verdict): void =>
       this.#emit("step-verdict", { experiment: run.state.lesson.name, passed: failure === undefined });
     const linkChanged = (): void => {
@@ -215,7 +216,9 @@ export class StepPlayground extends Viewer<LiveRun> {
       this.panelSize.setFolded(!opensConsole);
     }
     this.toggleAttribute("exercise", exercise !== undefined);
-    [this.failure, this.shownTopic, this.drawer] = ["", "", new Drawer({ isLive: true })];
+    this.failure = "";
+    this.shownTopic = "";
+    this.drawer = new Drawer({ isLive: true });
     this.#challenge = new ChallengeBanner();
     this.#undone = undefined;
     this.reportedErrors = run.journal.filter(({ error }) => error).length;
@@ -329,7 +332,8 @@ export class StepPlayground extends Viewer<LiveRun> {
     const undone = UndoneWork.of(run) ?? this.#undone;
     keepUndoneJava(run, this.opening.saved.java);
     await run.undo();
-    [this.notice, this.#undone] = ["", undone];
+    this.notice = "";
+    this.#undone = undone;
   }
 
   /** The program of the Java panel. Without one there is no such panel. */
@@ -404,7 +408,8 @@ export class StepPlayground extends Viewer<LiveRun> {
   protected override parts(run: LiveRun, scene: Scene): Parts {
     const { language, catalog } = this;
     const text = playgroundMessages[language];
-    const [{ lesson, timeline }, exercise] = [run.state, this.open?.exercise];
+    const { lesson, timeline } = run.state;
+    const exercise = this.open?.exercise;
     this.#slowMotion.follow(run, scene);
     const editor = (): TemplateResult =>
       html`<step-editor

@@ -136,7 +136,9 @@ export class StepRunForReal extends LitElement {
   }
 
   async #run(token: string): Promise<void> {
-    [this.running, this.error, this.results] = [true, "", undefined];
+    this.running = true;
+    this.error = "";
+    this.results = undefined;
     try {
       const headers = { Authorization: `Bearer ${token}` };
       const url = siteUrl(`api/run?lang=${this.language}`);

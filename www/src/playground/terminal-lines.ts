@@ -21,7 +21,8 @@ const LABELLED = /^\t?\w+: .*\t\w+: /;
 export function terminalLines(lines: Line[], language: Language, run: (command: string) => void): TemplateResult[] {
   const drawn = [];
   for (let index = 0; index < lines.length;) {
-    const [rows, line] = [tableAt(lines, index), lines[index]];
+    const rows = tableAt(lines, index);
+    const line = lines[index];
     if (line) drawn.push(rows ? table(rows) : terminalLine(line, language, run));
     index += rows?.length ?? 1;
   }
@@ -29,7 +30,8 @@ export function terminalLines(lines: Line[], language: Language, run: (command: 
 }
 
 function terminalLine(line: Line, language: Language, run: (command: string) => void): TemplateResult {
-  const [{ kind }, text] = [line, line.message?.[language] ?? line.text];
+  const { kind } = line;
+  const text = line.message?.[language] ?? line.text;
   if (kind === "offer")
     return html`<button class="offer" @click=${() => run(text)}>
       <b>${playgroundMessages[language].console.run}</b> <span>${text}</span>

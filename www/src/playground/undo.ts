@@ -54,12 +54,15 @@ export class UndoneWork {
 
   /** Call before the run's `undo`. */
   static of(run: LiveRun): UndoneWork | undefined {
-    const [removed, branch] = [removedByUndo(run), run.state.branches.find(({ current }) => current)];
+    const removed = removedByUndo(run);
+    const branch = run.state.branches.find(({ current }) => current);
     return branch && removed.length > 1 ? new UndoneWork(removed, branch.id, run.range.toUs) : undefined;
   }
 
   private constructor(removed: JournalEntry[], branch: number, endUs: number) {
-    [this.#removed, this.#branch, this.#endUs] = [removed, branch, endUs];
+    this.#removed = removed;
+    this.#branch = branch;
+    this.#endUs = endUs;
   }
 
   /** Also returns to where the reader was before the rewind, so that the work is in the picture. */

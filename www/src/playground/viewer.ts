@@ -214,7 +214,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
         this.shownTopic = command.topic;
         return;
       case "dismiss":
-        [this.notice, run.problem] = ["", undefined];
+        this.notice = "";
+        run.problem = undefined;
         return;
       case "toggle-full-screen":
         return this.#room.toggleFullScreen();
@@ -257,7 +258,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const [card] = shapesIn(this.renderRoot, shape.card(name));
     const picture = card?.closest(".cluster");
     if (!card || !picture || picture.scrollHeight === picture.clientHeight) return;
-    const [inner, outer] = [card.getBoundingClientRect(), picture.getBoundingClientRect()];
+    const inner = card.getBoundingClientRect();
+    const outer = picture.getBoundingClientRect();
     picture.scrollTop += Math.min(inner.top - outer.top, Math.max(0, inner.bottom - outer.bottom));
   }
 
@@ -308,7 +310,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const { scene } = drawing;
     if (run.playing) this.#rate.sample(scene.totals);
     else this.#rate.reset();
-    const [{ panel, panelSize: size, fold }, isBusy] = [this, this.#rate.isHigh];
+    const { panel, panelSize: size, fold } = this;
+    const isBusy = this.#rate.isHigh;
     const parts = this.parts(run, scene, shown);
     // The totals cover the whole cluster, so a part of it has none.
     const { scope } = shown;

@@ -151,7 +151,8 @@ export class LiveRun implements OpenRun {
 
   play(): void {
     if (this.playing || this.closed) return;
-    [this.playing, this.problem] = [true, undefined];
+    this.playing = true;
+    this.problem = undefined;
     let last = performance.now();
     let refreshed = last;
     const frame = (now: number): void => {
@@ -355,7 +356,8 @@ export class LiveRun implements OpenRun {
         if (this.closed) return undefined;
         const target = newTarget?.();
         if (target === undefined) continue;
-        [us, from] = [target, undefined];
+        us = target;
+        from = undefined;
         session.runUntil(us);
       }
     } catch (error) {
@@ -383,9 +385,12 @@ export class LiveRun implements OpenRun {
       ? Math.max(previousUs, position.us - SKIPPED_US_MAX)
       : Math.max(0, position.us - CAPTION_US);
     this.us = this.#drawnUs = position.us;
-    const [lesson, timeline, branches] = [session.lesson(), session.timeline(), session.branches()];
+    const lesson = session.lesson();
+    const timeline = session.timeline();
+    const branches = session.branches();
     this.state = { lesson, timeline, branches, position, step: undefined, opening: false };
-    [this.controls, this.journal] = [session.controls(), session.journal()];
+    this.controls = session.controls();
+    this.journal = session.journal();
     const marks = session.sequence(fromUs, true).marks.filter((mark) => mark.us >= fromUs);
     const notable = marks
       .filter((mark) => isNotable(mark, timeline))

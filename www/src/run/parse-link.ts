@@ -65,7 +65,8 @@ function failureOf(value: string | null): Link["failure"] {
 }
 
 function destinationOf(parameters: URLSearchParams): Destination | undefined {
-  const [step, at] = [parameters.get("step") ?? "", parameters.get("at") ?? ""];
+  const step = parameters.get("step") ?? "";
+  const at = parameters.get("at") ?? "";
   if (step === "0") return "first";
   if (/^[1-9]\d*$/.test(step)) return { step: Number(step) - 1 };
   if (/^\d+$/.test(at)) return { us: Number(at) };

@@ -65,14 +65,16 @@ export const takesSamples = ({ subscription, deserializers }: WaitingConsumer): 
 /** Creates the topics and partitions that the consumer reads and the cluster lacks. */
 export function topicActions(subscription: Subscription, existing: TopicSummary[]): UserAction[] {
   return topicsOf(subscription).flatMap(([name, assigned]): UserAction[] => {
-    const [known, partitions] = [existing.find((topic) => topic.name === name), Math.max(0, ...assigned) + 1];
+    const known = existing.find((topic) => topic.name === name);
+    const partitions = Math.max(0, ...assigned) + 1;
     if (!known) return [{ kind: "create-topic", name, partitions, replicationFactor: 1, config: {} }];
     return known.partitions < partitions ? [{ kind: "add-partitions", topic: name, total: partitions }] : [];
   });
 }
 
 export function samplesProgram({ subscription, deserializers }: WaitingConsumer): Source {
-  const [key, value] = [typeOf(deserializers.key), typeOf(deserializers.value)];
+  const key = typeOf(deserializers.key);
+  const value = typeOf(deserializers.value);
   const data = `${SAMPLES[key]?.('"key-" + i')}, ${SAMPLES[value]?.('"sample-" + i')}`;
   const sends = topicsOf(subscription).map(([topic, assigned]) => {
     const some = assigned.slice(0, RECORDS_PER_TOPIC);

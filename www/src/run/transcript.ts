@@ -140,7 +140,8 @@ function beginsCommand(lines: string[], index: number, hasPrompt: PromptTest): b
 function records(lines: string[]): Omit<PastedLine, "hasPrompts">[] {
   const isPrinted = (line: string): boolean => /^[\s>]*$/.test(line) || LOG_LINE.test(line) || STARTUP_LINE.test(line);
   const isRecord = (line: string): boolean => !isPrinted(line) && (!COMMENT.test(line) || HASHTAG.test(line));
-  const [first, last] = [lines.findIndex(isRecord), lines.findLastIndex(isRecord)];
+  const first = lines.findIndex(isRecord);
+  const last = lines.findLastIndex(isRecord);
   const needsPrompt = INPUT_PROMPT.test(lines[first] ?? "");
   return lines.map((line, index) => ({
     line,
@@ -160,7 +161,8 @@ export function readTranscript(text: string, isProducing: boolean): PastedLine[]
   const hasShellPrompt = promptTestFor(lines.map((line) => line.replace(/^.*\^[CDZ]/, "")));
   const sharesInputPrompt = lines.some((line) => INPUT_PROMPT.test(line) && hasKafkaCommand(line));
   const read: PastedLine[] = [];
-  let [hasPrompts, isBelowTool] = [false, false];
+  let hasPrompts = false;
+  let isBelowTool = false;
   const takeRecords = (): void => {
     let end = read.length;
     for (; end < lines.length; end++) {

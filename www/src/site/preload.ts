@@ -26,7 +26,8 @@ function showPicture(name: string): void {
   document.documentElement.lang = language;
   const picture = Object.assign(document.createElement("div"), { id: "opening" });
   // A host's Content-Security-Policy may forbid a <style>, and a file would take a round trip.
-  const [root, sheet] = [picture.attachShadow({ mode: "closed" }), new CSSStyleSheet()];
+  const root = picture.attachShadow({ mode: "closed" });
+  const sheet = new CSSStyleSheet();
   sheet.replaceSync(styles.textContent);
   root.adoptedStyleSheets = [sheet];
   root.append(content);

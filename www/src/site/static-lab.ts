@@ -173,7 +173,8 @@ function pictures(player: Player, shots?: Shot[]): Record<Language, string> {
   if (!isSceneView(player.view) && !(player.view === "sequence" && player.run.state.sequence))
     player.chosenView = "cluster";
   const { cards } = player.drawing(DEFAULT_SPACE).layout;
-  const [hasLeft, hasRight] = [cards.producers.length > 0, cards.consumers.length > 0 || cards.hasDatabase];
+  const hasLeft = cards.producers.length > 0;
+  const hasRight = cards.consumers.length > 0 || cards.hasDatabase;
   const drawn = SPACES[hasLeft && hasRight ? 2 : hasLeft || hasRight ? 1 : 0].map((space, index) => {
     const sequence = (language: Language): TemplateResult | undefined =>
       staticSequence(player, (SPACES[0][index] ?? space).width, language);

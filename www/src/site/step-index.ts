@@ -145,7 +145,8 @@ export class StepIndex extends LitElement {
 
 /** The route goes on with its next lesson or its recap. Any other lesson leads to its challenge or exercise first. */
 function onward(name: string, { catalog, language }: Listing, showRecap: () => void): TemplateResult {
-  const [text, lessons] = [siteMessages[language], lessonsOf(catalog)];
+  const text = siteMessages[language];
+  const lessons = lessonsOf(catalog);
   if (recapAfter(catalog, name)) return html`<button slot="next" @click=${showRecap}>${text.recap}</button>`;
   const next = lessons[lessons.find((lesson) => lesson.name === name)?.number ?? -1]?.name;
   const tasks = [

@@ -19,7 +19,8 @@ export async function watchFile(lab: StepLabElement, src: string): Promise<void>
     chosen = Object.entries(detail.knobs).filter(
       ([name, value]) => value !== shown[name] || chosen.some(([known]) => known === name),
     );
-    [step, shown] = [detail.step, detail.knobs];
+    step = detail.step;
+    shown = detail.knobs;
   });
   lab.addEventListener("step-error", () => {
     failed = true;

@@ -230,7 +230,8 @@ fn alter_loggers(
     }
     let mut level = None;
     for change in &resource.configs {
-        let (logger, value) = (change.name.as_str(), change.value.as_deref().unwrap_or_default());
+        let logger = change.name.as_str();
+        let value = change.value.as_deref().unwrap_or_default();
         let is_known = logger == ROOT_LOGGER;
         match change.config_operation {
             SET | DELETE if !is_known => return config(format!("Logger {logger} does not exist!")),
@@ -303,7 +304,8 @@ fn check_names<'a>(
 /// `ConfigAdminManager.prepareIncrementalConfigs`.
 fn propose(proposed: &mut BTreeMap<String, String>, change: &IncrementalAlterableConfig) -> Result<(), Rejection> {
     let config = |text: String| Err((ErrorCode::INVALID_CONFIG, Some(text)));
-    let (name, given) = (change.name.as_str(), change.value.as_deref().unwrap_or_default());
+    let name = change.name.as_str();
+    let given = change.value.as_deref().unwrap_or_default();
     let operation = match change.config_operation {
         SET => {
             proposed.insert(name.to_string(), given.to_string());

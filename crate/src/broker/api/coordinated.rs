@@ -49,7 +49,8 @@ impl Broker {
             ApiKey::TXN_OFFSET_COMMIT => {
                 let body: TxnOffsetCommitRequest = frame.read()?;
                 let producer = Producer { id: body.producer_id, epoch: body.producer_epoch };
-                let (transactional_id, call) = (body.transactional_id.clone(), group::txn_offset_commit(api, body));
+                let transactional_id = body.transactional_id.clone();
+                let call = group::txn_offset_commit(api, body);
                 self.verify_offset_commit(cx, request, transactional_id, producer, call);
                 return Some(());
             }

@@ -23,7 +23,8 @@ pub(crate) enum Delayed {
 impl Broker {
     /// Checks the operations that wait on changed partitions. Returns false if no partition has changed.
     pub fn complete_delayed(&mut self, cx: &mut Context<'_>) -> bool {
-        let (mut changed, mut waiting) = (false, BTreeSet::new());
+        let mut changed = false;
+        let mut waiting = BTreeSet::new();
         while let Some(key) = self.replicas.purgatory.next_touched() {
             changed = true;
             self.check_watchers(cx, key, &mut waiting);

@@ -272,7 +272,8 @@ impl FetchHandler<'_> {
         requested: &FetchPartition,
     ) -> Result<Option<PartitionData>, ErrorCode> {
         let offsets = || offsets_of(partition, reader, requested.partition);
-        let (listener, rack) = (reader.request.listener, &reader.body.rack_id);
+        let listener = reader.request.listener;
+        let rack = &reader.body.rack_id;
         if !reader.needs_leader()
             && let Some(replica) = self.replicas.preferred_read_replica(
                 self.metadata,
@@ -326,7 +327,8 @@ impl FetchHandler<'_> {
                     && !endpoints.iter().any(|endpoint| endpoint.node_id == node_id)
                     && let Some((address, rack)) = self.metadata.endpoint_and_rack(node_id, request.listener)
                 {
-                    let (host, port) = (address.host, i32::from(address.port));
+                    let host = address.host;
+                    let port = i32::from(address.port);
                     endpoints.push(NodeEndpoint { node_id, host, port, rack, ..Default::default() });
                 }
             }

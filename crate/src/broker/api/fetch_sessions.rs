@@ -183,7 +183,8 @@ impl FetchSessions {
         requested
             .iter_mut()
             .for_each(|requested| requested.resolve_name(image));
-        let (session_id, epoch) = (body.session_id, body.session_epoch);
+        let session_id = body.session_id;
+        let epoch = body.session_epoch;
         if epoch == INITIAL_EPOCH || epoch == FINAL_EPOCH {
             // A full request closes the session that it names.
             self.sessions.remove(&session_id);

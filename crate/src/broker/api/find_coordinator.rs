@@ -48,8 +48,11 @@ pub(crate) fn handle_find_coordinator(
             ErrorCode::COORDINATOR_NOT_AVAILABLE => "The coordinator is not available.",
             _ => INVALID_REQUEST_TEXT,
         };
-        (response.error_code, response.error_message) = (one.error_code, Some(text.to_string()));
-        (response.node_id, response.host, response.port) = (one.node_id, one.host, one.port);
+        response.error_code = one.error_code;
+        response.error_message = Some(text.to_string());
+        response.node_id = one.node_id;
+        response.host = one.host;
+        response.port = one.port;
     } else {
         if is_malformed {
             found

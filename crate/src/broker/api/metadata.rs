@@ -115,7 +115,8 @@ fn requested_topics(
         .iter()
         .filter_map(|topic| topic.name.as_deref())
         .filter(|name| seen.insert(*name));
-    let (mut topics, mut missing) = (Vec::new(), Vec::new());
+    let mut topics = Vec::new();
+    let mut missing = Vec::new();
     for name in names {
         match metadata.image.topic(name) {
             Some(topic) => topics.push(topic_metadata(metadata, topic, request)),
@@ -186,7 +187,8 @@ fn partition_metadata(
     partition: &PartitionRegistration,
     request: RequestId,
 ) -> MetadataResponsePartition {
-    let (version, listener) = (request.api_version, request.listener);
+    let version = request.api_version;
+    let listener = request.listener;
     // Version 0 omits unreachable replicas and reports them as REPLICA_NOT_AVAILABLE.
     let is_visible = |id: &i32| version > 0 || metadata.is_reachable(*id, listener);
     let visible = |ids: &[i32]| ids.iter().copied().filter(is_visible).collect::<Vec<_>>();

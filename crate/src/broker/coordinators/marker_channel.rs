@@ -85,7 +85,9 @@ impl Broker {
 
     fn report_marker(&mut self, cx: &mut Context<'_>, marker: Marker, error_of: impl Fn(&TopicPartition) -> ErrorCode) {
         let (coordinators, mut host) = self.coordinators_with_host();
-        let (shard, cause, task) = (marker.shard, marker.cause, marker.into_result(error_of));
+        let shard = marker.shard;
+        let cause = marker.cause;
+        let task = marker.into_result(error_of);
         coordinators
             .transactions
             .drive(cx, &mut host, |runtime, env| runtime.run(env, shard, cause, task));

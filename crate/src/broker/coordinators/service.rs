@@ -74,7 +74,8 @@ impl<S: Shard> Service<S> {
 
     /// Runs a call's operations. The caller receives the response when all of them have finished.
     pub fn submit(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>, caller: Caller, call: Call<S>) {
-        let (first, count) = (self.next_token, call.parts.len());
+        let first = self.next_token;
+        let count = call.parts.len();
         self.next_token += count as u64;
         let results = vec![Err(ErrorCode::UNKNOWN_SERVER_ERROR); count];
         let open = OpenCall { caller, responder: call.responder, results, remaining: count };
@@ -191,7 +192,8 @@ impl<S: Shard> Service<S> {
             ReplicaEvent::Elected { key, ref partition, leader_epoch } if partition.topic == self.topic.name() => {
                 self.topic_id = key.0;
                 let Ok(partition) = host.replicas.led_partition(key) else { return };
-                let (high_watermark, is_empty) = (partition.high_watermark(), partition.log.log_end_offset() == 0);
+                let high_watermark = partition.high_watermark();
+                let is_empty = partition.log.log_end_offset() == 0;
                 self.drive(cx, host, |runtime, env| {
                     runtime.on_election(env.at.event, key.1, leader_epoch, high_watermark);
                     if is_empty {
@@ -226,7 +228,8 @@ impl<S: Shard> Service<S> {
     fn load_slice(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>, index: i32, offset: i64) -> Result<(), String> {
         let key = (self.topic_id, index);
         let log = &host.replicas.led_partition(key).map_err(ErrorCode::name)?.log;
-        let (offset, end) = (offset.max(log.log_start_offset()), log.log_end_offset());
+        let offset = offset.max(log.log_start_offset());
+        let end = log.log_end_offset();
         let params =
             ReadParams { offset, max_bytes: LOAD_BYTES_PER_SLICE, isolation: Isolation::LogEnd, min_one_batch: true };
         let replayed = match host

@@ -57,7 +57,8 @@ impl Broker {
             Ok(Some((key, guard))) => {
                 let partitions =
                     vec![TopicPartition { topic: InternalTopic::ConsumerOffsets.name().to_owned(), partition: shard }];
-                let (cause, waiter) = (request.cause, Waiter::OffsetCommit { request, call, key, guard });
+                let cause = request.cause;
+                let waiter = Waiter::OffsetCommit { request, call, key, guard };
                 self.route_verification(
                     cx,
                     Verification { transactional_id, producer, partitions, verify_only, cause, waiter },

@@ -43,7 +43,8 @@ pub(super) fn cleanup_config(configs: TopicConfigs<'_>, predates_cleanup: bool) 
             .broker
             .get(broker_key!("steplog.cleanup.existing.topics" as bool));
     if is_suspended {
-        (config.delete, config.compact) = (false, false);
+        config.delete = false;
+        config.compact = false;
     }
     (config, is_suspended)
 }

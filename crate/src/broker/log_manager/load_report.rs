@@ -38,7 +38,9 @@ impl LogManager {
             self.loading.report.recovered_logs += 1;
             return;
         }
-        let (log_end, bytes, end) = (log.log_end_offset(), log.torn_bytes(), log.log_end_offset_metadata());
+        let log_end = log.log_end_offset();
+        let bytes = log.torn_bytes();
+        let end = log.log_end_offset_metadata();
         let checkpointed = log_dir.recovery_points.get(&(topic.to_string(), partition));
         let previous_log_end = checkpointed.copied().filter(|offset| *offset > log_end);
         if bytes > 0 || previous_log_end.is_some() {

@@ -178,7 +178,8 @@ impl LogManager {
         }
         if let Some((topic, partition)) = parse_log_directory_name(log.name()) {
             let partition = TopicPartition { topic: topic.to_string(), partition };
-            let (log_start, log_end) = (log.log_start_offset(), log.log_end_offset());
+            let log_start = log.log_start_offset();
+            let log_end = log.log_end_offset();
             self.loading
                 .notes
                 .insert(key, Note::LogLoaded { partition, log_start, log_end, truncated: loaded.truncated_bytes });

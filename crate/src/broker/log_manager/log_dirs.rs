@@ -93,8 +93,9 @@ impl LogDir {
             retained.retain(|(topic, index), _| kept.contains(&*self.directory_of(topic, *index)));
             retained
         };
-        let (high_watermarks, points, starts) =
-            (retained(&self.high_watermarks), retained(&self.recovery_points), retained(&self.log_starts));
+        let high_watermarks = retained(&self.high_watermarks);
+        let points = retained(&self.recovery_points);
+        let starts = retained(&self.log_starts);
         let first_dirty_offsets = retained(&self.first_dirty_offsets);
         self.write_first_dirty_offsets(disk, first_dirty_offsets)?;
         self.write_high_watermarks(disk, high_watermarks)?;

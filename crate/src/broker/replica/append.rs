@@ -79,7 +79,8 @@ impl ReplicaManager {
         let Some(partition) = self.partitions.get_mut(&key) else {
             return Err(AppendFailure::Unavailable(self.missing_log_error(key)));
         };
-        let (leader_epoch, now_ms) = (partition.leader_epoch(), cx.wall_ms());
+        let leader_epoch = partition.leader_epoch();
+        let now_ms = cx.wall_ms();
         let appended = partition
             .log
             .append_from(cx.disk, log_origin, batch, leader_epoch, now_ms)

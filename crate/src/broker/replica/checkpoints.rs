@@ -92,7 +92,8 @@ impl ReplicaManager {
     pub(super) fn checkpoint_after_truncation(&mut self, cx: &mut Context<'_>, key: PartitionKey) {
         let Some(Partition { topic, index, log, .. }) = self.partitions.get(&key).map(Box::as_ref) else { return };
         let Some(log_dir) = self.logs.dirs.of(log.directory()) else { return };
-        let (name, directory) = ((topic.clone(), *index), log_dir.directory().to_owned());
+        let name = (topic.clone(), *index);
+        let directory = log_dir.directory().to_owned();
         let is_ahead = |checkpoint: &Checkpoint, offset| checkpoint.get(&name).copied() > offset;
         if is_ahead(&log_dir.recovery_points, Some(log.recovery_point()))
             || is_ahead(&log_dir.log_starts, Some(log.log_start_offset()))

@@ -211,7 +211,8 @@ impl ReplicaManager {
     }
 
     fn apply_retention(&mut self, cx: &mut Context<'_>) {
-        let (mut left, now_ms) = (SEGMENTS_PER_SLICE, cx.wall_ms());
+        let mut left = SEGMENTS_PER_SLICE;
+        let now_ms = cx.wall_ms();
         for (key, partition) in &mut self.partitions {
             while left > 0 {
                 let high_watermark = partition.high_watermark();
@@ -315,11 +316,12 @@ impl ReplicaManager {
 impl Partition {
     /// Removes the segments before the log start offset.
     pub(super) fn delete_segments_before_start(&mut self, cx: &mut Context<'_>) -> Result<(), DiskError> {
-        let (mut base_offsets, size): (Vec<i64>, _) =
-            (self.log.segment_base_offsets().collect(), self.log.size_in_bytes());
+        let mut base_offsets: Vec<i64> = self.log.segment_base_offsets().collect();
+        let size = self.log.size_in_bytes();
         base_offsets.truncate(self.log.delete_segments_before_start(cx.disk)? as usize);
         if !base_offsets.is_empty() {
-            let (reason, bytes) = (DeletionReason::LogStartOffset, size - self.log.size_in_bytes());
+            let reason = DeletionReason::LogStartOffset;
+            let bytes = size - self.log.size_in_bytes();
             cx.out
                 .note(Note::SegmentsDeleted { partition: self.name(), reason, base_offsets, bytes });
         }

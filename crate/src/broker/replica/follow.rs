@@ -30,7 +30,8 @@ impl ReplicaManager {
         self.stop_following(key);
         let by_epoch = self.config.rules.holds(Rule::TruncationByLeaderEpoch);
         let Some(partition) = self.partitions.get(&key) else { return Ok(()) };
-        let (leader, leader_epoch) = (partition.registration.leader, partition.leader_epoch());
+        let leader = partition.registration.leader;
+        let leader_epoch = partition.leader_epoch();
         cx.out
             .note(Note::BecameFollower { partition: partition.name(), leader, leader_epoch });
         if leader == NO_LEADER {
@@ -86,7 +87,8 @@ impl ReplicaManager {
         fetcher: &mut Fetcher,
     ) {
         let settings = &self.settings;
-        let (to, timeout) = (Channel::Replicas(leader), settings.request_timeout);
+        let to = Channel::Replicas(leader);
+        let timeout = settings.request_timeout;
         if let Some(lookup) = fetcher.next_lookup() {
             let body = self.offset_request(lookup);
             let number = peers.send(&mut cx.out, to, address, LIST_OFFSETS_VERSION, &body, timeout);
@@ -251,7 +253,8 @@ impl ReplicaManager {
     ) -> Result<(), ReplicationError> {
         let now_ms = cx.wall_ms();
         let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
-        let (first_offset, mut rolled) = (partition.log.log_end_offset(), None);
+        let first_offset = partition.log.log_end_offset();
+        let mut rolled = None;
         if let Some(records) = data.records.as_ref().filter(|records| records.size_in_bytes() > 0) {
             let result = partition
                 .log

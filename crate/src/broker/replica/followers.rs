@@ -61,8 +61,8 @@ impl ReplicaManager {
         let Some(follower) = partition.followers.get_mut(&id) else { return Ok(()) };
         let before = *follower;
         follower.fetched(id, fetch, &cluster)?;
-        let (moved, log_start_advanced) =
-            (fetch.fetch_offset != before.log_end_offset, fetch.log_start_offset > before.log_start_offset);
+        let moved = fetch.fetch_offset != before.log_end_offset;
+        let log_start_advanced = fetch.log_start_offset > before.log_start_offset;
         if moved {
             let log_end = fetch.fetch_offset;
             cx.out

@@ -133,7 +133,8 @@ fn create_future_log(cx: &mut Context<'_>, directory: &str, key: PartitionKey, c
 
 /// Copies one chunk. Returns whether the future log has caught up.
 fn copy_chunk(cx: &mut Context<'_>, partition: &Partition, future: &mut Log) -> Result<bool, ReplicationError> {
-    let (current, now_ms) = (&partition.log, cx.wall_ms());
+    let current = &partition.log;
+    let now_ms = cx.wall_ms();
     let end = current.log_end_offset();
     // The current log may have been truncated and appended to since the last chunk.
     let latest = future.leader_epochs().latest().map(|latest| latest.epoch);

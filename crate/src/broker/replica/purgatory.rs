@@ -118,7 +118,8 @@ mod tests {
 
     #[test]
     fn a_completed_operation_stops_watching_its_idle_partitions() {
-        let (busy, idle) = ((Uuid([1; 16]), 0), (Uuid([1; 16]), 1));
+        let busy = (Uuid([1; 16]), 0);
+        let idle = (Uuid([1; 16]), 1);
         let mut purgatory = Purgatory::new();
         purgatory.add(Wait { partitions: vec![busy, idle], deadline: Instant(5), conn: None }, "fetch");
         let id = purgatory.watchers(busy)[0];

@@ -291,7 +291,8 @@ fn follow(node: &mut Node, follower: i32, mut before: impl FnMut(&mut Node, &Fra
                 .sent
                 .pop_front()
                 .unwrap_or_else(|| panic!("nothing was asked at {:?}", frame.at));
-            let (ours_without, theirs) = (without_correlation(&ours, 4), without_correlation(&frame.bytes, 4));
+            let ours_without = without_correlation(&ours, 4);
+            let theirs = without_correlation(&frame.bytes, 4);
             assert_eq!(hex(&ours_without), hex(&theirs), "at {:?} on {}", frame.at, frame.conn);
             pending = Some((conn, std::array::from_fn(|i| ours[4 + i])));
             last = Some((frame.conn.clone(), frame.correlation_id(), session_id));
@@ -378,11 +379,14 @@ fn lead(node: &mut Node, name: &str, mut before: impl FnMut(&mut Node, &Frame)) 
             let mut body: FetchRequest = request.read().expect("a Fetch");
             if let Some((session_id, epoch)) = sessions.get_mut(&body.session_id).filter(|_| body.session_epoch > 0) {
                 *epoch += 1;
-                (body.session_id, body.session_epoch) = (*session_id, *epoch);
+                body.session_id = *session_id;
+                body.session_epoch = *epoch;
             }
-            let (api_version, correlation_id) = (request.version(), request.correlation_id());
+            let api_version = request.version();
+            let correlation_id = request.correlation_id();
             node.run_event(|broker, _, cx| {
-                let (cause, listener) = (cx.event(), ListenerId(0));
+                let cause = cx.event();
+                let listener = ListenerId(0);
                 broker.fetch_handler().handle(
                     cx,
                     RequestId { conn, listener, api_version, correlation_id, cause },
@@ -456,7 +460,8 @@ fn a_new_leaders_responses_and_isr_change_match_kafkas() {
         .get_mut(&key)
         .expect("held")
         .follow_high_watermark(10);
-    let (mut leads, mut is_back) = (false, false);
+    let mut leads = false;
+    let mut is_back = false;
     let compared = lead(&mut node, "b2", |node, frame| {
         if !leads && frame.at > Instant(LEADS_US) {
             leads = true;

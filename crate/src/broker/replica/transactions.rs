@@ -136,7 +136,8 @@ impl ReplicaManager {
         if producer_epoch > state.producer_epoch
             || (producer_epoch == state.producer_epoch && sequence < state.lowest_sequence)
         {
-            (state.producer_epoch, state.lowest_sequence) = (producer_epoch, sequence);
+            state.producer_epoch = producer_epoch;
+            state.lowest_sequence = sequence;
         }
         Ok(Some(state.guard))
     }
@@ -182,7 +183,8 @@ impl ReplicaManager {
         origin: AppendOrigin,
         batch: &Batch<Bytes>,
     ) -> Result<Origin, ErrorCode> {
-        let (producer_id, epoch) = (batch.producer_id(), batch.producer_epoch());
+        let producer_id = batch.producer_id();
+        let epoch = batch.producer_epoch();
         let guard = match origin {
             AppendOrigin::Client { guard, .. } => guard,
             AppendOrigin::Coordinator => {
@@ -238,7 +240,8 @@ impl ReplicaManager {
         }
         self.producer_expiry_due = cx.now() + self.config.get(PRODUCER_EXPIRY_INTERVAL);
         for partition in self.partitions.values_mut() {
-            let (now_ms, expiration_ms) = (cx.wall_ms(), partition.log.config().producer_id_expiration_ms);
+            let now_ms = cx.wall_ms();
+            let expiration_ms = partition.log.config().producer_id_expiration_ms;
             partition.log.producers_mut().remove_expired(now_ms, expiration_ms);
             partition
                 .verifications

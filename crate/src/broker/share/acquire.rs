@@ -160,7 +160,8 @@ fn select_in_batch(
     mut quota: i64,
     selected: &mut Vec<AcquiredRecords>,
 ) -> i64 {
-    let (mut count, mut is_throttled) = (0, false);
+    let mut count = 0;
+    let mut is_throttled = false;
     for range in available {
         let delivery_count = range.delivery_count.saturating_add(1);
         let halvings = i32::from(delivery_count) - i32::from(throttle_threshold(config));
@@ -176,7 +177,8 @@ fn select_in_batch(
         if taken <= 0 {
             break;
         }
-        let (first_offset, last_offset) = (range.first, range.first + taken - 1);
+        let first_offset = range.first;
+        let last_offset = range.first + taken - 1;
         match selected
             .last_mut()
             .filter(|previous| count > 0 && previous.delivery_count == delivery_count)

@@ -167,7 +167,8 @@ impl ShareHandler<'_> {
             if session.report(key, &fetched) {
                 let data = request.results.entry(key).or_default();
                 data.error_code = fetched.error_code;
-                (data.records, data.acquired_records) = (fetched.records, fetched.acquired_records);
+                data.records = fetched.records;
+                data.acquired_records = fetched.acquired_records;
             }
         }
     }
@@ -221,7 +222,8 @@ impl ShareHandler<'_> {
             .partitions
             .get_mut(&(key, Arc::clone(&request.session.group)));
         let Some((partition, replica)) = partition.zip(self.replicas.led_partition(key).ok()) else { return Ok(data) };
-        let (lock, end) = (request.new_lock(cx.now()), replica.read_limit(read.isolation));
+        let lock = request.new_lock(cx.now());
+        let end = replica.read_limit(read.isolation);
         let out = &mut cx.out;
         if read.offset < replica.log.log_start_offset() {
             partition.skip_to(out, replica.log.log_start_offset());
@@ -250,14 +252,16 @@ impl ShareHandler<'_> {
 
 /// The bytes that a read would return. `None` if it need not wait, whatever their number.
 fn readable_bytes(cx: &Context<'_>, replica: &Partition, read: &ReadParams, min_bytes: u64) -> Option<u64> {
-    let (log, end) = (&replica.log, replica.read_limit(read.isolation));
+    let log = &replica.log;
+    let end = replica.read_limit(read.isolation);
     if read.offset >= end {
         return Some(0);
     }
     if min_bytes <= 1 || read.offset < log.log_start_offset() {
         return None;
     }
-    let (start, end) = (log.offset_metadata(&*cx.disk, read.offset).ok()?, log.offset_metadata(&*cx.disk, end).ok()?);
+    let start = log.offset_metadata(&*cx.disk, read.offset).ok()?;
+    let end = log.offset_metadata(&*cx.disk, end).ok()?;
     let bytes = end.position.saturating_sub(start.position).min(read.max_bytes);
     (start.segment_base_offset == end.segment_base_offset).then_some(bytes)
 }

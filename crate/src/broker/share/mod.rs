@@ -155,7 +155,8 @@ impl ShareHandler<'_> {
     }
 
     fn release(&mut self, cx: &mut Context<'_>, key: &ShareKey, cause: TransitionCause, which: &dyn Fn(&Lock) -> bool) {
-        let (token, limit) = (self.shares.next_token(), self.config(&key.1).delivery_count_limit);
+        let token = self.shares.next_token();
+        let limit = self.config(&key.1).delivery_count_limit;
         if let Some(partition) = self.shares.partitions.get_mut(key) {
             let states = partition.release(&mut cx.out, token, limit, cause, which);
             self.write(token, key, states, cx.event());

@@ -51,7 +51,8 @@ impl SharePartitionName {
         let causes = [range.changed_by.replace(at.event), range.pending.take().map(|change| change.event)];
         out.because(causes.into_iter().flatten())
             .note(Note::ShareTransition(Box::new(note)));
-        (range.state, range.lock) = (state, lock);
+        range.state = state;
+        range.lock = lock;
     }
 }
 
@@ -101,7 +102,8 @@ impl SharePartition {
                 .all
                 .push(Range { state, delivery_count, ..Range::new(first_offset, last_offset) });
         }
-        (self.state_epoch, self.is_loaded) = (epoch, true);
+        self.state_epoch = epoch;
+        self.is_loaded = true;
         out.note(Note::SharePartitionLoaded {
             group: self.name.group.as_ref().to_owned(),
             partition: self.name.partition.clone(),
@@ -224,7 +226,8 @@ impl SharePartition {
                 .transition(out, range, RecordState::Archived, None, TransitionCause::Gap);
         }
         self.ranges.remove_before(offset);
-        let (group, partition) = (self.name.group.as_ref().to_owned(), self.name.partition.clone());
+        let group = self.name.group.as_ref().to_owned();
+        let partition = self.name.partition.clone();
         out.note(Note::ShareStartOffset { group, partition, offset });
     }
 }

@@ -72,7 +72,8 @@ impl ShareHandler<'_> {
             .filter(|partition| partition.operations.contains(&token));
         let Some(partition) = current else { return result.map(drop) };
         partition.operations.retain(|other| *other != token);
-        let (was_loaded, is_unused) = (partition.is_loaded, partition.is_unused && partition.operations.is_empty());
+        let was_loaded = partition.is_loaded;
+        let is_unused = partition.is_unused && partition.operations.is_empty();
         let result = match result {
             Ok(_) if was_loaded => {
                 partition.commit(&mut cx.out, token);

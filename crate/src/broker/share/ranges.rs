@@ -147,7 +147,8 @@ impl Ranges {
 
     /// Splits the ranges that cross the bounds of `first..=last`, and returns those within them.
     pub fn isolate(&mut self, first: i64, last: i64) -> &mut [Range] {
-        let (from, to) = (self.split_before(first), self.split_before(last.saturating_add(1)));
+        let from = self.split_before(first);
+        let to = self.split_before(last.saturating_add(1));
         let within = self.all.get_mut(from..to).unwrap_or_default();
         debug_assert!(within.is_sorted_by(|one, next| one.last < next.first), "ranges are disjoint");
         within

@@ -57,14 +57,16 @@ impl ShareRequest {
     fn set_acknowledged(&mut self, key: PartitionKey, error: Option<ApiError>) {
         let data = self.results.entry(key).or_default();
         if let Some((code, message)) = error {
-            (data.acknowledge_error_code, data.acknowledge_error_message) = (code.0, message);
+            data.acknowledge_error_code = code.0;
+            data.acknowledge_error_message = message;
         }
     }
 }
 
 impl ShareHandler<'_> {
     pub fn handle_fetch(&mut self, cx: &mut Context<'_>, id: RequestId, body: &ShareFetchRequest) {
-        let (group, member) = (body.group_id.as_deref(), body.member_id.as_deref());
+        let group = body.group_id.as_deref();
+        let member = body.member_id.as_deref();
         let mut request = self.new_request(id, ApiKey::SHARE_FETCH, group, member, body.share_session_epoch);
         let mut partitions = body.topics.iter().flat_map(|topic| &topic.partitions);
         let acknowledges = partitions.any(|partition| !partition.acknowledgement_batches.is_empty());
@@ -84,7 +86,8 @@ impl ShareHandler<'_> {
     }
 
     pub fn handle_acknowledge(&mut self, cx: &mut Context<'_>, id: RequestId, body: &ShareAcknowledgeRequest) {
-        let (group, member) = (body.group_id.as_deref(), body.member_id.as_deref());
+        let group = body.group_id.as_deref();
+        let member = body.member_id.as_deref();
         let mut request = self.new_request(id, ApiKey::SHARE_ACKNOWLEDGE, group, member, body.share_session_epoch);
         request.error = request.error.or_else(|| match request.epoch {
             INITIAL_EPOCH => Some(ErrorCode::INVALID_SHARE_SESSION_EPOCH),
@@ -158,7 +161,8 @@ impl ShareHandler<'_> {
         // Of a partition that is listed twice, the last entry counts.
         for topic in topics.iter().rev() {
             for partition in topic.partitions.iter().rev() {
-                let (key, batches) = ((topic.topic_id, partition.partition_index), &partition.acknowledgement_batches);
+                let key = (topic.topic_id, partition.partition_index);
+                let batches = &partition.acknowledgement_batches;
                 if request.results.contains_key(&key) {
                     continue;
                 }
@@ -200,7 +204,8 @@ impl ShareHandler<'_> {
         let Some(partition) = self.shares.partitions.get_mut(&share_key) else {
             return Err((unknown, Some(unknown.message().to_owned())));
         };
-        let (token, event) = (request.token, request.id.cause);
+        let token = request.token;
+        let event = request.id.cause;
         let by = Acknowledger { config: &request.config, lock: request.new_lock(cx.now()), token, event };
         let states = partition.acknowledge(&mut cx.out, &by, batches)?;
         if self.write(token, &share_key, states, event) {

@@ -34,7 +34,8 @@ impl ShareHandler<'_> {
         if session.is_some_and(|session| session.epoch == FINAL_EPOCH) {
             self.close_session(cx, &request.session);
         }
-        let (id, api) = (request.id, request.api);
+        let id = request.id;
+        let api = request.api;
         let response = self.response(request);
         if api == ApiKey::SHARE_FETCH {
             self.connections.respond(cx, id, &response);
@@ -74,7 +75,8 @@ impl ShareHandler<'_> {
         if !known.iter().any(|endpoint| endpoint.node_id == leader_id)
             && let Some((address, rack)) = self.metadata.endpoint_and_rack(leader_id, listener)
         {
-            let (host, port) = (address.host, i32::from(address.port));
+            let host = address.host;
+            let port = i32::from(address.port);
             known.push(NodeEndpoint { node_id: leader_id, host, port, rack, ..Default::default() });
         }
         LeaderIdAndEpoch { leader_id, leader_epoch, ..Default::default() }

@@ -31,7 +31,8 @@ pub(super) enum Recovery {
 
 impl Trial {
     pub(super) fn begin_fault(&mut self, point: &Point) {
-        let (first, last) = (Instant(point.at.0 - LEAD.0), Instant(point.at.0 - 1));
+        let first = Instant(point.at.0 - LEAD.0);
+        let last = Instant(point.at.0 - 1);
         self.before_fault = Some((self.lab.next_ordinal() - 1, self.lab.now()));
         let name = self.name_of(point.owner).clone();
         let command = |command| Control::Client { name: name.clone(), command };
@@ -96,7 +97,8 @@ impl Trial {
 
     /// The broker that the point's Produce request goes to, and the replicas of the partitions in that request.
     fn leader_and_replicas(&self, point: &Point) -> Option<(i32, Vec<i32>)> {
-        let (mut leader, mut replicas) = (None, Vec::new());
+        let mut leader = None;
+        let mut replicas = Vec::new();
         for (topic, index) in point.step.as_ref()?.kind.partitions() {
             let partition = self.lab.metadata()?.topic_by_id(*topic)?.partitions.get(index)?;
             leader = Some(partition.leader);
@@ -151,8 +153,10 @@ impl Trial {
     /// Plans the recoveries that are due.
     pub(super) fn recover(&mut self) {
         for (recovery, point) in std::mem::take(&mut self.recoveries) {
-            let (name, lifecycle) = (self.name_of(point.owner).clone(), self.lab.programs().lifecycle(point.owner));
-            let (has_ended, is_stopping) = (lifecycle.ending.is_some(), lifecycle.is_interrupted);
+            let name = self.name_of(point.owner).clone();
+            let lifecycle = self.lab.programs().lifecycle(point.owner);
+            let has_ended = lifecycle.ending.is_some();
+            let is_stopping = lifecycle.is_interrupted;
             let is_fault_over = self.reached >= point.at + LONG_FAULT;
             if recovery == Recovery::Resume && self.is_awaited(point.owner) {
                 self.trace.active_at = self.reached;

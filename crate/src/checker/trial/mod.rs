@@ -269,7 +269,8 @@ impl Trial {
     }
 
     fn take(&mut self, at: Instant, intervention: Intervention, action: &Action) {
-        let (ordinal, trace_hash) = (self.lab.next_ordinal(), self.lab.world().trace_hash().value());
+        let ordinal = self.lab.next_ordinal();
+        let trace_hash = self.lab.world().trace_hash().value();
         self.taken.push(Taken { at, ordinal, trace_hash, intervention });
         self.trace.active_at = self.trace.active_at.max(at);
         self.lab.act(at, action);
@@ -391,7 +392,8 @@ impl Trial {
 
     /// The other programs have ended, no group is rebalancing, and none waits for a member that has crashed.
     fn is_settled(&self) -> bool {
-        let (lab, programs) = (&self.lab, self.lab.programs());
+        let lab = &self.lab;
+        let programs = self.lab.programs();
         let is_tested = |name: &str| self.trace.owners().any(|owner| self.name_of(owner) == name);
         let members = self.member_ids(&mut (0..lab.clients().len()));
         programs.unfinished().iter().all(|program| is_tested(&program.client))

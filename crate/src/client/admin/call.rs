@@ -124,7 +124,8 @@ impl Call {
             Ok(value) => return Some(Ok(value)),
             Err(Failure::Fatal(exception)) => return Some(Err(exception)),
             Err(Failure::Send(request)) => {
-                (self.request, self.state) = (Some(request), State::Unsent { contacted: false });
+                self.request = Some(request);
+                self.state = State::Unsent { contacted: false };
             }
             Err(Failure::Retry) => self.start_over(network, at),
             Err(Failure::Resend(error)) => {

@@ -82,7 +82,8 @@ fn create_topic(topic: NewTopic, validate_only: bool, attempt: &mut Attempt<'_>)
 
 fn check_topic_exists(partition: &TopicPartition, attempt: &mut Attempt<'_>) -> Attempted<()> {
     let metadata = attempt.metadata(Some(BTreeSet::from([partition.topic.as_str()])))?;
-    let (name, topic) = (topics::display(partition), &partition.topic);
+    let name = topics::display(partition);
+    let topic = &partition.topic;
     let message = format!(
         "Failed to fetch metadata for partition {name} because metadata for topic `{topic}` could not be found"
     );

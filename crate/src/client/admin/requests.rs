@@ -96,7 +96,8 @@ pub fn alter_configs(
         value: value.or(deleted_value).map(str::to_owned),
         ..Default::default()
     });
-    let (resource_name, configs) = (name.to_owned(), configs.collect());
+    let resource_name = name.to_owned();
+    let configs = configs.collect();
     let resource = IncrementalAlterConfigsResource { resource_type, resource_name, configs, ..Default::default() };
     IncrementalAlterConfigsRequest { resources: vec![resource], ..Default::default() }
 }

@@ -41,7 +41,9 @@ pub(crate) fn list_offsets(
         for entry in topic.partitions.iter().filter(|entry| entry.error_code == 0) {
             let partition = TopicPartition { topic: topic.topic_name.clone(), partition: entry.partition_index };
             let index = offsets.partition_point(|other| other.partition < partition);
-            let (start_offset, leader_epoch, lag) = (entry.start_offset, entry.leader_epoch, entry.lag);
+            let start_offset = entry.start_offset;
+            let leader_epoch = entry.leader_epoch;
+            let lag = entry.lag;
             offsets.insert(index, ShareOffset { partition, start_offset, leader_epoch, lag });
         }
     }

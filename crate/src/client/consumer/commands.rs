@@ -46,7 +46,8 @@ impl Consumer {
             Command::Poll { timeout } => self.start_poll(call, timeout, outbox),
             Command::Seek { partition, to } => self.seek(&partition, to, outbox),
             Command::Position { partition } => {
-                let (deadline_ms, called_by) = (outbox.now_ms().saturating_add(timeout_ms), outbox.event());
+                let deadline_ms = outbox.now_ms().saturating_add(timeout_ms);
+                let called_by = outbox.event();
                 self.position_calls
                     .push(PositionCall { call, partition, timeout_ms, deadline_ms, called_by });
                 Ok(None)

@@ -132,7 +132,8 @@ impl Consumer {
             self.set_fetch_state(partition, FetchState::Fetching(position.into()), outbox)?;
             let batches = batches.iter().filter(|batch| batch.partition == *partition);
             let records = batches.flat_map(|batch| batch.bytes.iter().copied()).collect();
-            let (partition, causes) = (partition.clone(), [outbox.event(); 2]);
+            let partition = partition.clone();
+            let causes = [outbox.event(); 2];
             let fetch = CompletedFetch::new(partition, ErrorCode::NONE, position.offset, records, Vec::new(), causes);
             self.buffer.push_front(fetch);
         }

@@ -247,7 +247,9 @@ impl Consumer {
         action: impl FnOnce(&mut Group, &mut Context<'_, '_>) -> T,
     ) -> Option<T> {
         let GroupParts { config, coordinator, group } = self.group.as_mut()?;
-        let (consumer, network, subscription) = (&*self.config, &mut self.network, &mut self.subscription);
+        let consumer = &*self.config;
+        let network = &mut self.network;
+        let subscription = &mut self.subscription;
         let cause = group.changed_by;
         Some(action(group, &mut Context { config, consumer, coordinator, network, subscription, outbox, cause }))
     }

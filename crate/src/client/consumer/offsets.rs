@@ -40,7 +40,9 @@ impl OffsetsCall {
         timeout_ms: i64,
         outbox: &Outbox<'_>,
     ) -> OffsetsCall {
-        let (found, in_flight, now_ms) = (BTreeMap::new(), BTreeSet::new(), outbox.now_ms());
+        let found = BTreeMap::new();
+        let in_flight = BTreeSet::new();
+        let now_ms = outbox.now_ms();
         OffsetsCall {
             call,
             timestamps,

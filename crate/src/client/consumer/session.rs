@@ -105,7 +105,8 @@ impl FetchSession {
                 return false;
             }
             if session_id != INVALID_SESSION_ID {
-                (self.id, self.epoch) = (session_id, INITIAL_EPOCH + 1);
+                self.id = session_id;
+                self.epoch = INITIAL_EPOCH + 1;
             }
             return true;
         }
@@ -114,7 +115,8 @@ impl FetchSession {
             return false;
         }
         if session_id == INVALID_SESSION_ID {
-            (self.id, self.epoch) = (INVALID_SESSION_ID, INITIAL_EPOCH);
+            self.id = INVALID_SESSION_ID;
+            self.epoch = INITIAL_EPOCH;
         } else {
             // The epoch wraps to 1, because 0 requests a new session.
             self.epoch = self.epoch.checked_add(1).unwrap_or(1);

@@ -179,7 +179,8 @@ impl Subscription {
     /// False if the partition is not assigned.
     pub fn set(&mut self, partition: &TopicPartition, state: FetchState, event: EventId) -> bool {
         let Some(assigned) = self.assigned.get_mut(partition) else { return false };
-        (assigned.state, assigned.set_by) = (state, event);
+        assigned.state = state;
+        assigned.set_by = event;
         true
     }
 

@@ -35,7 +35,8 @@ impl Consumer {
         {
             return Some(ExtendedReply::Metadata(self.network.metadata.describe()).into());
         }
-        let (deadline_ms, called_by) = (outbox.now_ms().saturating_add(timeout_ms), outbox.event());
+        let deadline_ms = outbox.now_ms().saturating_add(timeout_ms);
+        let called_by = outbox.event();
         let waiting = MetadataCall { call, topic, in_flight: false, not_before_ms: i64::MIN, deadline_ms, called_by };
         self.metadata_calls.push(waiting);
         None
@@ -43,7 +44,8 @@ impl Consumer {
 
     /// Returns whether a request was sent.
     pub(super) fn advance_metadata_calls(&mut self, outbox: &mut Outbox<'_>) -> bool {
-        let (network, mut acted) = (&mut self.network, false);
+        let network = &mut self.network;
+        let mut acted = false;
         self.metadata_calls.retain_mut(|waiting| {
             if network.reached(waiting.deadline_ms, outbox) {
                 let failure = timeout("Timeout expired while fetching topic metadata".to_owned());
@@ -63,7 +65,8 @@ impl Consumer {
                     };
                     let sent = Sent { earlier: &[waiting.called_by], ..Sent::to(node) };
                     network.submit(sent, Request::TopicMetadata(waiting.call), request, outbox);
-                    (waiting.in_flight, acted) = (true, true);
+                    waiting.in_flight = true;
+                    acted = true;
                 }
                 Some(_) => {}
                 None => network.wake_at(Some(network.retry_at_ms(outbox))),

@@ -214,7 +214,8 @@ impl Network {
             return;
         };
         let now_ms = outbox.now_ms();
-        let (backoffs, rng) = (self.settings.backoffs, &mut self.rng);
+        let backoffs = self.settings.backoffs;
+        let rng = &mut self.rng;
         let connection = self
             .connections
             .entry(node)

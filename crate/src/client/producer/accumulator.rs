@@ -158,7 +158,8 @@ impl Accumulator {
             if let Some(batch) = last.and_then(|id| self.batches.get_mut(&id)) {
                 let before = batch.size_in_bytes();
                 if batch.try_append(record, waiter, now_ms) {
-                    let (id, added) = (batch.id, batch.size_in_bytes() - before);
+                    let id = batch.id;
+                    let added = batch.size_in_bytes() - before;
                     self.memory.deallocate(buffer.unwrap_or(0));
                     self.count(partition, &at, added, known);
                     return Appended::In { batch: id, partition: at, is_new: false };
@@ -408,7 +409,9 @@ impl Accumulator {
         } else {
             self.settings.batch_size
         };
-        let (partition, created_ms, producer) = (big.partition.clone(), big.created_ms, big.producer);
+        let partition = big.partition.clone();
+        let created_ms = big.created_ms;
+        let producer = big.producer;
         let waiters = std::mem::take(&mut big.waiters);
         let bytes = big.close();
         big.done = true;

@@ -101,7 +101,8 @@ impl ProducerBatch {
     /// Appends a record if it fits. The first record always fits.
     pub fn try_append(&mut self, record: &ProducerRecord, waiter: Waiter, now_ms: i64) -> bool {
         let Content::Open(builder) = &mut self.content else { return false };
-        let (key, value) = (record.key.as_deref(), record.value.as_deref());
+        let key = record.key.as_deref();
+        let value = record.value.as_deref();
         let headers = record
             .headers
             .iter()

@@ -77,7 +77,8 @@ impl Producer {
         let Some(idempotence) = &mut self.idempotence else { return };
         match error {
             ErrorCode::NONE => {
-                let (producer_id, epoch) = (response.producer_id, response.producer_epoch);
+                let producer_id = response.producer_id;
+                let epoch = response.producer_epoch;
                 idempotence.set_id(ProducerIdAndEpoch { producer_id, epoch });
                 outbox.note(&[sent_by], Note::ProducerIdAssigned { producer_id, producer_epoch: epoch });
             }
@@ -376,7 +377,8 @@ impl Producer {
         let Some(batch) = self.accumulator.batch_mut(id) else { return };
         batch.done = true;
         let partition = batch.partition.clone();
-        let (created_by, moved_by) = (batch.created_by, batch.moved_by);
+        let created_by = batch.created_by;
+        let moved_by = batch.moved_by;
         let last_call = batch.waiters.last().map(|waiter| waiter.call);
         for (index, waiter) in (0..).zip(&batch.waiters) {
             let exception = of_record(index);

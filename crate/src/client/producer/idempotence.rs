@@ -152,7 +152,9 @@ impl Idempotence {
         if self.is_stale(&batch.partition) && !self.has_in_flight(&batch.partition) {
             // The broker requires the first batch of a new epoch to have sequence 0.
             let entry = self.entry(&batch.partition);
-            (entry.id, entry.next_sequence, entry.last_acked_sequence) = (id, 0, -1);
+            entry.id = id;
+            entry.next_sequence = 0;
+            entry.last_acked_sequence = -1;
         }
         let count = i32::try_from(batch.waiters.len()).unwrap_or(i32::MAX);
         let entry = self.entry(&batch.partition);
@@ -264,7 +266,10 @@ impl Idempotence {
                 sequence = add_to_sequence(sequence, batch.waiters.len() as i32);
                 rewritten.insert(key(batch), batch_id);
             }
-            (entry.id, entry.next_sequence, entry.last_acked_sequence, entry.in_flight) = (id, sequence, -1, rewritten);
+            entry.id = id;
+            entry.next_sequence = sequence;
+            entry.last_acked_sequence = -1;
+            entry.in_flight = rewritten;
             self.unresolved.remove(&partition);
         }
     }

@@ -77,7 +77,8 @@ impl Producer {
 
     fn blocked_call(&self, call: CallId, what: Blocked, outbox: &Outbox<'_>) -> BlockedCall {
         let waiting = Waiting::Metadata { version: self.network.metadata.update_version() };
-        let (since_ms, called_by) = (outbox.now_ms(), outbox.event());
+        let since_ms = outbox.now_ms();
+        let called_by = outbox.event();
         BlockedCall { call, what, partition: None, waiting, since_ms, called_by }
     }
 
@@ -128,7 +129,8 @@ impl Producer {
     }
 
     fn metadata_timeout(&self, what: &Blocked) -> Exception {
-        let (topic, max_ms) = (what.topic(), self.config.max_block_ms);
+        let topic = what.topic();
+        let max_ms = self.config.max_block_ms;
         let message = match (self.network.metadata.partition_count(topic), what.partition()) {
             (Some(count), Some(partition)) => format!(
                 "Partition {partition} of topic {topic} with partition count {count} is not present in metadata after \

@@ -240,7 +240,8 @@ impl Producer {
             if batch.done {
                 continue;
             }
-            (batch.in_flight, batch.correlation_id) = (true, self.network.next_correlation_id());
+            batch.in_flight = true;
+            batch.correlation_id = self.network.next_correlation_id();
             earlier.extend([batch.created_by, batch.moved_by]);
             earlier.extend(batch.waiters.last().map(|waiter| waiter.sent_by));
             let records = Some(Slice::Bytes(batch.close()));
@@ -265,7 +266,8 @@ impl Producer {
         let latest = if has_ids { i16::MAX } else { PRODUCE_TOPIC_IDS - 1 };
         let transactions = self.transactions.as_ref();
         let latest = latest.min(transactions.map_or(i16::MAX, Transactions::latest_produce_version));
-        let (acks, timeout_ms) = (self.config.acks, self.config.connection.request_timeout_ms);
+        let acks = self.config.acks;
+        let timeout_ms = self.config.connection.request_timeout_ms;
         let build = |_| ProduceRequest {
             transactional_id: transactions.map(Transactions::transactional_id),
             acks,

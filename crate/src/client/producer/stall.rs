@@ -50,7 +50,9 @@ impl Producer {
             .blocked
             .front()
             .filter(|call| now_ms - call.since_ms >= STALL_MS_MIN)?;
-        let (topic, metadata, limit_ms) = (call.what.topic(), &self.network.metadata, self.config.max_block_ms);
+        let topic = call.what.topic();
+        let metadata = &self.network.metadata;
+        let limit_ms = self.config.max_block_ms;
         Some(match (&call.waiting, call.what.partition().zip(metadata.partition_count(topic))) {
             (Waiting::Memory { .. }, _) => Stall::FullBuffer { limit_ms },
             (_, Some((partition, count))) => Stall::UnknownPartition { topic, partition, count, limit_ms },

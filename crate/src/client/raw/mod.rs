@@ -116,7 +116,8 @@ impl Raw {
                 if let State::Up(conn) = self.state {
                     outbox.emit(&[], EffectKind::Close(conn));
                 }
-                (self.state, self.closed) = (State::Down, true);
+                self.state = State::Down;
+                self.closed = true;
                 self.calls.clear();
                 return outbox.reply(&[], call, Reply::Done);
             }
@@ -144,7 +145,8 @@ impl Raw {
         }
         match (self.state, &self.address) {
             (State::Down, Some(address)) => {
-                let (token, address) = (ConnectToken(self.next_token), address.clone());
+                let token = ConnectToken(self.next_token);
+                let address = address.clone();
                 self.next_token += 1;
                 self.state = State::Connecting(token);
                 outbox.emit(&[], EffectKind::Connect { token, address });

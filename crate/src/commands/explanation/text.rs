@@ -13,7 +13,8 @@ const LIST_ITEMS: usize = 10;
 
 /// Plays each variant. `name` is the lesson's name or path on the command line.
 pub(crate) fn explain(name: &str, variants: &[Variant], language: Language) -> Output {
-    let (mut stdout, mut problems) = (String::new(), Vec::new());
+    let mut stdout = String::new();
+    let mut problems = Vec::new();
     for variant in variants {
         let choices = variant
             .choices
@@ -48,7 +49,8 @@ fn steps(variant: &Variant, explanation: &Explanation, language: Language) -> St
     let count = variant.presentation.steps.len();
     let mut text = String::new();
     for (number, (step, scene)) in (1..).zip(&explanation.steps) {
-        let (seconds, ms) = (step.us / 1_000_000, step.us / 1000 % 1000);
+        let seconds = step.us / 1_000_000;
+        let ms = step.us / 1000 % 1000;
         text += &format!("Step {number} of {count}, at {seconds}.{ms:03} s (event {})\n", step.event);
         text += &format!("  {}\n", language.of(&step.text));
         if let Some(frame) = &step.frame {

@@ -51,7 +51,8 @@ impl<'a> Run<'a> {
                 let place = at_line(experiment, &failure.client, failure.line);
                 message!("report-client-failed", client = failure.client, place, reason)
             });
-        let (mut errors, mut warnings): (Vec<Message>, Vec<Message>) = (failures.collect(), Vec::new());
+        let mut errors: Vec<Message> = failures.collect();
+        let mut warnings: Vec<Message> = Vec::new();
         let late_starts = unfinished
             .iter()
             .filter_map(|unfinished| starts_at_latest(experiment, &unfinished.client));

@@ -90,9 +90,11 @@ pub(crate) fn simulate(variant: &Variant, options: &RunOptions) -> Output {
     };
     lab.run(Some(options.limit()), &mut NoTrace);
     let programs = lab.programs();
-    let (ended, unfinished) = (programs.ended(), programs.unfinished());
+    let ended = programs.ended();
+    let unfinished = programs.unfinished();
     let report = lab.report(RunMode::Run, ended);
-    let (measures, failure_messages) = (programs.measures(), programs.failure_messages());
+    let measures = programs.measures();
+    let failure_messages = programs.failure_messages();
     let results = RunResults { report, measures, failure_messages, ended, unfinished: &unfinished, remarks: &[] };
     render(variant, options, results)
 }

@@ -196,7 +196,8 @@ fn first_difference(fact: &Judged) -> Option<String> {
         _ => None,
     };
     let (Some(false), Expected::Value(expected)) = (fact.holds, &fact.expected) else { return None };
-    let (found, expected) = (items(fact.value.as_ref()?)?, items(expected)?);
+    let found = items(fact.value.as_ref()?)?;
+    let expected = items(expected)?;
     let index = (0..found.len().max(expected.len())).find(|index| found.get(*index) != expected.get(*index))?;
     let item = |items: &[Value]| {
         items
@@ -213,7 +214,8 @@ fn failed_comparison(condition: &Expr, fact: &Judged, measures: &Measures, full:
     let (index, failed) = parts.iter().enumerate().find(|(_, part)| !part.holds(measures))?;
     let Expr::Binary(_, left, right) = failed else { return None };
     let part = if parts.len() > 1 { format!("in part {}, ", index + 1) } else { String::new() };
-    let (left, right) = (literal(&left.value(measures)?, full), literal(&right.value(measures)?, full));
+    let left = literal(&left.value(measures)?, full);
+    let right = literal(&right.value(measures)?, full);
     Some(format!("{}: {part}left is {left}, right is {right}", printable(&fact.name, full)))
 }
 

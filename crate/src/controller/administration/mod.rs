@@ -50,7 +50,8 @@ impl Controller {
                 ..Default::default()
             };
         };
-        let (event, broker_epoch) = (BrokerEvent::Leaving(broker_id), broker.broker_epoch);
+        let event = BrokerEvent::Leaving(broker_id);
+        let broker_epoch = broker.broker_epoch;
         self.replication()
             .update_partitions(event, &|_, _, partition| is_eligible(partition, broker_id), records);
         records.push(UnregisterBrokerRecord { broker_id, broker_epoch, ..Default::default() }.into());

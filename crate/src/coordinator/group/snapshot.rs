@@ -57,7 +57,8 @@ impl GroupShard {
                 (group.preferred_assignor().map(|assignor| assignor.name().to_string()), consumer_members(image, group))
             }
         };
-        let (mut offsets, mut pending_offsets) = (Vec::new(), Vec::new());
+        let mut offsets = Vec::new();
+        let mut pending_offsets = Vec::new();
         for (partition, entry) in self.offsets.of_group(group_id) {
             offsets.extend(
                 entry

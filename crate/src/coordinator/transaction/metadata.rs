@@ -104,7 +104,8 @@ impl TransactionMetadata {
             State::CompleteCommit => previous.state == State::PrepareCommit && self.partitions.is_empty(),
             State::CompleteAbort => previous.state == State::PrepareAbort && self.partitions.is_empty(),
         };
-        let (old, new) = (previous.producer, self.producer);
+        let old = previous.producer;
+        let new = self.producer;
         is_valid && (new.epoch == 0 || (new.id == old.id && new.epoch >= old.epoch))
     }
 
@@ -283,7 +284,8 @@ mod tests {
     /// The cases that Kafka's `TransactionCoordinator.endTransaction` documents.
     #[test]
     fn ending_without_an_open_transaction_follows_kafkas_table() {
-        let (fenced, invalid) = ("PRODUCER_FENCED", "INVALID_TXN_STATE");
+        let fenced = "PRODUCER_FENCED";
+        let invalid = "INVALID_TXN_STATE";
         for (version, state, expected) in [
             (2, State::Empty, [fenced, "PrepareAbort", fenced, invalid]),
             (2, State::CompleteAbort, ["NONE", "PrepareAbort", invalid, invalid]),

@@ -19,7 +19,8 @@ impl Experiment {
     /// The program becomes a fragment, whose class has the exercise's members. The other files import those.
     pub(crate) fn add_answer_files(&mut self, client: &str, text: &str, others: &[Source]) {
         let Some(program) = self.java_creating_mut(client).filter(|_| !others.is_empty()) else { return };
-        let (files, outline) = (&mut program.files, Outline::of_text(text));
+        let files = &mut program.files;
+        let outline = Outline::of_text(text);
         files.splice(1..1, others.iter().cloned());
         text.clone_into(&mut files[0].text);
         // Any member outside a class makes it a fragment.

@@ -51,7 +51,8 @@ impl Experiment {
             .java_program(name)
             .cloned()
             .unwrap_or_else(|| JavaProgram::new(Vec::new()));
-        let (mut files, config) = (files.clone(), self.java_config(name));
+        let mut files = files.clone();
+        let config = self.java_config(name);
         if let (Some(own), Some(old)) = (files.first_mut(), java.files.first())
             && own.arguments.is_empty()
         {

@@ -65,7 +65,8 @@ impl JavaCheck {
             && let Ok(Some(result)) =
                 with_library(|library| supply(library, own, &OtherListings::new(others), earlier, &previous))
         {
-            (check.sources, check.supplied) = (result.sources, result.names);
+            check.sources = result.sources;
+            check.supplied = result.names;
             compiled =
                 if result.errors.is_empty() { compile(&check.sources, &Config::new()) } else { Err(result.errors) };
         }

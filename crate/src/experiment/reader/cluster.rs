@@ -38,7 +38,8 @@ impl<'a> Reader<'a> {
             section.finish();
         }
         if cluster.nodes.is_empty() {
-            let (roles, config) = (ROLES.map(|(_, role)| role).into(), without_positions(&shared.value));
+            let roles = ROLES.map(|(_, role)| role).into();
+            let config = without_positions(&shared.value);
             cluster.nodes.push(ServerNode { id: 1, roles, config });
             settings.nodes.push(shared);
         } else if !cluster
@@ -111,7 +112,9 @@ impl<'a> Reader<'a> {
             .filter(|node| node.roles.contains(&Role::Broker))
             .map(|node| node.id)
             .collect();
-        let (mut topics, mut names, mut total) = (Vec::new(), BTreeSet::new(), 0);
+        let mut topics = Vec::new();
+        let mut names = BTreeSet::new();
+        let mut total = 0;
         for mut section in root.sections("topic", "[[topic]]") {
             let name = section.checked("name", Section::text);
             let assignment = section.given("assignment", |section, _| self.assignment(section, &brokers));

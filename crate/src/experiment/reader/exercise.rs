@@ -118,7 +118,8 @@ fn unknown_placeholder(text: &str) -> Option<&str> {
 
 fn requirement(mut section: Section<'_>, experiment: &Experiment) -> Read<Requirement> {
     let condition = section.word("kind", &KINDS)?(&mut section, experiment)?;
-    let (text, unless_error) = (section.localized("text")?, section.truth("unless_error", false)?);
+    let text = section.localized("text")?;
+    let unless_error = section.truth("unless_error", false)?;
     let without_faults = match section.value("without_faults").map(|value| value.get_ref().as_bool()) {
         None | Some(Some(false)) => Vec::new(),
         Some(Some(true)) => ExerciseFault::ALL.map(|(_, fault)| fault).to_vec(),

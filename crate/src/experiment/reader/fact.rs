@@ -16,7 +16,8 @@ const KINDS: [(&str, FactKind); 2] = [("structural", FactKind::Structural), ("ti
 impl<'a> Reader<'a> {
     /// All facts, and the names of those that are not judged for the chosen knob values.
     pub(super) fn facts(&self, root: &mut Section<'a>, names: &Names<'_>) -> (Vec<Fact>, Vec<String>) {
-        let (mut facts, mut unjudged) = (Vec::<Fact>::new(), Vec::new());
+        let mut facts = Vec::<Fact>::new();
+        let mut unjudged = Vec::new();
         for mut section in root.sections("fact", "[[fact]]") {
             // `only` also declares knob values. Otherwise a fact that exists only for other values than the defaults
             // would never be judged.
@@ -115,7 +116,8 @@ impl<'a> Reader<'a> {
                 .map(|node| number(node).ok_or_else(|| wrong(node)))
                 .transpose()
         };
-        let (min, max) = (end("min")?, end("max")?);
+        let min = end("min")?;
+        let max = end("max")?;
         if min.zip(max).is_some_and(|(min, max)| min > max) {
             return Err(section.error(message!("file-empty-range")));
         }

@@ -97,7 +97,8 @@ impl<'a> Reader<'a> {
         names: &Names<'_>,
         programs: &[Program],
     ) -> Read<(When, FaultKind)> {
-        let (kind, client) = (section.text("kind")?, section.text("client")?);
+        let kind = section.text("kind")?;
+        let client = section.text("client")?;
         check_exists(self.source, &Party::Client(client.value.to_owned()), client.byte, names)?;
         let is_java = programs
             .iter()
@@ -107,8 +108,8 @@ impl<'a> Reader<'a> {
                 .source
                 .error_at(if is_java { kind.byte } else { client.byte }, message!("file-client-fault")));
         }
-        let (begins, delay) =
-            (self.when(section, None, names)?, section.duration("delay", Some(Duration::ZERO))?.value);
+        let begins = self.when(section, None, names)?;
+        let delay = section.duration("delay", Some(Duration::ZERO))?.value;
         if section.has("boot_ms") {
             return Err(self
                 .source

@@ -48,7 +48,8 @@ pub(super) fn read<'a>(
             .given(key, |section, key| section.duration(key, None))
             .map(|at| at.value)
     };
-    let (start_at, stop_at) = (time("start_at").unwrap_or(Duration::ZERO), time("stop_at"));
+    let start_at = time("start_at").unwrap_or(Duration::ZERO);
+    let stop_at = time("stop_at");
     let min_poll = time("min_poll").unwrap_or(Duration::ZERO);
     let is_endless = section
         .given("endless", |section, key| section.truth(key, false))
@@ -79,7 +80,8 @@ pub(super) fn read<'a>(
     } else if stop_at.is_some_and(|stop_at| stop_at <= start_at) {
         source.report_at(section.byte_of("stop_at"), message!("file-java-stops-early"));
     }
-    let (parts, client) = (listing.or_else(|| awaits_listing.then(Vec::new))?, client?);
+    let parts = listing.or_else(|| awaits_listing.then(Vec::new))?;
+    let client = client?;
     let file = |text: &str, setup| java::Source::new(format!("{}.java", client.name), text, setup);
     let mut files =
         vec![file(&parts.iter().map(|part| part.value).collect::<String>(), setup.map_or("", |setup| setup.value))];

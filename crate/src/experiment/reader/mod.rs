@@ -131,7 +131,9 @@ fn read_with<T>(
     listed: &[String],
     read: impl FnOnce(&Document<'_>) -> Option<T>,
 ) -> Result<T, Vec<ReadError>> {
-    let (text, errors, warnings) = (normalize(text), RefCell::default(), RefCell::default());
+    let text = normalize(text);
+    let errors = RefCell::default();
+    let warnings = RefCell::default();
     let source = Source { file, text: &text, listed, errors: &errors, warnings: &warnings };
     let value = Document::parse(name, source, catalog).and_then(|document| read(&document));
     match (value, errors.take()) {
@@ -208,7 +210,8 @@ impl<'a> Document<'a> {
             .as_table()
             .ok_or_else(|| invalid(twins.span().start))?
         {
-            let (name, byte): (&str, _) = (key.get_ref(), key.span().start);
+            let name: &str = key.get_ref();
+            let byte = key.span().start;
             let table = twin.get_ref().as_table().ok_or_else(|| invalid(byte))?;
             if !self.knobs.names_twin(name) {
                 return Err(self.source.error_at(byte, message!("file-unused-twin", name)));

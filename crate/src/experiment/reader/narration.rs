@@ -18,7 +18,8 @@ pub(super) fn parse(text: &str, names: &Names<'_>, knobs: &[Knob]) -> Result<Vec
     let mut fragments = Vec::new();
     let mut literal = String::new();
     // Where the open span of each kind of markup begins.
-    let (mut bold, mut code) = (None, None);
+    let mut bold = None;
+    let mut code = None;
     while let Some(first) = rest.chars().next() {
         let byte = text.len() - rest.len();
         let toggle = |open: Option<usize>| open.xor(Some(byte));

@@ -244,7 +244,8 @@ impl Reader<'_> {
         }
         let mut steps: Vec<NarrationStep> = Vec::new();
         for (index, section) in sections.into_iter().enumerate() {
-            let (byte, is_last) = (section.byte, index + 1 == count);
+            let byte = section.byte;
+            let is_last = index + 1 == count;
             let Some(step) = self.source.recover(self.step(section)) else { continue };
             let asked = steps.iter().any(|step| step.question.is_some());
             let problem = match (&step.when, &step.question) {
@@ -326,7 +327,8 @@ impl Reader<'_> {
     }
 
     fn frame(&self, mut section: Section<'_>) -> Read<FrameFocus> {
-        let (api_key, direction) = (fault::api_key(&mut section)?, fault::direction(&mut section)?);
+        let api_key = fault::api_key(&mut section)?;
+        let direction = fault::direction(&mut section)?;
         let mut ends = Vec::new();
         for key in ["client", "node"] {
             if let Some(end) = section.optional(key, Section::party)? {

@@ -132,7 +132,8 @@ impl FrameObserver {
 /// The number of acquired records, and the newest of them. The batches may have other members' records too.
 fn read_acquired(partition: &TopicPartition, data: &share::PartitionData) -> (u32, Vec<ConsumerRecord>) {
     let last = data.acquired_records.last().map_or(0, |range| range.last_offset);
-    let (mut count, mut newest) = (0, Vec::new());
+    let mut count = 0;
+    let mut newest = Vec::new();
     for batch in batches(Some(&data.records)).filter(|batch| !batch.is_control_batch()) {
         for_each_record(&batch, &mut |record| {
             if data
@@ -155,7 +156,8 @@ fn read(partition: &TopicPartition, data: &PartitionData, from: i64) -> (i64, u3
     let end = batches(data.records.as_ref())
         .last()
         .map_or(from, |batch| batch.next_offset().max(from));
-    let (mut count, mut newest) = (0, Vec::new());
+    let mut count = 0;
+    let mut newest = Vec::new();
     for batch in batches(data.records.as_ref()).filter(|batch| !batch.is_control_batch()) {
         if batch.base_offset() >= from && batch.next_offset() <= end - NEWEST_RECORDS {
             count += batch.record_count().unsigned_abs();

@@ -67,7 +67,8 @@ impl FrameObserver {
 
     /// For a response without an error.
     pub(super) fn on_group_response(&mut self, index: usize, exchange: &Exchange) -> Option<()> {
-        let (client, request) = (self.clients.all.get_mut(index)?, &exchange.request);
+        let client = self.clients.all.get_mut(index)?;
+        let request = &exchange.request;
         match request.api_key() {
             ApiKey::SYNC_GROUP => {
                 client.error = None;

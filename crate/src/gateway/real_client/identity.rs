@@ -126,7 +126,8 @@ impl Clients {
                 && (transactional_id.is_some() || known.producer_id == producer_id || known.connections.contains(&conn))
         });
         let client = &mut self.all[index];
-        (client.transactional_id, client.producer_id) = (transactional_id, producer_id.or(client.producer_id));
+        client.transactional_id = transactional_id;
+        client.producer_id = producer_id.or(client.producer_id);
         index
     }
 
@@ -192,7 +193,8 @@ impl Clients {
         if let Some(id) = text("transactional_id") {
             return Some(self.producer(conn, Some(id), None));
         }
-        let (group, member_id) = (text("group_id")?, text("member_id")?);
+        let group = text("group_id")?;
+        let member_id = text("member_id")?;
         match request.api_key() {
             ApiKey::OFFSET_COMMIT if member_id.is_empty() => Some(self.committer(
                 conn,

@@ -176,9 +176,11 @@ impl FrameObserver {
     }
 
     pub(crate) fn on_response(&mut self, conn: ConnId, frame: &Bytes, out: &mut Outbox<'_>) -> Option<()> {
-        let (response, requests) = (without_prefix(frame), &mut self.connections.get_mut(&conn)?.requests);
+        let response = without_prefix(frame);
+        let requests = &mut self.connections.get_mut(&conn)?.requests;
         let PendingRequest { request, client, fetch } = requests.complete(&response)?;
-        let (api, exchange) = (request.api_key(), Exchange { conn, request, response });
+        let api = request.api_key();
+        let exchange = Exchange { conn, request, response };
         if api == ApiKey::INIT_PRODUCER_ID {
             self.sends.on_producer_id(&exchange, out);
         }

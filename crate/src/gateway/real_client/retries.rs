@@ -57,7 +57,9 @@ pub(super) struct Sequence {
 
 impl Sequence {
     pub fn of(batch: &Batch<Bytes>) -> Option<Sequence> {
-        let (producer_id, epoch, number) = (batch.producer_id(), batch.producer_epoch(), batch.base_sequence());
+        let producer_id = batch.producer_id();
+        let epoch = batch.producer_epoch();
+        let number = batch.base_sequence();
         (batch.has_producer_id() && number >= 0).then_some(Sequence { producer_id, epoch, number })
     }
 }

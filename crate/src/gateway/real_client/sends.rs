@@ -40,8 +40,10 @@ impl FrameObserver {
         out: &mut Outbox<'_>,
     ) -> Option<(usize, Vec<Note>)> {
         let ProduceRequest { transactional_id, acks, topic_data, .. } = request.read()?;
-        let (correlation_id, sent_at) = (request.correlation_id(), out.at().now.mono);
-        let (mut sender, mut attempts) = (None, Vec::new());
+        let correlation_id = request.correlation_id();
+        let sent_at = out.at().now.mono;
+        let mut sender = None;
+        let mut attempts = Vec::new();
         for topic in &topic_data {
             for data in &topic.partition_data {
                 let Some(records) = batches(data.records.as_ref()).next() else { continue };
@@ -72,7 +74,8 @@ impl FrameObserver {
         let completions = completed
             .map(|batch| Note::BatchCompleted { batch: *batch, base_offset: -1 })
             .collect();
-        let (api_key, api_version) = (ApiKey::PRODUCE.0, request.version());
+        let api_key = ApiKey::PRODUCE.0;
+        let api_version = request.version();
         out.note(Note::RequestSent { conn, api_key, api_version, correlation_id, batches: ids });
         Some((sender?, completions))
     }
@@ -84,7 +87,8 @@ impl FrameObserver {
                 let partition = self.topics.partition(&topic.name, topic.topic_id, result.index);
                 let is_it = |of: &Attempt| (of.origin.conn, of.correlation_id) == request && of.partition == partition;
                 let Some(attempt) = self.sends.take_attempt(&is_it) else { continue };
-                let (batch, error) = (attempt.batch, ErrorCode(result.error_code));
+                let batch = attempt.batch;
+                let error = ErrorCode(result.error_code);
                 // An idempotent producer retries these two as well.
                 let of_sequence = [ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER, ErrorCode::UNKNOWN_PRODUCER_ID];
                 if !error.is_error() {
@@ -93,8 +97,10 @@ impl FrameObserver {
                     continue;
                 }
                 let is_retriable = error.is_retriable() || of_sequence.contains(&error);
-                let (client, payloads) = (attempt.origin.client, attempt.records.iter().map(|it| it.content.payload));
-                let (error_code, payloads) = (error.0, payloads.collect());
+                let client = attempt.origin.client;
+                let payloads = attempt.records.iter().map(|it| it.content.payload);
+                let error_code = error.0;
+                let payloads = payloads.collect();
                 out.note(Note::Observed(Observation::Rejected {
                     client,
                     partition,
@@ -159,7 +165,9 @@ impl Sends {
     }
 
     fn send(&mut self, mut attempt: Attempt, records: &Batch<Bytes>, acks: i16, out: &mut Outbox<'_>) -> Attempt {
-        let (mut observed, mut moved, mut retried_batch) = (Vec::new(), Vec::new(), None);
+        let mut observed = Vec::new();
+        let mut moved = Vec::new();
+        let mut retried_batch = None;
         let is_read = for_each_record(records, &mut |record| {
             let content = Content::of(&attempt.partition.topic, &record);
             if observed.is_empty() {
@@ -173,7 +181,8 @@ impl Sends {
                 if retried_batch.replace(earlier.batch) != Some(earlier.batch) {
                     out.note(Note::BatchRetried { batch: earlier.batch, attempt: 1, error_code: earlier.error.0 });
                 }
-                (sent.id, has_other_headers) = (earlier.record.id, earlier.record.content != content);
+                sent.id = earlier.record.id;
+                has_other_headers = earlier.record.content != content;
                 if earlier.partition == attempt.partition {
                     sent.call = earlier.record.call;
                 } else if earlier.is_pending {

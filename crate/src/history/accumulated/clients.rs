@@ -350,7 +350,8 @@ impl History {
                     .get(partition)
                     .and_then(PartitionHistory::log_start)
                     .unwrap_or(0);
-                let (offsets, missed) = (previous..log_start.min(*offset), &mut client.records.missed);
+                let offsets = previous..log_start.min(*offset);
+                let missed = &mut client.records.missed;
                 if !offsets.is_empty() {
                     missed.drain(..missed.len().saturating_sub(MISSED_MAX - 1));
                     missed.push(Missed { partition: partition.clone(), offsets, event: next_effect.ordinal });

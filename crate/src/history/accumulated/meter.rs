@@ -33,7 +33,9 @@ impl Meter {
             self.recent[slot(passed)] = 0;
         }
         self.recent[slot(second)] += records;
-        (self.total, self.last_second, self.since) = (self.total + records, second, self.since.or(Some(at)));
+        self.total = self.total + records;
+        self.last_second = second;
+        self.since = self.since.or(Some(at));
     }
 
     /// Records per second. `now` is not before the last record.
@@ -61,7 +63,8 @@ mod tests {
 
     #[test]
     fn a_rate_covers_only_the_last_seconds() {
-        let (mut meter, at) = (Meter::default(), |second| Instant(second * SECOND_US));
+        let mut meter = Meter::default();
+        let at = |second| Instant(second * SECOND_US);
         meter.add(at(10), 1_000);
         (20..24).for_each(|second| meter.add(at(second), 3));
         assert_eq!((meter.total, meter.rate(at(24)), meter.rate(at(28))), (1_012, 3.0, 0.0));

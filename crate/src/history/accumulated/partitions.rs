@@ -155,7 +155,9 @@ impl ReplicaHistory {
             self.set_end(offsets.start);
             self.begin_epoch(Some(leader_epoch));
         }
-        (self.end, self.truncated_bytes, self.is_truncated) = (offsets.end, 0, false);
+        self.end = offsets.end;
+        self.truncated_bytes = 0;
+        self.is_truncated = false;
     }
 }
 
@@ -228,7 +230,8 @@ impl History {
         else {
             return None;
         };
-        let (offsets, leader_epoch) = (*base_offset..last_offset + 1, *leader_epoch);
+        let offsets = *base_offset..last_offset + 1;
+        let leader_epoch = *leader_epoch;
         let partition = user_partition(&mut self.partitions, name)?;
         partition
             .replicas
@@ -318,7 +321,8 @@ impl History {
             }
             Note::LogLoaded { partition, log_start, log_end, truncated } => {
                 let replica = self.replica(partition, node)?;
-                (replica.start, replica.truncated_bytes) = (*log_start, *truncated);
+                replica.start = *log_start;
+                replica.truncated_bytes = *truncated;
                 replica.set_end(*log_end);
             }
             Note::CleaningStarted { partition, .. } => self.partitions.get_mut(partition)?.is_compacted = true,

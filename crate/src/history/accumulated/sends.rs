@@ -170,7 +170,8 @@ impl Sends {
         acks_all: bool,
         match_by_value: bool,
     ) -> usize {
-        let (id, ProducerRecord { topic, key, value, .. }) = (self.count, record);
+        let id = self.count;
+        let ProducerRecord { topic, key, value, .. } = record;
         let original = match_by_value.then(|| {
             *self
                 .originals
@@ -217,8 +218,10 @@ impl Sends {
             self.extra_attempts += 1;
         }
         self.update(&[id], |send| {
-            (send.sender, send.observed_id) = (Some(Sender::Real(gateway, client)), Some(record.id));
-            (send.key, send.value) = (record.key.clone(), record.value.clone());
+            send.sender = Some(Sender::Real(gateway, client));
+            send.observed_id = Some(record.id);
+            send.key = record.key.clone();
+            send.value = record.value.clone();
         });
     }
 

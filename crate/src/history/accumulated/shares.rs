@@ -59,7 +59,8 @@ impl DeliveryState {
 impl SharePartitionHistory {
     /// Every offset whose state is known, including the undelivered ones below `high_watermark`.
     pub fn states(&self, high_watermark: i64) -> Vec<(Range<i64>, DeliveryState)> {
-        let (mut states, mut next) = (Vec::new(), self.start_offset);
+        let mut states = Vec::new();
+        let mut next = self.start_offset;
         for (offsets, state) in &self.ranges {
             states.push((next..offsets.start, DeliveryState::UNDELIVERED));
             states.push((offsets.clone(), state.clone()));
@@ -101,19 +102,22 @@ impl SharePartitionHistory {
         }
         let lock = transition.lock.map(|lock| (transition.member_id.clone(), now + lock));
         let state = DeliveryState { state: transition.state, delivery_count: transition.delivery_count, lock };
-        let (mut first, mut end) = (self.split_at(offsets.start), self.split_at(offsets.end));
+        let mut first = self.split_at(offsets.start);
+        let mut end = self.split_at(offsets.end);
         if let Some((before, _)) = self.ranges[..first]
             .last()
             .filter(|(of, same)| of.end == offsets.start && *same == state)
         {
-            (offsets.start, first) = (before.start, first - 1);
+            offsets.start = before.start;
+            first = first - 1;
         }
         if let Some((after, _)) = self
             .ranges
             .get(end)
             .filter(|(of, same)| of.start == offsets.end && *same == state)
         {
-            (offsets.end, end) = (after.end, end + 1);
+            offsets.end = after.end;
+            end = end + 1;
         }
         self.ranges.drain(first..end);
         self.ranges.insert(first, (offsets, state));
@@ -173,7 +177,9 @@ impl Shares {
             .index_of(group, partition)
             .and_then(|index| self.partitions.get_mut(index))
         else {
-            let (group, partition, ranges) = (group.to_owned(), partition.clone(), Vec::new());
+            let group = group.to_owned();
+            let partition = partition.clone();
+            let ranges = Vec::new();
             return self
                 .partitions
                 .push(SharePartitionHistory { group, partition, start_offset, leader, ranges });

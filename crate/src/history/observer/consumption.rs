@@ -132,7 +132,8 @@ impl<'a> Observer<'a> {
             .clients
             .get(client)
             .filter(|_| self.snapshot.lab.programs().handles_records(client))?;
-        let (records, group_id) = (&history.records, self.config(client).remove("group.id"));
+        let records = &history.records;
+        let group_id = self.config(client).remove("group.id");
         let processed = records
             .processed
             .iter()
@@ -146,7 +147,8 @@ impl<'a> Observer<'a> {
             .map_or(&[][..], |group| &group.offsets);
         let mut seen = BTreeSet::new();
         let skipped = records.unprocessed.iter().chain(&records.received).filter(|record| {
-            let (partition, offset) = (&record.partition, record.offset);
+            let partition = &record.partition;
+            let offset = record.offset;
             (has_ended || record.restarts < history.restarts)
                 && offsets
                     .iter()

@@ -82,7 +82,8 @@ impl Observer<'_> {
     /// `None` unless the client is a running consumer that gets no records, and will not by itself. Once it has received
     /// some, being at the end of the log needs no reason.
     pub fn why_idle(&self, sender: Sender) -> Option<Idle> {
-        let (history, client) = (self.history_of(sender)?, self.running(sender)?);
+        let history = self.history_of(sender)?;
+        let client = self.running(sender)?;
         let has_received = history
             .records
             .received
@@ -141,13 +142,16 @@ impl Observer<'_> {
         } else if paused == positions.len() {
             return Some(message!("idle-paused").into());
         }
-        let (mut skipped, mut is_held_back) = (false, false);
+        let mut skipped = false;
+        let mut is_held_back = false;
         for (partition, position) in &positions {
-            let ((start, stable, end), position) = (self.ends(partition)?, (*position)?);
+            let (start, stable, end) = self.ends(partition)?;
+            let position = (*position)?;
             if position < if is_read_committed { stable } else { end } {
                 return None;
             }
-            (skipped, is_held_back) = (skipped || start < position, is_held_back || position < end);
+            skipped = skipped || start < position;
+            is_held_back = is_held_back || position < end;
         }
         let why = match (is_held_back, skipped) {
             (true, _) => return Some(message!("idle-open-transaction").into()),

@@ -105,7 +105,8 @@ impl<'a> Observer<'a> {
     }
 
     pub fn node_status(&self, node: i32) -> Option<Status> {
-        let (world, process) = (self.snapshot.lab.world(), *self.snapshot.lab.servers().get(&node)?);
+        let world = self.snapshot.lab.world();
+        let process = *self.snapshot.lab.servers().get(&node)?;
         let last_run = world.runs(process).last();
         Some(match world.state(process) {
             ProcessState::Running if last_run.is_some_and(|last_run| last_run.serving_at.is_some()) => Status::Running,

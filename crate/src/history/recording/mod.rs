@@ -214,8 +214,10 @@ impl Recording {
     }
 
     fn finish_event(&mut self) {
-        let (lab, computed) = (&self.frontier, self.computed());
-        (self.idle_until, self.reached) = (None, self.reached.max(lab.now()));
+        let lab = &self.frontier;
+        let computed = self.computed();
+        self.idle_until = None;
+        self.reached = self.reached.max(lab.now());
         if computed.is_multiple_of(CHECK_EVERY) {
             self.checks.push((computed, lab.state_hash()));
         }
@@ -226,7 +228,8 @@ impl Recording {
             let total = lab.programs().processed_count(client);
             let new = total.saturating_sub(std::mem::replace(count, total));
             if new > 0 {
-                let (records, config) = (lab.programs().processed(client), lab.experiment().clients.get(client));
+                let records = lab.programs().processed(client);
+                let config = lab.experiment().clients.get(client);
                 self.processing.push(Processing {
                     event: computed - 1,
                     client,
@@ -348,7 +351,8 @@ impl Recording {
         self.actions.truncate(actions);
         self.keyframes.retain(|events| events <= ordinal);
         self.checks.retain(|(at, _)| *at <= ordinal);
-        (self.frontier, self.idle_until) = (lab, None);
+        self.frontier = lab;
+        self.idle_until = None;
     }
 
     /// Acts at the position, which must be the frontier.

@@ -73,7 +73,8 @@ impl Taken {
 impl Run {
     /// Acts at the position. Later events and actions are discarded.
     pub fn act(&mut self, intervention: Intervention) {
-        let (ordinal, us) = (self.ordinal(), self.at());
+        let ordinal = self.ordinal();
+        let us = self.at();
         let position = TimePosition { us, events: self.events_at(us, ordinal) };
         let entry = intervention
             .user_action(|write| self.frame_name(write))

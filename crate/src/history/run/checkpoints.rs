@@ -193,7 +193,8 @@ impl Run {
             self.builder.restore(story);
             self.history = history.clone();
         }
-        (self.bytes_since_keyframe, self.scripted_bytes) = (0, 0);
+        self.bytes_since_keyframe = 0;
+        self.scripted_bytes = 0;
         self.history_at_position.take();
         self.names.take();
     }

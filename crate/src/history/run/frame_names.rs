@@ -68,7 +68,8 @@ impl FrameNames {
         };
         // Counted separately, so that a change to the warm-up renames nothing after t = 0.
         let phase = if frame.sent < 0 { "_warm-up" } else { "" };
-        let (from, to) = (&story.lanes[frame.from].name, &story.lanes[frame.to].name);
+        let from = &story.lanes[frame.from].name;
+        let to = &story.lanes[frame.to].name;
         let prefix = format!("{from}.{to}.{}{subject}{phase}", api.name());
         let count = self.counts.entry(prefix.clone()).or_default();
         *count += 1;
@@ -99,7 +100,8 @@ fn timed_name(story: &Story, id: usize) -> Option<String> {
     let same = earlier
         .take_while(|earlier| earlier.sent == frame.sent)
         .filter(|earlier| route_of(earlier) == route_of(frame));
-    let (from, to) = (&story.lanes[frame.from].name, &story.lanes[frame.to].name);
+    let from = &story.lanes[frame.from].name;
+    let to = &story.lanes[frame.to].name;
     Some(format!("{from}.{to}.{}.at{}.{}", ApiKey(frame.api_key).name(), frame.sent, same.count() + 1))
 }
 

@@ -88,7 +88,8 @@ impl WarmUp {
         }
         let lab = &self.lab;
         let begun = lab.begun().unwrap_or(lab.now());
-        let (mut builder, history) = (StoryBuilder::new(lab, begun), History::new(lab.next_ordinal()));
+        let mut builder = StoryBuilder::new(lab, begun);
+        let history = History::new(lab.next_ordinal());
         Ok(Some(Run {
             recording: Recording::new(lab.clone(), std::mem::take(&mut self.events)),
             begun,
@@ -360,6 +361,7 @@ impl Run {
             self.horizon = Some(TimePosition { us: self.at(), events: 0 });
             while !self.is_story_current() && self.advance() {}
         }
-        (self.is_computed, self.limit) = (false, None);
+        self.is_computed = false;
+        self.limit = None;
     }
 }

@@ -61,7 +61,9 @@ impl Samples {
         if self.regular.len() == SAMPLES_MAX {
             self.regular.pop_front();
         }
-        let (produced, consumed, lag) = (history.produced, history.consumed, lags(lab, history));
+        let produced = history.produced;
+        let consumed = history.consumed;
+        let lag = lags(lab, history);
         self.regular
             .push_back(Sample { event: lab.next_ordinal() - 1, us, produced, consumed, lag });
     }

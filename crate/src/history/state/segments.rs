@@ -21,7 +21,8 @@ pub(crate) struct Segment<'a> {
 
 /// In offset order.
 pub(crate) fn segments<'a>(server: &'a Server<MemoryDisk>, topic: &str, partition: i32) -> Vec<Segment<'a>> {
-    let (name, disk) = (log_directory_name(topic, partition), server.disk());
+    let name = log_directory_name(topic, partition);
+    let disk = server.disk();
     let in_other_log_dirs = server
         .config()
         .log_dirs

@@ -79,11 +79,14 @@ impl StoryBuilder {
 
     /// Adds the next event. `lab` is at or after it, and `events` has the earlier ones.
     pub(crate) fn observe(&mut self, event: &Event, lab: &Lab, events: &dyn Events, processing: &[Processing]) {
-        let (ordinal, at) = (event.id.ordinal, self.at(event));
+        let ordinal = event.id.ordinal;
+        let at = self.at(event);
         if self.story.events.end == 0 {
-            (self.story.events.start, self.story.start) = (ordinal, at.min(0));
+            self.story.events.start = ordinal;
+            self.story.start = at.min(0);
         }
-        (self.story.events.end, self.story.end) = (ordinal + 1, at);
+        self.story.events.end = ordinal + 1;
+        self.story.end = at;
         self.frames.absorb(event);
         self.invariants.observe(event);
         for violation in self

@@ -116,7 +116,8 @@ impl Story {
 
     /// Discards the rows that the story had at a checkpoint, except for lanes, partitions, outages and violations.
     pub(in crate::history) fn discard_before(&mut self, checkpoint: &StoryCheckpoint) {
-        let (counts, ordinal) = (checkpoint.counts, checkpoint.builder.story.events.end);
+        let counts = checkpoint.counts;
+        let ordinal = checkpoint.builder.story.events.end;
         self.frames.drain(..counts.frames - self.discarded.frames);
         self.marks.drain(..counts.marks - self.discarded.marks);
         self.mark_rows.drain(..counts.marks - self.discarded.marks);
@@ -136,6 +137,7 @@ impl Story {
                     .saturating_sub(1),
             );
         }
-        (self.discarded, self.events.start) = (counts, ordinal);
+        self.discarded = counts;
+        self.events.start = ordinal;
     }
 }

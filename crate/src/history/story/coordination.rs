@@ -216,7 +216,8 @@ impl StoryBuilder {
         for Processing { client, records, .. } in processing {
             for range in records.chunk_by(|a, b| a.partition == b.partition && a.offset + 1 == b.offset) {
                 let Some(lane) = self.story.lanes.iter().position(|lane| lane.client == Some(*client)) else { break };
-                let (first, last) = (range[0].offset, range[range.len() - 1].offset);
+                let first = range[0].offset;
+                let last = range[range.len() - 1].offset;
                 let range = RecordSpan { partition: name(&range[0].partition), first, last };
                 self.mark(lane, MarkEvent::Processed { range }, false);
             }

@@ -142,7 +142,9 @@ impl StoryBuilder {
     /// Returns the row's id.
     fn add_row(&mut self, index: usize) -> Option<usize> {
         let frame = self.frames.get(index)?;
-        let (from, to, id) = (self.lane(frame.from)?, self.lane(frame.to)?, self.story.counts().frames);
+        let from = self.lane(frame.from)?;
+        let to = self.lane(frame.to)?;
+        let id = self.story.counts().frames;
         let is_response = frame.header.is_some_and(|header| header.answers.is_some());
         let original = frame
             .copy_of
@@ -184,7 +186,9 @@ impl StoryBuilder {
             .remove(&index)?
             .and_then(|id| self.story.frame_mut(id))
         {
-            (row.end, row.outcome, row.ended) = (now, outcome, Some(ended));
+            row.end = now;
+            row.outcome = outcome;
+            row.ended = Some(ended);
         }
         if outcome == LOST {
             self.mark_records_lost(index, ended);

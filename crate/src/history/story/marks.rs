@@ -72,7 +72,8 @@ impl StoryBuilder {
             MarkKind::Started => self.closed[lane] = false,
             _ => {}
         }
-        let (event, at) = (self.story.events.end - 1, self.story.end);
+        let event = self.story.events.end - 1;
+        let at = self.story.end;
         let background = background || self.is_idle(lane, event);
         let mark = MarkRow { event, at, lane, what, partition, background };
         self.story.add_released_mark(&mark);
@@ -80,7 +81,8 @@ impl StoryBuilder {
     }
 
     fn mark_fault(&mut self, lane: usize, fault: &Fault, real_sender: Option<usize>) {
-        let (kind, fault) = (Appearance::of(fault).mark, FaultEvent::of(fault, |process| self.lane(process)));
+        let kind = Appearance::of(fault).mark;
+        let fault = FaultEvent::of(fault, |process| self.lane(process));
         // A `restart` after `close` kills a client that is already closed. That is not shown as a crash.
         self.mark(lane, MarkEvent::Fault { fault, kind, real_sender }, kind == MarkKind::Killed && self.closed[lane]);
     }

@@ -132,7 +132,8 @@ impl RecordIndex {
 impl StoryBuilder {
     pub(super) fn observe_records(&mut self, event: &Event, lab: &Lab, events: &dyn Events) {
         let EventKind::Handled { process, input, effects } = &event.what else { return };
-        let (ordinal, lane) = (event.id.ordinal, self.lane(*process));
+        let ordinal = event.id.ordinal;
+        let lane = self.lane(*process);
         if let (Input::Command(call, command), Some(lane)) = (input, lane) {
             self.add_call(ordinal, lane, *call, command);
         }
@@ -175,13 +176,15 @@ impl StoryBuilder {
     }
 
     fn add_reply(&mut self, ordinal: u64, lane: usize, call: CallId, reply: &Reply) -> Option<()> {
-        let (client, call) = (self.client(lane)?, self.records.calls.get_mut(&(lane, call))?);
+        let client = self.client(lane)?;
+        let call = self.records.calls.get_mut(&(lane, call))?;
         let has_returned = !matches!(reply, Reply::Acked(_) | Reply::Printed(_) | Reply::Rebalance { .. });
         call.is_complete |= match reply {
             Reply::Acked(_) | Reply::Failed(_) | Reply::Threw(_) => true,
             _ => has_returned && call.record.is_none(),
         };
-        let (Call { called, record, .. }, calls) = (*call, self.story.calls.get_mut(&client)?);
+        let Call { called, record, .. } = *call;
+        let calls = self.story.calls.get_mut(&client)?;
         if has_returned && let Ok(index) = calls.binary_search_by_key(&called, |(called, _)| *called) {
             calls[index].1.get_or_insert(ordinal);
         }
@@ -239,7 +242,8 @@ impl StoryBuilder {
                 for batch in self.records.batches_in(frame) {
                     for record in &batch.records {
                         let Some(record) = self.story.record_mut(*record) else { continue };
-                        (record.partition, record.lost) = (batch.partition, None);
+                        record.partition = batch.partition;
+                        record.lost = None;
                         record.carried_by.push(frame);
                     }
                 }

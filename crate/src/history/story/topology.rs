@@ -37,7 +37,8 @@ impl StoryBuilder {
 
     /// Adds a lane, except for the admin client of the warm-up and for a node that is not in focus.
     fn add_process(&mut self, process: ProcessId, lab: &Lab, at: i64) {
-        let (client, focus) = (client_of(lab, process), &lab.experiment().focus.nodes);
+        let client = client_of(lab, process);
+        let focus = &lab.experiment().focus.nodes;
         let name = match (client, node_of(lab, process)) {
             (Some(client), _) => lab
                 .experiment()

@@ -35,7 +35,9 @@ pub(super) fn repeated(past: &Past<'_>, client: usize, query: &WhyQuery) -> Opti
 
 /// `None` unless the query names a real client that fetched the record twice. Its frames do not show why.
 pub(super) fn fetched_again(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
-    let (name, queried, offset) = (query.client.as_ref()?, query.partition.as_ref()?, query.offset?);
+    let name = query.client.as_ref()?;
+    let queried = query.partition.as_ref()?;
+    let offset = query.offset?;
     let fetches_record = |event: &&Event| {
         event.notes().any(|note| {
             let Note::Observed(Observation::Fetched { client, partition, fetch_offset, next_offset, .. }) = note else {
@@ -125,7 +127,8 @@ fn processed_again(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<F
             .filter(is_queried)
             .map(move |_| Delivery { client, process, event })
     });
-    let (second, first) = (deliveries.next()?, deliveries.next()?);
+    let second = deliveries.next()?;
+    let first = deliveries.next()?;
     let [first_link, second_link] = [first, second].map(|of| past.link_of(process, of.event, LinkEvent::Processed));
     let fault = first_stop(past, first, second.event.id.ordinal).unwrap_or_else(|| second_link.clone());
     Some(Finding::new(fault, WhyReason::ProcessedTwice, vec![second_link, first_link]))
@@ -200,7 +203,9 @@ impl<'b, 'a> Consumer<'b, 'a> {
         let last = polls.iter().rposition(|poll| poll.client == self.client)?;
         // A consumer that lost its partition can process a record after its successor has.
         let &[first, second] = polls[last.saturating_sub(1)..].first_chunk()?;
-        let (past, from, to) = (self.past, first.event.id.ordinal, second.event.id.ordinal);
+        let past = self.past;
+        let from = first.event.id.ordinal;
+        let to = second.event.id.ordinal;
         let mut links = vec![past.link(second.event, LinkEvent::Polled), past.link(first.event, LinkEvent::Polled)];
         let last_commit = between(past, 0, to).rev().find_map(|event| self.commit(event));
         let end = first_stop(past, first, to);
@@ -233,7 +238,8 @@ impl<'b, 'a> Consumer<'b, 'a> {
 
     /// The event that lowered or deleted a committed offset beyond the record.
     fn reset(&self, from: u64, to: u64) -> Option<Link> {
-        let (mut is_beyond, mut reset) = (false, None);
+        let mut is_beyond = false;
+        let mut reset = None;
         for event in between(self.past, from, to) {
             for note in event.notes() {
                 let offset = match note {
@@ -289,7 +295,8 @@ impl<'b, 'a> Consumer<'b, 'a> {
 
     /// Why the group had no offset beyond the record at a fault. `None` if it had committed one.
     fn uncommitted(&self, poll: Delivery<'_>, fault: &Link, last_commit: Option<&Link>) -> Option<WhyReason> {
-        let (past, from) = (self.past, poll.event.id.ordinal);
+        let past = self.past;
+        let from = poll.event.id.ordinal;
         let joined = self.membership(poll.client, from).map(|(group, _)| group);
         if self.group.is_none() || joined.is_some_and(|joined| Some(joined) != self.group.as_deref()) {
             return Some(WhyReason::NoCommittedOffset);

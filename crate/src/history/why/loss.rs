@@ -56,7 +56,8 @@ struct Replicas<'b, 'a> {
 
 /// `None` if no leader appended the record.
 pub(super) fn explain(past: &Past<'_>, send: &Send) -> Option<Finding> {
-    let (partition, append) = (send.partition.as_ref()?, *send.appends.last()?);
+    let partition = send.partition.as_ref()?;
+    let append = *send.appends.last()?;
     let log = past.observer.logs().partitions.get(partition)?;
     let leadership = past
         .run
@@ -97,7 +98,8 @@ impl<'a> Replicas<'_, 'a> {
         {
             *fault = Some(event);
         }
-        let (name, Append { offset, leader_epoch: epoch, .. }) = (self.partition, self.append);
+        let name = self.partition;
+        let Append { offset, leader_epoch: epoch, .. } = self.append;
         for note in event.notes() {
             match note {
                 Note::Appended { partition, base_offset, last_offset, leader_epoch, .. }
@@ -223,7 +225,8 @@ impl<'a> Replicas<'_, 'a> {
             self.change(event, log.metadata.leadership.clone());
         }
         if let Some((election, known)) = self.pending.take().zip(self.leadership.as_ref()) {
-            let (event, leader_epoch) = (election.event, known.leader_epoch);
+            let event = election.event;
+            let leader_epoch = known.leader_epoch;
             self.lead(election, event, leader_epoch);
         }
     }
@@ -256,7 +259,8 @@ impl<'a> Replicas<'_, 'a> {
 
     /// The last fault of each replica, and the ISR that they left.
     fn context(&self) -> Vec<Link> {
-        let (outages, history) = (self.outages(), self.past.observer.history.partitions.get(self.partition));
+        let outages = self.outages();
+        let history = self.past.observer.history.partitions.get(self.partition);
         let nodes = history.into_iter().flat_map(|history| history.replicas.keys());
         let faults = nodes.filter_map(|node| outages.iter().rfind(|(fault, _)| self.affects(fault, *node)));
         let isr_shrank = self
@@ -277,7 +281,8 @@ impl<'a> Replicas<'_, 'a> {
             .copied()
             .filter(|node| self.has_copy(*node))
             .collect();
-        let (run, mut links) = (self.past.run, Vec::new());
+        let run = self.past.run;
+        let mut links = Vec::new();
         for event in (run.ordinal()..)
             .map_while(|ordinal| run.event(ordinal))
             .take_while(|_| self.loss.is_some())
@@ -316,7 +321,8 @@ impl<'a> Replicas<'_, 'a> {
             return Some((self.past.fault(destroyed.max_by_key(|fault| fault.id.ordinal)?)?, reason));
         }
         let (election, copy) = self.loss.as_ref()?;
-        let (leader, rules_off) = (election.leader, &self.past.lab().experiment().cluster.rules_off);
+        let leader = election.leader;
+        let rules_off = &self.past.lab().experiment().cluster.rules_off;
         let (image, config) = servers(self.past.lab())
             .filter_map(|(_, server)| Some((server.metadata()?, server.config())))
             .max_by_key(|(image, _)| image.end_offset)?;

@@ -7,7 +7,8 @@ use crate::sim::Event;
 
 /// `None` unless the client has missed the record.
 pub(super) fn explain(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
-    let (queried, offset) = (query.partition.as_ref()?, query.offset?);
+    let queried = query.partition.as_ref()?;
+    let offset = query.offset?;
     let mut missed = past.observer.missed(client).iter();
     let missed = missed.find(|missed| missed.partition == *queried && missed.offsets.contains(&offset))?;
     let (deletion, deleted) = deletion(past, queried, offset)?;

@@ -44,7 +44,8 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
     // In a share group, a second delivery explains a duplicate. The rules of consumer groups do not apply.
     let is_explained = shared.cause.is_some() && query.group.is_some() && query.anomaly == Some(Anomaly::Duplicate);
     let own = if is_explained { None } else { diagnose(&past, query) }.unwrap_or_default();
-    let (mut cause, mut found) = (own.cause.or(shared.cause), own.links);
+    let mut cause = own.cause.or(shared.cause);
+    let mut found = own.links;
     found.extend(shared.links);
     if let Some(marker) = abort_marker(&past, query) {
         found.push(marker.clone());
@@ -72,7 +73,8 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
 
 /// The leader's append of the marker that aborted the record's transaction.
 fn abort_marker(past: &Past<'_>, query: &WhyQuery) -> Option<Link> {
-    let (queried, offset) = (query.partition.as_ref()?, query.offset?);
+    let queried = query.partition.as_ref()?;
+    let offset = query.offset?;
     let log = past.observer.logs().partitions.get(queried)?;
     log.entry_at(offset)
         .filter(|entry| entry.mark == Some(RecordMark::Aborted) && entry.send == query.record)?;

@@ -23,7 +23,8 @@ fn attempts<'a>(past: &Past<'a>, send: &Send) -> Option<Vec<Attempt<'a>>> {
     let events = past
         .events()
         .filter(|event| event.id.ordinal >= record.sent && event.process() == Some(producer));
-    let (mut attempts, mut own) = (Vec::<Attempt>::new(), None);
+    let mut attempts = Vec::<Attempt>::new();
+    let mut own = None;
     // A restarted producer uses the batch ids again.
     for event in events.take_while(|event| !matches!(event.what, EventKind::Booted { .. })) {
         for (index, effect) in (0..).zip(event.effects()) {
@@ -162,7 +163,8 @@ fn sent_twice(past: &Past<'_>, send: &Send) -> Option<Finding> {
         .get(send.original)
         .filter(|original| original.id != send.id)?;
     let called = |send: &Send| past.event(past.story().record(send.id)?.sent);
-    let (first, second) = (called(original)?, called(send)?);
+    let first = called(original)?;
+    let second = called(send)?;
     let (Sender::Client(first_client), Sender::Client(client)) = (original.sender?, send.sender?) else { return None };
     let transactional_id = |client| past.observer.config(client).remove("transactional.id");
     let crashes = past.outages(first.id.ordinal, second.id.ordinal);
@@ -194,7 +196,8 @@ fn sent_twice(past: &Past<'_>, send: &Send) -> Option<Finding> {
 pub(super) fn reordered(past: &Past<'_>, send: &Send, offset: i64) -> Option<Finding> {
     let append = send.appends.iter().rfind(|append| append.offset == offset)?;
     let attempts = attempts(past, send)?;
-    let (is_idempotent, was_retried) = (is_idempotent(past, send, offset)?, attempts.len() > 1);
+    let is_idempotent = is_idempotent(past, send, offset)?;
+    let was_retried = attempts.len() > 1;
     let fault = attempts.first()?.failure(past, append.event)?;
     Some(Finding::new(fault, WhyReason::Overtaken { is_idempotent, was_retried }, Vec::new()))
 }

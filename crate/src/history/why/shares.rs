@@ -21,7 +21,8 @@ pub(crate) fn covers(transition: &ShareTransition, group: &str, partition: &Topi
 
 /// In the query's group. Without one, in the first group that has a cause, or else in the last.
 pub(super) fn explain(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
-    let (partition, offset) = (query.partition.as_ref()?, query.offset?);
+    let partition = query.partition.as_ref()?;
+    let offset = query.offset?;
     let shares = past
         .observer
         .history
@@ -83,7 +84,8 @@ struct Chain {
 impl Chain {
     fn release(&mut self, link: Link, reason: WhyReason) {
         self.finding.links.push(link.clone());
-        (self.acquired_in, self.released) = (None, Some((link, reason)));
+        self.acquired_in = None;
+        self.released = Some((link, reason));
     }
 
     fn add(&mut self, past: &Past<'_>, event: &Event, transition: &ShareTransition) {

@@ -113,7 +113,8 @@ impl Walk<'_, '_> {
     }
 
     fn add_links(&mut self, event: &Event) {
-        let (record_id, ordinal) = (self.index, event.id.ordinal);
+        let record_id = self.index;
+        let ordinal = event.id.ordinal;
         let lane = event.process().and_then(|process| self.past.lane(process));
         let sender = lane == Some(self.record.lane);
         if let Some((ok, offset)) = self.record.ok

@@ -160,7 +160,8 @@ impl DataFlow {
         let node = self.node_of(holder);
         self.push(node);
         if let Some(vertex) = self.vertices.get_mut(node) {
-            (vertex.is_read, vertex.is_immutable) = (true, is_immutable);
+            vertex.is_read = true;
+            vertex.is_immutable = is_immutable;
         }
     }
 
@@ -205,7 +206,8 @@ impl DataFlow {
             .filter(|(_, line)| !line.is_some_and(is_ignored));
         // An alias may refer to the same object as a variable that decides.
         let mut pending = Vec::from_iter(conditions.map(|(node, _)| (*node, false)));
-        let (mut seen, mut lines) = (vec![[false; 2]; self.vertices.len()], Vec::new());
+        let mut seen = vec![[false; 2]; self.vertices.len()];
+        let mut lines = Vec::new();
         while let Some((node, is_alias)) = pending.pop() {
             let vertex = &self.vertices[node];
             if std::mem::replace(&mut seen[node][usize::from(is_alias)], true) {

@@ -69,7 +69,8 @@ pub(super) fn check(
     let mut compiler = Compiler::new(library, units, files)?;
     compiler.findings.flow = DataFlow::recording();
     while compiler.compile_next(Scope::Program) {}
-    let (symbols, mut references) = (&compiler.symbols, std::mem::take(&mut compiler.findings.references));
+    let symbols = &compiler.symbols;
+    let mut references = std::mem::take(&mut compiler.findings.references);
     // A lambda is compiled once for each overload that might take it.
     references.shared_sort_by_key(|reference| (reference.source, reference.at));
     references.dedup_by_key(|reference| (reference.source, reference.at, reference.kind));

@@ -101,7 +101,9 @@ impl DeclaredClass {
                     .map(|class| symbols.class(class).name.clone()),
             )
         };
-        let (class, mut string_supertypes, mut annotated) = (symbols.class(id), Vec::new(), Vec::new());
+        let class = symbols.class(id);
+        let mut string_supertypes = Vec::new();
+        let mut annotated = Vec::new();
         for &ancestor in class.ancestors.iter().rev() {
             let accepts_string = |argument: &Type| symbols.is_erased_subtype(&symbols.string(), argument);
             if symbols
@@ -118,7 +120,8 @@ impl DeclaredClass {
                 }
             }
         }
-        let (name, annotations) = (class.name.replace('$', "."), annotations(&class.declaration.modifiers, id));
+        let name = class.name.replace('$', ".");
+        let annotations = annotations(&class.declaration.modifiers, id);
         DeclaredClass { name, string_supertypes, annotations, annotated }
     }
 }

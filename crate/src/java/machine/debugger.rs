@@ -122,7 +122,8 @@ impl Inspector<'_> {
         let Machine { code, heap, statics, .. } = self.machine;
         let (frame, function) = thread.visible_frame(code)?;
         let origin = function.origin.as_ref()?;
-        let (mut declared, mut next) = (Vec::new(), frame.line.variable);
+        let mut declared = Vec::new();
+        let mut next = frame.line.variable;
         while let Some(local) = next.and_then(|index| origin.variables.get(usize::from(index))) {
             next = if let Address::Local { previous, .. } = local.address { previous } else { None };
             declared.push(local);
@@ -215,7 +216,8 @@ impl Inspector<'_> {
             {
                 return None;
             }
-            let (now, mut host) = (Clock { us: self.machine.busy_until_us, epoch_ms: 0 }, NoHost);
+            let now = Clock { us: self.machine.busy_until_us, epoch_ms: 0 };
+            let mut host = NoHost;
             let mut slice = Slice::new(&mut self.clone, code, &mut thread, self.number as u32, now, &mut host);
             let outcome = slice.run();
             self.instructions += slice.instructions;

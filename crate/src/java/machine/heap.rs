@@ -204,9 +204,11 @@ mod tests {
     #[test]
     fn a_collection_keeps_what_is_reachable_and_frees_a_cycle() {
         let mut heap = Heap::default();
-        let (cycle, leaf) = (object(&mut heap, Value::Null), object(&mut heap, Value::Int(7)));
+        let cycle = object(&mut heap, Value::Null);
+        let leaf = object(&mut heap, Value::Int(7));
         heap.get_mut(cycle).unwrap().content.set(0, cycle).unwrap();
-        let (root, before) = (object(&mut heap, leaf), heap.bytes());
+        let root = object(&mut heap, leaf);
+        let before = heap.bytes();
         heap.collect(vec![root, root]).unwrap();
         assert_eq!(heap.get(leaf).unwrap().content.get(0), Some(Value::Int(7)));
         assert!(matches!(heap.get(cycle), Err(Fault::Invalid)));

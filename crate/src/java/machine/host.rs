@@ -80,7 +80,9 @@ impl Slice<'_> {
             Value::Object(_) if depth < DATA_DEPTH_MAX => self.machine.heap.get(value)?,
             _ => return Ok(Data::Null),
         };
-        let (known, class, bytes) = (&self.code.known, object.class, object.content.bytes());
+        let known = &self.code.known;
+        let class = object.class;
+        let bytes = object.content.bytes();
         let data = match (&object.content, object.content.get(0)) {
             _ if class == known.string => Data::Text(self.machine.heap.text(value)?),
             (Content::Bytes(bytes), _) => Data::Bytes(bytes.clone()),

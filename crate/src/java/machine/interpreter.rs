@@ -85,7 +85,8 @@ impl<'a> Slice<'a> {
     }
 
     pub fn add_work(&mut self, ns: u64) {
-        (self.waited_ns, self.checks_at) = (self.waited_ns + ns, 0);
+        self.waited_ns = self.waited_ns + ns;
+        self.checks_at = 0;
     }
 
     pub fn end_us(&self) -> u64 {
@@ -156,9 +157,12 @@ impl<'a> Slice<'a> {
 
     #[inline(always)]
     fn step(&mut self) -> Outcome<()> {
-        let (code, known) = (self.code, &self.code.known);
+        let code = self.code;
+        let known = &self.code.known;
         let frame = self.frame()?;
-        let (function, index, base) = (frame.function, frame.next, frame.base as usize);
+        let function = frame.function;
+        let index = frame.next;
+        let base = frame.base as usize;
         frame.next += 1;
         let op = code
             .functions
@@ -183,7 +187,8 @@ impl<'a> Slice<'a> {
                 self.machine.heap.get(object)?.content.get(slot.into()).or_invalid()?
             }
             Op::PutField(slot) => {
-                let (value, object) = (self.pop()?, self.pop()?);
+                let value = self.pop()?;
+                let object = self.pop()?;
                 return self
                     .machine
                     .heap
@@ -208,13 +213,15 @@ impl<'a> Slice<'a> {
                 Value::Int(self.machine.heap.get(array)?.content.len() as i32)
             }
             Op::GetElement => {
-                let (index, array) = (self.pop()?, self.pop()?);
+                let index = self.pop()?;
+                let array = self.pop()?;
                 let index = self.checked_index(array, index)?;
                 self.machine.heap.get(array)?.content.get(index).or_invalid()?
             }
             Op::PutElement => return self.put_element(),
             Op::Binary(operator) => {
-                let (right, left) = (self.pop()?, self.pop()?);
+                let right = self.pop()?;
+                let left = self.pop()?;
                 arithmetic::apply(operator, left, right)
                     .ok_or_else(|| Fault::Raise(known.division_by_zero, Vec::new()))?
             }
@@ -248,7 +255,8 @@ impl<'a> Slice<'a> {
             Op::Return => return self.leave(),
             Op::Throw => return self.throw(),
             Op::Try(offset) => {
-                let (frames, stack) = (self.thread.frames.len() as u32, self.thread.stack.len() as u32);
+                let frames = self.thread.frames.len() as u32;
+                let stack = self.thread.stack.len() as u32;
                 self.thread
                     .handlers
                     .push(Handler { frames, stack, target: (index + 1).wrapping_add_signed(offset) });
@@ -276,7 +284,8 @@ impl<'a> Slice<'a> {
         frame.line = line;
         if line.is_statement && std::mem::replace(&mut frame.stopped_on, line.number) != line.number && may_stop {
             self.thread.stops += 1;
-            (self.is_at_stop, self.checks_at) = (true, 0);
+            self.is_at_stop = true;
+            self.checks_at = 0;
         }
         Ok(())
     }
@@ -319,7 +328,8 @@ impl<'a> Slice<'a> {
     }
 
     fn leave(&mut self) -> Outcome<()> {
-        let (result, frame) = (self.pop()?, self.thread.frames.pop().or_invalid()?);
+        let result = self.pop()?;
+        let frame = self.thread.frames.pop().or_invalid()?;
         debug_assert_eq!(
             self.thread.stack.len(),
             frame.base as usize + usize::from(self.code.functions[frame.function as usize].locals),
@@ -373,7 +383,8 @@ impl<'a> Slice<'a> {
             Initialization::Running(thread) if thread != self.number => {
                 self.frame()?.next -= 1;
                 self.thread.runs_at_us = Some(self.end_us() + INITIALIZER_POLL_US);
-                (self.thread.is_parked, self.checks_at) = (true, 0);
+                self.thread.is_parked = true;
+                self.checks_at = 0;
             }
             Initialization::Failed => {
                 return Err(Fault::Stop(message!("java-failed-class", name = self.class(class)?.name)));
@@ -468,7 +479,9 @@ impl<'a> Slice<'a> {
     }
 
     fn put_element(&mut self) -> Outcome<()> {
-        let (value, index, array) = (self.pop()?, self.pop()?, self.pop()?);
+        let value = self.pop()?;
+        let index = self.pop()?;
+        let array = self.pop()?;
         let index = self.checked_index(array, index)?;
         // An `Object[]` may be a `String[]`, so a store is checked when it runs (JLS 10.5).
         if let Some(Element::Class(element)) = self.class(self.machine.heap.get(array)?.class)?.element

@@ -224,7 +224,9 @@ impl Machine {
         thread.is_parked = false;
         let mut slice = Slice::new(self, &code, &mut thread, number as u32, now, host);
         let mut outcome = slice.run();
-        let (instructions, end_us, is_atomic) = (slice.instructions, slice.end_us(), slice.is_atomic());
+        let instructions = slice.instructions;
+        let end_us = slice.end_us();
+        let is_atomic = slice.is_atomic();
         let stop = slice.is_at_stop.then(|| thread.location(&code)).flatten();
         if stop.is_some() || (thread.frames.is_empty() && self.current == Some(number)) {
             self.current = stop.map(|_| number);

@@ -14,7 +14,8 @@ const ARGUMENTS_MAX: usize = 5;
 
 impl Slice<'_> {
     pub(super) fn native(&mut self, native: Native) -> Outcome<()> {
-        let (base, mut arguments) = (self.base_of(native.arguments())?, [Value::Null; ARGUMENTS_MAX]);
+        let base = self.base_of(native.arguments())?;
+        let mut arguments = [Value::Null; ARGUMENTS_MAX];
         arguments[..native.arguments()].copy_from_slice(&self.thread.stack[base..]);
         self.thread.stack.truncate(base);
         if let (Native::Instantiate, [Value::Int(class), ..]) = (native, arguments) {
@@ -111,7 +112,8 @@ impl Slice<'_> {
                 Value::Null
             }
             (Native::Halt, [Int(code), ..]) => {
-                (self.machine.exit, self.checks_at) = (Some(Exit::Code(code)), 0);
+                self.machine.exit = Some(Exit::Code(code));
+                self.checks_at = 0;
                 Value::Null
             }
             (Native::StackTrace, _) => self.stack_trace()?,
@@ -149,7 +151,8 @@ impl Slice<'_> {
     }
 
     fn copy_elements(&mut self, from: Value, start: i32, to: Value, at: i32, length: i32) -> Outcome<bool> {
-        let (source, target) = (self.machine.heap.get(from)?, self.machine.heap.get(to)?);
+        let source = self.machine.heap.get(from)?;
+        let target = self.machine.heap.get(to)?;
         let elements = (self.class(source.class)?.element, self.class(target.class)?.element);
         let [Ok(start), Ok(at), Ok(length)] = [start, at, length].map(usize::try_from) else { return Ok(false) };
         let Some(part) = source.content.slice(start..start + length) else { return Ok(false) };
@@ -164,7 +167,8 @@ impl Slice<'_> {
     }
 
     fn stack_trace(&mut self) -> Outcome<Value> {
-        let (code, mut parts) = (self.code, Vec::new());
+        let code = self.code;
+        let mut parts = Vec::new();
         for frame in self.thread.frames.clone().iter().rev().take(TRACE_FRAMES_MAX) {
             let Some(origin) = code
                 .functions

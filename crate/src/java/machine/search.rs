@@ -25,9 +25,11 @@ impl Search {
     pub fn find(&mut self, pattern: &str, from: usize) -> Option<(Vec<Value>, usize)> {
         let regex = Regex::new(pattern).ok()?;
         if from < self.start_unit {
-            (self.start_byte, self.start_unit) = (0, 0);
+            self.start_byte = 0;
+            self.start_unit = 0;
         }
-        let (text, previous) = (&*self.text, self.start_byte);
+        let text = &*self.text;
+        let previous = self.start_byte;
         let mut rest = text[previous..].chars();
         while self.start_unit < from
             && let Some(c) = rest.next()

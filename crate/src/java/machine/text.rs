@@ -33,7 +33,8 @@ impl Slice<'_> {
 
     pub(super) fn evaluate_on_text<const N: usize>(&mut self, native: Native, arguments: [Value; N]) -> Outcome<Value> {
         use Value::Int;
-        let (heap, known) = (&self.machine.heap, &self.code.known);
+        let heap = &self.machine.heap;
+        let known = &self.code.known;
         let (result, units_read) = match (native, arguments.as_slice()) {
             (Native::Length, &[text, ..]) => (Int(heap.chars(text)?.len() as i32), 0),
             (Native::CharAt, &[text, Int(index), ..]) => (heap.get(text)?.content.get(index as usize).or_invalid()?, 0),
@@ -61,7 +62,8 @@ impl Slice<'_> {
                 (self.string_of(parts.concat()), 0)
             }
             (Native::Compare, &[first, second, ..]) => {
-                let (first, second) = (heap.chars(first)?, heap.chars(second)?);
+                let first = heap.chars(first)?;
+                let second = heap.chars(second)?;
                 let same = first.iter().zip(second).take_while(|(a, b)| a == b).count();
                 let differing = first
                     .get(same)
@@ -70,7 +72,8 @@ impl Slice<'_> {
                 (Int(differing.unwrap_or(first.len() as i32 - second.len() as i32)), same)
             }
             (Native::IndexOf, &[text, part, Int(from), ..]) => {
-                let (text, part) = (heap.chars(text)?, heap.chars(part)?);
+                let text = heap.chars(text)?;
+                let part = heap.chars(part)?;
                 let from = (from.max(0) as usize).min(text.len());
                 let found = (from..=text.len()).find(|at| text[*at..].starts_with(part));
                 (Int(found.map_or(-1, |at| at as i32)), found.unwrap_or(text.len()) - from)
@@ -135,7 +138,8 @@ fn properties(c: char) -> i32 {
 
 /// Lone surrogates stay as they are.
 fn change_case(chars: &[u16], upper: bool) -> Vec<u16> {
-    let (mut changed, mut run) = (Vec::new(), String::new());
+    let mut changed = Vec::new();
+    let mut run = String::new();
     let mut flush = |run: &mut String, surrogate: Option<u16>| {
         changed.extend(
             if upper { run.to_uppercase() } else { run.to_lowercase() }

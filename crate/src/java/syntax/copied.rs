@@ -18,7 +18,8 @@ const QUOTES: [(&str, &[&str]); 7] = [
 
 /// The text without what only our lexer ignores.
 pub(in crate::java) fn for_javac(text: &str) -> String {
-    let (mut plain, mut ignored) = (text.to_owned(), Vec::new());
+    let mut plain = text.to_owned();
+    let mut ignored = Vec::new();
     split(text, 1, &mut ignored).ok();
     for Ignored { bytes, is_ellipsis, .. } in ignored.into_iter().rev() {
         let spaces = " ".repeat(text[bytes.clone()].chars().count());
@@ -57,7 +58,8 @@ fn without_label(code: &str) -> Option<&str> {
 
 /// `None` unless each line that is not blank begins with a number, and these increase.
 fn without_line_numbers(lines: &[&str]) -> Option<String> {
-    let (mut code, mut last) = (Vec::new(), None);
+    let mut code = Vec::new();
+    let mut last = None;
     for line in lines
         .iter()
         .map(|line| line.trim_start())
@@ -104,7 +106,8 @@ fn with_ascii(mut rest: &str) -> String {
 /// The literal with which the text begins in Java's quotes, and the text after it. An unclosed one ends with its line.
 fn literal(text: &str) -> Option<([&str; 3], &str)> {
     let (open, closers) = QUOTES.into_iter().find(|(open, _)| text.starts_with(open))?;
-    let (rest, quote) = (&text[open.len()..], if open.starts_with(['"', '\'']) { open } else { "\"" });
+    let rest = &text[open.len()..];
+    let quote = if open.starts_with(['"', '\'']) { open } else { "\"" };
     let ends = if open == "\"\"\"" { closers.to_vec() } else { [closers, &["\n"]].concat() };
     let (content, rest) = rest.split_at(closing(rest, &ends).unwrap_or(rest.len()));
     Some(match closers.iter().find_map(|close| rest.strip_prefix(close)) {

@@ -36,7 +36,9 @@ impl Parser<'_> {
 
     pub(super) fn import(&mut self) -> Parsed<Import> {
         self.expect("import")?;
-        let (is_static, path, is_wildcard) = (self.eat("static"), self.path()?, self.eat(".") && self.eat("*"));
+        let is_static = self.eat("static");
+        let path = self.path()?;
+        let is_wildcard = self.eat(".") && self.eat("*");
         self.expect(";").map(|()| Import { path, is_static, is_wildcard })
     }
 
@@ -91,7 +93,8 @@ impl Parser<'_> {
     }
 
     fn class_body(&mut self, class: &mut ClassDeclaration, components: &[Variable]) -> Parsed<()> {
-        let (start, outer) = (self.next, (take(&mut self.returns), take(&mut self.local_classes)));
+        let start = self.next;
+        let outer = (take(&mut self.returns), take(&mut self.local_classes));
         self.expect("{")?;
         if class.kind == ClassKind::Enum {
             self.nested(|parser| parser.enum_constants(class))?;
@@ -117,7 +120,8 @@ impl Parser<'_> {
     fn enum_constants(&mut self, class: &mut ClassDeclaration) -> Parsed<()> {
         while !matches!(self.peek(0), ";" | "}") {
             self.modifiers()?;
-            let (at, name) = (self.at(), self.name()?);
+            let at = self.at();
+            let name = self.name()?;
             let arguments = if self.peek(0) == "(" { self.arguments()? } else { Vec::new() };
             let body = self.anonymous_class()?;
             implied::add_constant(class, at, name, arguments, body);
@@ -148,7 +152,8 @@ impl Parser<'_> {
             let constructor = implied::canonical_constructor(at, modifiers, components, self.statements()?);
             class.members.push(Member::Method(constructor));
         } else {
-            let (first, type_parameters) = (self.next, self.type_parameters()?);
+            let first = self.next;
+            let type_parameters = self.type_parameters()?;
             let is_constructor = self.peek(0) == &*class.name && self.peek(1) == "(";
             let result = if is_constructor { None } else { Some(self.type_name()?) };
             if self.peek(1) == "(" {
@@ -201,7 +206,8 @@ impl Parser<'_> {
     }
 
     pub(super) fn parameter(&mut self) -> Parsed<Variable> {
-        let (modifiers, mut declared) = (self.modifiers()?, self.type_name()?);
+        let modifiers = self.modifiers()?;
+        let mut declared = self.type_name()?;
         if self.eat("...") {
             declared = TypeName::Array(declared.into());
         }
@@ -210,7 +216,8 @@ impl Parser<'_> {
 
     /// A name, and the brackets that may follow it.
     pub(super) fn variable(&mut self, modifiers: &Modifiers, declared: Option<TypeName>) -> Parsed<Variable> {
-        let (at, name) = (self.at(), self.name()?);
+        let at = self.at();
+        let name = self.name()?;
         let declared = declared
             .filter(|declared| !declared.is("var"))
             .map(|element| self.dimensions(element))
@@ -226,9 +233,11 @@ impl Parser<'_> {
         of: usize,
         depth: Option<usize>,
     ) -> Parsed<Vec<Variable>> {
-        let (mut variables, of) = (Vec::new(), self.source.get(self.token(of).start..self.end()).unwrap_or_default());
+        let mut variables = Vec::new();
+        let of = self.source.get(self.token(of).start..self.end()).unwrap_or_default();
         while variables.is_empty() || self.eat(",") {
-            let (name, variable) = (self.next, self.variable(modifiers, declared.clone())?);
+            let name = self.next;
+            let variable = self.variable(modifiers, declared.clone())?;
             let value = if self.eat("=") { Some(self.variable_value()?) } else { None };
             let has_value = value
                 .as_ref()

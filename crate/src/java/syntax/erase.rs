@@ -6,7 +6,8 @@ use crate::java::Source;
 
 /// Replaces each field, method and class of `members` in `text` by spaces, so that the rest keeps its positions.
 pub(crate) fn erase_members(text: &str, members: &str) -> String {
-    let (source, mut erased) = (Source::new(String::new(), members, ""), Vec::new());
+    let source = Source::new(String::new(), members, "");
+    let mut erased = Vec::new();
     let (Ok(all), Ok(outline)) = (tokens(text, 1), Outline::of(&source)) else { return text.to_owned() };
     for part in outline
         .parts
@@ -40,7 +41,8 @@ pub(crate) fn redirect_references(
     outer: &str,
     is_erased: &dyn Fn(&str) -> bool,
 ) -> String {
-    let (all, mut text) = (tokens(text, 1).unwrap_or_default(), text.to_owned());
+    let all = tokens(text, 1).unwrap_or_default();
+    let mut text = text.to_owned();
     for (index, token) in all
         .iter()
         .enumerate()

@@ -35,7 +35,8 @@ impl Parser<'_> {
     }
 
     fn assignment(&mut self) -> Parsed<Expression> {
-        let (left, at) = (self.binary(0)?, self.at());
+        let left = self.binary(0)?;
+        let at = self.at();
         let (text, length) = self.operator();
         let kind = if text == "?" {
             self.next += 1;
@@ -60,7 +61,8 @@ impl Parser<'_> {
         self.chain(|parser| {
             let mut left = parser.unary()?;
             loop {
-                let (at, (text, length)) = (parser.at(), parser.operator());
+                let at = parser.at();
+                let (text, length) = parser.operator();
                 let found = OPERATORS.iter().find(|(_, known, _)| *known == text);
                 let precedence = match text {
                     "||" => 1,
@@ -101,7 +103,8 @@ impl Parser<'_> {
     }
 
     fn unary(&mut self) -> Parsed<Expression> {
-        let (at, text) = (self.at(), self.peek(0));
+        let at = self.at();
+        let text = self.peek(0);
         let operator = [Unary::Plus, Unary::Minus, Unary::Not, Unary::Complement]
             .into_iter()
             .zip(["+", "-", "!", "~"]);
@@ -141,7 +144,8 @@ impl Parser<'_> {
     fn postfix(&mut self) -> Parsed<Expression> {
         let mut inner = self.primary()?;
         loop {
-            let (at, text) = (self.at(), self.peek(0));
+            let at = self.at();
+            let text = self.peek(0);
             let kind = if self.eat(".") {
                 self.selection(inner)?
             } else if self.eat("[") {
@@ -183,7 +187,9 @@ impl Parser<'_> {
     }
 
     fn primary(&mut self) -> Parsed<Expression> {
-        let (at, text, is_name) = (self.at(), self.peek(0), self.is_name_at(self.next));
+        let at = self.at();
+        let text = self.peek(0);
+        let is_name = self.is_name_at(self.next);
         if text == "(" {
             return self.parenthesized();
         }
@@ -227,9 +233,11 @@ impl Parser<'_> {
 
     /// After `new`.
     fn creation(&mut self, outer: Option<Expression>) -> Parsed<Kind> {
-        let (mut class, mut lengths) = (self.element_type()?, Vec::new());
+        let mut class = self.element_type()?;
+        let mut lengths = Vec::new();
         if self.peek(0) != "[" {
-            let (arguments, body) = (self.arguments()?, self.anonymous_class()?);
+            let arguments = self.arguments()?;
+            let body = self.anonymous_class()?;
             return Ok(Kind::New(Creation { outer, class, arguments, body, constant: None }.into()));
         }
         while self.peek(1) != "]" && self.eat("[") {
@@ -243,7 +251,8 @@ impl Parser<'_> {
     }
 
     fn elements(&mut self, of: Option<TypeName>) -> Parsed<Expression> {
-        let (at, mut items) = (self.at(), Vec::new());
+        let at = self.at();
+        let mut items = Vec::new();
         self.expect("{")?;
         while (items.is_empty() || self.eat(",")) && self.peek(0) != "}" {
             items.push(self.nested(Self::variable_value)?);

@@ -80,7 +80,8 @@ pub(super) fn canonical_constructor(
 ) -> MethodDeclaration {
     let build = Builder(at);
     body.extend(components.iter().map(|Variable { name, .. }| {
-        let (target, value) = (build.field(build.of(ExpressionKind::This(None)), name).into(), build.name(name).into());
+        let target = build.field(build.of(ExpressionKind::This(None)), name).into();
+        let value = build.name(name).into();
         let assignment = build.of(ExpressionKind::Assign { operator: None, target, value, yields_old: false });
         Statement { at, kind: StatementKind::Expression(assignment) }
     }));
@@ -140,7 +141,8 @@ impl Builder {
             self.of(ExpressionKind::Binary(Operator::Add, left.into(), right.into()))
         };
         let number = |number| self.of(ExpressionKind::Constant(Constant::Number(Primitive::Int, Value::Int(number))));
-        let (mut text, mut hash) = (self.text(&format!("{name}[")), number(0));
+        let mut text = self.text(&format!("{name}["));
+        let mut hash = number(0);
         let mut is_equal = self.of(ExpressionKind::InstanceOf(self.name("$").into(), own, Some("$other".into())));
         let mut methods = Vec::new();
         for (index, Variable { name, declared, .. }) in components.iter().enumerate() {

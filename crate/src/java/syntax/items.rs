@@ -50,7 +50,8 @@ impl Item<'_> {
 impl<'a> Parser<'a> {
     /// Its code is from the token `first` to the last one that was read. `name` is a token too.
     pub(super) fn add_item(&mut self, first: usize, name: usize, kind: ItemKind<'a>, depth: usize) {
-        let (code, name) = (&self.source[self.token(first).start..self.end()], self.token(name));
+        let code = &self.source[self.token(first).start..self.end()];
+        let name = self.token(name);
         let item = Item { name: name.text, at: name.at, kind, code, depth };
         self.items.iter_mut().for_each(|items| items.push(item));
     }

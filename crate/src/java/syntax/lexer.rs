@@ -58,7 +58,9 @@ pub fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Pars
     }
     loop {
         lexer.skip_blanks()?;
-        let (at, rest, start) = (lexer.at, lexer.rest, source.len() - lexer.rest.len());
+        let at = lexer.at;
+        let rest = lexer.rest;
+        let start = source.len() - lexer.rest.len();
         if rest.is_empty() {
             tokens.push(Token { at, start, text: "", kind: TokenKind::Symbol });
             return Ok(tokens);

@@ -95,7 +95,9 @@ pub(crate) fn last_argument(source: &str, at: Position) -> Option<&str> {
 
 /// What closes the open brackets of an unfinished text. `None` unless it has that token outside comments and strings.
 pub(super) fn closers(source: &str, token: &str) -> Option<String> {
-    let (tokens, mut open, mut before) = (lexer::tokens(source, 1).ok()?, Vec::new(), "");
+    let tokens = lexer::tokens(source, 1).ok()?;
+    let mut open = Vec::new();
+    let mut before = "";
     for Token { text, .. } in &tokens {
         match *text {
             "(" => open.push(")"),
@@ -198,7 +200,8 @@ impl<'a> Parser<'a> {
         if self.eat(text) || self.supply_at_end(text) {
             return Ok(());
         }
-        let (error, before) = (self.expected(Message::verbatim(format!("`{text}`"))), self.token(self.next.max(1) - 1));
+        let error = self.expected(Message::verbatim(format!("`{text}`")));
+        let before = self.token(self.next.max(1) - 1);
         let end = Position { column: before.at.column + before.text.chars().count() as u32, ..before.at };
         Err(SyntaxError {
             at: if before.text.contains('\n') || self.is_at_ellipsis() { error.at } else { end },

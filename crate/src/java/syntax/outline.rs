@@ -114,7 +114,8 @@ impl<'a> Outline<'a> {
                 .filter(|it| is_instance(&self.parts[self.part_at(it.at)]))
                 .map(|it| it.name),
         );
-        let (mut last_member, mut has_statement) = (first, false);
+        let mut last_member = first;
+        let mut has_statement = false;
         for index in first..self.parts.len() {
             let is_declared_once = |name| self.declared.iter().filter(|other| *other == name).count() == 1;
             let is_inner =
@@ -285,7 +286,9 @@ impl<'a> Outline<'a> {
 
 impl<'a> Parser<'a> {
     fn outline(&mut self, mut at: Position, outline: &mut Outline<'a>) -> Parsed<()> {
-        let (text, mut start, is_setup) = (self.source, 0, at.line > 1);
+        let text = self.source;
+        let mut start = 0;
+        let is_setup = at.line > 1;
         while !self.peek(0).is_empty() {
             let first = self.next;
             let kind = match self.peek(0) {
@@ -313,7 +316,8 @@ impl<'a> Parser<'a> {
             outline
                 .parts
                 .push(Part { kind, text: &text[start..end], at, is_setup, ending, tokens });
-            (at, start) = (at.after(&text[start..end]), end);
+            at = at.after(&text[start..end]);
+            start = end;
         }
         for (index, token) in self.tokens.iter().enumerate() {
             outline.tokens.push(token.text);
@@ -335,7 +339,8 @@ impl<'a> Parser<'a> {
 
     /// Whether all lines after each unclosed brace are indented, so that no brace is missing before the end.
     fn ends_indented(&self) -> bool {
-        let (mut closed, mut least) = (0_usize, u32::MAX);
+        let mut closed = 0_usize;
+        let mut least = u32::MAX;
         for line in self.tokens[..self.tokens.len() - 1]
             .chunk_by(|one, next| one.at.line == next.at.line)
             .rev()
@@ -355,10 +360,12 @@ impl<'a> Parser<'a> {
 
     /// It begins at the byte `first` of the text.
     fn part(&mut self, text: &'a str, first: usize) -> Parsed<PartKind<'a>> {
-        let (start, is_block) = (self.next, self.peek(0) == "synchronized" && self.peek(1) == "(");
+        let start = self.next;
+        let is_block = self.peek(0) == "synchronized" && self.peek(1) == "(";
         let modifiers = self.modifiers()?;
         if self.begins_class() {
-            let (head, lacks_static) = (&text[first..self.token(self.next).start], !modifiers.is_static);
+            let head = &text[first..self.token(self.next).start];
+            let lacks_static = !modifiers.is_static;
             let name = self.peek(1 + usize::from(self.peek(0) == "@"));
             let is_main = |member: &Member| matches!(member, Member::Method(method) if &*method.name == "main");
             return Ok(PartKind::Class {

@@ -44,12 +44,14 @@ impl Parser<'_> {
         if self.peek(0) == "{" {
             return self.statements().map(Kind::Block);
         }
-        let (word, next) = (self.peek(0), self.peek(1));
+        let word = self.peek(0);
+        let next = self.peek(1);
         self.next += 1;
         let kind = match word {
             ";" => return Ok(Kind::Block(Vec::new())),
             "if" => {
-                let (condition, then) = (self.parenthesized()?, self.body()?);
+                let condition = self.parenthesized()?;
+                let then = self.body()?;
                 return Ok(Kind::If {
                     condition,
                     then,
@@ -102,14 +104,16 @@ impl Parser<'_> {
 
     /// A declaration or an expression, without its semicolon.
     fn simple_statement(&mut self) -> Parsed<Statement> {
-        let (at, first) = (self.at(), self.next);
+        let at = self.at();
+        let first = self.next;
         let has_modifiers = matches!(self.peek(0), "final" | "abstract" | "@");
         let modifiers = if has_modifiers { self.modifiers()? } else { Modifiers::default() };
         let kind = if self.begins_class() {
             let class = self.class(modifiers)?;
             Kind::Class(self.numbered(class).into())
         } else if has_modifiers || self.begins_variable() {
-            let (of, declared) = (self.next, self.type_name()?);
+            let of = self.next;
+            let declared = self.type_name()?;
             let depth = (first == 0 || self.token(first - 1).text != "(").then_some(self.depth);
             Kind::Variables(self.declarators(&modifiers, Some(declared), of, depth)?)
         } else {
@@ -119,7 +123,8 @@ impl Parser<'_> {
     }
 
     fn effect(&mut self) -> Parsed<Expression> {
-        let (at, expression) = (self.at(), self.expression()?);
+        let at = self.at();
+        let expression = self.expression()?;
         if expression.has_effect() {
             Ok(expression)
         } else {
@@ -146,7 +151,8 @@ impl Parser<'_> {
     }
 
     fn try_statement(&mut self) -> Parsed<Kind> {
-        let (mut resources, mut catches) = (Vec::new(), Vec::new());
+        let mut resources = Vec::new();
+        let mut catches = Vec::new();
         if self.eat("(") {
             while resources.is_empty() || (self.eat(";") && self.peek(0) != ")") {
                 resources.push(self.resource()?);
@@ -158,7 +164,9 @@ impl Parser<'_> {
         while self.eat("catch") {
             self.expect("(")?;
             self.modifiers()?;
-            let (at, types, name) = (self.at(), self.separated("|", Self::type_name)?, self.name()?);
+            let at = self.at();
+            let types = self.separated("|", Self::type_name)?;
+            let name = self.name()?;
             self.expect(")")?;
             catches.push(Catch { at, types, name, body: self.block()? });
         }
@@ -195,7 +203,8 @@ impl Parser<'_> {
     }
 
     pub(super) fn switch(&mut self, has_value: bool) -> Parsed<Switch> {
-        let (on, mut cases) = (self.parenthesized()?.into(), Vec::new());
+        let on = self.parenthesized()?.into();
+        let mut cases = Vec::new();
         self.expect("{")?;
         while !self.eat("}") {
             let labels = if self.eat("default") {
@@ -211,7 +220,8 @@ impl Parser<'_> {
                 }
                 self.separated(",", |parser| parser.nested(|parser| parser.binary(0)))?
             };
-            let (falls_through, at) = (!self.eat("->"), self.at());
+            let falls_through = !self.eat("->");
+            let at = self.at();
             let body = if falls_through {
                 self.expect(":")?;
                 self.statements_until(&["case", "default", "}"])?

@@ -127,8 +127,8 @@ impl Export<'_> {
         config.retain(|name, _| name != "bootstrap.servers" && kind.client_keys().iter().any(|key| key.name == name));
         let (control, client, tool_input) = match kind {
             ToolKind::Topics if arguments.has("create") => {
-                let (partitions, replication_factor) =
-                    (partitions.unwrap_or(existing.partitions), existing.replication_factor);
+                let partitions = partitions.unwrap_or(existing.partitions);
+                let replication_factor = existing.replication_factor;
                 let config = arguments.pairs(&["config"]);
                 return Some(vec![Control::CreateTopic { name: topic, partitions, replication_factor, config }]);
             }
@@ -185,8 +185,9 @@ impl Export<'_> {
                 let chosen = [Acknowledgement::Release, Acknowledgement::Reject]
                     .into_iter()
                     .find(|of| arguments.has(of.name()));
-                let (acknowledgement, name, topics) =
-                    (chosen.unwrap_or(Acknowledgement::Accept), name.clone(), vec![topic]);
+                let acknowledgement = chosen.unwrap_or(Acknowledgement::Accept);
+                let name = name.clone();
+                let topics = vec![topic];
                 let (client, _) = Client::share_member(&name, &group, acknowledgement, &config);
                 (
                     Control::AddShareConsumer { name, topics, group, acknowledgement, processing_ms: 0, config },

@@ -37,7 +37,8 @@ impl Export<'_> {
 
     /// The name of the Java program that has this client.
     pub(super) fn java_owner(&self, client: &str) -> Option<String> {
-        let (clients, programs) = (&self.lab.experiment().clients, self.lab.programs());
+        let clients = &self.lab.experiment().clients;
+        let programs = self.lab.programs();
         let owner = programs.owner_of(clients.iter().position(|known| known.name == client)?);
         programs
             .is_started_by_program(owner)

@@ -175,7 +175,8 @@ impl<'a> Export<'a> {
                 of_group
                     .iter()
                     .for_each(|(key, value)| self.configure_group(at, group, key, value));
-                let (mut script, now) = (Script::new(client), self.moment(at));
+                let mut script = Script::new(client);
+                let now = self.moment(at);
                 script.start(&now, topics, &acknowledgement.source(topics))?;
                 script.set_processing_time(&now, Duration::from_ms((*processing_ms).into()));
                 self.scripts.push(script);
@@ -301,7 +302,8 @@ impl<'a> Export<'a> {
 
     /// A file has all its nodes from the start, so this one is shut down until it was added.
     fn add_broker(&mut self, at: Duration) {
-        let (nodes, later) = (&mut self.experiment.cluster.nodes, &self.lab.experiment().cluster.nodes);
+        let nodes = &mut self.experiment.cluster.nodes;
+        let later = &self.lab.experiment().cluster.nodes;
         let Some(added) = later.get(nodes.len()) else { return };
         nodes.push(added.clone());
         for (node, later) in nodes.iter_mut().zip(later) {
@@ -350,7 +352,8 @@ impl<'a> Export<'a> {
                 let found = existing.iter().find(|topic| topic.name == *name);
                 let (partitions, replication_factor) =
                     found.map_or((1, 1), |one| (one.partitions, one.replication_factor));
-                let (assignment, config) = (Vec::new(), BTreeMap::new());
+                let assignment = Vec::new();
+                let config = BTreeMap::new();
                 self.experiment.topics.push(Topic {
                     name: name.clone(),
                     partitions,

@@ -322,8 +322,10 @@ impl Script {
         };
         self.push(&format!("restart{overrides}{after}"));
         self.lines.extend_from_slice(&self.setup);
-        (self.status, self.at) = (Status::Open, now.at);
-        (self.has_initialized_transactions, self.is_in_transaction) = (false, false);
+        self.status = Status::Open;
+        self.at = now.at;
+        self.has_initialized_transactions = false;
+        self.is_in_transaction = false;
     }
 
     /// A real client reads its settings only when it starts, so it restarts unless that would end a transaction.

@@ -70,7 +70,8 @@ pub(super) struct BatchFilter<'a> {
 impl BatchFilter<'_> {
     /// Appends what remains of a batch to `out`. `is_obsolete` is from [`Transactions::read`].
     pub fn apply(&self, batch: &Batch<Bytes>, is_obsolete: bool, mut records: Vec<Record<'_>>, out: &mut Vec<u8>) {
-        let (count, horizon) = (records.len(), batch.delete_horizon_ms());
+        let count = records.len();
+        let horizon = batch.delete_horizon_ms();
         let is_past_horizon = horizon.is_some_and(|horizon| horizon <= self.now_ms);
         records.retain(|record| match batch.is_control_batch() {
             true => !(is_obsolete && is_past_horizon),

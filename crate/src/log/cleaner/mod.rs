@@ -187,7 +187,8 @@ impl Cleaning {
                 let Some((base, end)) = log.next_group(self.reader.end, self.stats.end_offset) else {
                     return Ok(CleaningStep::Done(self.stats));
                 };
-                (self.reader.next_base, self.reader.end) = (base, end);
+                self.reader.next_base = base;
+                self.reader.end = end;
                 self.output = Some(Segment::create_cleaned(disk, &log.directory, base, &log.config)?);
                 self.phase = Phase::Copy;
             }

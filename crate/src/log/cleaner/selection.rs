@@ -112,7 +112,8 @@ impl Log {
     pub(super) fn next_group(&self, from: i64, to: i64) -> Option<(i64, i64)> {
         let segments = self.segments.range(from..).map(|(_, segment)| segment);
         let mut group: Option<(i64, i64)> = None;
-        let (mut bytes, mut index_bytes) = (0, 0);
+        let mut bytes = 0;
+        let mut index_bytes = 0;
         for (segment, next) in segments.clone().zip(segments.skip(1)) {
             bytes += segment.size;
             index_bytes += segment

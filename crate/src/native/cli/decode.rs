@@ -121,7 +121,8 @@ fn explain(frame: &Bytes, kind: Kind, error: &WireError) -> String {
         && u32::from_be_bytes(*size) as usize != rest.len()
         && let Ok(request) = RequestFrame::new(frame.slice_ref(rest))
     {
-        let (name, size) = (request.api_key().name(), u32::from_be_bytes(*size));
+        let name = request.api_key().name();
+        let size = u32::from_be_bytes(*size);
         return format!("the length prefix of this {name} request says {size} bytes, but {} follow", rest.len());
     }
     let key = ApiKey(kind.key());

@@ -113,7 +113,8 @@ fn build(arguments: &Arguments) -> Result<BatchSizes, String> {
         .iter()
         .flatten()
         .any(|s| *s as usize > BATCH_BYTES_MAX);
-    let (key, value) = (bytes(&arguments.key, arguments.key_size), bytes(&arguments.value, arguments.value_size));
+    let key = bytes(&arguments.key, arguments.key_size);
+    let value = bytes(&arguments.value, arguments.value_size);
     let headers = arguments.headers.iter().map(|header| match header.split_once('=') {
         Some((name, value)) => (name.as_bytes(), Some(value.as_bytes())),
         None => (header.as_bytes(), None),
@@ -177,14 +178,16 @@ fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
         .zip(&fields)
         .filter(|(_, field)| field.times > 0)
     {
-        let (times, bytes) = (field.times.to_string(), field.bytes.to_string());
+        let times = field.times.to_string();
+        let bytes = field.bytes.to_string();
         table.add_row([&format!("  {name}"), &each(field), &times, &bytes, remark(false, name)]);
     }
     let compressed = sum(|batch| batch.packed);
     if compressed != uncompressed {
         table.add_row(["records, compressed", "", "", &compressed.to_string(), ""]);
     }
-    let (bytes, data) = (sum(|batch| batch.bytes), sum(BatchSizes::data));
+    let bytes = sum(|batch| batch.bytes);
+    let data = sum(BatchSizes::data);
     table.add_row(["total", "", "", &bytes.to_string(), ""]);
     let rest = (header + uncompressed).saturating_sub(data);
     let overhead = format!("{data} bytes are keys, values and headers; {rest} are overhead");

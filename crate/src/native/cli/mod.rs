@@ -159,7 +159,8 @@ fn with_tool_aliases(mut args: Vec<OsString>) -> Vec<OsString> {
     match args.as_mut_slice() {
         [_, first, second] if *first == "help" => {
             if let Some(name) = tool(second) {
-                (*first, *second) = (name, "--help".into());
+                *first = name;
+                *second = "--help".into();
             }
         }
         // Kafka's kafka-cluster, which has nothing to do with our `cluster`.

@@ -125,7 +125,8 @@ mod tests {
 
     #[test]
     fn a_shared_command_has_a_field_of_the_right_kind_for_each_entry_and_no_other() {
-        let (parser, mut compared) = (Cli::command(), Vec::new());
+        let parser = Cli::command();
+        let mut compared = Vec::new();
         for command in parser
             .get_subcommands()
             .filter(|command| !table_of(command).is_null())

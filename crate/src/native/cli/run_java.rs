@@ -61,7 +61,8 @@ fn check(arguments: &Arguments, paths: &[String]) -> Result<(), Message> {
 /// In real time the user stops a program. The seed is random there, or two commands would share their member ids.
 fn options(arguments: &Arguments) -> JavaOptions {
     let Arguments { seed, until, lang: language, .. } = *arguments;
-    let (brokers, topics) = (arguments.brokers.unwrap_or(1), arguments.topics.clone());
+    let brokers = arguments.brokers.unwrap_or(1);
+    let topics = arguments.topics.clone();
     if !arguments.real && arguments.bootstrap.is_none() {
         return JavaOptions::simulated(brokers, topics, seed, until, language);
     }

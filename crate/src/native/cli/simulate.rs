@@ -149,7 +149,8 @@ fn first_violation(rule: &RuleText, seeds: RangeInclusive<u64>) -> Option<(u64, 
 
 /// Counts the seeds for which the predicate holds.
 fn on_all_cores(seeds: RangeInclusive<u64>, predicate: impl Fn(u64) -> bool + Sync) -> u64 {
-    let (seeds, count) = (Mutex::new(seeds), AtomicU64::new(0));
+    let seeds = Mutex::new(seeds);
+    let count = AtomicU64::new(0);
     let next = || seeds.lock().unwrap_or_else(std::sync::PoisonError::into_inner).next();
     let work = || {
         while let Some(seed) = next() {

@@ -117,7 +117,8 @@ async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
     let (reserve_line, unconsumed_lines) = sync_channel(UNCONSUMED_LINES_MAX);
     let mut signals = StopSignals::install()?;
 
-    let (writer_input, tool_output) = (input.clone(), output.clone());
+    let writer_input = input.clone();
+    let tool_output = output.clone();
     std::thread::Builder::new().spawn(move || exit_sender.send(write_output(&output_receiver, &writer_input)))?;
     let report = Box::new(move |report| match report {
         Report::Reply(_, Reply::Console(text)) => drop(tool_output.send(text)),

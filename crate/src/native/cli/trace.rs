@@ -43,7 +43,8 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let mut store = Store::default();
     let warm = lab.warm_up(&mut store);
     if warm.is_ok() {
-        let (limit, mut bytes) = (lab.time_limit(arguments.until), 0);
+        let limit = lab.time_limit(arguments.until);
+        let mut bytes = 0;
         while lab.step_within_limits(limit, &mut store) {
             bytes += store.events().last().map_or(0, Event::estimated_bytes);
             lab.limit_history(bytes);
@@ -164,7 +165,9 @@ impl Describer<'_> {
 
     /// Adds the event's effects: frames sent, replies to the client's program, and notes.
     fn add_effects(&self, event: &Event, object: &mut Map<String, Json>) {
-        let (mut sends, mut replies, mut notes) = (Vec::new(), Vec::new(), Vec::new());
+        let mut sends = Vec::new();
+        let mut replies = Vec::new();
+        let mut notes = Vec::new();
         for (index, effect) in event.effects().iter().enumerate() {
             match &effect.kind {
                 EffectKind::Send { .. } => {
@@ -182,7 +185,8 @@ impl Describer<'_> {
                             details["records"] = records.len().into()
                         }
                         Reply::Rebalance { event, partitions } => {
-                            (details["event"], details["partitions"]) = (json!(event), json!(partitions));
+                            details["event"] = json!(event);
+                            details["partitions"] = json!(partitions);
                         }
                         _ => {}
                     }

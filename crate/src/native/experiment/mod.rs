@@ -124,7 +124,8 @@ pub fn find_lesson(name: &str) -> Result<Lesson, FindError> {
 /// source line.
 pub(crate) fn load(name: &str, listings: &[ClientListing], language: Language) -> Result<Lesson, Message> {
     let file = File::find(name).map_err(|error| error.to_message())?;
-    let (catalog, listed) = (Some(built_in()), Vec::from_iter(listings.iter().map(|it| it.client.clone())));
+    let catalog = Some(built_in());
+    let listed = Vec::from_iter(listings.iter().map(|it| it.client.clone()));
     let lesson = reader::check_lesson(&file.name, &file.path, &file.text, catalog, &listed)
         .map_err(|errors| file.render(&errors))?;
     for warning in lesson.translated_warnings() {

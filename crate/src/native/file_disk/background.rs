@@ -59,7 +59,8 @@ fn run(environment: &Environment, jobs: &Receiver<Job>, is_stopping: &AtomicBool
     while let Ok(first) = jobs.recv()
         && is_running()
     {
-        let (mut directories, mut removals) = (Vec::new(), Vec::new());
+        let mut directories = Vec::new();
+        let mut removals = Vec::new();
         for job in [first].into_iter().chain(jobs.try_iter()) {
             match job {
                 Job::Finish(directory) => directories.push(directory),

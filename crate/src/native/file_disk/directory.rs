@@ -296,7 +296,8 @@ impl Directory {
             let state = locked(&self.state);
             let Some(own) = state.deferred.get_key_value(name) else { return Ok(()) };
             let (next, deferred) = state.first_unstaged().filter(|_| own.1.is_staged).unwrap_or(own);
-            let (next, deferred) = (next.clone(), *deferred);
+            let next = next.clone();
+            let deferred = *deferred;
             let file = self
                 .environment
                 .open(&state.source_of(&next, deferred.is_staged), &mut OpenOptions::new())?;
@@ -343,7 +344,8 @@ impl Directory {
     fn sync_up_to(&self, change: u64) -> Result<(), DiskError> {
         let mut state = locked(&self.state);
         while state.synced < change {
-            let (path, changes) = (state.path.clone(), state.changes);
+            let path = state.path.clone();
+            let changes = state.changes;
             drop(state);
             let synced = self
                 .environment

@@ -70,6 +70,7 @@ impl<T> Lru<T> {
     fn link_as_newest(&mut self, at: usize) {
         let older = std::mem::replace(&mut self.links[HEAD].older, at);
         self.links[older].newer = at;
-        (self.links[at].older, self.links[at].newer) = (older, HEAD);
+        self.links[at].older = older;
+        self.links[at].newer = HEAD;
     }
 }

@@ -244,7 +244,8 @@ impl FileDisk {
 
     /// Renames without a sync, and returns the directory that needs one.
     fn move_entry(&mut self, from: &str, to: &str) -> Result<Arc<Directory>, DiskError> {
-        let (source, target) = (self.locate(from), self.locate(to));
+        let source = self.locate(from);
+        let target = self.locate(to);
         source.directory.finish(&source.name)?;
         let renamed = self.open_at(from);
         // A flush that is queued would look for the file under its old name.
@@ -375,7 +376,8 @@ impl Disk for FileDisk {
             .file
             .set_len(len)
             .map_err(|error| open.location.error(error))?;
-        (open.len, open.preallocated) = (len, Preallocated::default());
+        open.len = len;
+        open.preallocated = Preallocated::default();
         Ok(())
     }
 

@@ -58,7 +58,8 @@ impl LabServer {
         let listener = Listener::bind(LOOPBACK, port)?;
         let mut token = [0; 18];
         getrandom::fill(&mut token).map_err(|error| io::Error::other(error.to_string()))?;
-        let (port, token) = (listener.port, BASE64_URL_SAFE_NO_PAD.encode(token));
+        let port = listener.port;
+        let token = BASE64_URL_SAFE_NO_PAD.encode(token);
         Ok((LabServer { site, watched, port, token, runs: Runs::default(), live }, listener))
     }
 

@@ -31,7 +31,8 @@ impl Framing {
             } else if self.head_length == self.head.len() {
                 let key = i16::from_be_bytes([key_high, key_low]);
                 self.problem = ApiKey(key).api().is_none().then(|| format!("unknown API key {key}"));
-                (self.head_length, self.remaining) = (0, i32::from_be_bytes(size) as usize - size_of::<i16>());
+                self.head_length = 0;
+                self.remaining = i32::from_be_bytes(size) as usize - size_of::<i16>();
             }
         }
     }

@@ -64,7 +64,8 @@ impl MetadataLog {
             }
         }
         for ((label, key), names) in ignored {
-            let (name, others) = (names.first().copied(), Some(names.len() - 1).filter(|count| *count > 0));
+            let name = names.first().copied();
+            let others = Some(names.len() - 1).filter(|count| *count > 0);
             warn!(target: CONFIG, key, name, others, "This {label} configuration key is stored but has no effect in steplog");
         }
     }

@@ -123,7 +123,8 @@ pub(super) fn enter_node(id: i32) -> tracing::span::EnteredSpan {
 /// Warns about keys that are accepted and ignored. Values are left out, since they may be secrets.
 pub(super) fn warn_about_ignored_keys(config: &ServerConfig, unknown: &[UnknownKey]) {
     for UnknownKey { key, source, suggestion } in unknown {
-        let (key, origin) = (key.as_str(), source.to_string());
+        let key = key.as_str();
+        let origin = source.to_string();
         match suggestion {
             _ if is_removed(key) => {
                 warn!(target: CONFIG, key, origin, "Ignoring a configuration key that was removed in Kafka 4.0");

@@ -44,7 +44,8 @@ impl ProgressLog {
                 self.controller = *leader;
                 // A new controller restarts every session timeout.
                 if leader.is_some() {
-                    (self.since, self.lasted) = (now, Duration::ZERO);
+                    self.since = now;
+                    self.lasted = Duration::ZERO;
                 }
             }
             _ => {}
@@ -61,7 +62,9 @@ impl ProgressLog {
             Some(_) => None,
         };
         if obstacle != self.obstacle {
-            (self.obstacle, self.since, self.lasted) = (obstacle, now, Duration::ZERO);
+            self.obstacle = obstacle;
+            self.since = now;
+            self.lasted = Duration::ZERO;
         }
         let lasted = now.since(self.since);
         let before = std::mem::replace(&mut self.lasted, lasted);

@@ -126,7 +126,9 @@ impl RequestLog {
         for (index, effect) in effects.iter().enumerate() {
             match &effect.kind {
                 EffectKind::Note(Note::RequestReceived { conn, api_key, api_version, correlation_id }) => {
-                    let (api, version, correlation_id) = (ApiKey(*api_key), *api_version, *correlation_id);
+                    let api = ApiKey(*api_key);
+                    let version = *api_version;
+                    let correlation_id = *correlation_id;
                     self.explain_unsupported_group(*conn, api, now);
                     if self.logs_every_request || SETUP_APIS.contains(&api) {
                         self.begin(*conn, Request { api, version, correlation_id, received: now, frame: None });
@@ -145,7 +147,8 @@ impl RequestLog {
                     });
                 }
                 EffectKind::Note(Note::Refused { partition, error_code }) => self.rejected.run(now, |suppressed| {
-                    let (partition, error) = (name(partition), ErrorCode(*error_code).name());
+                    let partition = name(partition);
+                    let error = ErrorCode(*error_code).name();
                     info!(target: REQUEST, api = "Produce", partition, error, suppressed, "Rejected a request");
                 }),
                 EffectKind::Close(conn) => self.close(*conn, effects.split_at(index), now),
@@ -186,7 +189,8 @@ impl RequestLog {
         let Some(request) = self.pending.remove(&conn) else { return };
         let Some(Connection { peer, .. }) = self.connections.get(&conn) else { return };
         let (error, detail) = response.and_then(|chunks| first_error(&request, chunks)).unzip();
-        let (api, detail) = (request.api.name(), detail.flatten());
+        let api = request.api.name();
+        let detail = detail.flatten();
         debug!(
             target: REQUEST,
             api,

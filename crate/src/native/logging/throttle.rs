@@ -29,7 +29,8 @@ impl Throttle {
     /// Calls `log` unless the limit is reached. Its argument counts the lines suppressed since the previous one, if any.
     pub fn run(&mut self, now: Instant, log: impl FnOnce(Option<u64>)) {
         if self.lines == 0 || now.since(self.window_start) >= self.window {
-            (self.window_start, self.lines) = (now, 0);
+            self.window_start = now;
+            self.lines = 0;
         }
         if self.lines == self.lines_max {
             self.suppressed += 1;
@@ -46,7 +47,8 @@ mod tests {
 
     #[test]
     fn the_first_line_of_a_window_counts_the_suppressed_ones() {
-        let (mut throttle, mut lines) = (Throttle::default(), Vec::new());
+        let mut throttle = Throttle::default();
+        let mut lines = Vec::new();
         for now in [Instant::ZERO; 25].into_iter().chain([Instant::ZERO + WINDOW]) {
             throttle.run(now, |suppressed| lines.push(suppressed));
         }

@@ -55,7 +55,8 @@ impl ClientProxy {
     pub fn start(brokers: Vec<i32>) -> io::Result<ClientProxy> {
         let interception = Interception::new(brokers);
         let (orders, receiver) = mpsc::unbounded_channel();
-        let (runtime, shared) = (runtime()?, interception.clone());
+        let runtime = runtime()?;
+        let shared = interception.clone();
         let run = move || LocalSet::new().block_on(&runtime, execute(receiver, shared));
         let thread = std::thread::Builder::new()
             .name("steplog-proxy".to_owned())
@@ -70,7 +71,8 @@ impl ClientProxy {
             request_bytes_max: config.socket_request_max_bytes.unsigned_abs(),
         };
         let broker = config.node_id;
-        let (advertised, address) = (ports.address(broker, Role::Broker), ports.bound_address(broker, Role::Broker));
+        let advertised = ports.address(broker, Role::Broker);
+        let address = ports.bound_address(broker, Role::Broker);
         Some(BrokerPort { advertised, address, broker, target, orders: self.orders.clone() })
     }
 }

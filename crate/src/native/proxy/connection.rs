@@ -110,7 +110,8 @@ pub(super) async fn serve<H: Hooks>(
     permits: Arc<Semaphore>,
     new_hooks: impl Fn() -> H,
 ) {
-    let (mut full, clock) = (Throttle::once_a_minute(), Clock::starting_now());
+    let mut full = Throttle::once_a_minute();
+    let clock = Clock::starting_now();
     loop {
         let Ok((stream, _)) = listener.accept().await else {
             tokio::time::sleep(ACCEPT_RETRY).await;

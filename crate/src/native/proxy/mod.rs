@@ -117,7 +117,8 @@ impl Proxies {
                 .entry(client.clone())
                 .or_default()
                 .insert(target.clone(), proxy);
-            let (injector, cut_links) = (Rc::clone(&injector), Rc::clone(&cut_links));
+            let injector = Rc::clone(&injector);
+            let cut_links = Rc::clone(&cut_links);
             let target = Target { address: target, request_bytes_max: REQUEST_BYTES_MAX };
             tokio::task::spawn_local(connection::serve(socket, target, Arc::clone(&permits), move || LinkHooks {
                 link: (client.clone(), node, listener),

@@ -44,7 +44,8 @@ impl Clients {
         clock: Clock,
     ) -> Result<Clients, RunError> {
         let (sender, replies) = mpsc::unbounded_channel();
-        let (handles, seeds) = (BTreeMap::new(), BTreeMap::new());
+        let handles = BTreeMap::new();
+        let seeds = BTreeMap::new();
         let mut clients = Clients { handles, replies, sender, bootstrap_servers, seed, seeds, clock };
         for index in (0..programs.experiment().clients.len()).filter(|index| !programs.is_started_by_program(*index)) {
             clients.spawn(index, programs, proxies)?;
@@ -61,7 +62,8 @@ impl Clients {
         let config = ClientConfig::read(programs.experiment(), &client, &self.bootstrap_servers)
             .map_err(|error| RunError::failed(&client.name, error))?;
         let node = config.make(&client.name, seeds.next_u64());
-        let (sender, clock) = (self.sender.clone(), self.clock);
+        let sender = self.sender.clone();
+        let clock = self.clock;
         let routes = proxies.routes(&Party::Client(client.name.clone()));
         let handle = native::client::spawn(&client.name, node, clock, routes, move |call, reply| {
             // It fails only after the run has ended.

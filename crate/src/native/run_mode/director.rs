@@ -98,7 +98,8 @@ impl Director {
         let mut clients = unless_interrupted(self.warm_up(cluster, &mut proxies, events, &progress)).await?;
         // Its line would be drawn over the programs' output.
         drop(progress);
-        let (mut signals, mut is_interrupted) = (stop_signals()?, false);
+        let mut signals = stop_signals()?;
+        let mut is_interrupted = false;
         self.programs.begin(self.clock.now().mono, &mut self.orders);
         loop {
             self.programs

@@ -166,7 +166,9 @@ impl Cluster for ExternalCluster {
 
     fn inject(&mut self, node: i32, fault: Fault) {
         let Ok(command) = self.hooks.command(fault, node) else { return };
-        let (clock, events, runs) = (self.clock, self.events.clone(), Rc::clone(&self.runs));
+        let clock = self.clock;
+        let events = self.events.clone();
+        let runs = Rc::clone(&self.runs);
         let index = runs.borrow().len();
         runs.borrow_mut().push(HookRun {
             name: format!("{} {node}", fault.verb().name()),

@@ -43,7 +43,8 @@ fn status(programs: &Programs) -> String {
     if programs.begun().is_none() {
         return "creating the topics".to_string();
     }
-    let (measures, faults) = (programs.measures(), programs.experiment().faults.len());
+    let measures = programs.measures();
+    let faults = programs.experiment().faults.len();
     let mut parts = vec![format!("{} sent", measures.sends.len())];
     if faults > 0 {
         parts.push(format!("{} of {faults} faults", measures.fault_at.len()));

@@ -103,7 +103,8 @@ impl Admission {
 
     /// `None` if the peer's address has too many connections.
     fn take_slot(&mut self, listener: ListenerId, peer: SocketAddr, now: Instant) -> Option<Slot> {
-        let (own, ip) = (self.listener(listener), peer.ip().to_canonical());
+        let own = self.listener(listener);
+        let ip = peer.ip().to_canonical();
         let address = (own.is_some_and(|own| own.is_controller), ip);
         let (key, limit) = match self.limits.per_ip_overrides.get(&ip) {
             Some(limit) => ("max.connections.per.ip.overrides", *limit),
@@ -135,7 +136,8 @@ impl<N: Node + 'static> Shell<N> {
             counts.slot_freed.notified().await;
         }
         let mut core = self.core.borrow_mut();
-        let (now, has_priority) = (core.now, core.admission.has_priority(listener));
+        let now = core.now;
+        let has_priority = core.admission.has_priority(listener);
         let slot = core.admission.take_slot(listener, peer, now)?;
         core.close_excess_connections();
         let has_room = core.make_room_for_socket(has_priority);

@@ -98,7 +98,8 @@ impl Outbox {
         scratch.0.resize(SCRATCH_BYTES, 0);
         let mut room = scratch.0.as_mut_slice();
         let mut slices = [IoSlice::new(&[]); SLICES_PER_WRITE];
-        let (mut count, mut gathered) = (0, 0);
+        let mut count = 0;
+        let mut gathered = 0;
         let copied = self
             .chunks
             .iter()

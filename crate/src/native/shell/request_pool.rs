@@ -183,7 +183,8 @@ mod tests {
     fn the_unfinished_frame_is_found_however_the_stream_is_split() {
         let size = SMALL_BYTES_MAX + 1;
         let stream = [&[0, 0, 0, 2, 9, 9, 0, 0, 0, 0][..], &size.to_be_bytes(), &[1, 2, 3]].concat();
-        let (pool, activity) = (pool(MIB, MIB), Activity::new(Instant::ZERO));
+        let pool = pool(MIB, MIB);
+        let activity = Activity::new(Instant::ZERO);
         for length in 1..=stream.len() {
             let mut receiver = Receiver::new(&pool, &activity);
             stream

@@ -411,7 +411,8 @@ config = {{ {config} }}
 
     /// Changes the preferred leader and elects it, or removes a replica and adds it back.
     fn elections(&mut self, topic: &str) {
-        let (times, every) = (2 + self.rng.below(8), 300 + self.rng.below(900));
+        let times = 2 + self.rng.below(8);
+        let every = 300 + self.rng.below(900);
         let wait = self.rng.below(every);
         let mut turn = String::new();
         // The stable broker must keep its replica.
@@ -462,7 +463,8 @@ config = {{ {config} }}
                     Some(controller) if self.rng.below(4) == 0 => controller,
                     _ => self.broker_except(Some(node)),
                 };
-                let (between, one_way) = (self.one_of(&[[node, other], [other, node]]), self.rng.below(2) == 0);
+                let between = self.one_of(&[[node, other], [other, node]]);
+                let one_way = self.rng.below(2) == 0;
                 format!(
                     "kind = \"cut-link\"\nbetween = {between:?}\none_way = {one_way}\nat = \"{at} ms\"\nlasts = \"{lasts} ms\""
                 )
@@ -503,7 +505,9 @@ config = {{ {config} }}
             let terms = (0..producers).map(|producer| format!("count(by({list}, {}))", producer_name(producer)));
             terms.collect::<Vec<_>>().join(" + ")
         };
-        let (lost, twice, is_exact) = (count("lost"), count("landed_twice"), self.is_exact);
+        let lost = count("lost");
+        let twice = count("landed_twice");
+        let is_exact = self.is_exact;
         let mut fact = |name: &str, en: &str, zh: &str, is: &str, expected: &str| {
             self.add(format_args!(
                 "[[fact]]\nname = \"{name}\"\ntext = {{ en = \"{en}\", zh = \"{zh}\" }}\nis = '{is}'\nkind = \

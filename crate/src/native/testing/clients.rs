@@ -124,7 +124,8 @@ impl Cluster {
         let mut producer = self.connect(format!("produce to {}", list(names)), &keys, |keys| {
             Ok(Client::producer(CLIENT_ID, ProducerConfig::parse(keys)?, random_seed()))
         })?;
-        let (count, mut unsent) = (records.len(), records.into_iter());
+        let count = records.len();
+        let mut unsent = records.into_iter();
         let mut acknowledged = BTreeMap::new();
         let mut next = unsent.next();
         while acknowledged.len() < count {

@@ -85,7 +85,9 @@ impl TestNode {
         let disk = disk
             .ok_or_else(|| failed(&"its directory is locked"))?
             .map_err(|error| failed(&error))?;
-        let (config, port, routes) = (self.config.clone(), self.port.clone(), self.routes.clone());
+        let config = self.config.clone();
+        let port = self.port.clone();
+        let routes = self.routes.clone();
         let (jobs, receiver) = channel();
         let handle = shell::spawn_within(&format!("steplog-node-{id}"), move || {
             let mut dynamic = DynamicLimits::default();

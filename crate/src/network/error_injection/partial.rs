@@ -135,7 +135,8 @@ fn fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
 }
 
 fn offset_fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
-    let (mut response, error_code) = (failure.decode::<OffsetFetchResponse>(response)?, failure.error.0);
+    let mut response = failure.decode::<OffsetFetchResponse>(response)?;
+    let error_code = failure.error.0;
     for OffsetFetchResponseTopic { name, partitions, .. } in &mut response.topics {
         for found in partitions
             .iter_mut()

@@ -89,7 +89,8 @@ impl Effects<'_, '_> {
             }
             "printsTrace" => self.activity.note_exception(&arguments.take::<String>()?),
             "uncaught" => {
-                let (thread, class): (String, String) = (arguments.take()?, arguments.take()?);
+                let thread: String = arguments.take()?;
+                let class: String = arguments.take()?;
                 if thread != "main" {
                     self.activity
                         .lost_thread
@@ -112,9 +113,12 @@ impl Effects<'_, '_> {
     }
 
     fn write_row(&mut self, arguments: &mut Arguments) -> Option<WriteResult> {
-        let (table, key): (String, String) = (arguments.take()?, arguments.take()?);
-        let (value, replaces): (Option<String>, bool) = (arguments.take()?, arguments.take()?);
-        let (is_conditional, expected): (bool, Option<String>) = (arguments.take()?, arguments.take()?);
+        let table: String = arguments.take()?;
+        let key: String = arguments.take()?;
+        let value: Option<String> = arguments.take()?;
+        let replaces: bool = arguments.take()?;
+        let is_conditional: bool = arguments.take()?;
+        let expected: Option<String> = arguments.take()?;
         if replaces && self.cx.is_row_locked(&table, &key) {
             return Some(WriteResult::Locked);
         }
@@ -152,14 +156,17 @@ impl Effects<'_, '_> {
 
     fn start_handling(&mut self, arguments: &mut Arguments) -> Option<Data> {
         let partition = TopicPartition { topic: arguments.take()?, partition: arguments.take()? };
-        let (offset, key, value): (i64, _, _) = (arguments.take()?, arguments.take()?, arguments.take()?);
+        let offset: i64 = arguments.take()?;
+        let key = arguments.take()?;
+        let value = arguments.take()?;
         let output = arguments.take()?;
         let record =
             ConsumerRecord { partition, offset, timestamp: -1, leader_epoch: -1, key, value, headers: Vec::new() };
         let index = offset.unsigned_abs().checked_rem(self.processing.len() as u64);
         let own = index.map_or(DEFAULT_PROCESSING_TIME, |index| self.processing[index as usize]);
         let duration = self.cx.processing_time().unwrap_or(own);
-        let (now, experiment) = (self.cx.now, self.cx.experiment);
+        let now = self.cx.now;
+        let experiment = self.cx.experiment;
         if !self.attempt(Effect::Handle(record.clone()), duration) {
             return Some(Data::Long(-1));
         }

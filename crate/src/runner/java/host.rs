@@ -72,8 +72,8 @@ impl Host for RunHost<'_, '_> {
             return Data::Null;
         }
         enter(caller.line, self.cx);
-        let (mut arguments, line) =
-            (Arguments::new(arguments), caller.line.filter(|at| at.source == 0).map(|at| at.line));
+        let mut arguments = Arguments::new(arguments);
+        let line = caller.line.filter(|at| at.source == 0).map(|at| at.line);
         let mut effects = Effects {
             activity: self.activity,
             cx: self.cx,
@@ -159,7 +159,8 @@ impl Clients for OwnClients<'_, '_> {
         if let Some(rebalance) = self.activity.first_rebalances.get_mut(&client) {
             rebalance.called(&command, self.is_counted_poll, self.cx.now);
         }
-        let (followed, pending) = (ClientCall::of(&command), Pending::of(&command));
+        let followed = ClientCall::of(&command);
+        let pending = Pending::of(&command);
         let call = match &mut self.measured {
             Some(measured) => measured.order(client, command, self.cx),
             None => self.cx.order_to(client, command),

@@ -36,7 +36,8 @@ impl MeasuredCalls {
                     .for_each(|id| cx.recorder.send_returned(cx.now, *id));
             }
             Reply::Acked(metadata) => {
-                let (partition, offset) = (metadata.partition.partition, metadata.offset);
+                let partition = metadata.partition.partition;
+                let offset = metadata.offset;
                 Ok(Acked { partition, offset, timestamp: metadata.timestamp })
             }
             Reply::Failed(exception) | Reply::Threw(exception) => {

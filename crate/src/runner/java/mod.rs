@@ -329,7 +329,8 @@ impl Program for Java {
     fn interrupt(&mut self, cx: &mut Context<'_>) -> bool {
         match &mut self.state {
             State::Running(jvm) if !jvm.is_interrupted => {
-                (jvm.is_interrupted, jvm.deadline) = (true, Some(cx.now + HOOKS_MAX));
+                jvm.is_interrupted = true;
+                jvm.deadline = Some(cx.now + HOOKS_MAX);
                 jvm.machine.signal();
                 self.activity
                     .first_rebalances

@@ -43,7 +43,8 @@ struct Listener {
 impl Callbacks {
     pub fn add_send(&mut self, sent: InFlight) {
         self.sends.insert(sent.call, sent);
-        (self.last_send, self.last_send_error) = (Some(sent), None);
+        self.last_send = Some(sent);
+        self.last_send_error = None;
     }
 
     pub fn last_send(&self) -> Option<InFlight> {
@@ -86,7 +87,8 @@ impl Callbacks {
     fn complete_send(&mut self, call: CallId, reply: &Reply, source: &Source, cx: &mut Context<'_>) {
         let (on, result) = match reply {
             Reply::Acked(metadata) => {
-                let (partition, offset) = (metadata.partition.partition, metadata.offset);
+                let partition = metadata.partition.partition;
+                let offset = metadata.offset;
                 (On::Ok, Ok(Acked { partition, offset, timestamp: metadata.timestamp }))
             }
             Reply::Failed(exception) => (On::Error, Err(exception)),

@@ -63,7 +63,8 @@ impl ClusterQuery {
     /// `None` without questions.
     pub fn start(questions: Vec<Question>, cx: &mut Context<'_>) -> Option<ClusterQuery> {
         let command = first_command(questions.first()?, cx);
-        let (call, until) = (Some(cx.order(Command::Admin(command.clone()))), cx.now + REQUEST_TIMEOUT);
+        let call = Some(cx.order(Command::Admin(command.clone())));
+        let until = cx.now + REQUEST_TIMEOUT;
         Some(ClusterQuery { questions, at: 0, progress: Progress::default(), command, call, until })
     }
 
@@ -115,7 +116,8 @@ impl ClusterQuery {
 
     /// Starts again with the first question after [`QUERY_INTERVAL`].
     pub fn back_off(self, cx: &Context<'_>) -> ClusterQuery {
-        let (command, until) = (first_command(&self.questions[0], cx), cx.now + QUERY_INTERVAL);
+        let command = first_command(&self.questions[0], cx);
+        let until = cx.now + QUERY_INTERVAL;
         ClusterQuery { at: 0, progress: Progress::default(), command, call: None, until, ..self }
     }
 

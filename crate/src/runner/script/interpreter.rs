@@ -43,7 +43,9 @@ impl<'s, 'a> Interpreter<'s, 'a> {
     }
 
     fn start(&mut self, statement: &StatementKind) -> State {
-        let (source, scope, cx) = (self.source, &mut self.script.scope, &mut *self.cx);
+        let source = self.source;
+        let scope = &mut self.script.scope;
+        let cx = &mut *self.cx;
         match statement {
             // No script has it.
             StatementKind::Java(_) => State::Ready,

@@ -29,7 +29,8 @@ pub(super) fn run(
         DatabaseCall::Select { table } => scope.set_records(select(source.table(*table), cx), cx),
         DatabaseCall::SaveOffset { table } => {
             if let Some(record) = scope.current_record() {
-                let (key, next) = (offset_key(&record.partition, cx), record.offset.saturating_add(1));
+                let key = offset_key(&record.partition, cx);
+                let next = record.offset.saturating_add(1);
                 cx.database()
                     .write(source.table(*table), key, Some(next.to_string()), Insert::Upsert);
             }

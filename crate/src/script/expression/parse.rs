@@ -189,7 +189,8 @@ impl<'t, 'n> Parser<'t, 'n> {
     fn until_end(&mut self) -> Result<Typed, ParseError> {
         let typed = self.level(0)?;
         if !self.cursor.is_at_end() {
-            let (place, rest) = (self.cursor.place(), excerpt(self.cursor.rest()));
+            let place = self.cursor.place();
+            let rest = excerpt(self.cursor.rest());
             return Err(self
                 .cursor
                 .parse_error_at(place, message!("expression-trailing-text", rest)));
@@ -211,7 +212,8 @@ impl<'t, 'n> Parser<'t, 'n> {
         if level == COMPARISON && self.cursor.take_word("not") {
             return self.not();
         }
-        let (mut left, mut is_chained) = (self.level(level + 1)?, false);
+        let mut left = self.level(level + 1)?;
+        let mut is_chained = false;
         while let Some((spelt, operator)) = self.operator(operators) {
             let place = self.cursor.place();
             self.operators += 1;
@@ -365,7 +367,8 @@ impl<'t, 'n> Parser<'t, 'n> {
 
     /// Numbers or texts; without any, a list of numbers.
     fn list(&mut self) -> Result<Typed, ParseError> {
-        let (mut list, mut texts) = (Vec::new(), Vec::new());
+        let mut list = Vec::new();
+        let mut texts = Vec::new();
         while !self.cursor.take("]") {
             if list.len() + texts.len() > 0 && !self.cursor.take(",") {
                 return Err(self

@@ -62,7 +62,8 @@ impl Cursor<'_> {
     ) -> Result<Option<Vec<Expr>>, ParseError> {
         let place = self.place();
         let Some(quoted) = self.raw_string()? else { return Ok(None) };
-        let (mut parts, mut rest) = (Vec::new(), quoted.text);
+        let mut parts = Vec::new();
+        let mut rest = quoted.text;
         while let Some((c, after)) = quoted.next_character(rest) {
             if let Some((word, Some(after))) = placeholder(rest).filter(|(word, _)| *word != ANY_NUMBER) {
                 if let Some(field) = resolve(word) {

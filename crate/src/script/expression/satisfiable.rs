@@ -64,7 +64,8 @@ impl Analysis {
             Expr::Not(operand) => self.excludes(operand, !wanted),
             Expr::Fate(..) => (wanted && !self.has_sends).then(|| message!("never-any-sends")),
             Expr::Binary(operator @ (Operator::And | Operator::Or), a, b) => {
-                let (a, b) = (self.excludes(a, wanted), self.excludes(b, wanted));
+                let a = self.excludes(a, wanted);
+                let b = self.excludes(b, wanted);
                 if (*operator == Operator::And) == wanted { a.or(b) } else { b.and(a) }
             }
             Expr::Binary(operator, a, b) => {
@@ -78,7 +79,8 @@ impl Analysis {
     }
 
     fn out_of_range(self, operator: Operator, a: &Expr, b: &Expr) -> Option<Message> {
-        let (a, b) = (self.range(a), self.range(b));
+        let a = self.range(a);
+        let b = self.range(b);
         let is_possible = match operator {
             Operator::Equal => a.start() <= b.end() && b.start() <= a.end(),
             Operator::NotEqual => a != b || a.start() != a.end(),
@@ -101,11 +103,13 @@ impl Analysis {
             | Expr::Record(RecordField::Offset | RecordField::Partition | RecordField::DeliveryCount)
             | Expr::Observed(Observation::Total(_) | Observation::Now, _) => NOT_NEGATIVE,
             Expr::Binary(Operator::Add, a, b) => {
-                let (a, b) = (self.range(a), self.range(b));
+                let a = self.range(a);
+                let b = self.range(b);
                 a.start().saturating_add(*b.start())..=a.end().saturating_add(*b.end())
             }
             Expr::Binary(Operator::Subtract, a, b) => {
-                let (a, b) = (self.range(a), self.range(b));
+                let a = self.range(a);
+                let b = self.range(b);
                 a.start().saturating_sub(*b.end())..=a.end().saturating_sub(*b.start())
             }
             _ => ANY,

@@ -153,7 +153,8 @@ struct Parser<'a> {
 impl Parser<'_> {
     /// The cursor is at the start of `text`, and ends before its comment.
     fn line(&mut self, text: &str, cursor: &mut Cursor<'_>) -> Result<(), ParseError> {
-        let (index, code) = (self.program.lines.len() as u32, cursor.rest());
+        let index = self.program.lines.len() as u32;
+        let code = cursor.rest();
         self.program.lines.push(text.to_string());
         if cursor.is_at_end() {
             return Ok(());

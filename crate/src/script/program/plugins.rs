@@ -165,7 +165,8 @@ impl ProducerInterceptor for Interceptor {
         for does in self.hooks(When::Send) {
             match does {
                 Does::Print(template) => {
-                    let (key, value) = (text(record.key.as_ref()), text(record.value.as_ref()));
+                    let key = text(record.key.as_ref());
+                    let value = text(record.value.as_ref());
                     console.print(template.fill(0, &[("key", key), ("value", value), ("topic", record.topic.clone())]));
                 }
                 Does::Throw(message) => return Err(Exception::new("RuntimeException", message.clone())),
@@ -184,7 +185,8 @@ impl ProducerInterceptor for Interceptor {
         exception: Option<&Exception>,
         console: &mut Console,
     ) -> Result<(), Exception> {
-        let (topic, partition) = (&metadata.partition.topic, metadata.partition.partition);
+        let topic = &metadata.partition.topic;
+        let partition = metadata.partition.partition;
         let mut words = vec![
             ("metadata", format!("{topic}-{partition}@{}", metadata.offset)),
             ("topic", topic.clone()),

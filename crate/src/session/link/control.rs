@@ -164,7 +164,8 @@ pub(super) fn parse(text: &str) -> Option<Control> {
         ["client", name, command] => Control::Client { name: name.into(), command: ClientCommand::named(command)? },
         ["send", client, topic, ref pairs @ ..] => {
             let mut fields = config(pairs)?;
-            let (key, value) = (fields.remove("key"), fields.remove("value"));
+            let key = fields.remove("key");
+            let value = fields.remove("value");
             let partition = fields
                 .remove("partition")
                 .map(|number| number.parse())
@@ -203,7 +204,8 @@ pub(super) fn parse(text: &str) -> Option<Control> {
             let (arguments, parts) = counted(parts)?;
             let mut files = sources(parts)?;
             let own = files.first_mut()?;
-            (own.supplied, own.arguments) = (supplied, arguments);
+            own.supplied = supplied;
+            own.arguments = arguments;
             Control::RunJava { name: name.into(), files }
         }
         _ => return None,

@@ -96,7 +96,8 @@ impl Entry {
                 Some(Entry { position, action: UserAction::Reconfigure { client, key, value } })
             }
             _ => {
-                let (fault, (span, rest)) = (FrameFaultKind::named(kind)?, rest.split_once('.')?);
+                let fault = FrameFaultKind::named(kind)?;
+                let (span, rest) = rest.split_once('.')?;
                 let (position, frame) = strip_position(rest)?;
                 let action = UserAction::FrameFault { frame: frame.to_owned(), fault, span_us: span.parse().ok()? };
                 Some(Entry { position, action })

@@ -28,7 +28,9 @@ impl Table {
     fn parse(text: &str) -> Option<Table> {
         let mut lines = text.lines();
         let mut header = lines.next()?.split(' ');
-        let (hash, seed, first_ordinal) = (header.next()?, header.next()?.parse().ok()?, header.next()?.parse().ok()?);
+        let hash = header.next()?;
+        let seed = header.next()?.parse().ok()?;
+        let first_ordinal = header.next()?.parse().ok()?;
         let mut table = Table { hash: hash.to_owned(), seed, first_ordinal, instants: Vec::new(), frames: Vec::new() };
         let mut us = 0_i64;
         for (ordinal, line) in (first_ordinal..u64::MAX).zip(lines) {

@@ -126,8 +126,10 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     let event = buffered
         .or(frame.ended)
         .filter(|event| events.ordinals.contains(event) && frame.write().is_some())?;
-    let (from, to) = (events.card(frame.from)?, events.card(frame.to)?);
-    let (api, is_response) = (ApiKey(frame.api_key), frame.kind == FrameKind::Response);
+    let from = events.card(frame.from)?;
+    let to = events.card(frame.to)?;
+    let api = ApiKey(frame.api_key);
+    let is_response = frame.kind == FrameKind::Response;
     let marks = || events.marks(event..event + 1);
     let has_effect = marks().any(|mark| !mark.background);
     let is_periodic = [
@@ -181,7 +183,9 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
         return None;
     }
     let error = error.map(ErrorCode::name);
-    let (from, to, records) = (from.to_owned(), to.to_owned(), Vec::new());
+    let from = from.to_owned();
+    let to = to.to_owned();
+    let records = Vec::new();
     let mut message = ShotMessage {
         from,
         to,

@@ -65,7 +65,8 @@ impl StepEvents<'_> {
     /// The client name or node id of the card that stands for a lane. A dedicated controller usually has none, and a
     /// producer that a consumer's program uses has that consumer's.
     fn card(&self, lane: usize) -> Option<&str> {
-        let (lab, lane) = (self.run.frontier(), self.story.lanes.get(lane)?);
+        let lab = self.run.frontier();
+        let lane = self.story.lanes.get(lane)?;
         let Some(client) = lane.client else {
             let id = node_of(lab, lane.process)?;
             let node = lab.experiment().cluster.nodes.iter().find(|node| node.id == id)?;
@@ -111,7 +112,8 @@ pub(super) fn shots(
     run.seek_event(step.event)?;
     let last_decisions = waits::committed_decisions(run);
     run.seek_event(previous.map_or(0, |previous| previous.event))?;
-    let (first, first_us) = (run.last_event(), run.at());
+    let first = run.last_event();
+    let first_us = run.at();
     let topics = if step.topics.is_empty() { &presentation.topics } else { &step.topics };
     let events = StepEvents { run, story: run.story(), presentation, topics, ordinals: first + 1..step.event + 1 };
     let arrivals = messages::arrivals(&events);
@@ -151,7 +153,9 @@ pub(super) fn shots(
         let has_transition = shot.wait.as_ref().is_some_and(is_wait_shown) || !shot.rounds.is_empty();
         match shots.last_mut() {
             Some(last) if !has_transition && visible(&last.scene) == visible(&shot.scene) => {
-                (last.event, last.us, last.scene) = (shot.event, shot.us, shot.scene);
+                last.event = shot.event;
+                last.us = shot.us;
+                last.scene = shot.scene;
             }
             _ => shots.push(shot),
         }
@@ -186,7 +190,8 @@ fn visible(scene: &Scene) -> Scene {
     let mut scene = Scene { lag_charts: Vec::new(), ..scene.clone() };
     for client in &mut scene.clients {
         // The cluster view quotes the program of a consumer that processes records.
-        (client.blocked, client.line) = (false, client.line.filter(|_| client.processed.is_some()));
+        client.blocked = false;
+        client.line = client.line.filter(|_| client.processed.is_some());
         client.gauges.iter_mut().for_each(|gauge| gauge.ms = None);
     }
     scene

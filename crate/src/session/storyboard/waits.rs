@@ -113,7 +113,8 @@ pub(super) fn committed_decisions(run: &Run) -> Vec<Decision> {
         let name = TopicPartition { topic: shown.topic.clone(), partition: shown.partition };
         let Leadership { leader, leader_epoch, isr, .. } =
             Metadata::read(snapshot.lab, snapshot.history, &name)?.leadership;
-        let (event, leader) = (snapshot.ordinal.saturating_sub(1), leader.unwrap_or(-1));
+        let event = snapshot.ordinal.saturating_sub(1);
+        let leader = leader.unwrap_or(-1);
         Some(Decision { event, at: run.at(), partition, leader, leader_epoch, in_sync_replicas: isr })
     };
     snapshot
@@ -371,7 +372,8 @@ impl StepEvents<'_> {
         match (ApiKey(frame.api_key), is_request) {
             (ApiKey::PRODUCE, true) => {
                 let first = self.story.record(usize::try_from(frame.records.0).ok()?)?;
-                let (limit, from_us) = (self.client_limit(client, "linger.ms")?, self.run.at_event(first.sent));
+                let limit = self.client_limit(client, "linger.ms")?;
+                let from_us = self.run.at_event(first.sent);
                 let has_lingered = limit.us() >= WAIT_US_MIN && (frame.sent - from_us - limit.us()).abs() < WAIT_US_MIN;
                 has_lingered.then(|| limit.wait(WaitKind::Linger, name, from_us, frame.sent))
             }

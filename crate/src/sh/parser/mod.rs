@@ -210,7 +210,8 @@ impl Parser {
 
     /// Pipelines that `&&` and `||` join.
     fn statement(&mut self) -> Parsed {
-        let (mut starts, mut condition) = (Vec::new(), None);
+        let mut starts = Vec::new();
+        let mut condition = None;
         loop {
             let skip = condition.map(|has_failed| (self.reserve(), has_failed));
             if self.depth == 0 {
@@ -349,7 +350,8 @@ impl Parser {
     }
 
     fn simple_command(&mut self) -> Parsed<Command> {
-        let (start, mut command) = (self.source.at, Command::default());
+        let start = self.source.at;
+        let mut command = Command::default();
         let mut end = start;
         loop {
             // `echo` prints what is a comment after any other command.

@@ -61,7 +61,8 @@ impl Parser {
             .find(|index| !text[..*index].trim_end().ends_with('\\'))
             .ok_or(SyntaxError::Incomplete)?;
         let mut lines = text[documents.clone().map_or(line_end + 1, |earlier| earlier.end)..].split_inclusive('\n');
-        let (mut position, mut body) = (text.len() - lines.clone().map(str::len).sum::<usize>(), Vec::new());
+        let mut position = text.len() - lines.clone().map(str::len).sum::<usize>();
+        let mut body = Vec::new();
         let last = loop {
             let line = lines.next().ok_or(SyntaxError::Incomplete)?;
             position += line.len();

@@ -73,7 +73,8 @@ impl Parser {
     pub(super) fn skip_blanks(&mut self) -> Parsed {
         let mut comment = None;
         loop {
-            let (rest, at) = (self.rest(), self.source.at);
+            let rest = self.rest();
+            let at = self.source.at;
             if let Some(blank) = rest.chars().next().filter(|c| is_blank(*c)) {
                 self.next();
                 if !blank.is_ascii() {

@@ -66,7 +66,9 @@ impl Admin<'_> {
 
     fn call_erased(&mut self, name: &str, attempt: &dyn Fn(&mut Attempt<'_>) -> Attempted<Value>) -> Step<Value> {
         if self.next_result == self.progress.results.len() {
-            let (id, timeout, at) = (CallId(self.next_result as u64), self.timeout_ms.map(Duration::from_ms), self.at);
+            let id = CallId(self.next_result as u64);
+            let timeout = self.timeout_ms.map(Duration::from_ms);
+            let at = self.at;
             let result = self
                 .client()?
                 .poll(id, name, timeout, attempt, at)
@@ -124,7 +126,8 @@ impl Script {
     fn run(&mut self, at: At, console: &mut Console) {
         // Everything up to the call in progress was printed by an earlier run.
         console.muted = self.progress.client.is_some();
-        let (invocation, progress) = (&*self.invocation, &mut self.progress);
+        let invocation = &*self.invocation;
+        let progress = &mut self.progress;
         let result =
             (self.main)(invocation, &mut Admin { console, timeout_ms: None, invocation, progress, at, next_result: 0 });
         console.muted = false;

@@ -26,7 +26,8 @@ impl CoordinatorRecords {
     }
 
     fn json(&self, key: &Bytes, value: Option<&Bytes>) -> Result<String, WireError> {
-        let (CoordinatorRecords(coordinator, printed), id) = (self, read_prefix(key)?);
+        let CoordinatorRecords(coordinator, printed) = self;
+        let id = read_prefix(key)?;
         let Some(record_type) = coordinator.record_type(id).filter(|_| printed.contains(&id)) else {
             return Ok(String::new());
         };

@@ -101,7 +101,8 @@ impl ConsoleConsumer {
                 .number::<i64>(flag)
                 .map(|limit| limit.and_then(|limit| u64::try_from(limit).ok()))
         };
-        let (max_messages, timeout_ms) = (limit("max-messages")?, limit("timeout-ms")?);
+        let max_messages = limit("max-messages")?;
+        let timeout_ms = limit("timeout-ms")?;
         Ok(ConsoleConsumer {
             client,
             acknowledge_type,
@@ -210,8 +211,11 @@ impl ConsoleConsumer {
         delivery_counts: &[i16],
         console: &mut Console,
     ) {
-        (self.state, self.idle_since) = (State::Ready, None);
-        let (mut text, mut acknowledgements, mut count) = (Vec::new(), Vec::new(), 0);
+        self.state = State::Ready;
+        self.idle_since = None;
+        let mut text = Vec::new();
+        let mut acknowledgements = Vec::new();
+        let mut count = 0;
         while count < records.len() && self.failure.is_none() && self.max_messages != Some(self.processed) {
             let record = &records[count];
             let delivery = Delivery { record, batches, count: delivery_counts.get(count).copied() };

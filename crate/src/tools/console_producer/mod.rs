@@ -136,7 +136,8 @@ impl ConsoleProducer {
     /// Sends the next line, or closes the producer after the last.
     fn advance(&mut self, at: At, console: &mut Console, out: &mut Vec<Effect>) {
         if self.close_at.take_if(|close_at| *close_at <= at.now.mono).is_some() {
-            (self.lines, self.sending) = (VecDeque::new(), None);
+            self.lines = VecDeque::new();
+            self.sending = None;
         }
         if self.sending.is_some() || self.closing.is_some() {
             return;

@@ -76,7 +76,8 @@ fn classic_group(coordinator: &ClusterNode, group: describe_groups::DescribedGro
         assignment: decode_assignment(&member.member_assignment).unwrap_or_default(),
         ..Member::default()
     });
-    let (state, assignor) = (group.group_state, group.protocol_data);
+    let state = group.group_state;
+    let assignor = group.protocol_data;
     Group {
         coordinator: coordinator.clone(),
         state,

@@ -21,7 +21,8 @@ pub fn line(fields: &[String]) -> String {
 ///
 /// Every row must have the columns of the first: `t,1,1,200` would otherwise pass as a row of the group `t`.
 pub fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, Message> {
-    let (mut plan, mut first) = (Plan::new(), None);
+    let mut plan = Plan::new();
+    let mut first = None;
     for (number, line) in (1_usize..).zip(with_line_feeds(csv).lines()) {
         let invalid = |why| Message::joined(vec![message!("tool-csv-line", number, line), why], "\n");
         let fields = fields(line).ok_or_else(|| invalid(message!("tool-csv-open-quote")))?;

@@ -38,7 +38,8 @@ pub fn delete_groups(
         }
         Ok(results)
     })?);
-    let (kind, results) = (kind.name(), hash_order(results, |(id, _)| id));
+    let kind = kind.name();
+    let results = hash_order(results, |(id, _)| id);
     let deleted = join(
         results
             .iter()
@@ -71,7 +72,8 @@ pub fn delete_groups(
 
 pub fn delete_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let group = options.required("group")?;
-    let (mut partitions, mut results) = (BTreeSet::new(), PartitionResults::new());
+    let mut partitions = BTreeSet::new();
+    let mut results = PartitionResults::new();
     for topic in options.values("topic") {
         match listed_partitions(topic)? {
             Some(listed) => partitions.extend(listed),

@@ -258,7 +258,8 @@ fn at_time(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>)
 /// Moves offsets that lie outside the log to its nearest end.
 fn clamp(mut plan: Plan, admin: &mut Admin<'_>) -> Step<Plan> {
     let partitions: Vec<_> = plan.keys().cloned().collect();
-    let (starts, ends) = (offsets(&partitions, EARLIEST, admin)?, offsets(&partitions, LATEST, admin)?);
+    let starts = offsets(&partitions, EARLIEST, admin)?;
+    let ends = offsets(&partitions, LATEST, admin)?;
     for (partition, offset) in &mut plan {
         let (limit, comparison) = match (starts[partition], ends[partition]) {
             (_, end) if *offset > end => (end, "higher than latest"),

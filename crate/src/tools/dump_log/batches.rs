@@ -96,7 +96,8 @@ pub(super) fn dump(mut input: Input, options: &Options, out: &mut Output<'_, '_>
         position += batch.size_in_bytes();
     }
     if position < input.len && options.max_bytes.is_none() {
-        let (trailing, name) = (input.len - position, super::file_name(&path));
+        let trailing = input.len - position;
+        let name = super::file_name(&path);
         out.line(format_args!("Found {trailing} invalid bytes at the end of {name}"))?;
         out.warn(Failure::describe(&path, position, "the file ends inside a batch"))?;
     }

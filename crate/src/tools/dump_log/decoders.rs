@@ -88,7 +88,8 @@ fn metadata_record(value: &Bytes) -> Result<String, WireError> {
 
 /// Key and payload. As in Kafka, an error takes the place of the key.
 fn coordinator_record(coordinator: Coordinator, record: &Record<'_>) -> (Option<String>, Option<String>) {
-    let (offset, key) = (record.offset, bytes(record.key));
+    let offset = record.offset;
+    let key = bytes(record.key);
     let decoded = read_prefix(&key).and_then(|id| {
         let Some(mut record_type) = coordinator.record_type(id) else {
             return Ok((Some(format!("Unknown record type {id} at offset {offset}, skipping.")), None));
@@ -116,7 +117,8 @@ fn group_metadata(value: &Bytes) -> Result<String, WireError> {
     if group.protocol_type != "consumer" {
         return Ok(json);
     }
-    let (mut decoded, mut rest) = (String::new(), json.as_str());
+    let mut decoded = String::new();
+    let mut rest = json.as_str();
     for member in &group.members {
         let subscription = versioned::<ConsumerProtocolSubscription>(&member.subscription, VERSION_BYTES);
         let assignment = versioned::<ConsumerProtocolAssignment>(&member.assignment, VERSION_BYTES);

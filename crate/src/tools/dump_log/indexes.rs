@@ -28,7 +28,8 @@ impl Index {
     /// The check by which a starting broker decides whether to rebuild the index. `offset_at` is the position of the
     /// relative offset in an entry; what precedes it is a timestamp.
     fn check_sanity<const N: usize>(&mut self, offset_at: usize, out: &mut Output<'_, '_>) -> Result<(), Failure> {
-        let (entries, extra) = (self.file.len / N as u64, self.file.len % N as u64);
+        let entries = self.file.len / N as u64;
+        let extra = self.file.len % N as u64;
         let last_slot = entries.saturating_sub(1);
         if let (Some(first), Some(last)) = (self.file.entry::<N>(0)?, self.file.entry::<N>(last_slot)?) {
             let timestamp = |entry: &[u8; N]| i64::from_be_bytes(field(&entry[..offset_at], 0));
@@ -65,7 +66,8 @@ impl Index {
         }
         for slot in 0.. {
             let Some(entry) = self.file.entry::<OFFSET_ENTRY_BYTES>(slot)? else { break };
-            let (offset, position) = (self.offset(&entry, 0), u32::from_be_bytes(field(&entry, 4)));
+            let offset = self.offset(&entry, 0);
+            let position = u32::from_be_bytes(field(&entry, 4));
             // The index of an active segment is preallocated with zeros.
             if offset == self.base_offset && slot > 0 {
                 break;
@@ -93,10 +95,13 @@ impl Index {
             return out.line(format_args!("{} is empty.", self.file.path));
         }
         let path = self.file.path.clone();
-        let (mut previous_timestamp, mut previous_offset, mut position) = (NO_TIMESTAMP, i64::MIN, 0);
+        let mut previous_timestamp = NO_TIMESTAMP;
+        let mut previous_offset = i64::MIN;
+        let mut position = 0;
         for slot in 0.. {
             let Some(entry) = self.file.entry::<TIME_ENTRY_BYTES>(slot)? else { break };
-            let (timestamp, offset) = (i64::from_be_bytes(field(&entry, 0)), self.offset(&entry, 8));
+            let timestamp = i64::from_be_bytes(field(&entry, 0));
+            let offset = self.offset(&entry, 8);
             if offset == self.base_offset && slot > 0 {
                 break;
             }
@@ -122,7 +127,8 @@ impl Index {
             if !options.verify_index_only {
                 out.line(format_args!("timestamp: {timestamp} offset: {offset}"))?;
             }
-            (previous_timestamp, previous_offset) = (timestamp, offset);
+            previous_timestamp = timestamp;
+            previous_offset = offset;
         }
         Ok(())
     }

@@ -60,7 +60,8 @@ pub fn run(arguments: &[String], files: &mut dyn Files, sink: &mut Sink<'_>) -> 
 
 /// As [`run`], but returns an error in the arguments instead of printing it.
 pub(crate) fn try_run(arguments: &[String], files: &mut dyn Files, sink: &mut Sink<'_>) -> Result<i32, Message> {
-    let (given, mut out) = (options::parse(arguments)?, Output::new(sink));
+    let given = options::parse(arguments)?;
+    let mut out = Output::new(sink);
     // The only failure that is left here is a sink that has had enough.
     let _ = if given.has("help") {
         out.text += &options::USAGE.help();

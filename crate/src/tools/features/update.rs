@@ -13,7 +13,8 @@ const SAFE_DOWNGRADE: i8 = 2;
 const UNSAFE_DOWNGRADE: i8 = 3;
 
 pub fn update(verb: &str, options: &Options, admin: &mut Admin<'_>) -> Step<()> {
-    let (updates, validate_only) = (updates(verb, options)?, options.has("dry-run"));
+    let updates = updates(verb, options)?;
+    let validate_only = options.has("dry-run");
     let results = catch(admin.call("updateFeatures", |attempt| {
         let request = UpdateFeaturesRequest { feature_updates: updates.clone(), validate_only, ..Default::default() };
         let response: UpdateFeaturesResponse = attempt.send(None, request)?;

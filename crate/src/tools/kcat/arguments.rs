@@ -46,7 +46,8 @@ pub struct Arguments {
 impl Arguments {
     pub fn parse(args: &[String]) -> Step<Arguments> {
         let unknown = |advice| Stop::Error(with_advice("Error: unknown argument", advice));
-        let (mut parsed, mut args) = (Arguments::default(), args.iter());
+        let mut parsed = Arguments::default();
+        let mut args = args.iter();
         while let Some(arg) = args.next() {
             let mut letters = match arg.strip_prefix('-') {
                 Some("-help") => "h".chars(),

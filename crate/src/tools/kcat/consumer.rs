@@ -149,7 +149,8 @@ impl Consumer {
                 lookup.handle(at, input, console, out);
                 let Some(metadata) = lookup.last_result::<MetadataResponse>() else { return Ok(()) };
                 console.take_exit();
-                (self.metadata, self.lookup) = (metadata.clone(), None);
+                self.metadata = metadata.clone();
+                self.lookup = None;
                 connections
                     .iter()
                     .for_each(|conn| Outbox::new(at, out).emit(EffectKind::Close(*conn)));
@@ -192,7 +193,8 @@ impl Consumer {
             self.arguments
                 .inform(console, "Waiting for group rebalance".to_owned());
         }
-        let (wanted, mut partitions) = (self.arguments.partition()?, Vec::new());
+        let wanted = self.arguments.partition()?;
+        let mut partitions = Vec::new();
         for topic in &self.topics {
             let last = self.partitions_of(topic).len() as i32 - 1;
             if last < 0 {
@@ -232,7 +234,8 @@ impl Consumer {
             _ if self.closing == Some(call) => console.exit(0),
             (_, Reply::Failed(exception)) => return Err(error(format!("Consumer error: {}", exception.message))),
             (_, Reply::GroupMetadata(member)) => {
-                let (group, id) = (member.group_id, member.member_id);
+                let group = member.group_id;
+                let id = member.member_id;
                 self.arguments
                     .inform(console, format!("Group {group} rebalanced (memberid {id}): {}", self.rebalance));
             }
@@ -349,7 +352,8 @@ impl Consumer {
             return;
         }
         self.is_done = exits && self.assigned.iter().all(|assigned| assigned.reported.is_some());
-        let (TopicPartition { topic, partition }, suffix) = (partition, if self.is_done { ": exiting" } else { "" });
+        let TopicPartition { topic, partition } = partition;
+        let suffix = if self.is_done { ": exiting" } else { "" };
         self.arguments
             .inform(console, format!("Reached end of topic {topic} [{partition}] at offset {offset}{suffix}"));
     }

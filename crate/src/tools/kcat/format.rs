@@ -11,7 +11,8 @@ pub fn text(arguments: &Arguments, record: &ConsumerRecord) -> Step<Vec<u8>> {
         [] if arguments.has('Z') => b"NULL".to_vec(),
         bytes => bytes.to_vec(),
     };
-    let (key, value) = (record.key.as_deref(), record.value.as_deref());
+    let key = record.key.as_deref();
+    let value = record.value.as_deref();
     let Some(mut format) = arguments.value('f') else {
         let key = arguments.bytes('K').map(|delimiter| [shown(key), delimiter].concat());
         return Ok([key.unwrap_or_default(), shown(value), delimiter(arguments)].concat());
@@ -65,7 +66,8 @@ pub fn json(arguments: &Arguments, record: &ConsumerRecord, batches: &[FetchedBa
         json += &format!("{},{}", json_string(Some(name.as_bytes())), json_string(value.as_deref()));
     }
     json += if record.headers.is_empty() { "" } else { "]" };
-    let (key, value) = (json_string(record.key.as_deref()), json_string(record.value.as_deref()));
+    let key = json_string(record.key.as_deref());
+    let value = json_string(record.value.as_deref());
     [format!(r#"{json},"key":{key},"payload":{value}}}"#).into_bytes(), delimiter(arguments)].concat()
 }
 

@@ -53,14 +53,18 @@ pub fn error_text(code: ErrorCode) -> String {
 
 pub fn list(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let arguments = Arguments::parse(&invocation.args)?;
-    let (query, is_json) = (arguments.value('t'), arguments.has('J'));
+    let query = arguments.value('t');
+    let is_json = arguments.has('J');
     let MetadataResponse { brokers, topics, controller_id, .. } = request(admin, query)?;
     // Both formats are built, and one is printed.
-    let (mut text, mut json) = (String::new(), String::new());
+    let mut text = String::new();
+    let mut json = String::new();
     for (index, broker) in brokers.iter().enumerate() {
-        let (id, address) = (broker.node_id, format!("{}:{}", broker.host, broker.port));
+        let id = broker.node_id;
+        let address = format!("{}:{}", broker.host, broker.port);
         if index == 0 {
-            let (name, count) = (query.unwrap_or("all topics"), brokers.len());
+            let name = query.unwrap_or("all topics");
+            let count = brokers.len();
             text += &format!("Metadata for {name} (from broker {id}: {address}/{id}):\n {count} brokers:\n");
             json += &format!(
                 r#"{{"originating_broker":{{"id":{id},"name":"{address}/{id}"}},"query":{{"topic":{}}},"controllerid":{controller_id},"brokers":["#,
@@ -82,7 +86,8 @@ pub fn list(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         ids.iter().map(id).collect::<Vec<_>>().join(",")
     };
     for (index, topic) in topics.iter().enumerate() {
-        let (name, error) = (topic.name.as_deref().unwrap_or_default(), failure(topic.error_code, " "));
+        let name = topic.name.as_deref().unwrap_or_default();
+        let error = failure(topic.error_code, " ");
         text += &format!("  topic \"{name}\" with {} partitions:{error}\n", topic.partitions.len());
         json += &format!(r#"{}{{"topic":{},{error}"partitions":["#, comma(index), json_string(Some(name.as_bytes())));
         for index in 0..topic.partitions.len() {
@@ -93,7 +98,9 @@ pub fn list(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
             else {
                 continue;
             };
-            let (leader, replicas, isrs) = (entry.leader_id, ids(&entry.replica_nodes), ids(&entry.isr_nodes));
+            let leader = entry.leader_id;
+            let replicas = ids(&entry.replica_nodes);
+            let isrs = ids(&entry.isr_nodes);
             let error = failure(entry.error_code, ", ");
             text += &format!("    partition {index}, leader {leader}, replicas: {replicas}, isrs: {isrs}{error}\n");
             json += &format!(

@@ -182,7 +182,8 @@ impl ConsumerPerfTest {
                 self.window = Counts { start: now.mono, ..Counts::default() };
             }
         }
-        let (is_complete, deadline) = (self.total.records >= self.records_wanted, self.last_record_at + self.timeout);
+        let is_complete = self.total.records >= self.records_wanted;
+        let deadline = self.last_record_at + self.timeout;
         if !is_complete && now.mono < deadline {
             // The client counts in whole milliseconds, so round up.
             let left = deadline.since(now.mono) + Duration::from_ms(1);

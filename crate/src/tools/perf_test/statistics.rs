@@ -53,7 +53,8 @@ impl Statistics {
     }
 
     fn percentile(&self, per_mille: u64) -> u64 {
-        let (rank, mut seen) = (self.records * per_mille / 1000, 0);
+        let rank = self.records * per_mille / 1000;
+        let mut seen = 0;
         let found = self.latencies.iter().find(|(_, count)| {
             seen += **count;
             seen > rank

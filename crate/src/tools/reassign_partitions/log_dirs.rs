@@ -82,7 +82,8 @@ impl Locations {
     /// The line of `--verify`.
     pub fn status(&self, target: &Move) -> String {
         let Move { broker, partition, log_dir } = target;
-        let (replica, partition) = (target.replica(), display(partition));
+        let replica = target.replica();
+        let partition = display(partition);
         match (self.current.get(&replica), self.future.get(&replica)) {
             (None, _) => format!(
                 "Partition {partition} is not found in any live log dir on broker {broker}. There is likely an offline \
@@ -159,7 +160,8 @@ pub fn start(moves: &[Move], timeout_ms: Option<u64>, admin: &mut Admin<'_>) -> 
         match catch(admin.call("alterReplicaLogDirs", |attempt| alter_log_dirs(of_broker, attempt)))? {
             Ok(()) => pending = &pending[of_broker.len()..],
             Err(exception) if exception.class == "TimeoutException" => {
-                let (ending, replicas) = (plural(pending.len()), join(pending.iter().map(Move::replica), ","));
+                let ending = plural(pending.len());
+                let replicas = join(pending.iter().map(Move::replica), ",");
                 let message = format!("Timed out before log directory move{ending} could be started for: {replicas}");
                 return Err(fail(message, admin));
             }

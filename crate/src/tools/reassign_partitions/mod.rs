@@ -180,7 +180,8 @@ fn list(_: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 fn execute(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     let rate = |flag| options.number::<i64>(flag).map(|rate| rate.filter(|rate| *rate >= 0));
-    let (broker_rate, log_dir_rate) = (rate("throttle")?, rate(LOG_DIR_THROTTLE)?);
+    let broker_rate = rate("throttle")?;
+    let log_dir_rate = rate(LOG_DIR_THROTTLE)?;
     let timeout_ms = options.number("timeout")?;
     let plan = plan::parse(invocation.text_file(PLAN)?)?;
     plan::check_executable(&plan)?;
@@ -318,10 +319,12 @@ fn cancel(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     } else {
         let errors = alter(&cancelled, true, admin)?;
         if !errors.is_empty() {
-            let (ending, errors) = (plural(errors.len()), errors.join("\n"));
+            let ending = plural(errors.len());
+            let errors = errors.join("\n");
             return Err(fail(format!("Error cancelling partition reassignment{ending} for:\n{errors}"), admin));
         }
-        let (ending, names) = (plural(cancelled.len()), names(&cancelled));
+        let ending = plural(cancelled.len());
+        let names = names(&cancelled);
         admin
             .console
             .println(format!("Successfully cancelled partition reassignment{ending} for: {names}"));

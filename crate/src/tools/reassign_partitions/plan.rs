@@ -106,7 +106,8 @@ fn parse_assignment(entry: &Value) -> Result<Assignment, Exception> {
 
 /// The items that occur more than once.
 pub fn duplicates(items: Vec<String>) -> Vec<String> {
-    let (mut seen, mut repeated) = (BTreeSet::new(), Vec::new());
+    let mut seen = BTreeSet::new();
+    let mut repeated = Vec::new();
     for item in items {
         if !seen.insert(item.clone()) && !repeated.contains(&item) {
             repeated.push(item);

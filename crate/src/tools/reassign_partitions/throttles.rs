@@ -52,7 +52,8 @@ pub fn set_between_brokers(
     topics.extend(active.keys().map(|(topic, _)| topic.clone()));
     let mut brokers = BTreeSet::new();
     for topic in &topics {
-        let (mut leaders, mut followers) = (BTreeSet::new(), BTreeSet::new());
+        let mut leaders = BTreeSet::new();
+        let mut followers = BTreeSet::new();
         for transfer in transfers.iter().filter(|transfer| transfer.topic == topic) {
             for id in transfer.sources.iter().chain(transfer.replicas) {
                 let side = if transfer.sources.contains(id) { &mut leaders } else { &mut followers };
@@ -60,7 +61,8 @@ pub fn set_between_brokers(
                 brokers.insert(*id);
             }
         }
-        let (leaders, followers) = (join(&leaders, ","), join(&followers, ","));
+        let leaders = join(&leaders, ",");
+        let followers = join(&followers, ",");
         let changes = [(LEADER_REPLICAS, Some(&*leaders)), (FOLLOWER_REPLICAS, Some(&*followers))];
         admin.alter_configs(None, TOPIC, topic, &changes)?;
     }
@@ -88,13 +90,15 @@ pub fn clear(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<()> {
             .keys()
             .chain(plan.iter().flat_map(|target| &target.replicas)),
     );
-    let (ending, ids) = (plural(brokers.len()), join(&brokers, ","));
+    let ending = plural(brokers.len());
+    let ids = join(&brokers, ",");
     admin
         .console
         .println(format!("Clearing broker-level throttles on broker{ending} {ids}"));
     alter_brokers(&brokers, &[(LEADER_RATE, None), (FOLLOWER_RATE, None), (LOG_DIR_RATE, None)], admin)?;
     let topics = hash_order(plan::topics(plan), |topic| topic);
-    let (ending, names) = (plural(topics.len()), topics.join(","));
+    let ending = plural(topics.len());
+    let names = topics.join(",");
     admin
         .console
         .println(format!("Clearing topic-level throttles on topic{ending} {names}"));

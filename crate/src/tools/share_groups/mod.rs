@@ -111,7 +111,8 @@ fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
 
 /// DeleteGroups takes groups of any type, so the tool checks the type first.
 fn delete_groups(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
-    let (mut ids, mut refused) = (selected_groups(GroupKind::Share, options, admin)?, Vec::new());
+    let mut ids = selected_groups(GroupKind::Share, options, admin)?;
+    let mut refused = Vec::new();
     let groups = GroupKind::Share.list(admin)?;
     ids.retain(|id| {
         let (class, message) = match groups.iter().find(|group| group.group_id == *id) {

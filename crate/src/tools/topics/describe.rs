@@ -77,7 +77,8 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
             .and_then(|entry| entry.value.as_ref()?.parse().ok())
             .unwrap_or(1);
         for partition in partitions.iter().filter(|_| !options.has("topics-with-overrides")) {
-            let (has_leader, isr) = (brokers.contains_key(&partition.leader_id), partition.isr_nodes.len());
+            let has_leader = brokers.contains_key(&partition.leader_id);
+            let isr = partition.isr_nodes.len();
             let applies = |filter: &&str| match *filter {
                 "under-replicated-partitions" => isr < replication_factor(partition),
                 "unavailable-partitions" => !has_leader,

@@ -114,7 +114,8 @@ fn describe(partition: &TopicPartition, broker: Option<i32>, admin: &mut Admin<'
 }
 
 fn abort(partition: &TopicPartition, start_offset: i64, admin: &mut Admin<'_>) -> Step<()> {
-    let (partitions, name) = (std::slice::from_ref(partition), display(partition));
+    let partitions = std::slice::from_ref(partition);
+    let name = display(partition);
     let producers = rethrow(producers(partitions, None, admin), |cause| {
         failed_to(&format!("validate producer state for partition {name}"), &cause)
     })?;

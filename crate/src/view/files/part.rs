@@ -124,7 +124,9 @@ fn batch(file: &File, position: usize) -> FilePart {
 }
 
 fn entries(file: &File, layout: &Layout, position: usize) -> FilePart {
-    let (header, size, count) = (size_of(layout.header), size_of(layout.entry), layout.entries(file).count());
+    let header = size_of(layout.header);
+    let size = size_of(layout.entry);
+    let count = layout.entries(file).count();
     let first = (position.saturating_sub(header) / size).min(count.saturating_sub(1)) / PAGE_ENTRIES * PAGE_ENTRIES;
     let start = if first == 0 { 0 } else { header + first * size };
     let end = header + count * size;
@@ -141,7 +143,8 @@ fn entries(file: &File, layout: &Layout, position: usize) -> FilePart {
         part.push_integers(layout.header, 0, 0);
     }
     for (index, entry) in layout.entries(file).enumerate().skip(first).take(PAGE_ENTRIES) {
-        let (at, offset) = (header + index * size - start, layout.offset(file, entry).filter(|offset| *offset >= 0));
+        let at = header + index * size - start;
+        let offset = layout.offset(file, entry).filter(|offset| *offset >= 0);
         part.push(format!("entry [{index}]"), format!("{size} B"), at, size, 0);
         part.push_integers(layout.entry, at, 1);
         let timestamp = layout

@@ -155,7 +155,8 @@ pub(super) fn visit_records(batch: &Batch<&[u8]>, visit: &mut dyn FnMut(Record<'
 impl Directory {
     /// The page of `length` batches that holds a position. Beyond the last batch, the last `length` batches.
     pub fn page(&self, name: &str, position: usize, length: NonZeroUsize) -> Option<SegmentPage> {
-        let (file, length) = (self.file(name)?, length.get());
+        let file = self.file(name)?;
+        let length = length.get();
         let mut scan = file.scan(0);
         let positions: Vec<usize> = scan.by_ref().map(|(position, _)| position).collect();
         let skipped = match position < scan.position {
@@ -207,7 +208,8 @@ fn records(batch: &Batch<&[u8]>) -> Vec<RecordInfo> {
     let mut records = Vec::new();
     if !batch.is_control_batch() {
         visit_records(batch, &mut |record| {
-            let (key, value) = (record.key.map(label), record.value.map(label));
+            let key = record.key.map(label);
+            let value = record.value.map(label);
             records.push(RecordInfo { offset: js_safe(record.offset), key, value });
             records.len() < RECORDS_MAX
         });

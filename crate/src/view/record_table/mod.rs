@@ -87,8 +87,10 @@ struct Found<'a> {
 
 impl Snapshot<'_> {
     pub(crate) fn record_table(&self, query: &RecordQuery) -> RecordTable {
-        let (observer, pattern) = (Observer::new(*self), Pattern::new(&query.text, query.is_whole_word));
-        let (mut table, mut all) = (RecordTable::default(), Vec::new());
+        let observer = Observer::new(*self);
+        let pattern = Pattern::new(&query.text, query.is_whole_word);
+        let mut table = RecordTable::default();
+        let mut all = Vec::new();
         let names = observer.logs().partitions.keys();
         for name in names.filter(|name| query.topics.is_empty() || query.topics.contains(&name.topic)) {
             let Some(mut found) = newest(&observer, name, pattern.as_ref(), query.rows) else { continue };
@@ -154,7 +156,8 @@ fn newest<'a>(
 impl<'a> Found<'a> {
     /// `from` gets the log end offset.
     fn read(observer: &'a Observer<'_>, name: &'a TopicPartition, from: impl Fn(i64) -> i64) -> Option<Found<'a>> {
-        let (partition, history) = (observer.logs().partitions.get(name)?, observer.history.partitions.get(name)?);
+        let partition = observer.logs().partitions.get(name)?;
+        let history = observer.history.partitions.get(name)?;
         let ReplicaLog { node, end, .. } = *partition.reference();
         let log = ReplicaLog::read(observer.snapshot.lab, history, name, node, from(end))?;
         Some(Found { name, partition, history, log, offsets: Vec::new() })
@@ -171,7 +174,8 @@ impl<'a> Found<'a> {
                 continue;
             }
             visit_records(batch, &mut |record| {
-                let (offset, is_wanted) = (record.offset, self.offsets.binary_search(&record.offset).is_ok());
+                let offset = record.offset;
+                let is_wanted = self.offsets.binary_search(&record.offset).is_ok();
                 let entry = usize::try_from(offset - self.log.read_from)
                     .ok()
                     .and_then(|index| entries.get(index));

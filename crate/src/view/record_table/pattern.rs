@@ -51,7 +51,8 @@ impl Pattern {
 
     fn has_text(&self, bytes: &[u8]) -> bool {
         let is_word = |at: usize| bytes.get(at).is_some_and(u8::is_ascii_alphanumeric);
-        let (first, len) = (self.text[0] | 0x20, self.text.len());
+        let first = self.text[0] | 0x20;
+        let len = self.text.len();
         // The first comparison is a fast filter: letters of both cases differ in one bit.
         (0..(bytes.len() + 1).saturating_sub(len)).any(|at| {
             bytes[at] | 0x20 == first

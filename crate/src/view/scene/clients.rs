@@ -33,10 +33,12 @@ pub(super) fn client(
     options: &SceneOptions,
 ) -> Option<ClientView> {
     // A client that was just added has no history yet.
-    let (lab, empty) = (observer.snapshot.lab, ClientHistory::default());
+    let lab = observer.snapshot.lab;
+    let empty = ClientHistory::default();
     let history = observer.history.clients.get(index).unwrap_or(&empty);
     let client = lab.experiment().clients.get(index)?;
-    let (config, status) = (observer.config(index), observer.client_status(index));
+    let config = observer.config(index);
+    let status = observer.client_status(index);
     let owner = lab.programs().owner_of(index);
     let acks = (client.kind == ClientKind::Producer).then(|| acks(&config));
     let is_running = status == Status::Running;
@@ -349,7 +351,8 @@ fn processed(observer: &Observer<'_>, consumed: Vec<Consumed<'_>>, limits: ListL
 
 /// The client's latest frame that is held, or is lost and not yet followed by a successful request of the same API.
 pub(super) fn network(observer: &Observer<'_>, lane: usize, expects_no_response: bool) -> Option<NetworkView> {
-    let (story, ordinal) = (observer.snapshot.story, observer.snapshot.ordinal);
+    let story = observer.snapshot.story;
+    let ordinal = observer.snapshot.ordinal;
     let is_own = |frame: &&FrameRow| frame.from == lane || frame.to == lane;
     let mut faulty = observer
         .history

@@ -157,7 +157,8 @@ pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detai
 /// The consumer's last Fetch that has reached a broker.
 pub(super) fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
     let snapshot = observer.snapshot;
-    let (lab, story) = (snapshot.lab, snapshot.story);
+    let lab = snapshot.lab;
+    let story = snapshot.story;
     let lane = story.lanes.iter().position(|lane| lane.client == Some(client))?;
     let has_arrived = |frame: &FrameRow| frame.delivered_in().is_some_and(|event| event < snapshot.ordinal);
     let fetches = || {

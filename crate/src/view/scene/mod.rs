@@ -116,7 +116,8 @@ impl Observer<'_> {
     /// The lesson's, with those that their Java programs have created. A live run adds every other client that is not an
     /// admin client.
     fn drawn_clients(&self, presentation: &Presentation) -> Vec<usize> {
-        let (clients, programs) = (&self.snapshot.lab.experiment().clients, self.snapshot.lab.programs());
+        let clients = &self.snapshot.lab.experiment().clients;
+        let programs = self.snapshot.lab.programs();
         let listed = presentation
             .clients
             .iter()
@@ -137,7 +138,8 @@ impl Observer<'_> {
     /// Whether a Java program has ended this further client and created another of its kind. A program that does so for
     /// each record would fill the picture.
     fn is_replaced(&self, client: usize) -> bool {
-        let (clients, programs) = (&self.snapshot.lab.experiment().clients, self.snapshot.lab.programs());
+        let clients = &self.snapshot.lab.experiment().clients;
+        let programs = self.snapshot.lab.programs();
         let is_successor = |later: usize| {
             (programs.owner_of(later), clients[later].kind) == (programs.owner_of(client), clients[client].kind)
         };

@@ -94,7 +94,8 @@ impl Partitions<'_, '_> {
         missed: &[Range<i64>],
     ) -> Option<PartitionView> {
         let Partitions { observer, options, .. } = *self;
-        let (logs, history) = (observer.logs(), observer.history.partitions.get(name)?);
+        let logs = observer.logs();
+        let history = observer.history.partitions.get(name)?;
         let log = logs.partitions.get(name)?;
         let entries_of =
             |replica| if options.without_cells { Vec::new() } else { log.entries_of(logs, replica, history) };
@@ -162,7 +163,8 @@ impl Partitions<'_, '_> {
             view.flushed_offset = directory.as_ref().and_then(flushed_offset);
         }
         let leadership = log.metadata.leadership.clone();
-        let (adding, removing) = (log.metadata.adding.clone(), log.metadata.removing.clone());
+        let adding = log.metadata.adding.clone();
+        let removing = log.metadata.removing.clone();
         Some(PartitionView {
             index,
             topic: name.topic.clone(),

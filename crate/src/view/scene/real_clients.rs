@@ -16,8 +16,10 @@ const DISCONNECTED_MAX: usize = 8;
 const SAFE_INTEGER_MAX: i64 = (1 << 53) - 1;
 
 pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options: &SceneOptions) -> Vec<ClientView> {
-    let (lab, empty) = (observer.snapshot.lab, ClientHistory::default());
-    let (mut cards, mut disconnected) = (Vec::new(), 0);
+    let lab = observer.snapshot.lab;
+    let empty = ClientHistory::default();
+    let mut cards = Vec::new();
+    let mut disconnected = 0;
     for (lane, process) in observer
         .snapshot
         .story

@@ -161,7 +161,8 @@ impl Finder<'_, '_> {
             .partition
             .as_ref()
             .filter(|partition| (self.is_drawn)(&partition.topic))?;
-        let (topic, count) = (&partition.topic, self.partition_count(&partition.topic));
+        let topic = &partition.topic;
+        let count = self.partition_count(&partition.topic);
         if let Some(producer) = client.and_then(|client| client.producer_state(topic, self.now)) {
             if let Some(known) = producer.partition_count.filter(|known| *known < count) {
                 return self

@@ -18,7 +18,8 @@ pub(super) struct DrawnTool<'a> {
 }
 
 pub(super) fn drawn<'a>(observer: &Observer<'a>, options: &SceneOptions) -> Vec<DrawnTool<'a>> {
-    let (lab, lanes) = (observer.snapshot.lab, &observer.snapshot.story.lanes);
+    let lab = observer.snapshot.lab;
+    let lanes = &observer.snapshot.story.lanes;
     let draw = |tool: &'a ToolClient| {
         let client = observer.running(tool.sender());
         let started_us = since(lab.begun()?, tool.started);

@@ -50,7 +50,8 @@ export function sections({ root, labs, tags }: MarkdownFile): string {
       lab.getAttribute("hidden") === null &&
       textContent(topOf(lab.element)).trim() === textContent(lab.element).trim(),
   );
-  let [html, lastUse] = ["<section>", -1];
+  let html = "<section>";
+  let lastUse = -1;
   for (const [index, node] of root.childNodes.entries()) {
     const lab = lessons.find(({ element }) => topOf(element) === node);
     if (lab ? lastUse >= 0 : /^h[12]$/.test(node.nodeName) && index > lastUse)

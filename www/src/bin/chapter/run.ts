@@ -21,7 +21,8 @@ export async function withJavaFiles(
   language: Language,
   run: (args: string[]) => Promise<number>,
 ): Promise<number> {
-  const [say, index] = [chapterMessages[language], args.findIndex(isChapter)];
+  const say = chapterMessages[language];
+  const index = args.findIndex(isChapter);
   const [path = "", experiment = ""] = [args[index], args[index - 1]];
   if (/^(-|run$|$)/.test(experiment)) throw new UsageError(say.experimentFirst(path));
   const file = new MarkdownFile(path, language);
@@ -33,7 +34,8 @@ export async function withJavaFiles(
     const source = lab && file.project.find(lab.src);
     return source ? resolve(source) === resolve(fileAt(experiment)) : lab?.experiment === experiment;
   };
-  const [blocks, compiler] = [asUsage(() => chapter.blocks.filter(isForExperiment)), await labs.loadCompiler()];
+  const blocks = asUsage(() => chapter.blocks.filter(isForExperiment));
+  const compiler = await labs.loadCompiler();
   if (blocks.length === 0) throw new UsageError(say.noListing(path, experiment));
   for (const block of blocks.filter((block) => block !== blocks.find(({ client }) => client === block.client)))
     console.error(`steplog: ${say.severalListings(`${path}:${lineOf(block)}`, block.client)}`);

@@ -59,7 +59,8 @@ export class Child {
 
   private constructor(child: ChildProcess) {
     this.#process = child;
-    [this.#exited, this.#closed] = [once(child, "exit"), once(child, "close")];
+    this.#exited = once(child, "exit");
+    this.#closed = once(child, "close");
     process.once("exit", this.#kill);
     for (const stream of [child.stdout, child.stderr])
       stream?.setEncoding("utf8").on("data", (text: string) => {

@@ -48,7 +48,8 @@ function aroundSteps(events: RecordEvent[], steps: Step[]): HistoryEntry[] {
   const history: HistoryEntry[] = [];
   const fetches: RecordEvent[] = [];
   for (const [index, step] of [undefined, ...steps].entries()) {
-    const [from, to] = [step?.us ?? -Infinity, steps[index]?.us ?? Infinity];
+    const from = step?.us ?? -Infinity;
+    const to = steps[index]?.us ?? Infinity;
     const period = events.filter(({ us }) => us > from && us <= to);
     const merged = merge(step?.isStart ? period : period.filter((event) => !isEmptyFetch(event)));
     const resumptions = step?.isStart ? resumptionsIn(merged, fetches) : [];
@@ -109,7 +110,8 @@ function merge(events: RecordEvent[]): RecordEvent[] {
   const last = new Map<string, RecordEvent>();
   for (const event of events.map((event) => ({ ...event }))) {
     const key = (kind: RecordEvent["kind"]): string => [kind, nameOf(event), event.group].join(" ");
-    const [fetch, request] = [last.get(key("fetched")), last.get(key("commit-sent"))];
+    const fetch = last.get(key("fetched"));
+    const request = last.get(key("commit-sent"));
     if (event.kind === "fetched" && fetch && endOf(fetch) === event.offset) {
       fetch.count += event.count;
       continue;
@@ -164,7 +166,9 @@ function describeMoveBack(finding: Finding): HistoryEntry {
 
 function sentence(event: RecordEvent, labelOf: (value: string) => string): string {
   const { kind, offset, count, value, error } = event;
-  const [name, reader, range] = [nameOf(event), readerOf(event), offsets(offset, endOf(event))];
+  const name = nameOf(event);
+  const reader = readerOf(event);
+  const range = offsets(offset, endOf(event));
   const records = counted(count, "record") + (value ? ` (${labelOf(value)}${count > 1 ? ", …" : ""})` : "");
   return {
     sent: `A producer sent ${records} to ${name}.`,

@@ -86,7 +86,8 @@ export class Injection {
     if (!this.#isArmed || this.#trigger.hits === 0) return;
     const { kind, action } = this.#fault;
     if ((action === "shutdown" || action === "crash") && !application.isRunning) return;
-    [this.#isArmed, this.isHit] = [false, true];
+    this.#isArmed = false;
+    this.isHit = true;
     const step = stepOf(this.#fault, sweep);
     if (action === "crash") return application.crash(step, () => this.#allDisconnect());
     if (kind === "crash") return application.crash(step, () => soon(() => this.#hasSenderDisconnected()));
@@ -143,7 +144,8 @@ export class Injection {
   async #rebalance(application: Application, { timeoutMs, signal }: Sweep): Promise<void> {
     const members = (): string[] =>
       this.#cluster.loop.engine.groups().flatMap(({ members }) => members.map(({ id }) => id));
-    const [known, begun] = [members(), performance.now()];
+    const known = members();
+    const begun = performance.now();
     await application.addInstance(async (instance) => {
       const hasJoined = (): boolean => members().some((id) => !known.includes(id));
       while (!(this.isHit = hasJoined()) && !instance.hasExited && performance.now() < begun + timeoutMs)

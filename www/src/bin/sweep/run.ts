@@ -81,8 +81,10 @@ async function execute(
   await cluster.loop.sleep(SETTLE_MS);
   await injection?.disarm(application, sweep);
   const counts = [...countRequests()].map(([api, count]) => [api, count - (ofSetup.get(api) ?? 0)] as const);
-  const [requests, examination] = [new Map(counts.filter(([, count]) => count > 0)), examine(engine)];
-  const [traffic, { hadError, restarts, hasSurvivor, ignoredSigterm, activeGroups }] = [engine.traffic(), application];
+  const requests = new Map(counts.filter(([, count]) => count > 0));
+  const examination = examine(engine);
+  const traffic = engine.traffic();
+  const { hadError, restarts, hasSurvivor, ignoredSigterm, activeGroups } = application;
   const beforeCheck = {
     deliveries: engine.deliveries(),
     recordedFindings: engine.findings(),

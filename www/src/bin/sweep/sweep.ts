@@ -83,7 +83,8 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
   const named = only ? [only.kind] : names.map((name) => oneOf("--faults", name.trim(), [...KINDS, "all"]));
   const kinds = [...new Set(named.flatMap((name) => (name === "all" ? KINDS : name)))];
   if (kinds.includes("failover")) given.brokers ??= FAILOVER_BROKERS;
-  const [cluster, command] = [clusterOptions(given), args.slice(end + 1)];
+  const cluster = clusterOptions(given);
+  const command = args.slice(end + 1);
   const unavailable = unavailableKinds(cluster.brokers);
   for (const [kind, reason] of unavailable) if (named.includes(kind)) throw new UsageError(reason);
   const repeated = Object.entries(given).flatMap(([name, value]) =>

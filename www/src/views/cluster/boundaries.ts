@@ -66,7 +66,8 @@ export function placeBoundaries(
   const placed: PlacedBoundary[] = [];
   for (const bar of bars) {
     const width = Math.min(stripWidth, columnsOf(bar.label) * LABEL_CHARACTER);
-    const [before, after] = [bar.x - LABEL_GAP - width, bar.x + LABEL_GAP];
+    const before = bar.x - LABEL_GAP - width;
+    const after = bar.x + LABEL_GAP;
     const inside = [before, after].filter((left) => left >= 0 && left + width <= stripWidth);
     const lefts = inside.length > 0 ? inside : [Math.max(0, Math.min(after, stripWidth - width))];
     const isFree = (line: number, left: number): boolean =>

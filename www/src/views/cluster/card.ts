@@ -51,7 +51,8 @@ export const isCut = (name: string, picture: Picture): boolean => markedPeers(na
 
 export function cutPill(name: string, picture: Picture): TemplateResult | typeof nothing {
   if (!isCut(name, picture)) return nothing;
-  const [peers, all] = [markedPeers(name, picture), cutPeers(name, picture)];
+  const peers = markedPeers(name, picture);
+  const all = cutPeers(name, picture);
   const { nodes, clients } = picture.scene;
   const cards = [...nodes.map(({ id }) => String(id)), ...clients.map((client) => client.name)];
   if (all.length > 1 && cards.every((card) => card === name || all.includes(card)))

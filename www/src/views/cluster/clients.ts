@@ -53,7 +53,8 @@ export function shareText(client: ClientCard | undefined, { text }: Picture): Sh
 }
 
 export function clientCard(client: ClientView, picture: Picture): TemplateResult {
-  const [{ text }, { partitions }] = [picture, picture.scene];
+  const { text } = picture;
+  const { partitions } = picture.scene;
   const { name, status, network, error, group, isMember, assignment } = client;
   const isBroken = network?.fault === "lost" || isCut(name, picture);
   const kind = consumes(client.role) ? "consumer" : "producer";

@@ -55,10 +55,8 @@ export function clusterView(
   const picture: Picture = { ...drawing, cells, details, text: clusterMessages[language], labelOf };
   const { layout, text } = picture;
   const { cards, compact } = layout;
-  const [hasLeft, hasRight] = [
-    cards.producers.length > 0,
-    cards.consumers.length + cards.namedGroups.length > 0 || cards.hasDatabase,
-  ];
+  const hasLeft = cards.producers.length > 0;
+  const hasRight = cards.consumers.length + cards.namedGroups.length > 0 || cards.hasDatabase;
   const side = (name: Side, content: unknown): TemplateResult =>
     html`<div class="side ${name} ${hasLeft && hasRight ? "" : "alone"} ${compact[name] ? "crowded" : ""}">
       ${content}

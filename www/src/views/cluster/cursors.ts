@@ -48,7 +48,8 @@ export function backlogs(
   xOf: (offset: number) => number,
   picture: Picture,
 ): SVGTemplateResult[] {
-  const [starts, end] = [backlogsOf(partition, replica, picture).map(xOf), xOf(replica.highWatermark)];
+  const starts = backlogsOf(partition, replica, picture).map(xOf);
+  const end = xOf(replica.highWatermark);
   const height = (picture.layout.rulerHeight + picture.layout.cellHeight + 3) / starts.length;
   return starts.map(
     (x, index) => svg`<rect class="backlog" x=${x} y=${index * height} width=${end - x} height=${height} rx="3" />`,

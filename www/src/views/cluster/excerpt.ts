@@ -39,7 +39,8 @@ export const excerptHeight = (picture: Picture): number =>
 
 export function excerpt(picture: Picture): TemplateResult | typeof nothing {
   const { scene, program = [], text, labelOf } = picture;
-  const [room, client] = [rowsOf(picture), application(scene)];
+  const room = rowsOf(picture);
+  const client = application(scene);
   if (!client || room === 0) return nothing;
   // What follows a restart repeats what precedes it.
   const restart = program.findIndex((line) => line.startsWith("restart"));

@@ -4,7 +4,8 @@ import { html, nothing, type TemplateResult } from "lit";
 
 import type { Picture } from "./cluster-view.js";
 
-const [WIDTH, HEIGHT] = [120, 24];
+const WIDTH = 120;
+const HEIGHT = 24;
 /** A short or low chart does not fill the room, so that it is seen to grow. */
 const SPAN_US_MIN = 6e6;
 const PEAK_MIN = 6;
@@ -13,7 +14,8 @@ export function lagChart(id: string, lag: number, { scene, us, text }: Picture):
   const samples = scene.lagCharts?.find(({ group }) => group === id)?.points;
   if (!samples) return nothing;
   const points = [...samples, [us, lag] as const];
-  const [start, peak] = [samples[0]?.[0] ?? us, Math.max(...points.map(([, value]) => value))];
+  const start = samples[0]?.[0] ?? us;
+  const peak = Math.max(...points.map(([, value]) => value));
   const x = (at: number): string => (((at - start) * WIDTH) / Math.max(SPAN_US_MIN, us - start)).toFixed(1);
   const y = (value: number): string => (HEIGHT - 1 - (value * (HEIGHT - 2)) / Math.max(PEAK_MIN, peak)).toFixed(1);
   const line = points.map(([at, value]) => `L${x(at)} ${y(value)}`).join("");

@@ -150,7 +150,8 @@ export function layoutOf(
   groups: string[] = [],
 ): Layout {
   const most = (count: (scene: Scene) => number): number => Math.max(...scenes.map(count));
-  const [cards, clients] = [cardsOf(scenes, isLive, groups), scenes.flatMap((scene) => scene.clients)];
+  const cards = cardsOf(scenes, isLive, groups);
+  const clients = scenes.flatMap((scene) => scene.clients);
   const partitions = most((scene) => scene.partitions.length);
   const rows = most((scene) => scene.partitions.flatMap(({ replicas }) => replicas).length);
   const replicated = most((scene) => scene.partitions.filter(({ replicas }) => replicas.length > 1).length);

@@ -43,7 +43,8 @@ export function lines(picture: Picture): TemplateResult {
 
 /** Call once the cards are in place. A card with a line has no arrow of its own. */
 export function placeLines(cluster: Element): void {
-  const [paths, layer] = [[...cluster.querySelectorAll<SVGElement>(".lines path")], cluster.querySelector(".lines")];
+  const paths = [...cluster.querySelectorAll<SVGElement>(".lines path")];
+  const layer = cluster.querySelector(".lines");
   const ends = [...new Set(paths.map(({ dataset }) => dataset["end"]))];
   const { x = 0, y = 0 } = layer?.getBoundingClientRect() ?? {};
   const boxOf = (element: Element): DOMRect => {
@@ -52,8 +53,10 @@ export function placeLines(cluster: Element): void {
   };
   // All positions are read before the first path changes.
   const placed = paths.map(({ dataset: { end = "", broker = "", log = "" } }) => {
-    const [[part], [node]] = [shapesIn(cluster, end), shapesIn(cluster, broker)];
-    const [card, strip] = [part?.closest(".card"), node && shapesIn(node, log)[0]];
+    const [part] = shapesIn(cluster, end);
+    const [node] = shapesIn(cluster, broker);
+    const card = part?.closest(".card");
+    const strip = node && shapesIn(node, log)[0];
     const last = [...(strip?.querySelectorAll<SVGRectElement>(".slot, .record rect") ?? [])].at(-1);
     if (!part || !node || !card || !last) return undefined;
     // A cell may be on its way, but its column is not.
@@ -86,7 +89,8 @@ const head = (direction: 1 | -1): string =>
 
 /** It bends after `bendX`. */
 function curve(from: DOMPoint, bendX: number, to: DOMPoint): string {
-  const [x, end] = [(bendX + to.x - HEAD_PX) / 2, to.x - HEAD_PX];
+  const x = (bendX + to.x - HEAD_PX) / 2;
+  const end = to.x - HEAD_PX;
   return `M${from.x} ${from.y}H${bendX}C${x} ${from.y} ${x} ${to.y} ${end} ${to.y}H${to.x}${head(1)}`;
 }
 

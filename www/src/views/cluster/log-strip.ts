@@ -144,7 +144,8 @@ function batchSizes({ cells }: ReplicaView, xOf: (offset: number) => number, lay
   const batches = new Map(cells.flatMap((cell) => (cell?.batch ? [[cell.batch.baseOffset, cell.batch] as const] : [])));
   const y = layout.rulerHeight + layout.cellHeight + 1;
   return [...batches.values()].map(({ baseOffset, count, bytes }) => {
-    const [left, right] = [xOf(baseOffset) + CELL_GAP, xOf(baseOffset + count) - CELL_GAP];
+    const left = xOf(baseOffset) + CELL_GAP;
+    const right = xOf(baseOffset + count) - CELL_GAP;
     const size =
       bytes < 1e4
         ? `${grouped(bytes)} B`

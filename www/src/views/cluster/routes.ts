@@ -43,9 +43,11 @@ export function route(from: End, to: End, brokers: DOMRect, sides: DOMRect[]): R
     const y = Math.max(card.top + CORNER_PX, Math.min(to.y, card.bottom - CORNER_PX));
     return routeOf([new DOMPoint(isRight ? card.left : card.right, y), ...along(y)]);
   }
-  const [x, isAbove] = [card.left + card.width / 2, side.top < brokers.top];
+  const x = card.left + card.width / 2;
+  const isAbove = side.top < brokers.top;
   const [start, end] = isAbove ? [side.bottom, brokers.top] : [side.top, brokers.bottom];
-  const [gap, stackLane] = [(start + end) / 2, side.left - STACK_LANE_PX];
+  const gap = (start + end) / 2;
+  const stackLane = side.left - STACK_LANE_PX;
   const lead = [new DOMPoint(card.left, from.y), new DOMPoint(stackLane, from.y), new DOMPoint(stackLane, gap)];
   return from.isInStack
     ? routeOf(along(gap), lead)

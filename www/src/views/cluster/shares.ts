@@ -163,7 +163,9 @@ function holders(slots: Slot[], { layout, scene, text, us, labelOf }: Picture): 
     if (!locks[0]) continue;
     const others = new Set(locks.map(({ holder }) => holder)).size - 1;
     const name = labelOf(locks[0].holder) + (others > 0 ? ` +${others}` : "");
-    const [seconds, right, last] = [secondsLeft(locks[0], us), x + layout.cellWidth, runs.at(-1)];
+    const seconds = secondsLeft(locks[0], us);
+    const right = x + layout.cellWidth;
+    const last = runs.at(-1);
     if (last?.right === x - CELL_GAP && last.name === name && last.seconds === seconds) last.right = right;
     else runs.push({ left: x, right, name, seconds, tone: toneOf(locks[0], scene) });
   }

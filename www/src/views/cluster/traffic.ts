@@ -42,15 +42,18 @@ export function traffic(phase: Phase | undefined, cells: CellText, keys: string[
 
 /** Starts the motion of the messages, or of the timer of a wait. */
 export function moveTraffic(root: ParentNode, { messages = [], wait, ms }: Phase): Animation[] {
-  const [layer, column] = [root.querySelector(".traffic"), root.querySelector(".brokers")];
+  const layer = root.querySelector(".traffic");
+  const column = root.querySelector(".brokers");
   const timing = { duration: ms, fill: "both" } as const;
   const timer = root.querySelector(".timer");
   if (timer && wait) return [timer.animate({ scale: ["0 1", "1 1"] }, timing), ...fillGauge(root, wait, ms)];
   if (!layer || !column) return [];
 
-  const [origin, brokers] = [layer.getBoundingClientRect(), column.getBoundingClientRect()];
+  const origin = layer.getBoundingClientRect();
+  const brokers = column.getBoundingClientRect();
   const sides = [...root.querySelectorAll(".side")].map((side) => side.getBoundingClientRect());
-  const [paths, labels] = [layer.querySelectorAll(".path path"), layer.querySelectorAll(".moving")];
+  const paths = layer.querySelectorAll(".path path");
+  const labels = layer.querySelectorAll(".moving");
   // All positions are read before the first path changes.
   const routes = messages.map((message, index) => {
     const [from, to] = [message.from, message.to].map((name) => endOf(root, name, message));
@@ -58,7 +61,8 @@ export function moveTraffic(root: ParentNode, { messages = [], wait, ms }: Phase
     return from && to && size && { ...route(from, to, brokers, sides), size };
   });
   return messages.flatMap((message, index) => {
-    const [found, label] = [routes[index], labels[index]];
+    const found = routes[index];
+    const label = labels[index];
     if (!found || !label) return [];
     const { line, way, size } = found;
     paths[index]?.setAttribute("d", arrow(line.map(({ x, y }) => new DOMPoint(x - origin.x, y - origin.y))));
@@ -77,7 +81,8 @@ export function moveTraffic(root: ParentNode, { messages = [], wait, ms }: Phase
 /** Its last segment is horizontal or vertical. */
 function arrow(points: DOMPoint[]): string {
   const [end = new DOMPoint(), before = end] = points.toReversed();
-  const [dx, dy] = [5 * Math.sign(before.x - end.x), 5 * Math.sign(before.y - end.y)];
+  const dx = 5 * Math.sign(before.x - end.x);
+  const dy = 5 * Math.sign(before.y - end.y);
   const head = `M${end.x + dx + dy} ${end.y + dy + dx}L${end.x} ${end.y}L${end.x + dx - dy} ${end.y + dy - dx}`;
   return `M${points.map(({ x, y }) => `${x} ${y}`).join("L")}${head}`;
 }

@@ -119,7 +119,8 @@ export class StepCode extends LitElement {
 
   override render(): TemplateResult {
     const text = codeMessages[this.language];
-    const [client, code] = [this.#client, this.#code];
+    const client = this.#client;
+    const code = this.#code;
     if (!client || !code) return html`<p>${text.empty}</p>`;
     if (client.isJava) return this.#javaProgram(client);
     // The Java listing starts with the settings.

@@ -22,7 +22,8 @@ type Part = TemplateResult | string;
 
 /** The parts of each line. A comment or a text block can span lines. */
 export function highlight(lines: string[]): Part[][] {
-  const [text, parts] = [lines.join("\n"), [[]] as Part[][]];
+  const text = lines.join("\n");
+  const parts = [[]] as Part[][];
   const add = (piece: string, draw: (line: string) => Part[]): void =>
     piece.split("\n").forEach((line, index) => {
       if (index > 0) parts.push([]);

@@ -53,7 +53,8 @@ export class ListingScroll {
     this.#revealed = position;
     if (!line) return;
     // Scrolls only the listing. `scrollIntoView` would also scroll the host page.
-    const [top, bottom] = [line.offsetTop - CONTEXT_PX, line.offsetTop + line.offsetHeight + CONTEXT_PX];
+    const top = line.offsetTop - CONTEXT_PX;
+    const bottom = line.offsetTop + line.offsetHeight + CONTEXT_PX;
     if (top < listing.scrollTop || bottom > listing.scrollTop + listing.clientHeight)
       listing.scrollTop = line.offsetTop - listing.clientHeight / 2;
   }

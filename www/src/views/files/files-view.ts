@@ -143,7 +143,8 @@ export class StepFiles extends LitElement {
     if (!local) return;
     if (!this.isConnected) return local.directory.free();
     this.local?.directory.free();
-    [this.local, this.chosen] = [local, LOCAL];
+    this.local = local;
+    this.chosen = LOCAL;
     const read = local.directory.files();
     this.mode = read[0] && !read.some(({ kind }) => kind === "log") ? { show: "file", name: read[0].name } : SEGMENTS;
   }
@@ -202,7 +203,8 @@ export class StepFiles extends LitElement {
         isInternal(one) - isInternal(other) || one.name.localeCompare(other.name, "en", { numeric: true }),
     );
     const choose = (event: Event): void => {
-      [this.chosen, this.mode] = [valueOf(event), SEGMENTS];
+      this.chosen = valueOf(event);
+      this.mode = SEGMENTS;
     };
     return html`<select class="directory" aria-label=${text.replica} @change=${choose}>
       ${this.local ? option(LOCAL, text.ownFiles) : nothing}
@@ -300,7 +302,8 @@ export class StepFiles extends LitElement {
       .map((selector) => pane?.querySelector(selector))
       .find(Boolean);
     if (!pane || !target) return;
-    const [outer, inner] = [pane.getBoundingClientRect(), target.getBoundingClientRect()];
+    const outer = pane.getBoundingClientRect();
+    const inner = target.getBoundingClientRect();
     if (inner.top < outer.top || inner.bottom > outer.bottom)
       pane.scrollTop += inner.top - outer.top - (outer.height - inner.height) / 2;
     if (inner.left < outer.left || inner.right > outer.right)

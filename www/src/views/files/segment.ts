@@ -147,7 +147,8 @@ function batchButton(
 ): TemplateResult {
   const { position, size, baseOffset, lastOffset, records, recordCount, commits, isCrcValid } = batch;
   const { scanned, timestamps } = card;
-  const [unflushed, removed] = [isUnflushed(batch, card.file), card.removed?.(batch) ?? []];
+  const unflushed = isUnflushed(batch, card.file);
+  const removed = card.removed?.(batch) ?? [];
   const cell = (offset: unknown, label: string, classes = {}): TemplateResult =>
     html`<span class=${classMap({ record: true, ...classes })}><i>${offset}</i><b>${label}</b></span>`;
   const content = records.flatMap((record, index) => [

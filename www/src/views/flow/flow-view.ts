@@ -102,7 +102,8 @@ export class StepFlow extends LitElement {
   }
 
   #clients(node: FlowClients): TemplateResult {
-    const [text, cluster] = [applicationMessages[this.language].flow, clusterMessages[this.language]];
+    const text = applicationMessages[this.language].flow;
+    const cluster = clusterMessages[this.language];
     const { kind, active, state, error, links } = node;
     const count = kind === "producer" ? text.sent : text.fetched;
     const records = sum(links.map((link) => link.records));
@@ -132,7 +133,8 @@ export class StepFlow extends LitElement {
   }
 
   #node({ kind, name }: NodeId, { facts, pills, details, lag }: NodeContent): TemplateResult {
-    const [point, leave] = [() => (this.pointed = { kind, name }), () => (this.pointed = undefined)];
+    const point = () => (this.pointed = { kind, name });
+    const leave = () => (this.pointed = undefined);
     const notes = facts.map((fact, index) => html`<span>${fact}${index < facts.length - 1 ? " ·" : ""}</span> `);
     return html`<li>
       <button

@@ -23,7 +23,8 @@ const split = (line: string): string[] =>
 const joined = (args: string[]): string => args.map((word) => (/^\S+$/.test(word) ? word : `"${word}"`)).join(" ");
 
 function suppliedView({ customary, supplied }: JavaCheck, language: Language): unknown {
-  const [text, names] = [listingMessages[language], [...new Set([...customary, ...supplied.map(({ name }) => name)])]];
+  const text = listingMessages[language];
+  const names = [...new Set([...customary, ...supplied.map(({ name }) => name)])];
   if (names.length === 0) return nothing;
   return html`<details>
     <summary>${text.supplied}${withInlineCode(names.map((name) => `\`${name}\``).join(text.separator))}</summary>
@@ -72,7 +73,8 @@ export function preparationView(
 ): TemplateResult {
   const startDemo = async (index: number): Promise<void> => {
     const current = await compile();
-    const [[own, ...others], demo] = [current?.sources ?? [], current?.demos[index]];
+    const [own, ...others] = current?.sources ?? [];
+    const demo = current?.demos[index];
     if (own && demo) await start([{ ...own, supplied: [...(own.supplied ?? []), demo.code] }, ...others]);
   };
   return html`<div class="preparation">

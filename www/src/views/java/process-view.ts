@@ -233,7 +233,8 @@ export class StepJava extends LitElement {
   }
 
   #variables(): unknown {
-    const [text, thread] = [javaMessages[this.language], this.#thread];
+    const text = javaMessages[this.language];
+    const thread = this.#thread;
     if (!thread?.variables.length) return this.#needsBreakpointHint ? html`<p>${text.breakpointHint}</p>` : nothing;
     return html`<table aria-label=${text.variables(thread.name)}>
       ${thread.variables.map(

@@ -48,7 +48,8 @@ function printedLines(lines: PrintedLine[], language: Language): TemplateResult[
 
 /** Closed, it shows the last warning. */
 function clientLog(log: ClientLogLine[], language: Language): TemplateResult {
-  const [label, warning] = [javaMessages[language].clientLog(log.length), log.findLast(({ isWarning }) => isWarning)];
+  const label = javaMessages[language].clientLog(log.length);
+  const warning = log.findLast(({ isWarning }) => isWarning);
   const line = ({ prefix, text, isWarning }: ClientLogLine): TemplateResult =>
     html`<pre>${prefix}<span class=${isWarning ? "warn" : "info"}>${text}</span></pre>`;
   return html`<details class="client-log">

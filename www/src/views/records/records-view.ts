@@ -59,7 +59,8 @@ export class StepRecords extends LitElement {
   protected override willUpdate(changed: PropertyValues): void {
     if (changed.has("text")) this.rows = PAGE_ROWS;
     const { session, topics, text, isWholeWord, rows, position, opened } = this;
-    const [query, start] = [{ topics, text: text.trim(), isWholeWord, rows }, performance.now()];
+    const query = { topics, text: text.trim(), isWholeWord, rows };
+    const start = performance.now();
     const isStale = position.event !== this.#read.event && (!this.playing || start >= this.#read.nextMs);
     const isSameQuery = JSON.stringify(query) === this.#read.query;
     if (!isStale && isSameQuery) return;
@@ -175,7 +176,9 @@ export class StepRecords extends LitElement {
   }
 
   #find(key: string): void {
-    [this.text, this.isWholeWord, this.opened] = [key, true, undefined];
+    this.text = key;
+    this.isWholeWord = true;
+    this.opened = undefined;
     this.renderRoot.querySelector("input")?.focus();
     if (this.topics.length > 0) request(this, { do: "show-picture", picture: "flow" });
   }

@@ -157,7 +157,8 @@ class Placer {
   /** A dot on the lane, with its label on the side where it ends higher. */
   #note(run: MarkRun, lane: number): void {
     const { font, left, right, markLabel } = this.#options;
-    const [x, text] = [this.#x(lane), markLabel(run)];
+    const x = this.#x(lane);
+    const text = markLabel(run);
     const onSide = (alignEnd: boolean): Label & { from: number; to: number; bottom: number; cost: number } => {
       const room = (alignEnd ? x - left : right - x) - LABEL_GAP_PX - EDGE_PX;
       const lines = font.wrap(text, room);
@@ -171,7 +172,8 @@ class Placer {
       return { x: start, y, width, lines, alignEnd, from, to, bottom, cost };
     };
     const isFirst = x === this.#options.columns[0]?.x;
-    const [outer, inner] = [onSide(isFirst), onSide(!isFirst)];
+    const outer = onSide(isFirst);
+    const inner = onSide(!isFirst);
     const label = inner.cost + LINE_PX / 2 < outer.cost ? inner : outer;
     this.#layout.notes.push({ run, x, y: label.y, label });
     this.#occupy(label.from, label.to, label.bottom);
@@ -182,7 +184,8 @@ class Placer {
   #send(frame: FrameView, arrivesLater: boolean): void {
     const { columns, font, left, right, frameLabel, nowUs } = this.#options;
     this.#takeColumn(frame.to);
-    const [x1, target] = [this.#x(frame.from), this.#x(frame.to)];
+    const x1 = this.#x(frame.from);
+    const target = this.#x(frame.to);
     const isDelivered = outcomeAt(frame, nowUs) === "delivered";
     const [first, second] = columns;
     const halfColumn = first && second ? (second.x - first.x) / 2 : 0;

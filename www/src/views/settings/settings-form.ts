@@ -267,7 +267,9 @@ export class StepSettings extends LitElement {
   }
 
   #select(id: string): void {
-    [this.selected, this.key, this.value] = [id, "", ""];
+    this.selected = id;
+    this.key = "";
+    this.value = "";
   }
 
   /** Typing or pasting `=` continues in the value field. */
@@ -278,7 +280,8 @@ export class StepSettings extends LitElement {
   }
 
   #edit(key: string, value: string, selectValue: boolean): void {
-    [this.key, this.value] = [key, value];
+    this.key = key;
+    this.value = value;
     this.requestUpdate();
     void this.updateComplete.then(() => {
       this.valueField.focus();
@@ -288,7 +291,8 @@ export class StepSettings extends LitElement {
 
   #submit(event: SubmitEvent, target: Target): void {
     event.preventDefault();
-    const [key, value] = [this.key.trim(), this.value.trim()];
+    const key = this.key.trim();
+    const value = this.value.trim();
     if (this.liveNodes) command(this, { do: "apply", action: { kind: "configure", target, key, value } });
     else if (target.kind === "client" && event.submitter?.matches("[name=from-here]"))
       command(this, { do: "apply", action: { kind: "reconfigure", client: target.name, key, value } });

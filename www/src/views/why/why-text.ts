@@ -45,7 +45,8 @@ const escapeMarkup = (text: string): string => text.replace(/[\\*`]/g, "\\$&");
 export function causeSentence({ fault, reason }: WhyCause, context: Context): string {
   // TypeScript cannot relate the kind of a reason to the parameter of its message.
   const sentence = whyMessages[context.language].cause[reason.kind] as (facts: Facts & typeof reason) => string;
-  const [value, clause] = [escapeMarkup(quoted(context.label)), escapeMarkup(clauseOf(fault, context))];
+  const value = escapeMarkup(quoted(context.label));
+  const clause = escapeMarkup(clauseOf(fault, context));
   const labelOf = clientLabels(context.timeline.lanes, context.language);
   const labeled = "first" in reason ? { ...reason, first: escapeMarkup(labelOf(reason.first)) } : reason;
   return fixSpacing(sentence({ ...labeled, value, fault: clause, faultKind: fault.kind }));

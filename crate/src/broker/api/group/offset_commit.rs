@@ -93,7 +93,8 @@ pub fn offset_commit(api: &GroupApi<'_>, mut body: OffsetCommitRequest) -> Group
     body.topics.retain_mut(|topic| {
         let image = if by_id { api.image.topic_by_id(topic.topic_id) } else { api.image.topic(&topic.name) };
         if let Some(image) = image {
-            (topic.name, topic.topic_id) = (image.name.clone(), image.id);
+            topic.name = image.name.clone();
+            topic.topic_id = image.id;
         }
         partitions
             .retain_known((topic.name.clone(), topic.topic_id), image, &mut topic.partitions, |one| one.partition_index)

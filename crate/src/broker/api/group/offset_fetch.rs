@@ -16,10 +16,12 @@ const FIRST_BATCHED: i16 = 8;
 const FIRST_WITH_TOPIC_IDS: i16 = 10;
 
 pub fn offset_fetch(api: &GroupApi<'_>, body: OffsetFetchRequest) -> GroupCall {
-    let (version, require_stable) = (api.version, body.require_stable);
+    let version = api.version;
+    let require_stable = body.require_stable;
     let by_id = version >= FIRST_WITH_TOPIC_IDS;
     let groups = if version >= FIRST_BATCHED { body.groups } else { vec![single_group(body)] };
-    let (mut parts, mut requested) = (Vec::new(), Vec::new());
+    let mut parts = Vec::new();
+    let mut requested = Vec::new();
     for mut group in groups {
         let unknown = if by_id { resolve_topic_ids(&mut group, api.image) } else { Vec::new() };
         requested.push((group.clone(), unknown));

@@ -86,7 +86,8 @@ impl ProduceHandler<'_> {
                 .iter()
                 .any(|(key, slot)| acks == -1 || self.replicas.awaits_flush(*key, slot.required_offset)) =>
             {
-                let (deadline, causes) = (cx.now() + produce.timeout, vec![request.cause]);
+                let deadline = cx.now() + produce.timeout;
+                let causes = vec![request.cause];
                 self.wait_for_replicas(cx, DelayedProduce { request, deadline, acks, response, waiting, causes });
             }
             _ => self.connections.respond(cx, request, &response),

@@ -75,7 +75,8 @@ impl ProduceHandler<'_> {
             .next()
             .filter(|_| !partitions.is_empty());
         let Some((producer_id, producer_epoch)) = producer else { return self.append_all(cx, &unverified.produce) };
-        let (id, request) = (self.verifications.next_id, unverified.produce.request);
+        let id = self.verifications.next_id;
+        let request = unverified.produce.request;
         self.verifications.next_id += 1;
         self.verifications.unsent.push_back(VerificationRequest {
             id,
@@ -98,8 +99,9 @@ impl ProduceHandler<'_> {
                 partition.guard = None;
                 let Some(batch) = partition.transactional_batch() else { continue };
                 let key = (topic.topic_id, partition.index);
-                let (producer_id, epoch, sequence) =
-                    (batch.producer_id(), batch.producer_epoch(), batch.base_sequence());
+                let producer_id = batch.producer_id();
+                let epoch = batch.producer_epoch();
+                let sequence = batch.base_sequence();
                 match self
                     .replicas
                     .start_verification(key, producer_id, epoch, sequence, bumps_epoch, now_ms)

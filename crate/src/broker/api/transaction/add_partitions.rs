@@ -19,7 +19,8 @@ const FIRST_FROM_BROKER: i16 = 4;
 
 pub fn add_partitions_to_txn(api: &TransactionApi<'_>, body: AddPartitionsToTxnRequest) -> TransactionCall {
     let is_from_broker = api.version >= FIRST_FROM_BROKER;
-    let (mut parts, mut requested) = (Vec::new(), Vec::new());
+    let mut parts = Vec::new();
+    let mut requested = Vec::new();
     for transaction in if is_from_broker { body.transactions } else { vec![single_transaction(body)] } {
         let topics = transaction.topics.iter();
         let partitions: Vec<_> = topics

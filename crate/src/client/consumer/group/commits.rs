@@ -195,13 +195,16 @@ impl Commit {
             return retriable(exception(ErrorCode::REQUEST_TIMED_OUT));
         }
         let offsets = self.offsets.iter().map(|(partition, position)| {
-            let (partition, offset, metadata) = (topics::display(partition), position.offset, &position.metadata);
+            let partition = topics::display(partition);
+            let offset = position.offset;
+            let metadata = &position.metadata;
             let epoch = position
                 .leader_epoch
                 .map_or("null".to_owned(), |epoch| epoch.to_string());
             format!("{partition}=OffsetAndMetadata{{offset={offset}, leaderEpoch={epoch}, metadata='{metadata}'}}")
         });
-        let (offsets, timeout_ms) = (offsets.collect::<Vec<_>>().join(", "), self.timeout_ms);
+        let offsets = offsets.collect::<Vec<_>>().join(", ");
+        let timeout_ms = self.timeout_ms;
         timeout(format!("Timeout of {timeout_ms}ms expired before successfully committing offsets {{{offsets}}}"))
     }
 }

@@ -42,7 +42,8 @@ pub(super) struct OffsetFetches {
 
 impl OffsetFetches {
     pub fn add(&mut self, call: Option<CommittedCall>, partitions: Vec<TopicPartition>, cx: &Context<'_, '_>) {
-        let (deadline_ms, called_by) = (call.map_or(i64::MAX, |call| cx.after(call.timeout_ms)), cx.outbox.event());
+        let deadline_ms = call.map_or(i64::MAX, |call| cx.after(call.timeout_ms));
+        let called_by = cx.outbox.event();
         let fetch = OffsetFetch { call, partitions, in_flight: false, not_before_ms: i64::MIN, deadline_ms, called_by };
         self.pending.insert(self.next_id, fetch);
         self.next_id += 1;

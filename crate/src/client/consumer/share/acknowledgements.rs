@@ -68,7 +68,8 @@ pub(super) struct Outgoing {
 impl ShareConsumer {
     /// Queues what has been acknowledged of the last poll.
     pub(super) fn queue_acknowledged(&mut self, kind: CommitKind, outbox: &Outbox<'_>) {
-        let (deadline_ms, queued_by) = (self.consumer.api_deadline_ms(outbox), outbox.event());
+        let deadline_ms = self.consumer.api_deadline_ms(outbox);
+        let queued_by = outbox.event();
         for polled in &mut self.polled {
             let mut acquisition = polled.take_acknowledged();
             let mut unsent = self
@@ -111,7 +112,8 @@ impl ShareConsumer {
     }
 
     fn check_sendable(&mut self, pending: &Pending, outbox: &Outbox<'_>) -> Result<(), ErrorCode> {
-        let (source, network) = (&pending.acquisition.source, &mut self.consumer.network);
+        let source = &pending.acquisition.source;
+        let network = &mut self.consumer.network;
         let has_moved = !network.metadata.nodes().contains_key(&source.node)
             || network
                 .metadata

@@ -224,7 +224,8 @@ impl ShareConsumer {
     /// Starts to leave the group once the sessions have ended. Returns whether it did.
     pub(super) fn advance_close(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let Some(BlockingCall { call, deadline_ms, .. }) = self.close else { return false };
-        let (network, now_ms) = (&mut self.consumer.network, outbox.now_ms());
+        let network = &mut self.consumer.network;
+        let now_ms = outbox.now_ms();
         let is_reachable = |node| network.metadata.nodes().contains_key(&node) && !network.is_disconnected(node);
         let is_busy = self.commit.is_some()
             || self

@@ -110,7 +110,8 @@ impl ShareConsumer {
         let failed = |error: ErrorCode| ShareFetchResponse { error_code: error.0, ..Default::default() };
         let response = done.response().unwrap_or_else(failed);
         let error = ErrorCode(response.error_code);
-        let (mut has_error, buffered) = (error.is_error(), self.buffer.len());
+        let mut has_error = error.is_error();
+        let buffered = self.buffer.len();
         for topic in response.responses {
             for data in topic.partitions {
                 let partition = (topic.topic_id, data.partition_index);

@@ -132,7 +132,8 @@ impl ShareConsumer {
 
     /// Whether the session with a node can send a request now. Connects if necessary.
     fn is_ready(&mut self, node: i32, outbox: &mut Outbox<'_>) -> bool {
-        let (session, network) = (session_with(&mut self.sessions, node), &mut self.consumer.network);
+        let session = session_with(&mut self.sessions, node);
+        let network = &mut self.consumer.network;
         !session.in_flight
             && network.metadata.nodes().contains_key(&node)
             && network.reached(session.not_before_ms, outbox)

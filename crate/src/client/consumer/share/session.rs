@@ -81,7 +81,8 @@ pub(super) fn add_partition(
     source: &Source,
     acknowledgement_batches: Vec<AcknowledgementBatch>,
 ) -> bool {
-    let (topic_id, partition_index) = (source.topic_id, source.partition.partition);
+    let topic_id = source.topic_id;
+    let partition_index = source.partition.partition;
     let partition = FetchPartition { partition_index, acknowledgement_batches, ..Default::default() };
     match topics.iter_mut().find(|topic| topic.topic_id == topic_id) {
         Some(topic)

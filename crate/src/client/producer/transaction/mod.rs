@@ -274,7 +274,8 @@ impl Transactions {
                 return Err(Exception::new("KafkaException", message).caused_by(error.clone()));
             }
         };
-        let (name, ProducerIdAndEpoch { producer_id, epoch }) = (&self.config.transactional_id, self.id);
+        let name = &self.config.transactional_id;
+        let ProducerIdAndEpoch { producer_id, epoch } = self.id;
         let message =
             format!("Producer with transactionalId '{name}' and (producerId={producer_id}, epoch={epoch}) {what}");
         Err(Exception::new(error.class, message))

@@ -107,7 +107,8 @@ impl Plan {
                 .subscribers
                 .shared_sort_by_key(|&index| (members[index].instance_id.is_none(), members[index].instance_id));
             let mut partitions = (0..topic.partition_count).map(|index| (topic.id, index));
-            let (total, count) = (partitions.len(), topic.subscribers.len());
+            let total = partitions.len();
+            let count = topic.subscribers.len();
             for (rank, &member) in topic.subscribers.iter().enumerate() {
                 let quota = total / count + usize::from(rank < total % count);
                 self.assignments[member].extend(partitions.by_ref().take(quota));
@@ -209,7 +210,8 @@ mod tests {
 
     #[test]
     fn uniform_assignments_of_different_subscriptions_are_complete_balanced_and_sticky() {
-        let (mut rng, mut previous) = (Rng::new(1), vec![Assignment::new(); 8]);
+        let mut rng = Rng::new(1);
+        let mut previous = vec![Assignment::new(); 8];
         for _ in 0..200 {
             let mut subscribe = || {
                 (1..6)

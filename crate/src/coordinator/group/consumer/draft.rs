@@ -48,7 +48,8 @@ impl Draft {
         if let Some((old_id, mut member)) = predecessor {
             self.remove_member(old_id, RemovalReason::Replaced);
             let current = &mut Arc::make_mut(&mut member).current;
-            (current.epoch, current.previous_epoch) = (JOIN_EPOCH, JOIN_EPOCH);
+            current.epoch = JOIN_EPOCH;
+            current.previous_epoch = JOIN_EPOCH;
             self.edit().members.insert(member_id.to_string(), member);
         } else if self.members.contains_key(member_id) {
             return;

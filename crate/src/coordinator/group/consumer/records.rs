@@ -67,7 +67,8 @@ impl ModernGroup {
     /// The records that turn `old` into this group.
     pub(super) fn records_since(&self, old: Option<&ModernGroup>, image: &MetadataImage) -> Vec<GroupRecord> {
         let mut records = old.map(|old| old.removals(self)).unwrap_or_default();
-        let (mut targets, mut currents) = (Vec::new(), Vec::new());
+        let mut targets = Vec::new();
+        let mut currents = Vec::new();
         for (id, before, member) in self.changed_members(old) {
             if before.is_none_or(|before| before.metadata != member.metadata) {
                 records.push(ModernRecord::Member(id.clone(), Some(Box::new(member.metadata.clone()))));

@@ -135,7 +135,8 @@ impl Draft {
             .collect::<BTreeSet<_>>()
         {
             let value = group.regexes.entry(regex.to_string()).or_default();
-            (value.version, value.timestamp) = (cx.image.end_offset - 1, cx.now.wall_ms);
+            value.version = cx.image.end_offset - 1;
+            value.timestamp = cx.now.wall_ms;
             // An expression that only Kafka's engine accepts keeps the topics that Kafka stored.
             if let Ok(compiled) = compile(regex) {
                 let topics = cx

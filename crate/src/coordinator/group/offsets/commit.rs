@@ -46,7 +46,9 @@ impl GroupShard {
         request: OffsetCommitRequest,
     ) -> Result<OffsetCommitResponse, ErrorCode> {
         self.check_committer(cx, commit, &request)?;
-        let (mut records, mut notes, mut response) = (Vec::new(), Vec::new(), OffsetCommitResponse::default());
+        let mut records = Vec::new();
+        let mut notes = Vec::new();
+        let mut response = OffsetCommitResponse::default();
         for OffsetCommitRequestTopic { name, topic_id, partitions: requested, .. } in request.topics {
             self.offsets
                 .watched_topics
@@ -186,7 +188,8 @@ fn check_consumer_member(
         (Commit::Plain { .. }, None) => return Err(ErrorCode::UNSUPPORTED_VERSION),
         _ => ErrorCode::ILLEGAL_GENERATION,
     };
-    let (epoch, current) = (request.generation_id_or_member_epoch, &member.current);
+    let epoch = request.generation_id_or_member_epoch;
+    let current = &member.current;
     let has_owned = |topic: &OffsetCommitRequestTopic| {
         let accepted = topic
             .partitions

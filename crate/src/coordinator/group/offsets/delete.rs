@@ -49,7 +49,8 @@ impl GroupShard {
             return Err(ErrorCode::NON_EMPTY_GROUP);
         }
         let subscribed = group.subscribed_topics();
-        let (mut deleted, mut response) = (BTreeSet::new(), OffsetDeleteResponse::default());
+        let mut deleted = BTreeSet::new();
+        let mut response = OffsetDeleteResponse::default();
         for topic in request.topics {
             let indexes = topic.partitions.iter().map(|partition| partition.partition_index);
             let error = if subscribed.as_ref().is_none_or(|topics| topics.contains(&topic.name)) {
@@ -81,7 +82,8 @@ impl GroupShard {
         if !group.is_empty() {
             return Err(ErrorCode::NON_EMPTY_GROUP);
         }
-        let (tombstones, generation) = (group.tombstones(), group.generation());
+        let tombstones = group.tombstones();
+        let generation = group.generation();
         self.delete_offsets_if(cx, group_id, |_, _| true)?;
         cx.append(self, tombstones)?;
         note_state(cx, group_id, GroupState::Dead, generation);
@@ -106,7 +108,8 @@ impl GroupShard {
             Group::Classic(classic) if !is_empty && classic.state != GroupState::Stable => return Ok(()),
             _ => NO_TIME,
         };
-        let (now_ms, retention_ms) = (cx.now.wall_ms, cx.shared.settings.offsets_retention_ms);
+        let now_ms = cx.now.wall_ms;
+        let retention_ms = cx.shared.settings.offsets_retention_ms;
         self.delete_offsets_if(cx, group_id, |partition, offsets| {
             let Some(stored) = &offsets.committed else { return false };
             let expires_ms = match (stored.value.expire_timestamp, empty_since_ms) {

@@ -120,7 +120,8 @@ impl GroupShard {
     ) {
         let Some(call) = self.state_call(id.call) else { return };
         let Some(part) = call.parts.get_mut(id.index) else { return };
-        (part.result, part.lag) = (result, lag);
+        part.result = result;
+        part.lag = lag;
         call.remaining -= 1;
         if call.remaining == 0
             && let Some(call) = self.take_state_call(id.call)

@@ -32,7 +32,8 @@ impl GroupShard {
         if request.member_epoch == JOIN_EPOCH {
             group.add_member(member_id, None);
         }
-        let (before, epoch_before) = (Arc::clone(group.check_member(identity)?), group.epoch);
+        let before = Arc::clone(group.check_member(identity)?);
+        let epoch_before = group.epoch;
         check_epoch(&before.current, request.member_epoch)?;
 
         let updated = before.updated(client, &request.rack_id, &request.subscribed_topic_names);

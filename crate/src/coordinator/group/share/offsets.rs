@@ -35,7 +35,9 @@ impl GroupShard {
                 .collect(),
             None => self.initialized_topics(cx.image, &request.group_id),
         };
-        let (mut topics, mut unknown, mut parts) = (Vec::new(), Vec::new(), Vec::new());
+        let mut topics = Vec::new();
+        let mut unknown = Vec::new();
+        let mut parts = Vec::new();
         for (topic_name, indexes) in requested {
             let unset = |&partition_index| DescribedPartition {
                 partition_index,
@@ -91,7 +93,9 @@ impl GroupShard {
             // Within one epoch the share coordinator would ignore it as a duplicate.
             group.edit().bump_epoch(cx.image);
         }
-        let (mut topics, mut known, mut parts) = (Vec::new(), Vec::new(), Vec::new());
+        let mut topics = Vec::new();
+        let mut known = Vec::new();
+        let mut parts = Vec::new();
         for topic in request.topics {
             let topic_id = cx.image.topic(&topic.topic_name).map_or(Uuid::ZERO, |topic| topic.id);
             let partitions = topic.partitions.iter().map(|one| {
@@ -140,7 +144,9 @@ impl GroupShard {
         let mut seen = BTreeSet::new();
         request.topics.retain(|topic| seen.insert(topic.topic_name.clone()));
         let partitions = group.edit_partitions(cx);
-        let (mut topics, mut rejected, mut parts) = (Vec::new(), Vec::new(), Vec::new());
+        let mut topics = Vec::new();
+        let mut rejected = Vec::new();
+        let mut parts = Vec::new();
         for requested in request.topics {
             let deleted = DeletedTopic { topic_name: requested.topic_name, ..Default::default() };
             match cx.image.topic(&deleted.topic_name) {
@@ -213,7 +219,8 @@ impl GroupShard {
                     .filter(|one| one.error_code == 0);
                 for (altered, part) in sent.zip(parts) {
                     if let Err((error, message)) = &part.result {
-                        (altered.error_code, altered.error_message) = (error.0, message.clone());
+                        altered.error_code = error.0;
+                        altered.error_message = message.clone();
                     }
                 }
                 self.finish_initialization(cx, group_id, parts)
@@ -263,7 +270,8 @@ fn code_and_message(error: ErrorCode) -> (i16, Option<String>) {
 fn describe_partition((described, part): (&mut DescribedPartition, &Part)) {
     match (&part.result, part.lag.transpose()) {
         (Ok(state), Ok(lag)) => {
-            (described.start_offset, described.leader_epoch) = (state.start_offset, state.leader_epoch);
+            described.start_offset = state.start_offset;
+            described.leader_epoch = state.leader_epoch;
             described.lag = lag.unwrap_or(described.lag);
         }
         (_, Err(error)) => (described.error_code, described.error_message) = code_and_message(error),
@@ -273,7 +281,8 @@ fn describe_partition((described, part): (&mut DescribedPartition, &Part)) {
 
 fn note_change(cx: &mut Context<'_>, group_id: &str, part: &Part) {
     let Some(topic) = cx.image.topic_by_id(part.id.0) else { return };
-    let (group, partition) = (group_id.to_owned(), TopicPartition { topic: topic.name.clone(), partition: part.id.1 });
+    let group = group_id.to_owned();
+    let partition = TopicPartition { topic: topic.name.clone(), partition: part.id.1 };
     match part.operation {
         StateOperation::Initialize { start_offset: NO_START_OFFSET, .. } | StateOperation::Delete => {
             cx.note(Note::OffsetDeleted { group, partition });

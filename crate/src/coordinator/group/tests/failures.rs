@@ -163,7 +163,8 @@ fn offsets_of_a_topic_deleted_while_appends_fail_are_deleted_later() {
 
 #[test]
 fn a_group_whose_tombstones_exceed_one_batch_can_be_deleted() {
-    let (mut coordinator, group_id) = (coordinator(), "g".repeat(30_000));
+    let mut coordinator = coordinator();
+    let group_id = "g".repeat(30_000);
     for partition in 0..40 {
         coordinator.call(commit(&group_id, partition, 1));
     }
@@ -207,7 +208,8 @@ fn a_compacted_log_with_streams_records_loads_the_same_groups() {
             latest.push((record.key.unwrap().to_vec(), record.value.map(<[u8]>::to_vec)));
         }
     }
-    let (mut batch, mut compacted) = (BatchBuilder::new(), Log::default());
+    let mut batch = BatchBuilder::new();
+    let mut compacted = Log::default();
     for (key, value) in &latest {
         batch.append(0, Some(key), value.as_deref(), std::iter::empty());
     }

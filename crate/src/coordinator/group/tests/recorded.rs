@@ -134,7 +134,8 @@ impl Replay {
 
     fn append_kafkas_records(&mut self, step: &Step) {
         for &(producer_id, ref key, ref value) in &step.records {
-            let (key, value) = (unhex(key), value.as_deref().map(unhex));
+            let key = unhex(key);
+            let value = value.as_deref().map(unhex);
             if let Some(record) = GroupRecord::decode(&key, value.as_ref()).unwrap() {
                 assert_eq!(record.encode().unwrap(), (key.clone(), value.clone()), "{record:?}");
             }
@@ -182,7 +183,8 @@ impl Replay {
             let ours = responses
                 .remove(&recorded.token)
                 .ok_or_else(|| format!("no response, Kafka: {kafkas:?}"))?;
-            let (mut kafkas, mut ours) = (outcome_json(&kafkas), outcome_json(&ours));
+            let mut kafkas = outcome_json(&kafkas);
+            let mut ours = outcome_json(&ours);
             if key == ApiKey::JOIN_GROUP {
                 self.learn_member_ids(&kafkas, &ours);
             } else if key == ApiKey::CONSUMER_GROUP_HEARTBEAT {
@@ -191,7 +193,8 @@ impl Replay {
                 // Kafka's service, not its shard, moves the error of an unknown group to the members.
                 ours = ours["members"][0].take();
             }
-            let (kafkas, ours) = (self.normalize("", &kafkas), self.normalize("", &ours));
+            let kafkas = self.normalize("", &kafkas);
+            let ours = self.normalize("", &ours);
             if kafkas != ours {
                 return Err(format!("{}\n  Kafka: {kafkas}\n  ours:  {ours}", key.name()));
             }

@@ -106,7 +106,8 @@ impl<'a> Fragment<'a> {
                 continue;
             }
             customs.clients.push(client.kind);
-            let (variable, first_use) = (self.settings_variable(client.kind), self.first_use(client));
+            let variable = self.settings_variable(client.kind);
+            let first_use = self.first_use(client);
             let opening = variable
                 .zip(first_use)
                 .filter(|(variable, index)| self.is_prepared(variable, *index));
@@ -329,7 +330,8 @@ impl<'a> Fragment<'a> {
     fn factory(&self, client: &Client<'_>, all: &[Client<'_>], removes_keys: bool) -> String {
         let Client { name, of, kind, creation, .. } = client;
         let calls = |methods| self.calls(client, all, methods);
-        let (mut settings, mut first_call) = (Vec::new(), None);
+        let mut settings = Vec::new();
+        let mut first_call = None;
         if *kind == ClientKind::Producer && calls("initTransactions beginTransaction") {
             settings.push(("transactional.id", if *name == "producer" { "my-transactional-id" } else { name }));
             first_call = (!calls("initTransactions")).then(|| "initTransactions()".to_owned());
@@ -355,8 +357,8 @@ impl<'a> Fragment<'a> {
         if self.needs_subscription(client, all) && self.seeks_before_poll() {
             first_call += &AWAIT_ASSIGNMENT.replace("CONSUMER", name);
         }
-        let (factory, defaults) =
-            (client.factory_name(), if removes_keys { "new Properties()" } else { "customaryProperties()" });
+        let factory = client.factory_name();
+        let defaults = if removes_keys { "new Properties()" } else { "customaryProperties()" };
         format!(
             "static {of} {factory}(Map<?, ?> changes) {{\n    Properties config = {defaults};\n{settings}    \
              config.putAll(changes);\n    {of} {name} = {creation};\n{first_call}    return {name};\n}}"

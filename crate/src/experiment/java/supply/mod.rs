@@ -105,15 +105,14 @@ pub(super) fn supply(
     previous: &[String],
 ) -> Option<Supplied> {
     let outline = &library.read(std::slice::from_ref(own)).ok()?.outlines.pop()?;
-    let (outlines, earlier) = (
-        others
-            .sources
-            .iter()
-            .map(|source| Outline::of_text(&source.text))
-            .collect(),
-        earlier.min(others.sources.len()),
-    );
-    let (samples, declarations) = (Samples::new(outline), Vec::new());
+    let outlines = others
+        .sources
+        .iter()
+        .map(|source| Outline::of_text(&source.text))
+        .collect();
+    let earlier = earlier.min(others.sources.len());
+    let samples = Samples::new(outline);
+    let declarations = Vec::new();
     let mut supplier = Supplier {
         library,
         own,
@@ -183,7 +182,8 @@ impl Supplier<'_> {
         for (name, code) in self.samples.retyped_clients() {
             self.add(name, code, Origin::Usual);
         }
-        let (mut analysis, mut tried) = (self.check()?, Vec::new());
+        let mut analysis = self.check()?;
+        let mut tried = Vec::new();
         self.samples.has_tests = analysis.tests.is_some();
         loop {
             let open = analysis
@@ -226,7 +226,8 @@ impl Supplier<'_> {
 
     /// The classes of another listing lack names too, so they become part of this one.
     fn adopt_classes(&mut self, source: usize) -> Option<Analysis> {
-        let (other, saved) = (self.sources().into_iter().nth(source)?, self.declarations.clone());
+        let other = self.sources().into_iter().nth(source)?;
+        let saved = self.declarations.clone();
         for part in &Outline::of_text(&other.text).parts {
             if let Some(name) = part.class().filter(|name| !self.outline.declares(name)) {
                 self.add(name, part.text.trim().to_owned(), Origin::Earlier { index: 0, is_variable: false });
@@ -250,7 +251,8 @@ impl Supplier<'_> {
         let name = error.unresolved.as_deref()?;
         let is_own = self.declaration_at(error.source, error.line).is_none();
         let shown = if is_own { error.clone() } else { CompileError { line: 1, column: 1, ..error.clone() } };
-        let (saved, mut best) = (self.declarations.clone(), None::<(Position, _, _)>);
+        let saved = self.declarations.clone();
+        let mut best = None::<(Position, _, _)>;
         for candidate in self.candidates(error, name, nearest, is_own) {
             let Candidate { origin, is_certain, .. } = candidate;
             if origin == Origin::Placeholder && best.is_some() {
@@ -365,7 +367,8 @@ impl Supplier<'_> {
     }
 
     fn finish(self, analysis: Analysis) -> Supplied {
-        let (mut names, mut lacking) = (Vec::new(), Vec::new());
+        let mut names = Vec::new();
+        let mut lacking = Vec::new();
         let is_ours = |line| {
             self.declaration_at(0, line)
                 .is_some_and(|index| self.declarations[index].candidate.origin == Origin::Usual)
@@ -401,7 +404,9 @@ impl Supplier<'_> {
 
     /// Each error comes with the declaration to offer, if one has been tried. One correction adds them all.
     fn with_advice(&self, lacking: Vec<(CompileError, Option<String>)>) -> Vec<CompileError> {
-        let (mut errors, mut offered, mut last) = (Vec::new(), Vec::<(String, String)>::new(), None);
+        let mut errors = Vec::new();
+        let mut offered = Vec::<(String, String)>::new();
+        let mut last = None;
         for (mut error, code) in lacking {
             let Some(name) = error.unresolved.take() else {
                 errors.push(error);

@@ -52,7 +52,8 @@ fn begins(list: &str, text: &str) -> bool {
 
 /// In lower case, and without digits.
 fn words(name: &str) -> Vec<String> {
-    let (mut spaced, mut last) = (String::new(), ' ');
+    let mut spaced = String::new();
+    let mut last = ' ';
     for c in name.chars() {
         spaced.extend((c.is_ascii_uppercase() && !last.is_ascii_uppercase()).then_some(' '));
         spaced.push(if c.is_ascii_alphabetic() { c.to_ascii_lowercase() } else { ' ' });
@@ -302,7 +303,8 @@ impl<'a> Samples<'a> {
     /// A class that only names a logger, or has constants for topics, groups and addresses.
     fn constants(&self, class: &str) -> Option<(String, Origin)> {
         let mut origin = Origin::Invented;
-        let (tokens, mut fields) = (&self.outline.tokens, Vec::new());
+        let tokens = &self.outline.tokens;
+        let mut fields = Vec::new();
         for index in (0..tokens.len()).filter(|index| tokens[*index] == class) {
             let [_, ".", name, ..] = tokens[index..] else { return None };
             if name != "class" || !tokens[..index].ends_with(&["getLogger", "("]) {

@@ -104,8 +104,8 @@ impl Metadata {
             newest.map_or(1, |(image, config)| image.topic_configs(&name.topic, config).min_insync_replicas());
         let lists =
             registration.map(|it| [&it.adding_replicas, &it.removing_replicas, &it.last_known_elr].map(Vec::clone));
-        let ([adding, removing, last_known_elr], min_isr) =
-            (lists.unwrap_or_default(), min_isr.try_into().unwrap_or(1));
+        let [adding, removing, last_known_elr] = lists.unwrap_or_default();
+        let min_isr = min_isr.try_into().unwrap_or(1);
         Some(Metadata { leadership, replicas, adding, removing, last_known_elr, min_isr })
     }
 }
@@ -124,13 +124,15 @@ impl PartitionLog {
     /// The reference log is the leader's. Without a leader it is the last leader's, or the longest if that one has lost
     /// data.
     fn read(lab: &Lab, history: &History, name: &TopicPartition, opened: Option<i64>) -> Option<PartitionLog> {
-        let (metadata, is_summarized) = (Metadata::read(lab, history, name)?, history.is_summarized);
+        let metadata = Metadata::read(lab, history, name)?;
+        let is_summarized = history.is_summarized;
         let history = history.partitions.get(name)?;
         let tail = if is_summarized { history.end - TAIL_OFFSETS } else { 0 };
         let shown_from = opened.map_or(tail, |opened| opened.min(tail)).max(0);
         // One offset more, so that a gap is never a single offset.
         let read = |node: i32| ReplicaLog::read(lab, history, name, node, shown_from - 1);
-        let (current, last) = (&metadata.leadership, history.last_leader);
+        let current = &metadata.leadership;
+        let last = history.last_leader;
         let elected = current
             .leader
             .filter(|_| last.is_none_or(|last| last.epoch < current.leader_epoch));
@@ -188,7 +190,8 @@ impl PartitionLog {
     /// Of the reference log, including the part that was not read.
     pub fn count(&self, lab: &Lab, history: &PartitionHistory, name: &TopicPartition) -> RecordCount {
         let no_record = [RecordMark::CommitMarker, RecordMark::AbortMarker, RecordMark::Compacted].map(Some);
-        let (log, read) = (self.reference(), self.entries.iter().filter(|entry| !no_record.contains(&entry.mark)));
+        let log = self.reference();
+        let read = self.entries.iter().filter(|entry| !no_record.contains(&entry.mark));
         let in_log = read.count() + log.unread_records(lab, history, name);
         let removed_to = if history.is_compacted { log.end } else { log.start };
         let kept = log.markers(history, 0..removed_to) + if history.is_compacted { in_log } else { 0 };
@@ -197,7 +200,8 @@ impl PartitionLog {
 
     /// Looks up one copy of a record in the reference log.
     fn presence(&self, append: &Append) -> Presence {
-        let (Append { leader_epoch, offset, .. }, log) = (*append, self.reference());
+        let Append { leader_epoch, offset, .. } = *append;
+        let log = self.reference();
         match self.entry_at(offset) {
             Some(entry) if entry.mark != Some(RecordMark::Compacted) => match entry.leader_epoch == leader_epoch {
                 true => Presence::InLog(offset),

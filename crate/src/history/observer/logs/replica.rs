@@ -56,7 +56,8 @@ pub(crate) fn visit_records(batch: &Batch<Bytes>, visit: &mut dyn FnMut(Record<'
 
 /// The records that [`visit_records`] visits.
 pub(crate) fn decode(batch: &Batch<Bytes>) -> Vec<Decoded> {
-    let (mut records, copy) = (Vec::new(), Bytes::copy_from_slice);
+    let mut records = Vec::new();
+    let copy = Bytes::copy_from_slice;
     visit_records(batch, &mut |record| records.push((record.offset, record.key.map(copy), record.value.map(copy))));
     records
 }
@@ -110,7 +111,8 @@ impl ReplicaLog {
     ) -> Option<()> {
         let history = PartitionHistory::default();
         let log = ReplicaLog::read(lab, &history, name, node, 0)?;
-        let (entries, end) = (log.entries(&history), log.last_stable_offset());
+        let entries = log.entries(&history);
+        let end = log.last_stable_offset();
         let is_aborted = |offset: i64| {
             entries
                 .get((offset - log.read_from) as usize)
@@ -143,7 +145,9 @@ impl ReplicaLog {
             .machine(*process)?
             .as_server()?
             .partition_ends(&name.topic, name.partition)?;
-        let (start, end, own) = (ends.log_start_offset, ends.log_end_offset, history.replicas.get(&node)?);
+        let start = ends.log_start_offset;
+        let end = ends.log_end_offset;
+        let own = history.replicas.get(&node)?;
         let is_prefix = ends.active_segment.is_some()
             && !history.is_compacted
             && start == self.start
@@ -193,7 +197,8 @@ impl ReplicaLog {
             send: None,
             mark: Some(RecordMark::Compacted),
         };
-        let (mut entries, mut next) = (Vec::new(), self.end);
+        let mut entries = Vec::new();
+        let mut next = self.end;
         // By producer id: whether its next marker is a commit.
         let mut commits = BTreeMap::new();
         for batch in self.batches.iter().rev() {
@@ -209,7 +214,8 @@ impl ReplicaLog {
                     _ => None,
                 }
             };
-            let (leader_epoch, remaining) = (batch.partition_leader_epoch(), remaining_offsets(batch));
+            let leader_epoch = batch.partition_leader_epoch();
+            let remaining = remaining_offsets(batch);
             next = batch.base_offset().max(self.read_from);
             entries.extend((next..batch.next_offset()).rev().map(|offset| {
                 if remaining
@@ -231,7 +237,8 @@ impl ReplicaLog {
 
     /// How many records it has before `read_from`, without transaction markers. Only a compacted log is read for this.
     pub(super) fn unread_records(&self, lab: &Lab, history: &PartitionHistory, name: &TopicPartition) -> usize {
-        let (mut from, mut records) = (self.start, 0);
+        let mut from = self.start;
+        let mut records = 0;
         if history.is_compacted
             && from < self.read_from
             && let Some((_, server)) = servers(lab).find(|(id, _)| *id == self.node)

@@ -93,10 +93,12 @@ impl Code {
 
     /// Makes the exits to `target` jump to its current end. Returns whether there are any.
     pub fn link(&mut self, target: Label) -> bool {
-        let (to, mut is_used) = (self.len(), false);
+        let to = self.len();
+        let mut is_used = false;
         for (index, step) in self.0.iter_mut().enumerate() {
             if matches!(step, Step::Exit(exit) if exit.target == target) {
-                (*step, is_used) = (Step::Op(Op::Jump(to - index as i32 - 1)), true);
+                *step = Step::Op(Op::Jump(to - index as i32 - 1));
+                is_used = true;
             }
         }
         is_used
@@ -104,7 +106,8 @@ impl Code {
 
     /// Runs `on_exit` when the code ends or is left, and `handler` with an exception on the stack. `slot` is a spare local.
     pub fn guarded(mut self, on_exit: &Code, handler: Code, slot: u16) -> Code {
-        let (mut stubs, mut starts) = (Code::default(), Vec::<(Option<Exit>, i32)>::new());
+        let mut stubs = Code::default();
+        let mut starts = Vec::<(Option<Exit>, i32)>::new();
         let stubs_start = self.len() + on_exit.len() + 2;
         for (index, step) in self.0.iter_mut().enumerate() {
             let exit = match step {
@@ -117,9 +120,11 @@ impl Code {
                 .find(|(known, _)| *known == exit)
                 .map(|(_, start)| *start)
                 .unwrap_or_else(|| {
-                    let (start, has_value) = (stubs.len(), exit.is_none_or(|exit| exit.has_value));
+                    let start = stubs.len();
+                    let has_value = exit.is_none_or(|exit| exit.has_value);
                     // The result is computed before `finally` runs, which may leave with another (JLS 14.20.2).
-                    let (save, restore) = (has_value.then_some(Op::Store(slot)), has_value.then_some(Op::Load(slot)));
+                    let save = has_value.then_some(Op::Store(slot));
+                    let restore = has_value.then_some(Op::Load(slot));
                     stubs.push(code![Op::EndTry, save, on_exit.clone(), restore, step.clone()]);
                     starts.push((exit, start));
                     start
@@ -154,7 +159,9 @@ impl Code {
 
     /// A path also carries the boolean on top of the stack, if that is known, so `a && b` is followed as Java does.
     fn use_before_store(&self, start: usize, slot: u16) -> Option<(Position, Name)> {
-        let (mut seen, mut pending, mut first) = (vec![[false; 3]; self.0.len()], vec![(start, None::<bool>)], None);
+        let mut seen = vec![[false; 3]; self.0.len()];
+        let mut pending = vec![(start, None::<bool>)];
+        let mut first = None;
         while let Some((index, known)) = pending.pop() {
             let Some(seen) = seen.get_mut(index) else { continue };
             if std::mem::replace(&mut seen[known.map_or(2, usize::from)], true) {

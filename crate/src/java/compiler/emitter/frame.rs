@@ -66,7 +66,8 @@ impl Frame {
 
     /// Returns its slot, and its index for a debugger. `previous` is that index of the last variable in scope.
     pub fn add_variable(&mut self, name: &str, of: &Type, previous: Option<u16>) -> (u16, u16) {
-        let (slot, shown) = (self.slot(), self.shown.len() as u16);
+        let slot = self.slot();
+        let shown = self.shown.len() as u16;
         let address = Address::Local { slot, previous };
         self.shown
             .push(DebugVariable { name: name.into(), primitive: of.primitive(), address });

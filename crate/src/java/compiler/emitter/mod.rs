@@ -149,7 +149,8 @@ impl Emitter {
         match &erased {
             Type::Class(id, _) => {
                 let declared = symbols.class(*id);
-                (class.name, class.simple_name) = (declared.name.clone(), declared.declaration.name.to_string());
+                class.name = declared.name.clone();
+                class.simple_name = declared.declaration.name.to_string();
                 class.superclass = declared
                     .supertypes
                     .first()
@@ -237,8 +238,8 @@ impl Emitter {
     /// The instruction that calls a method. With `is_virtual`, the receiver's class chooses the code.
     pub fn call(&mut self, symbols: &Symbols<'_>, id: MethodId, is_virtual: bool) -> Checked<Op> {
         let method = symbols.method(id);
-        let (MethodDeclaration { modifiers, name, parameters, .. }, class) =
-            (method.declaration, symbols.class(method.owner).declaration);
+        let MethodDeclaration { modifiers, name, parameters, .. } = method.declaration;
+        let class = symbols.class(method.owner).declaration;
         if modifiers.is_native && symbols.package_of(method.owner) == INTERNAL_PACKAGE && &*class.name == "Vm" {
             let native = Native::named(name).ok_or_else(|| Error::missing_in_library(name))?;
             debug_assert_eq!(native.arguments(), parameters.len(), "the parameters of Vm.{name}");

@@ -74,7 +74,8 @@ pub enum Receiver {
 /// A class and those around it, the innermost first, each with its instance if there is one.
 pub fn enclosing(symbols: &Symbols<'_>, class: ClassId, has_instance: bool) -> Vec<(ClassId, Option<Instance>)> {
     let outer = |(inner, instance): &(ClassId, Option<Instance>)| {
-        let (class, field) = (symbols.class(*inner).place.class?, symbols.class(*inner).outer_field);
+        let class = symbols.class(*inner).place.class?;
+        let field = symbols.class(*inner).outer_field;
         Some((
             class,
             instance

@@ -157,7 +157,8 @@ impl<'a> Symbols<'a> {
 
     /// Whether it has a supertype of this simple name on a JVM.
     pub(super) fn is_real_subtype(&self, of: &Type, name: &str) -> bool {
-        let (is_named, entry) = (|class: &ClassId| &*self.classes[*class].declaration.name == name, format!(":{name}"));
+        let is_named = |class: &ClassId| &*self.classes[*class].declaration.name == name;
+        let entry = format!(":{name}");
         match (of, name.strip_suffix("[]")) {
             (Type::Array(element), Some(name)) => self.is_real_subtype(element, name),
             (Type::Primitive(_), _) => self.text(of) == name,
@@ -167,7 +168,8 @@ impl<'a> Symbols<'a> {
 
     /// The error for a value that cannot be converted.
     pub fn incompatible(&self, of: &Type, to: &Type) -> Message {
-        let (found, wanted) = (self.text(of), self.text(to));
+        let found = self.text(of);
+        let wanted = self.text(to);
         match self.absent_member(of, &format!(":{}", self.text(&self.erasure(to)))) {
             Some(_) => message!("java-absent", name = format!("{found} implements {wanted}")),
             None => message!("java-incompatible", found, wanted),
@@ -178,7 +180,8 @@ impl<'a> Symbols<'a> {
     pub(super) fn unknown_qualified(&self, path: &[Name], place: &Place) -> Message {
         let name = path.join(".");
         for length in (1..path.len().min(NAME_PARTS_MAX)).rev() {
-            let (owner, member) = (&path[..length], &path[length]);
+            let owner = &path[..length];
+            let member = &path[length];
             if let Some(of) = self.find_type(owner, place) {
                 return self.unknown_member(&of, member, place);
             }

@@ -97,7 +97,8 @@ impl Symbols<'_> {
 
     /// As they are declared, or as members of `receiver`.
     pub fn have_same_parameters(&self, first: MethodId, second: MethodId, receiver: &Type) -> bool {
-        let (one, other) = (&self.methods[first].signature, &self.methods[second].signature);
+        let one = &self.methods[first].signature;
+        let other = &self.methods[second].signature;
         let seen = |method| self.erased_parameters(&self.signature(method, receiver));
         one.parameters.len() == other.parameters.len()
             && (self.erased_parameters(one) == self.erased_parameters(other) || seen(first) == seen(second))
@@ -105,7 +106,8 @@ impl Symbols<'_> {
 
     /// Whether in `class`, a call of `declared` may run `method`.
     pub fn overrides(&self, method: MethodId, declared: MethodId, class: ClassId) -> bool {
-        let (own, other) = (&self.methods[method], &self.methods[declared]);
+        let own = &self.methods[method];
+        let other = &self.methods[declared];
         method == declared
             || (own.declaration.name == other.declaration.name
                 && own.owner != other.owner
@@ -266,7 +268,8 @@ impl Symbols<'_> {
     pub fn main_method(&self) -> Option<MethodId> {
         let arguments = [Type::Array(self.string().into())];
         let is_main = |method: &Method<'_>| {
-            let (declaration, unit) = (method.declaration, self.classes[method.owner].place.unit);
+            let declaration = method.declaration;
+            let unit = self.classes[method.owner].place.unit;
             (&*declaration.name, declaration.modifiers.access, unit) == ("main", Access::Public, self.main_unit())
                 && method.is_static()
                 && method.signature.parameters == arguments

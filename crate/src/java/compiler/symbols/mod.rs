@@ -359,7 +359,8 @@ impl<'a> Symbols<'a> {
     }
 
     fn resolve_supertypes(&mut self, class: ClassId) -> Checked<()> {
-        let (declaration, place) = (self.classes[class].declaration, self.inside(class));
+        let declaration = self.classes[class].declaration;
+        let place = self.inside(class);
         self.resolve_bounds(&declaration.type_parameters, &self.classes[class].type_parameters.clone(), &place)?;
         // Those of an anonymous class are set already.
         if class == self.known.object || !self.classes[class].supertypes.is_empty() {
@@ -507,7 +508,8 @@ impl<'a> Symbols<'a> {
 
     /// The classes that a configuration can name: those that `steplog.Plugins` lists, and then the program's.
     pub fn plugins(&self) -> Checked<Vec<ClassId>> {
-        let (list, mut plugins) = (self.required(INTERNAL_PACKAGE, "Plugins")?, Vec::new());
+        let list = self.required(INTERNAL_PACKAGE, "Plugins")?;
+        let mut plugins = Vec::new();
         for member in &self.classes[list].declaration.members {
             let Member::Field(Variable { value: Some(value), .. }) = member else { continue };
             let ExpressionKind::Elements { items, .. } = &value.kind else { continue };

@@ -44,12 +44,10 @@ impl Symbols<'_> {
         if arguments.is_empty() {
             return Ok(found);
         }
-        let (count, arguments) = (
-            found
-                .class()
-                .map_or(0, |class| self.classes[class].type_parameters.len()),
-            self.resolve_all(arguments, place)?,
-        );
+        let count = found
+            .class()
+            .map_or(0, |class| self.classes[class].type_parameters.len());
+        let arguments = self.resolve_all(arguments, place)?;
         match (
             found.class(),
             arguments
@@ -57,7 +55,8 @@ impl Symbols<'_> {
                 .find(|argument| !argument.without_wildcard().is_reference()),
         ) {
             (_, Some(primitive)) => {
-                let (found, boxed) = (self.text(primitive), self.text(&self.boxed(primitive)));
+                let found = self.text(primitive);
+                let boxed = self.text(&self.boxed(primitive));
                 Err(place.error(at, message!("java-primitive-type-argument", found, boxed)))
             }
             (Some(class), _) if count == arguments.len() => {
@@ -134,7 +133,8 @@ impl Symbols<'_> {
 
     /// It works while supertypes are still being resolved, and may be cyclic.
     fn member_class(&self, class: ClassId, name: &str, place: &Place) -> Option<ClassId> {
-        let (mut owners, mut next) = (vec![class], 0);
+        let mut owners = vec![class];
+        let mut next = 0;
         while let Some(owner) = owners.get(next).map(|owner| &self.classes[*owner]) {
             let is_meant = |nested: &ClassId| {
                 let declaration = self.classes[*nested].declaration;
@@ -232,7 +232,8 @@ impl Symbols<'_> {
 
     /// The error for a name that is a missing library's, or absent from ours, by the imports or by the name itself.
     pub fn missing_library(&self, name: &str, place: &Place) -> Option<Message> {
-        let (first, imports) = (name.split('.').next()?, &self.units[place.unit].imports);
+        let first = name.split('.').next()?;
+        let imports = &self.units[place.unit].imports;
         let is_missing = |path: &[Name]| self.find_qualified(path, place).is_none();
         if let Some(Import { path, .. }) = self.single_import(first, place) {
             return Some(self.unknown_qualified(path, place));

@@ -93,7 +93,8 @@ fn candidates(
 
 impl<'a> Call<'a> {
     pub fn begin(cx: &mut Translator<'_, 'a>, expression: &'a Expression) -> Checked<Call<'a>> {
-        let (at, mark) = (expression.at, cx.findings.flow.mark());
+        let at = expression.at;
+        let mark = cx.findings.flow.mark();
         match &expression.kind {
             Kind::Call { name, .. } if matches!(&**name, "this" | "super") => {
                 cx.error(at, message!("java-misplaced", word = format!("{name}(…)")))
@@ -153,13 +154,15 @@ impl<'a> Call<'a> {
         type_arguments: Vec<Type>,
         mut arguments: Vec<Argument<'a>>,
     ) -> Checked<Call<'a>> {
-        let (of, is_virtual) = (receiver.of().clone(), !matches!(receiver, Qualifier::Super(_)));
+        let of = receiver.of().clone();
+        let is_virtual = !matches!(receiver, Qualifier::Super(_));
         // An array's `clone` is public and throws nothing (JLS 10.7), so it is checked like `hashCode`.
         let is_array_clone = matches!(of, Type::Array(_)) && &**name == "clone" && arguments.is_empty();
         let candidates = candidates(cx, at, &of, if is_array_clone { "hashCode" } else { name }, type_arguments)?;
         let selected = select(cx, at, &candidates, &mut arguments)?;
         let method = cx.symbols.method(selected.method);
-        let (is_static, mut result) = (method.is_static(), selected.signature.result.clone());
+        let is_static = method.is_static();
+        let mut result = selected.signature.result.clone();
         let (before, after) = match receiver {
             _ if method.is_abstract() && !is_virtual => {
                 return cx.error(at, message!("java-abstract", name = &**name));
@@ -220,7 +223,8 @@ impl<'a> Call<'a> {
         let (has_body, is_constant) =
             creation.map_or((false, false), |creation| (creation.body.is_some(), creation.constant.is_some()));
         let can_create = |id: &ClassId| {
-            let (class, declaration) = (cx.symbols.class(*id), cx.symbols.class(*id).declaration);
+            let class = cx.symbols.class(*id);
+            let declaration = cx.symbols.class(*id).declaration;
             (declaration.kind == ClassKind::Enum) == is_constant
                 && if has_body { !declaration.modifiers.is_final } else { !class.is_abstract() }
         };
@@ -298,7 +302,8 @@ impl<'a> Call<'a> {
             .throws
             .retain(|thrown| !cx.inference.is_bounded_only_above(thrown));
         selected.signature = selected.signature.map(&mut |of| cx.inference.resolve(cx.symbols, of));
-        let (result, mut parts) = (cx.inference.resolve(cx.symbols, &result), 0);
+        let result = cx.inference.resolve(cx.symbols, &result);
+        let mut parts = 0;
         let is_too_large = result.contains(&mut |_| {
             parts += 1;
             parts > TYPE_PARTS_MAX

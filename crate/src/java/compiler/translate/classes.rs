@@ -51,7 +51,8 @@ pub fn declare_class<'a>(
 
 /// Leaves a new instance on the stack, with its hidden fields set. `outer` is an explicit enclosing instance.
 pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer: Option<Typed>) -> Checked<Code> {
-    let (mut code, mut given) = (Code::default(), None);
+    let mut code = Code::default();
+    let mut given = None;
     if let Some(outer) = outer {
         let slot = cx.frame.slot();
         code.push(code![cx.non_null(outer), Op::Store(slot)]);
@@ -59,7 +60,8 @@ pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer
     }
     code.push(code![cx.initialize(class), Op::New(cx.emitter.instantiate(cx.symbols, class, None))]);
     let symbols = &*cx.symbols;
-    let (mut instances, mut object) = (cx.resolver.enclosing(symbols), cx.frame.this().map(Op::Load));
+    let mut instances = cx.resolver.enclosing(symbols);
+    let mut object = cx.frame.this().map(Op::Load);
     for ancestor in symbols.class(class).ancestors.iter().copied() {
         let Class { declaration, outer_field, place, is_local, captures, .. } = symbols.class(ancestor);
         if let Some((field, wanted)) = outer_field.zip(place.class) {
@@ -75,7 +77,8 @@ pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer
             code.push(code![Op::Duplicate, instance, Op::PutField(symbols.slot(field))]);
         }
         // Its superclass gets an instance from around its declaration (JLS 8.8.7.1).
-        (instances, object) = (enclosing(symbols, ancestor, true).split_off(1), Some(Op::Duplicate));
+        instances = enclosing(symbols, ancestor, true).split_off(1);
+        object = Some(Op::Duplicate);
         for (field, variable) in captures {
             let local = cx.resolver.locals().iter().find(|local| local.variable == *variable);
             let copy = || Some(cx.frame.load(symbols, &cx.resolver.copy_of(symbols, *variable)?));
@@ -175,7 +178,9 @@ impl Translator<'_, '_> {
     /// The value of a `final` field with a constant initializer (JLS 15.29).
     pub fn constant_of(&mut self, id: FieldId) -> Option<Constant> {
         let field = self.symbols.field(id);
-        let (owner, of, is_static) = (field.owner, field.declared.clone(), field.is_static());
+        let owner = field.owner;
+        let of = field.declared.clone();
+        let is_static = field.is_static();
         let value = field
             .declaration
             .filter(|field| field.modifiers.is_final)?

@@ -88,7 +88,8 @@ impl<'a> Translator<'_, 'a> {
     /// A box has its value in its first field. Anything else stays as it is.
     pub fn unbox(&mut self, typed: Typed) -> Typed {
         let Some(primitive) = self.symbols.unboxed(&typed.of).filter(|_| typed.of.is_reference()) else { return typed };
-        let (at, of) = (typed.at, Type::Primitive(primitive));
+        let at = typed.at;
+        let of = Type::Primitive(primitive);
         let message = self.frame.because_null(&typed.described, || {
             format!("invoke \"{}.{}Value()\"", self.symbols.jvm_text(&typed.of), self.symbols.text(&of))
         });
@@ -117,8 +118,8 @@ impl<'a> Translator<'_, 'a> {
                 let mut typed = self.boxed(typed)?;
                 self.check_castable(&typed, to)?;
                 typed.erased.get_or_insert_with(|| typed.of.clone());
-                let (constant, described) =
-                    (typed.constant.take().filter(|_| *to == self.symbols.string()), typed.described.take());
+                let constant = typed.constant.take().filter(|_| *to == self.symbols.string());
+                let described = typed.described.take();
                 Ok(Typed { constant, described, ..Typed::new(typed.at, self.checked_as(typed, to), to.clone()) })
             }
         }

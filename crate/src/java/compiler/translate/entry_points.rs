@@ -25,7 +25,8 @@ fn known(cx: &mut Translator<'_, '_>) -> Checked<Known> {
         Some(class) => cx.emitter.instantiate(cx.symbols, class, None),
         None => cx.emitter.class(cx.symbols, &of),
     };
-    let (symbols, array) = (&*cx.symbols, |element: Type| Type::Array(element.into()));
+    let symbols = &*cx.symbols;
+    let array = |element: Type| Type::Array(element.into());
     let [boolean, integer, long] = [Primitive::Boolean, Primitive::Int, Primitive::Long].map(Type::Primitive);
     // Arrays have its methods.
     class(symbols.object());
@@ -59,7 +60,8 @@ fn start(cx: &mut Translator<'_, '_>, arguments: &[String]) -> Checked<Option<u3
     let load = |text: &String| Op::String(cx.emitter.string(&Vec::from_iter(text.encode_utf16()))).into();
     let arguments = arguments.iter().map(load).collect();
     let call = code![cx.emitter.array_of(cx.symbols, &cx.symbols.string(), arguments), cx.invoke(main, false)?];
-    let (run, interface) = (cx.emitter.add_glue(1, call), cx.symbols.required(INTERNAL_PACKAGE, "Main")?);
+    let run = cx.emitter.add_glue(1, call);
+    let interface = cx.symbols.required(INTERNAL_PACKAGE, "Main")?;
     let object = new_lambda(cx, Type::raw(interface), 0, run)?;
     let launch = Op::Call(internal(cx, "Launcher", "runMain")?);
     Ok(Some(cx.emitter.add_glue(0, code![object, launch])))

@@ -97,7 +97,8 @@ impl<'a> Translator<'_, 'a> {
 
     /// One that selects a branch.
     pub fn deciding_value(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
-        let (mark, line) = (self.findings.flow.mark(), self.main_line(expression.at));
+        let mark = self.findings.flow.mark();
+        let line = self.main_line(expression.at);
         let typed = self.value(expression, wanted);
         self.findings.flow.decide(mark, line);
         typed
@@ -233,7 +234,8 @@ impl<'a> Translator<'_, 'a> {
     }
 
     fn new_array(&mut self, at: Position, of: &TypeName, lengths: &'a [Expression]) -> Checked<Typed> {
-        let (of, mut code) = (self.resolver.resolve_type(self.symbols, of)?, Code::default());
+        let of = self.resolver.resolve_type(self.symbols, of)?;
+        let mut code = Code::default();
         for length in lengths {
             code.push(self.expression_as(length, &INT)?);
         }

@@ -27,7 +27,8 @@ impl Translator<'_, '_> {
     pub fn flow_through(&mut self, id: MethodId, mark: usize, functions: &[Node]) {
         let operands = self.findings.flow.take(mark);
         let Some((&receiver, arguments)) = operands.split_first() else { return };
-        let (method, name) = (self.symbols.method(id), self.flow_name(id));
+        let method = self.symbols.method(id);
+        let name = self.flow_name(id);
         let is_library = self.symbols.is_library_class(method.owner);
         let is_client_api = self.is_beyond_jdk(method.owner);
         let is_closeable = |class: &ClassId| self.symbols.class(*class).name == "java.lang.AutoCloseable";
@@ -39,7 +40,8 @@ impl Translator<'_, '_> {
         let arguments = if is_client_api && has_receiver { &[] } else { arguments };
         // Only a new collection holds its arguments as they are.
         let is_computed = !is_library || has_receiver || self.symbols.package_of(method.owner) != "java.util";
-        let (flow, last) = (&mut self.findings.flow, method.declaration.parameters.len().saturating_sub(1));
+        let flow = &mut self.findings.flow;
+        let last = method.declaration.parameters.len().saturating_sub(1);
         // The library's code is not followed, so it may do anything with them.
         let is_opaque = is_library || method.is_abstract();
         flow.push(receiver);

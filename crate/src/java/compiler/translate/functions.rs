@@ -25,7 +25,9 @@ pub fn function(outside: &mut Translator<'_, '_>, body: Body) -> Checked<Functio
 
 fn method(outside: &mut Translator<'_, '_>, id: MethodId) -> Checked<Function> {
     let method = outside.symbols.method(id);
-    let (owner, declaration, signature) = (method.owner, method.declaration, method.signature.clone());
+    let owner = method.owner;
+    let declaration = method.declaration;
+    let signature = method.signature.clone();
     let MethodDeclaration { name, modifiers, .. } = declaration;
     let names = declaration.type_parameters.iter().map(|one| one.name.clone());
     let place = Place { types: names.zip(method.type_parameters.clone()).collect(), ..outside.symbols.inside(owner) };
@@ -34,7 +36,9 @@ fn method(outside: &mut Translator<'_, '_>, id: MethodId) -> Checked<Function> {
         .file_of(outside.symbols, owner)
         .filter(|_| !modifiers.is_implied);
     let mut cx = outside.enter(place, Frame::new(name, !modifiers.is_static, file.map(|file| file.last_line)));
-    let (flow_name, mark, line) = (cx.flow_name(id), cx.findings.flow.mark(), cx.main_line(declaration.at));
+    let flow_name = cx.flow_name(id);
+    let mark = cx.findings.flow.mark();
+    let line = cx.main_line(declaration.at);
     for (index, (parameter, of)) in declaration.parameters.iter().zip(signature.parameters).enumerate() {
         let is_immutable = cx.is_immutable(&of);
         let variable = Holder::Variable(cx.declare_variable(parameter, of)?.variable);
@@ -66,7 +70,8 @@ fn method(outside: &mut Translator<'_, '_>, id: MethodId) -> Checked<Function> {
 }
 
 fn host_call(cx: &mut Translator<'_, '_>, declaration: &MethodDeclaration, result: &Type) -> Checked<Code> {
-    let (mut code, at) = (Code::default(), declaration.at);
+    let mut code = Code::default();
+    let at = declaration.at;
     for Local { slot, of, .. } in cx.resolver.locals().to_vec() {
         let is_narrow = matches!(of, Type::Primitive(Primitive::Byte | Primitive::Short | Primitive::Char));
         let argument = Typed::new(at, Op::Load(slot), if is_narrow { INT } else { of });
@@ -119,7 +124,8 @@ fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: boo
     let mut code = before.fold(Code::default(), |code, other| code.then(outside.initialize(other)));
     let mut cx = outside.enter_class(class, if is_static { "<clinit>" } else { CONSTRUCTOR }, is_static);
     cx.initializes = Some(class);
-    let (declaration, parameters) = (cx.symbols.class(class).declaration, usize::from(!is_static));
+    let declaration = cx.symbols.class(class).declaration;
+    let parameters = usize::from(!is_static);
     let mut fields = cx.symbols.class(class).fields.clone().into_iter();
     for member in &declaration.members {
         match member {
@@ -134,7 +140,8 @@ fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: boo
                 else {
                     continue;
                 };
-                let (mark, line) = (cx.findings.flow.mark(), cx.main_line(*at));
+                let mark = cx.findings.flow.mark();
+                let line = cx.main_line(*at);
                 let value = cx.expression_as(value, &cx.symbols.field(field).declared.clone())?;
                 cx.findings.flow.define(Holder::Field(field), mark, line);
                 let store = if is_static {

@@ -66,7 +66,8 @@ impl<'a> Functional<'a> {
             }
             _ => Form::Choice(expression),
         };
-        let (inputs, result) = (cx.findings.flow.merge(mark), cx.findings.flow.add_node());
+        let inputs = cx.findings.flow.merge(mark);
+        let result = cx.findings.flow.add_node();
         cx.findings.flow.push(result);
         Ok(Functional { at: expression.at, kind, shape, inputs, result })
     }
@@ -105,7 +106,8 @@ impl<'a> Functional<'a> {
 
     /// The type of the result fits any reference, since it has been checked here.
     pub fn compile(&self, cx: &mut Translator<'_, 'a>, interface: &Type) -> Checked<Typed> {
-        let (at, mut interface) = (self.at, cx.inference.current(interface.without_wildcard()));
+        let at = self.at;
+        let mut interface = cx.inference.current(interface.without_wildcard());
         if matches!(interface, Type::Unknown(_)) {
             interface = cx.inference.resolve(cx.symbols, &interface);
         }
@@ -147,7 +149,8 @@ impl<'a> Functional<'a> {
         let captured: Vec<Code> = receiver.into_iter().chain(loads).collect();
         let parameters = signature.parameters.len();
         let mut inner = cx.enter(cx.resolver.place().clone(), cx.frame.lambda(parameters, this.is_some()));
-        let (mark, line) = (inner.findings.flow.mark(), inner.main_line(at));
+        let mark = inner.findings.flow.mark();
+        let line = inner.main_line(at);
         let body = inner.nested(at, |inner| self.body(inner, &signature, &locals))?;
         match signature.result {
             // The branch on a predicate is often in the library.
@@ -174,7 +177,8 @@ impl<'a> Functional<'a> {
 
     /// Slot 0 is the lambda's object. The code begins by copying its fields to locals.
     fn body(&self, cx: &mut Translator<'_, 'a>, signature: &Signature, locals: &[Local]) -> Checked<Code> {
-        let (at, mut code) = (self.at, Code::default());
+        let at = self.at;
+        let mut code = Code::default();
         for (slot, of) in (1..).zip(&signature.parameters) {
             if of.is_reference() && cx.symbols.erasure(of) != cx.symbols.object() {
                 code.push(code![Op::Load(slot), Op::Cast(cx.emitter.class(cx.symbols, of)), Op::Pop]);

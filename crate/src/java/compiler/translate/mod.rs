@@ -125,7 +125,8 @@ impl<'c, 'a> Translator<'c, 'a> {
 
     /// Notes a use of a member, unless it is in the library or in a supplied line.
     fn refer(&mut self, at: Position, kind: ReferenceKind, owner: ClassId, name: &str, declared_at: Position) {
-        let (unit, owner) = (self.resolver.place().unit, self.symbols.class(owner));
+        let unit = self.resolver.place().unit;
+        let owner = self.symbols.class(owner);
         let Some(source) = unit.checked_sub(self.symbols.main_unit()).filter(|_| at.column > 0) else { return };
         self.findings.references.push(Reference {
             source,

@@ -32,7 +32,8 @@ pub fn unary<'a>(
         Unary::Complement => (Operator::Xor, -1),
         _ => (Operator::Multiply, if operator == Unary::Minus { -1 } else { 1 }),
     };
-    let (operand, by) = (cx.value(operand, None)?, Typed::number(at, Primitive::Int, Value::Int(by)));
+    let operand = cx.value(operand, None)?;
+    let by = Typed::number(at, Primitive::Int, Value::Int(by));
     if cx
         .symbols
         .unboxed(&operand.of)
@@ -118,7 +119,8 @@ fn concatenation(cx: &mut Translator<'_, '_>, at: Position, left: Typed, right: 
 
 /// Never null.
 fn as_text(cx: &mut Translator<'_, '_>, typed: Typed) -> Checked<Code> {
-    let (string, object) = (cx.symbols.string(), cx.symbols.object());
+    let string = cx.symbols.string();
+    let object = cx.symbols.object();
     if matches!(typed.constant, Some(Constant::Text(_))) {
         return Ok(typed.code);
     }
@@ -145,7 +147,8 @@ pub fn short_circuit<'a>(
     left: &'a Expression,
     right: &'a Expression,
 ) -> Checked<Typed> {
-    let (left, continues) = (cx.condition(left)?, usize::from(!ends_with));
+    let left = cx.condition(left)?;
+    let continues = usize::from(!ends_with);
     let right = cx.scoped(&left.bindings[continues], |cx| cx.condition(right))?;
     // `false && x` is a constant only if `x` is one (JLS 15.29).
     if let (Some(Constant::Number(_, value)), Some(_)) = (&left.constant, &right.constant) {
@@ -189,7 +192,8 @@ pub fn conditional<'a>(
     let of = wanted
         .filter(|wanted| is_poly && !wanted.has_unknowns())
         .map_or(joined, |wanted| wanted.without_wildcard().clone());
-    let (then, otherwise) = (cx.assigned(then, &of)?, cx.assigned(otherwise, &of)?);
+    let then = cx.assigned(then, &of)?;
+    let otherwise = cx.assigned(otherwise, &of)?;
     if let (Some(Constant::Number(_, value)), Some(_), Some(_)) =
         (&condition.constant, &then.constant, &otherwise.constant)
     {
@@ -218,7 +222,8 @@ pub fn instance_of<'a>(
     of: &TypeName,
     name: Option<&Name>,
 ) -> Checked<Typed> {
-    let (operand, of) = (cx.value(operand, None)?, cx.resolver.resolve_type(cx.symbols, of)?);
+    let operand = cx.value(operand, None)?;
+    let of = cx.resolver.resolve_type(cx.symbols, of)?;
     cx.check_castable(&operand, &of)?;
     let binding = name
         .map(|name| cx.scoped(&[], |cx| cx.declare(at, name, of.clone(), false)))

@@ -38,8 +38,8 @@ pub fn select<'a>(
         // The function is read to its end, so that one correction covers all such calls.
         cx.findings.errors.push(error);
     }
-    let (owner, declaration) =
-        (cx.symbols.method(selected.method).owner, cx.symbols.method(selected.method).declaration);
+    let owner = cx.symbols.method(selected.method).owner;
+    let declaration = cx.symbols.method(selected.method).declaration;
     cx.refer(at, ReferenceKind::Call, owner, &declaration.name, declaration.at);
     let inputs = cx.findings.flow.latest(arguments.len());
     if let Some(reference) = cx.last_reference(at) {
@@ -64,7 +64,8 @@ fn resolve<'a>(
     candidates: &Candidates,
     arguments: &mut [Argument<'a>],
 ) -> Checked<Selected> {
-    let (types, mut first_error) = (types(arguments), None);
+    let types = types(arguments);
+    let mut first_error = None;
     let Tie { methods, phase, ambiguity } = match candidates.resolve(cx.symbols, cx.inference, &types) {
         Ok(Resolution::Selected(selected)) => return Ok(selected),
         Ok(Resolution::Tie(tie)) => tie,

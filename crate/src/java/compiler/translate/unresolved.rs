@@ -87,9 +87,11 @@ impl<'a> Translator<'_, 'a> {
                 .iter()
                 .map(|it| it.as_ref().map_or(ArgumentType::Invalid, Argument::argument_type)),
         );
-        let (candidates, mut names) = (Candidates::new(Vec::new(), of.clone(), Vec::new()), Vec::new());
+        let candidates = Candidates::new(Vec::new(), of.clone(), Vec::new());
+        let mut names = Vec::new();
         for id in self.resolver.accessible_methods(self.symbols, of, method) {
-            let (method, mark) = (self.symbols.method(id), self.inference.mark());
+            let method = self.symbols.method(id);
+            let mark = self.inference.mark();
             let phase = if method.declaration.is_variadic { Phase::Spread } else { Phase::Boxing };
             if let Some(selected) = candidates
                 .apply(self.symbols, self.inference, id, &types, phase)

@@ -56,7 +56,8 @@ impl VariableAccess {
             Kind::Index(array, index) => {
                 let array = cx.value(array, None)?;
                 let Type::Array(element) = &array.of else { return cx.error(at, message!("java-not-an-array")) };
-                let (of, index) = (cx.symbols.readable(element), cx.value(index, Some(&INT))?);
+                let of = cx.symbols.readable(element);
+                let index = cx.value(index, Some(&INT))?;
                 let index = Typed { code: cx.assign(index.clone(), &INT)?, ..index };
                 let array = Typed { code: cx.reference(array.clone()), ..array };
                 Self { at, storage: Storage::Element([array, index].into()), of }
@@ -133,7 +134,8 @@ impl VariableAccess {
                 (before.then(get), Some(described), None, None)
             }
             Storage::Field(object, id) => {
-                let (name, declared) = (cx.symbols.field(id).name.clone(), cx.symbols.field(id).declared.clone());
+                let name = cx.symbols.field(id).name.clone();
+                let declared = cx.symbols.field(id).declared.clone();
                 let constant = cx
                     .constant_of(id)
                     .filter(|_| object.described.as_deref() == Some("\"this\""));
@@ -186,8 +188,11 @@ impl VariableAccess {
         let mark = cx.findings.flow.mark();
         let mut found = Self::new(cx, target).map_err(|error| cx.as_peer(error, target, value, role))?;
         found.refer(cx, ReferenceKind::Write);
-        let (at, of, holder) = (found.at, found.of.clone(), found.holder());
-        let (object, mark) = (cx.findings.flow.merge(mark), cx.findings.flow.mark());
+        let at = found.at;
+        let of = found.of.clone();
+        let holder = found.holder();
+        let object = cx.findings.flow.merge(mark);
+        let mark = cx.findings.flow.mark();
         let (before, address, store) = found.address(cx, operator.is_some())?;
         let result = yields_old.map(|_| cx.frame.slot());
         let keep = |is_old: bool| {
@@ -198,7 +203,8 @@ impl VariableAccess {
         let value = match operator {
             None => cx.expression_as(value, &of)?,
             Some(operator) => {
-                let (mut old, operand) = (found.read(cx), cx.value(value, None)?);
+                let mut old = found.read(cx);
+                let operand = cx.value(value, None)?;
                 old.code.push(keep(true));
                 let new = binary(cx, at, operator, old, operand)?;
                 // `b += 1` is `b = (byte) (b + 1)`, with the variable's object and index evaluated once (JLS 15.26.2).
@@ -225,7 +231,8 @@ impl VariableAccess {
 
     /// The code that runs once, that which stands before the value, and the store. `is_read` keeps it readable.
     fn address(&mut self, cx: &mut Translator<'_, '_>, is_read: bool) -> Checked<(Code, Code, Code)> {
-        let (at, mut before) = (self.at, Code::default());
+        let at = self.at;
+        let mut before = Code::default();
         let mut once = |frame: &mut Frame, code: &mut Code| {
             if is_read {
                 let slot = frame.slot();

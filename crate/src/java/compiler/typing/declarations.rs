@@ -7,7 +7,8 @@ use crate::message::message;
 
 pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
     let mut errors = Vec::new();
-    let (class, place) = (symbols.class(id), symbols.inside(id));
+    let class = symbols.class(id);
+    let place = symbols.inside(id);
     let declaration = class.declaration;
     errors.extend(check_annotations(symbols, &declaration.modifiers, &place).err());
     for supertype in &class.supertypes {
@@ -57,8 +58,8 @@ pub fn check_annotations(symbols: &Symbols<'_>, modifiers: &Modifiers, place: &P
 
 fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<()> {
     let method = symbols.method(id);
-    let (MethodDeclaration { at, modifiers, name, result, .. }, class) =
-        (method.declaration, symbols.class(method.owner));
+    let MethodDeclaration { at, modifiers, name, result, .. } = method.declaration;
+    let class = symbols.class(method.owner);
     let own_type = symbols.own_type(method.owner);
     let text = symbols.method_text(id, &own_type);
     check_annotations(symbols, modifiers, place)?;
@@ -109,8 +110,10 @@ fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<(
     }
     // An override may narrow the result and the checked exceptions, and widen the access (JLS 8.4.8.3).
     for other in overridden {
-        let (signature, declared) = (symbols.signature(other, &own_type), &symbols.method(other).declaration.modifiers);
-        let (own, wanted) = (&method.signature.result, &signature.result);
+        let signature = symbols.signature(other, &own_type);
+        let declared = &symbols.method(other).declaration.modifiers;
+        let own = &method.signature.result;
+        let wanted = &signature.result;
         let fits = own == wanted || (own.is_reference() && symbols.is_erased_subtype(own, wanted));
         let is_declared = |thrown: &Type| {
             !symbols.is_checked(thrown)

@@ -63,7 +63,8 @@ impl Thrown {
 impl Catches {
     /// Adds the next type of a clause, and returns the checked exceptions that reach it.
     pub fn catch(&mut self, symbols: &Symbols<'_>, place: &Place, at: Position, of: &Type) -> Checked<Vec<Type>> {
-        let (is_subtype, exception) = (|sub: &Type, of: &Type| symbols.is_erased_subtype(sub, of), symbols.text(of));
+        let is_subtype = |sub: &Type, of: &Type| symbols.is_erased_subtype(sub, of);
+        let exception = symbols.text(of);
         // `Exception` and `Throwable` include the unchecked exceptions, so they can always be caught (JLS 11.2.3).
         let may_come = !symbols.is_checked(of)
             || is_subtype(&symbols.lang("Exception")?, of)
@@ -111,7 +112,9 @@ mod tests {
                 ("Error", "Base", false),
                 ("Error", "Exception", true),
             ] {
-                let (mut thrown, at, place) = (Thrown::default(), Position::default(), it.inside("Test"));
+                let mut thrown = Thrown::default();
+                let at = Position::default();
+                let place = it.inside("Test");
                 thrown.add(it.symbols, at, &[it.type_of(exception)]);
                 let mut catches = thrown.begin_catches(0);
                 let are_reachable = clauses

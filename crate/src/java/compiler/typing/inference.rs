@@ -108,7 +108,8 @@ impl Inference {
 
     /// Adds the bounds that make it so. A raw type fits any type arguments (unchecked conversion, JLS 5.1.9).
     fn is_subtype(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
-        let (sub, of) = (self.current(&symbols.readable(sub)), self.current(of.without_wildcard()));
+        let sub = self.current(&symbols.readable(sub));
+        let of = self.current(of.without_wildcard());
         self.nested(|this| match (&sub, &of) {
             _ if sub == of => true,
             _ if !sub.is_reference() || !of.is_reference() => {
@@ -153,7 +154,8 @@ impl Inference {
     }
 
     fn is_same(&mut self, symbols: &Symbols<'_>, first: &Type, second: &Type) -> bool {
-        let (first, second) = (self.current(first), self.current(second));
+        let first = self.current(first);
+        let second = self.current(second);
         self.nested(|this| match (&first, &second) {
             _ if first == second => true,
             (Type::Wildcard { .. }, Type::Wildcard { .. }) | (Type::Array(_), Type::Array(_)) => {
@@ -357,8 +359,8 @@ mod tests {
     #[test]
     fn a_failed_attempt_leaves_no_bound() {
         with_members("<T extends Number> void m() {}", |it| {
-            let (mut inference, variables) =
-                (Inference::default(), &it.symbols.method(it.methods("m")[0]).type_parameters);
+            let mut inference = Inference::default();
+            let variables = &it.symbols.method(it.methods("m")[0]).type_parameters;
             let unknown = &inference.unknowns_for(it.symbols, variables, &Type::clone)[0];
             assert!(!inference.try_subtype(it.symbols, &it.type_of("String"), unknown));
             assert!(inference.try_subtype(it.symbols, &it.type_of("Long"), unknown));

@@ -124,7 +124,8 @@ impl ArgumentType<'_> {
                 inference.is_convertible(symbols, of, parameter, may_box)
             }
             ArgumentType::Call(of) => {
-                let (mark, is_open) = (inference.mark(), inference.is_open(of));
+                let mark = inference.mark();
+                let is_open = inference.is_open(of);
                 let result = inference.resolve(symbols, of);
                 inference.undo(mark);
                 may_box
@@ -216,7 +217,9 @@ impl Candidates {
         arguments: &[ArgumentType<'_>],
         phase: Phase,
     ) -> Option<Selected> {
-        let (method, is_spread, guesses) = (symbols.method(id), phase == Phase::Spread, inference.guesses());
+        let method = symbols.method(id);
+        let is_spread = phase == Phase::Spread;
+        let guesses = inference.guesses();
         let count = method.signature.parameters.len();
         if !(if is_spread {
             method.declaration.is_variadic && arguments.len() + 1 >= count
@@ -269,7 +272,8 @@ impl Candidates {
         let is_function = |index: usize| matches!(arguments.get(index), Some(ArgumentType::Function(_)));
         let is_as_specific = |one: &Signature, other: &Signature| {
             (0..arguments.len().max(one.parameters.len()).max(other.parameters.len())).all(|index| {
-                let (one, other) = (parameter_at(one, index, is_spread), parameter_at(other, index, is_spread));
+                let one = parameter_at(one, index, is_spread);
+                let other = parameter_at(other, index, is_spread);
                 symbols.is_erased_subtype(one, other) || (is_function(index) && !symbols.is_erased_subtype(other, one))
             })
         };
@@ -313,7 +317,8 @@ impl Candidates {
         id: MethodId,
         arguments: &[ArgumentType<'_>],
     ) -> Option<Message> {
-        let (method, of) = (symbols.method(id), &self.receiver);
+        let method = symbols.method(id);
+        let of = &self.receiver;
         if method.is_removed() {
             let passed: Vec<_> = method.signature.parameters.iter().map(Passed::Value).collect();
             let release = symbols
@@ -362,8 +367,8 @@ mod tests {
         with_members(methods, |it| {
             let types: Vec<_> = arguments.split_whitespace().map(|name| it.type_of(name)).collect();
             let values: Vec<_> = types.iter().map(|of| ArgumentType::Value(of, &[])).collect();
-            let (candidates, mut inference) =
-                (Candidates::new(it.methods("m"), it.type_of("Test"), Vec::new()), Inference::default());
+            let candidates = Candidates::new(it.methods("m"), it.type_of("Test"), Vec::new());
+            let mut inference = Inference::default();
             let result = match candidates.resolve(it.symbols, &mut inference, &values) {
                 Ok(Resolution::Selected(selected)) => Some(inference.resolve(it.symbols, &selected.signature.result)),
                 _ => None,

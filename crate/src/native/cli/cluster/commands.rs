@@ -195,7 +195,8 @@ impl Nodes {
         let addresses = brokers
             .map(|(id, _)| (*id, ports.direct_address(*id, Role::Broker).to_string()))
             .collect();
-        let (routes, events) = (ports.direct_routes(), self.events.clone());
+        let routes = ports.direct_routes();
+        let events = self.events.clone();
         tokio::task::spawn_blocking(move || {
             let response = command
                 .execute(addresses, routes)

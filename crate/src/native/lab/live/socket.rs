@@ -48,8 +48,11 @@ pub(super) async fn serve(
 async fn copy(mut stream: TcpStream, mut events: Events, input: impl Fn(SocketInput)) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let (mut reader, mut writer) = stream.split();
-    let (mut buffer, mut unsent) = (vec![0; READ_BYTES], BytesMut::new());
-    let (mut received, mut forwarded, mut is_paused) = (0, 0, false);
+    let mut buffer = vec![0; READ_BYTES];
+    let mut unsent = BytesMut::new();
+    let mut received = 0;
+    let mut forwarded = 0;
+    let mut is_paused = false;
     loop {
         tokio::select! {
             // A response is written before a reset that follows it.

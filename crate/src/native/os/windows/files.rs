@@ -131,7 +131,8 @@ pub fn try_lock(file: &File) -> Result<(), TryLockError> {
 
 /// The total and the usable bytes of the volume that holds `directory`.
 pub fn space(directory: &Path) -> io::Result<(u64, u64)> {
-    let (mut total, mut usable) = (0, 0);
+    let mut total = 0;
+    let mut usable = 0;
     let name = directory.to_str().ok_or(ErrorKind::InvalidFilename)?;
     winsafe::GetDiskFreeSpaceEx(Some(name), Some(&mut usable), Some(&mut total), None).map_err(os_error)?;
     Ok((total, usable))

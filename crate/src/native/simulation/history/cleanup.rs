@@ -100,7 +100,8 @@ impl Table {
         for Write { key, offset, is_tombstone } in self.latest.values() {
             let may_be_absent = *is_tombstone || self.possibly_deleted.get(key).is_some_and(|at| at > offset);
             if !seen.get(key).map_or(may_be_absent, |seen| seen >= offset) {
-                let (name, seen) = (key.escape_ascii(), seen.get(key));
+                let name = key.escape_ascii();
+                let seen = seen.get(key);
                 let description =
                     format!("the latest write of key {name} is at offset {offset}, but {observer} has {seen:?}");
                 return violation(Invariant::AcknowledgedIsKept, &partition(TABLE_TOPIC), description);

@@ -15,7 +15,8 @@ fn partition(topic: &str) -> TopicPartition {
 }
 
 fn record(topic: &str, offset: i64) -> ConsumerRecord {
-    let (partition, value) = (partition(topic), Some("0@0".into()));
+    let partition = partition(topic);
+    let value = Some("0@0".into());
     ConsumerRecord { partition, offset, timestamp: 0, leader_epoch: 0, key: None, value, headers: Vec::new() }
 }
 
@@ -147,7 +148,8 @@ fn only_a_later_commit_replaces_an_acknowledged_one() {
 
 #[test]
 fn transactional_offsets_are_acknowledged_by_the_commit() {
-    let (offsets, group) = (vec![(partition(TOPIC), 4)], GroupMetadata::new("g".into()));
+    let offsets = vec![(partition(TOPIC), 4)];
+    let group = GroupMetadata::new("g".into());
     let send_offsets = TransactionCommand::SendOffsets { offsets, group };
     let sent = || {
         script()

@@ -28,7 +28,8 @@ impl Scenario {
         self.topic_with(EXPIRING_TOPIC, 1, &format!("\"min.insync.replicas\" = 2, \"segment.ms\" = 400, {limit}"));
         self.producer('e', EXPIRING_TOPIC, 1, "all", 1, &[100, 300]);
 
-        let (bytes, lag) = (self.one_of(&[300, 1000]), self.one_of(&[0, 0, 800]));
+        let bytes = self.one_of(&[300, 1000]);
+        let lag = self.one_of(&[0, 0, 800]);
         let config = format!(
             "\"min.insync.replicas\" = 2, \"cleanup.policy\" = \"compact\", \"internal.segment.bytes\" = {bytes}, \
              \"segment.ms\" = 500, \"min.compaction.lag.ms\" = {lag}, \"flush.ms\" = {}",

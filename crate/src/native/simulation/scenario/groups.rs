@@ -42,9 +42,12 @@ pub(super) fn try_catch(body: &str, recovery: &str) -> String {
 impl Scenario {
     /// Broker keys for small internal topics, and for timeouts that expire within a run.
     pub(super) fn coordinator_config(&mut self) -> String {
-        let (partitions, min_isr) = (self.one_of(&[1, 1, 2]), self.one_of(&[1, 2, 2]));
-        let (rebalance_delay, assignment_interval) = (self.one_of(&[0, 300]), self.one_of(&[0, 1000]));
-        let (commit_timeout, roll) = (self.one_of(&[500, 5000]), self.one_of(&[1500, 3_600_000]));
+        let partitions = self.one_of(&[1, 1, 2]);
+        let min_isr = self.one_of(&[1, 2, 2]);
+        let rebalance_delay = self.one_of(&[0, 300]);
+        let assignment_interval = self.one_of(&[0, 1000]);
+        let commit_timeout = self.one_of(&[500, 5000]);
+        let roll = self.one_of(&[1500, 3_600_000]);
         format!(
             r#""min.insync.replicas" = {min_isr}
 "log.roll.ms" = {roll}
@@ -107,10 +110,13 @@ impl Scenario {
     }
 
     pub(super) fn service(&mut self, service: &Service<'_>) -> String {
-        let (setup, iteration, every) = (service.setup, indent(service.iteration), self.one_of(&[150, 300, 600]));
+        let setup = service.setup;
+        let iteration = indent(service.iteration);
+        let every = self.one_of(&[150, 300, 600]);
         let mut program = format!("wait {} ms\n", self.one_of(&[1, 1, 500, 3000]));
         for _ in 0..self.rng.below(3) {
-            let (times, ending) = (1 + self.rng.below(3000 / every), self.one_of(service.endings));
+            let times = 1 + self.rng.below(3000 / every);
+            let ending = self.one_of(service.endings);
             program += &try_catch(&format!("{setup}repeat {times} every {every} ms:\n{iteration}{ending}"), "");
             program += &format!("restart after {} ms\n", self.one_of(&[1, 300, 2500]));
         }
@@ -121,7 +127,8 @@ impl Scenario {
 
     pub(super) fn member(&mut self, name: &str, group: Group, program: &str, config: &str) {
         let protocol = self.one_of(group.protocols);
-        let (poll_records, request_timeout) = (self.one_of(&[10, 500]), self.one_of(&[1500, 30_000]));
+        let poll_records = self.one_of(&[10, 500]);
+        let request_timeout = self.one_of(&[1500, 30_000]);
         let mut config = format!(
             r#"{config}"group.id" = "{GROUP}"
 "group.protocol" = "{protocol}"

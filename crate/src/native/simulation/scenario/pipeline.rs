@@ -41,9 +41,11 @@ impl Scenario {
     /// Writes the partition and offset of each input record to the output topic.
     fn worker(&mut self, name: &str, group: Group, version: u64) {
         let sends = format!("for each record:\n  send({OUTPUT_TOPIC}, \"{{offset}}\", \"{{partition}}@{{offset}}\")\n");
-        let (begin, abort) = (format!("{POLL}begin_transaction\n"), "abort_transaction\nseek_to_committed\n");
+        let begin = format!("{POLL}begin_transaction\n");
+        let abort = "abort_transaction\nseek_to_committed\n";
         let transaction = |steps: &str| begin.clone() + &try_catch(&format!("{steps}commit_transaction\n"), abort);
-        let (iteration, stall) = (transaction(&format!("{sends}send_offsets\n")), self.stall());
+        let iteration = transaction(&format!("{sends}send_offsets\n"));
+        let stall = self.stall();
         let endings = [
             "close\n",
             &format!("{begin}{sends}flush\n"),
@@ -86,8 +88,10 @@ impl Scenario {
         // These producers therefore wait for longer than any fault lasts.
         let (request, delivery) =
             if version < 2 { (30_000, 31_000) } else { self.one_of(&[(500, 1000), (500, 8000), (3000, 8000)]) };
-        let (timeout, block) = (self.one_of(&[2500, 8000]), self.one_of(&[2000, 10_000]));
-        let (linger, batch_size) = (self.one_of(&[0, 5]), self.one_of(&[120, 16_384]));
+        let timeout = self.one_of(&[2500, 8000]);
+        let block = self.one_of(&[2000, 10_000]);
+        let linger = self.one_of(&[0, 5]);
+        let batch_size = self.one_of(&[120, 16_384]);
         let config = format!(
             r#""transactional.id" = "{name}"
 "transaction.timeout.ms" = {timeout}

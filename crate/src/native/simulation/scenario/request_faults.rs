@@ -36,8 +36,10 @@ impl Scenario {
     }
 
     fn frame_fault(&mut self, apis: &[&str]) -> String {
-        let (api, action) = (self.one_of(apis), self.one_of(&["hold", "hold", "cut-before", "cut-after"]));
-        let (direction, (at, lasts)) = (self.one_of(&["request", "request", "response"]), self.period());
+        let api = self.one_of(apis);
+        let action = self.one_of(&["hold", "hold", "cut-before", "cut-after"]);
+        let direction = self.one_of(&["request", "request", "response"]);
+        let (at, lasts) = self.period();
         format!(
             "kind = \"frame\"\naction = \"{action}\"\napi = \"{api}\"\ndirection = \"{direction}\"\nnth = 1\n\
              at = \"{at} ms\"\nfor = \"{lasts} ms\""

@@ -9,8 +9,11 @@ const COMMIT: &str = "commit_sync\n  on error: print \"{class}\"\n";
 impl Scenario {
     /// Broker keys with which locks and sessions expire, and the state topic is pruned, within a run.
     pub(super) fn share_config(&mut self) -> String {
-        let (partitions, min_isr, updates) = (self.one_of(&[1, 3]), self.one_of(&[1, 2]), self.one_of(&[0, 3, 500]));
-        let (lock, deliveries) = (self.one_of(&[1000, 3000]), self.one_of(&[2, 5, 10]));
+        let partitions = self.one_of(&[1, 3]);
+        let min_isr = self.one_of(&[1, 2]);
+        let updates = self.one_of(&[0, 3, 500]);
+        let lock = self.one_of(&[1000, 3000]);
+        let deliveries = self.one_of(&[2, 5, 10]);
         let write_timeout = self.one_of(&[500, 5000]);
         format!(
             r#""share.coordinator.state.topic.num.partitions" = {partitions}
@@ -64,7 +67,8 @@ impl Scenario {
         let endings = [POLL, &format!("{POLL}close\n"), &stall, &renewals];
         let program =
             self.service(&Service { until: "share_done", setup: &setup, iteration: &iteration, endings: &endings });
-        let (acquire_mode, records) = (self.one_of(&["batch_optimized", "record_limit"]), self.one_of(&[20, 500]));
+        let acquire_mode = self.one_of(&["batch_optimized", "record_limit"]);
+        let records = self.one_of(&[20, 500]);
         let config = format!(
             r#""group.id" = "{SHARE_GROUP}"
 "share.acknowledgement.mode" = "{mode}"

@@ -73,7 +73,8 @@ impl KafkaCalls {
             "fixedSettings" => Ok(Vec::from_iter(clients.fixed().clone()).to_data()),
             "validate" => config::validate(arguments.take()?, arguments.take()?).map(|errors| errors.to_data()),
             "create" => {
-                let (kind, pairs): (_, Vec<(String, String)>) = (arguments.take()?, arguments.take()?);
+                let kind = arguments.take()?;
+                let pairs: Vec<(String, String)> = arguments.take()?;
                 let config = pairs
                     .into_iter()
                     .filter(|(key, _)| key != "bootstrap.servers")
@@ -81,8 +82,9 @@ impl KafkaCalls {
                 clients.create(kind, config).map(|client| Data::Long(client as i64))
             }
             "order" => {
-                let (client, timeout, name): (usize, Option<Duration>, String) =
-                    (arguments.take()?, arguments.take()?, arguments.take()?);
+                let client: usize = arguments.take()?;
+                let timeout: Option<Duration> = arguments.take()?;
+                let name: String = arguments.take()?;
                 let batches = &self.mailboxes.entry(client).or_default().batches;
                 let mut command = commands::parse(&name, &mut arguments.take()?, batches)?;
                 if let Some(timeout) = timeout {
@@ -95,7 +97,9 @@ impl KafkaCalls {
                 Ok(clients.is_own_cluster().to_data())
             }
             "setDeserializers" => {
-                let (client, key, value) = (arguments.take()?, arguments.take()?, arguments.take()?);
+                let client = arguments.take()?;
+                let key = arguments.take()?;
+                let value = arguments.take()?;
                 clients
                     .activity()
                     .consumers
@@ -105,7 +109,9 @@ impl KafkaCalls {
             "watchLog" => {
                 let client = arguments.take()?;
                 let log = &mut self.mailboxes.entry(client).or_default().log;
-                (log.threshold, log.client, log.own_thread) = (arguments.take()?, arguments.take()?, arguments.take()?);
+                log.threshold = arguments.take()?;
+                log.client = arguments.take()?;
+                log.own_thread = arguments.take()?;
                 clients.order(client, Command::Extended(ExtendedCommand::WatchLog));
                 Ok(Data::Null)
             }

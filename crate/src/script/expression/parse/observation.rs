@@ -87,7 +87,9 @@ mod tests {
     use crate::script::expression::{Type, parse_fact, parse_narration};
 
     fn names() -> Names<'static> {
-        let (clients, topics, tables) = (vec!["Producer"], vec![("t", 1)], vec!["orders"]);
+        let clients = vec!["Producer"];
+        let topics = vec![("t", 1)];
+        let tables = vec!["orders"];
         Names { clients, topics, tables, nodes: vec![1, 2], ..Names::default() }
     }
 

@@ -131,8 +131,10 @@ impl<'a> Writer<'a> {
         let negates_operands = negated && precedence <= 2;
         // The receiver of `equals` must not be null.
         let (a, b) = if a.is_nullable() && *b != Expr::Null { (b, a) } else { (a, b) };
-        let (has_null, is_nullable) = (*a == Expr::Null || *b == Expr::Null, a.is_nullable());
-        let (a, b) = (self.expression(a, negates_operands)?, self.expression(b, negates_operands)?);
+        let has_null = *a == Expr::Null || *b == Expr::Null;
+        let is_nullable = a.is_nullable();
+        let a = self.expression(a, negates_operands)?;
+        let b = self.expression(b, negates_operands)?;
         let not = if (operator == Operator::Equal) != negated { "" } else { "!" };
         let text = match operator {
             Operator::DivideDown => format!("Math.floorDiv({}, {})", a.text, b.text),

@@ -200,7 +200,8 @@ impl Writer<'_> {
             Insert::Upsert => "upsert",
         };
         let scope = self.scope();
-        let (key, value) = (text(&row.key, &scope), text(&row.value, &scope));
+        let key = text(&row.key, &scope);
+        let value = text(&row.value, &scope);
         self.show(&format!("db.{method}({}, {key}, {value});", self.table(row.table)));
     }
 

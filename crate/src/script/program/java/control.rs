@@ -101,7 +101,8 @@ impl Writer<'_> {
 
     fn translate_step(&mut self, index: usize) {
         let Some(step) = self.program.steps.get(index) else { return };
-        (self.step, self.line) = (index, Some(step.line));
+        self.step = index;
+        self.line = Some(step.line);
         self.statement(step);
     }
 

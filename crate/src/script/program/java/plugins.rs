@@ -96,7 +96,8 @@ impl Writer<'_> {
     }
 
     fn on_acknowledgement(&mut self, interceptor: &Interceptor) {
-        let (ok, error) = (has_body(interceptor, When::Ack), has_body(interceptor, When::Error));
+        let ok = has_body(interceptor, When::Ack);
+        let error = has_body(interceptor, When::Error);
         if !ok && !error {
             return;
         }

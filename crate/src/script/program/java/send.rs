@@ -16,7 +16,8 @@ impl Writer<'_> {
         }
         let future =
             if !send.awaited && self.has(|what| matches!(what, StatementKind::Await)) { "future = " } else { "" };
-        let (method, record) = (format!("{future}producer.send"), record(send, &self.scope()));
+        let method = format!("{future}producer.send");
+        let record = record(send, &self.scope());
         self.with_callback(step, &method, Some(&record), "metadata", if send.awaited { ").get();" } else { ");" });
         if ignores_failure {
             self.ignore_failure();
@@ -50,7 +51,8 @@ impl Writer<'_> {
     /// Calls `method` with the step's `on ok` and `on error` lines as its last argument.
     pub fn with_callback(&mut self, step: &Step, method: &str, argument: Option<&str>, result: &str, end: &str) {
         let call = format!("{method}({}", argument.unwrap_or_default());
-        let (ok, error) = (handles(step, On::Ok), handles(step, On::Error));
+        let ok = handles(step, On::Ok);
+        let error = handles(step, On::Error);
         if !ok && !error {
             return self.show(&format!("{call}{end}"));
         }

@@ -70,7 +70,8 @@ pub(super) fn partition(topic: &str, partition: i32) -> String {
 /// The line with string literals masked and without its comment. Byte positions do not change.
 fn code(line: &str) -> String {
     let mut code = String::new();
-    let (mut quoted, mut escaped) = (false, false);
+    let mut quoted = false;
+    let mut escaped = false;
     for byte in line.bytes() {
         quoted ^= byte == b'"' && !escaped;
         escaped = quoted && byte == b'\\' && !escaped;
@@ -116,7 +117,8 @@ fn break_position(line: &str) -> Option<usize> {
         return None;
     }
     let start = BREAK_COLUMN_MIN.max(code.len() - code.trim_start().len() + 1);
-    let (mut depth, mut best) = (0, None);
+    let mut depth = 0;
+    let mut best = None;
     for at in 0..code.len() {
         let (before, after) = code.split_at_checked(at)?;
         depth += i32::from(before.ends_with('(')) - i32::from(before.ends_with(')'));

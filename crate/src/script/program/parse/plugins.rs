@@ -48,7 +48,8 @@ impl Parser<'_> {
             if name.is_empty() || self.program.interceptors.iter().any(|other| other.name == name) {
                 return Err(cursor.parse_error_at(name_at, message!("program-interceptor-name")));
             }
-            let (hooks, calls) = (Vec::new(), Calls::default());
+            let hooks = Vec::new();
+            let calls = Calls::default();
             self.program
                 .interceptors
                 .push(Interceptor { name, line, hooks, calls });

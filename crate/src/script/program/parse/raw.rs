@@ -17,7 +17,8 @@ impl Parser<'_> {
     ) -> Result<StatementKind, ParseError> {
         expect(cursor, "(")?;
         let TopicPartition { topic, partition } = self.names.parse_partition(cursor)?;
-        let (mut fields, mut instead) = (Vec::new(), None);
+        let mut fields = Vec::new();
+        let mut instead = None;
         if cursor.take(",") {
             expect(cursor, "{")?;
             while !cursor.take("}") {

@@ -16,8 +16,11 @@ impl Parser<'_> {
         expect(cursor, "(")?;
         let topic = self.names.parse_topic(cursor)?.to_string();
         expect(cursor, ",")?;
-        let (key, value) = (None, self.datum(cursor)?);
-        let (partition, timestamp, headers) = (None, None, Vec::new());
+        let key = None;
+        let value = self.datum(cursor)?;
+        let partition = None;
+        let timestamp = None;
+        let headers = Vec::new();
         let timestamp_counts = false;
         let mut record = SendRecord { topic, key, value, partition, timestamp, timestamp_counts, headers, awaited };
         let mut has_key = false;

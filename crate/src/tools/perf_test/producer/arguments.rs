@@ -107,7 +107,8 @@ fn positive(options: &Options, flag: &str) -> Step<Option<u64>> {
 
 fn config(invocation: &Invocation, console: &mut Console) -> Step<Properties> {
     let Invocation { options, environment, .. } = invocation;
-    let (file_flags, pair_flags) = (["command-config", "producer.config"], ["command-property", "producer-props"]);
+    let file_flags = ["command-config", "producer.config"];
+    let pair_flags = ["command-property", "producer-props"];
     if !options.has("bootstrap-server")
         && options.among(&file_flags).is_empty()
         && options.among(&pair_flags).is_empty()

@@ -60,7 +60,8 @@ pub struct ProducerPerfTest {
 impl ProducerPerfTest {
     pub fn new(invocation: &Invocation, now: Instant, console: &mut Console) -> Step<ProducerPerfTest> {
         let (workload, config) = arguments::parse(invocation, console)?;
-        let (settings, environment) = (ProducerSettings::parse(&config)?, &invocation.environment);
+        let settings = ProducerSettings::parse(&config)?;
+        let environment = &invocation.environment;
         let mut client = Embedded::producer(USAGE.name, settings, environment.seed);
         print_hints(invocation, console);
         if workload.warmup_records > 0 {
@@ -174,7 +175,8 @@ impl ProducerPerfTest {
                 self.blocked_on.take_if(|blocked_on| *blocked_on == call);
                 if self.sent_records == 0 {
                     // The measurement starts after initTransactions.
-                    (self.total.start, self.window.start) = (now, now);
+                    self.total.start = now;
+                    self.window.start = now;
                 }
             }
             (Reply::Acked(_), Some(index)) => {

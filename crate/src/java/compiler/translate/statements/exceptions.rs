@@ -38,7 +38,8 @@ impl<'a> Statements<'_, '_, 'a> {
         }
         if let Some(finally) = finally {
             let pending = self.cx.thrown.mark();
-            let (Flow { code, completes }, slot) = (self.statement(finally)?, self.cx.frame.slot());
+            let Flow { code, completes } = self.statement(finally)?;
+            let slot = self.cx.frame.slot();
             // A `finally` that cannot complete discards every exception before it (JLS 11.2.2).
             if !completes {
                 self.cx.thrown.discard(earlier..pending);
@@ -83,8 +84,9 @@ impl<'a> Statements<'_, '_, 'a> {
         self.cx
             .thrown
             .add(self.cx.symbols, resource.at, &throws.unwrap_or_default());
-        let (Flow { code, completes }, slot, call) =
-            (self.with_resources(others, body)?, self.cx.frame.slot(), self.cx.runtime("close")?);
+        let Flow { code, completes } = self.with_resources(others, body)?;
+        let slot = self.cx.frame.slot();
+        let call = self.cx.runtime("close")?;
         let close = |primary: Op| code![Op::Load(local.slot), primary, call.clone(), Op::Pop];
         let handler = code![Op::Store(slot), close(Op::Load(slot)), Op::Load(slot), Op::Throw];
         Ok(Flow { code: open.then(code.guarded(&close(Op::Push(Value::Null)), handler, slot)), completes })
@@ -92,11 +94,14 @@ impl<'a> Statements<'_, '_, 'a> {
 
     /// They catch what has been thrown since `mark`.
     fn catches(&mut self, mut flow: Flow, mark: usize, catches: &'a [Catch]) -> Checked<Flow> {
-        let (slot, end) = (self.cx.frame.slot(), self.cx.frame.label());
-        let (mut handler, mut clauses) = (code![Op::Store(slot)], self.cx.thrown.begin_catches(mark));
+        let slot = self.cx.frame.slot();
+        let end = self.cx.frame.label();
+        let mut handler = code![Op::Store(slot)];
+        let mut clauses = self.cx.thrown.begin_catches(mark);
         for Catch { at, types, name, body } in catches {
-            let (types, mut test, mut caught) =
-                (self.cx.symbols.resolve_all(types, self.cx.resolver.place())?, Code::default(), Vec::new());
+            let types = self.cx.symbols.resolve_all(types, self.cx.resolver.place())?;
+            let mut test = Code::default();
+            let mut caught = Vec::new();
             for (index, of) in types.iter().enumerate() {
                 caught.extend(clauses.catch(self.cx.symbols, self.cx.resolver.place(), *at, of)?);
                 let instance = code![Op::Load(slot), Op::InstanceOf(self.cx.emitter.class(self.cx.symbols, of))];
@@ -123,7 +128,8 @@ impl<'a> Statements<'_, '_, 'a> {
 }
 
 pub fn synchronized(cx: &mut Translator<'_, '_>, lock: Code, body: Code) -> Checked<Code> {
-    let (object, slot) = (cx.frame.slot(), cx.frame.slot());
+    let object = cx.frame.slot();
+    let slot = cx.frame.slot();
     let leave = code![Op::Load(object), cx.runtime("exit")?, Op::Pop];
     let enter = code![lock, Op::Store(object), Op::Load(object), cx.runtime("enter")?, Op::Pop];
     Ok(enter.then(body.guarded(&leave, code![leave.clone(), Op::Throw], slot)))

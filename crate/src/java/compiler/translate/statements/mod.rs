@@ -135,7 +135,8 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
                 return declare_class(self.cx, declaration, None).map(|_| Flow::plain(Code::default()));
             }
             Kind::Expression(expression) => {
-                let (mark, code) = (self.cx.findings.flow.mark(), self.cx.effect(expression)?);
+                let mark = self.cx.findings.flow.mark();
+                let code = self.cx.effect(expression)?;
                 self.cx.findings.flow.take(mark);
                 Flow::plain(code)
             }
@@ -164,8 +165,8 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
                 self.try_statement(at, resources, body, catches, finally.as_deref())?
             }
             Kind::Synchronized(lock, body) => {
-                let (lock, Flow { code, completes }) =
-                    (self.cx.expression_as(lock, &self.cx.symbols.object())?, self.statement(body)?);
+                let lock = self.cx.expression_as(lock, &self.cx.symbols.object())?;
+                let Flow { code, completes } = self.statement(body)?;
                 Flow { code: synchronized(self.cx, lock, code)?, completes }
             }
             Kind::Assert(parts) => {
@@ -223,7 +224,8 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
                 body.map_or(Ok(Flow::plain(Code::default())), |body| this.statement(body))
             })
         };
-        let (then, otherwise) = (branch(&when_true, Some(then))?, branch(&when_false, otherwise)?);
+        let then = branch(&when_true, Some(then))?;
+        let otherwise = branch(&when_false, otherwise)?;
         // After `if (!(o instanceof String s)) return;`, `s` is in scope (JLS 6.3.2.2).
         if then.completes != otherwise.completes {
             self.cx
@@ -284,7 +286,9 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         steps: Code,
         after: Option<Code>,
     ) -> Checked<(Flow, bool)> {
-        let (on_break, on_continue, on_end) = (self.cx.frame.label(), self.cx.frame.label(), self.cx.frame.label());
+        let on_break = self.cx.frame.label();
+        let on_continue = self.cx.frame.label();
+        let on_end = self.cx.frame.label();
         let Flow { code: mut body, completes } =
             self.within(Target::Loop { labels, on_break, on_continue }, |this| this.statement(body))?;
         let tests_after = (body.link(on_continue) || completes) && after.is_some();
@@ -309,11 +313,13 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             .cx
             .value(of, None)
             .map_err(|error| self.cx.as_iterable(error, of, variable))?;
-        let (at, source) = (variable.at, self.cx.frame.slot());
+        let at = variable.at;
+        let source = self.cx.frame.slot();
         let iterable = self.cx.symbols.required("java.lang", "Iterable")?;
         let (start, test, next, step);
         if let Type::Array(element) = &of.of {
-            let (index, element) = (self.cx.frame.slot(), self.cx.symbols.readable(element));
+            let index = self.cx.frame.slot();
+            let element = self.cx.symbols.readable(element);
             start = code![self.cx.reference(of), Op::Store(source), Op::Push(Value::Int(0)), Op::Store(index)];
             test = code![Op::Load(index), Op::Load(source), Op::ArrayLength, Op::Binary(Operator::Less)];
             next = Typed::new(at, code![Op::Load(source), Op::Load(index), Op::GetElement], element);
@@ -332,16 +338,15 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
                         .invoke(self.cx.symbols.required_method(&iterator, name, None)?, true)?
                 ])
             };
-            let (has_next, get) = (call("hasNext")?, call("next")?);
+            let has_next = call("hasNext")?;
+            let get = call("next")?;
             let element = seen
                 .parts()
                 .first()
                 .map_or_else(|| self.cx.symbols.object(), |element| self.cx.symbols.readable(element));
-            (test, step, next) = (
-                has_next,
-                Code::default(),
-                Typed { erased: Some(self.cx.symbols.object()), ..Typed::new(at, get, element) },
-            );
+            test = has_next;
+            step = Code::default();
+            next = Typed { erased: Some(self.cx.symbols.object()), ..Typed::new(at, get, element) };
         } else {
             return self
                 .cx
@@ -353,7 +358,8 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             next.of.clone()
         };
         let test = code![self.cx.line(at, true), test];
-        let (next, local) = (self.cx.assign(next, &declared)?, self.cx.declare_variable(variable, declared)?);
+        let next = self.cx.assign(next, &declared)?;
+        let local = self.cx.declare_variable(variable, declared)?;
         self.cx
             .findings
             .flow

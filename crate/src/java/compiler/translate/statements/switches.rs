@@ -26,7 +26,9 @@ impl<'a> Statements<'_, '_, 'a> {
         switch: &'a Switch,
         wanted: Option<&Type>,
     ) -> Checked<Typed> {
-        let (unmatched, end, mut yields) = (cx.frame.label(), cx.frame.label(), Vec::new());
+        let unmatched = cx.frame.label();
+        let end = cx.frame.label();
+        let mut yields = Vec::new();
         let mut body = Statements::new(cx, Owner::SwitchExpression { wanted, yields: &mut yields });
         let (Flow { mut code, completes }, is_exhaustive) = body.scoped(|body| body.cases(switch, unmatched))?;
         // Unlike a numeric conditional, it converts each result to its target by itself (JLS 15.28.1).
@@ -51,7 +53,8 @@ impl<'a> Statements<'_, '_, 'a> {
         let Owner::SwitchExpression { wanted, yields } = &mut self.owner else {
             return self.cx.error(at, message!("java-misplaced", word = "yield"));
         };
-        let (mut value, target) = (self.cx.value(value, *wanted)?, self.cx.frame.label());
+        let mut value = self.cx.value(value, *wanted)?;
+        let target = self.cx.frame.label();
         let code = code![std::mem::take(&mut value.code), Step::exit_with_value(target)];
         yields.push((target, Typed { constant: value.constant.filter(|_| value.of.primitive().is_some()), ..value }));
         Ok(Flow::abrupt(code))
@@ -62,7 +65,9 @@ impl<'a> Statements<'_, '_, 'a> {
         // Each case is linked in a pass over the code before it.
         self.cx.inference.spend(cases.len() * cases.len() / 8);
         let on = self.cx.deciding_value(on, None)?;
-        let (at, slot, erased) = (on.at, self.cx.frame.slot(), self.cx.symbols.erasure(&on.of));
+        let at = on.at;
+        let slot = self.cx.frame.slot();
+        let erased = self.cx.symbols.erasure(&on.of);
         let enumeration = erased
             .class()
             .filter(|class| self.cx.symbols.class(*class).declaration.kind == ClassKind::Enum);
@@ -80,7 +85,8 @@ impl<'a> Statements<'_, '_, 'a> {
         // Null throws, even if there is a `default` (JLS 14.11.3).
         let mut code =
             if of.is_reference() { self.cx.non_null(on) } else { self.cx.assign(on, &of)? }.then(Op::Store(slot));
-        let (targets, mut seen): (Vec<Label>, _) = (cases.iter().map(|_| self.cx.frame.label()).collect(), Vec::new());
+        let targets: Vec<Label> = cases.iter().map(|_| self.cx.frame.label()).collect();
+        let mut seen = Vec::new();
         for (case, target) in cases.iter().zip(&targets) {
             for label in &case.labels {
                 let (test, constant) = self.label_test(label, &of)?;
@@ -99,7 +105,8 @@ impl<'a> Statements<'_, '_, 'a> {
         }
         let default = cases.iter().position(|case| case.labels.is_empty());
         code.push(Step::exit(default.map_or(end, |index| targets[index])));
-        let (mut completes, outer) = (false, self.cx.resolver.locals().len());
+        let mut completes = false;
+        let outer = self.cx.resolver.locals().len();
         for (case, target) in cases.iter().zip(targets) {
             code.link(target);
             let body = self.sequence(&case.body)?;
