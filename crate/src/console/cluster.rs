@@ -10,7 +10,7 @@ use crate::sim::{ProcessId, ProcessRun, ProcessState, Stepped};
 use crate::tools::{Tool, ToolKind};
 
 /// An `event` is the cause of what the method does.
-pub(crate) trait Cluster {
+pub(crate) trait ClusterAccess {
     fn experiment(&self) -> &Experiment;
     /// Whether it serves real clients.
     fn is_hosted(&self) -> bool;
@@ -37,7 +37,7 @@ pub(crate) trait Cluster {
     fn tool(&self, process: ProcessId) -> Option<&Tool>;
 
     /// An independent copy, in which a correction is tried.
-    fn fork(&self) -> Box<dyn Cluster>;
+    fn fork(&self) -> Box<dyn ClusterAccess>;
     /// Executes the next event of such a copy, if it is at or before `limit`. Programs and the host give it no input.
     fn step_until(&mut self, limit: Instant) -> Option<Stepped>;
 }
@@ -59,7 +59,7 @@ pub(super) fn last_number(name: &str) -> Option<i32> {
         .ok()
 }
 
-impl dyn Cluster + '_ {
+impl dyn ClusterAccess + '_ {
     pub(super) fn node(&self, id: i32) -> Option<NodeStatus<'_>> {
         self.nodes().into_iter().find(|node| node.id == id)
     }

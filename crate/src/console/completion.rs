@@ -1,6 +1,6 @@
 //! Completion of the last word of a command line.
 
-use super::Cluster;
+use super::ClusterAccess;
 use super::files::Files;
 use crate::ordered::BTreeSet;
 use crate::sh::without_prompt;
@@ -10,7 +10,7 @@ const DOCKER_COMMANDS: [&str; 8] = ["exec", "kill", "pause", "ps", "restart", "s
 
 pub(super) struct Completer<'a> {
     pub files: &'a Files,
-    pub cluster: &'a dyn Cluster,
+    pub cluster: &'a dyn ClusterAccess,
 }
 
 impl Completer<'_> {

@@ -8,7 +8,7 @@ use super::files::Files;
 use super::outcome::{Offer, Outcome};
 use super::placeholders::{is_placeholder, is_placeholder_of};
 use super::spelling::{BOOTSTRAP, split_topic_configs, update_flags};
-use super::{Arguments, Cluster};
+use super::{Arguments, ClusterAccess};
 use crate::controller::check_topic_name;
 use crate::message::message;
 use crate::sh::quote;
@@ -27,7 +27,7 @@ fn configure_share_group(arguments: &mut Arguments) -> String {
 
 pub(super) struct Corrector<'a> {
     pub files: &'a Files,
-    pub cluster: &'a dyn Cluster,
+    pub cluster: &'a dyn ClusterAccess,
 }
 
 impl Corrector<'_> {

@@ -7,7 +7,7 @@ use regex_lite::Regex;
 use super::commands::Call;
 use super::logs::{LOG_DIRS, NodeFiles, is_log_root, is_partition, list_entry, matches};
 use super::outcome::{Done, Outcome};
-use super::{Check, Cluster};
+use super::{Check, ClusterAccess};
 use crate::experiment::simulated_address;
 use crate::message::{Message, message};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -67,7 +67,7 @@ impl Files {
         (!is_misspelt).then(|| message!("console-never-written", path))
     }
 
-    pub fn on_nodes<'a>(&'a self, cluster: &'a dyn Cluster) -> NodeFiles<'a> {
+    pub fn on_nodes<'a>(&'a self, cluster: &'a dyn ClusterAccess) -> NodeFiles<'a> {
         NodeFiles { files: self, cluster }
     }
 
@@ -94,7 +94,7 @@ impl Files {
     }
 
     /// A tutorial's directories are not ours, so the only file of that name serves too. `outcome` gets a hint then.
-    pub fn text_of(&self, cluster: &dyn Cluster, path: &str, outcome: &mut Outcome) -> Option<String> {
+    pub fn text_of(&self, cluster: &dyn ClusterAccess, path: &str, outcome: &mut Outcome) -> Option<String> {
         let absolute = self.absolute(path);
         let files = &self.texts;
         let name = file_name(&absolute);
@@ -125,7 +125,7 @@ impl Files {
     }
 
     /// Their text, as `stdout`.
-    pub fn read(&self, cluster: &dyn Cluster, node: Option<i32>, program: &str, paths: &[String]) -> Done {
+    pub fn read(&self, cluster: &dyn ClusterAccess, node: Option<i32>, program: &str, paths: &[String]) -> Done {
         let mut outcome = Outcome::default();
         for path in paths.iter().filter(|path| *path != "/dev/null") {
             let text = self.text_of(cluster, path, &mut outcome);
@@ -145,7 +145,7 @@ impl Files {
     }
 
     /// Creates or empties it, and returns its absolute path.
-    pub fn open(&mut self, cluster: &dyn Cluster, path: &str, appends: bool) -> Check<(String, Outcome)> {
+    pub fn open(&mut self, cluster: &dyn ClusterAccess, path: &str, appends: bool) -> Check<(String, Outcome)> {
         let absolute = self.absolute(path);
         let mut outcome = Outcome::default();
         let text = self
@@ -237,7 +237,7 @@ impl Files {
     }
 
     /// `None` if the path is on a node's disk, or nowhere.
-    pub fn ls_text_files(&self, cluster: &dyn Cluster, path: &str, is_long: bool) -> Option<String> {
+    pub fn ls_text_files(&self, cluster: &dyn ClusterAccess, path: &str, is_long: bool) -> Option<String> {
         let absolute = self.absolute(path);
         let (parent, name) = absolute.rsplit_once('/').filter(|_| absolute != LOG_DIRS[0])?;
         let (directory, pattern) = if self.is_directory(&absolute) { (absolute.as_str(), "*") } else { (parent, name) };
@@ -254,7 +254,7 @@ impl Files {
         (directory == absolute || !names.is_empty()).then(|| names.iter().map(entry).collect())
     }
 
-    pub fn change_directory(&mut self, cluster: &dyn Cluster, call: &Call<'_>) -> Outcome {
+    pub fn change_directory(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Outcome {
         let path = call.operands().into_iter().rfind(|word| *word != "/d").unwrap_or("~");
         let absolute = self.absolute(path);
         if self.is_directory(&absolute) || self.on_nodes(cluster).is_log_directory(call, &absolute) {
@@ -270,7 +270,7 @@ impl Files {
         Outcome::remark(message!("console-kafka-home", path = KAFKA_HOME))
     }
 
-    pub fn copy(&mut self, cluster: &dyn Cluster, call: &Call<'_>) -> Done {
+    pub fn copy(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Done {
         let [from, to] = call.operands()[..] else {
             return Err(message!("sh-usage", usage = format!("{} FILE FILE", call.name)).into());
         };
@@ -289,7 +289,7 @@ impl Files {
         Ok(Outcome { hints: [read.hints, outcome.hints].concat(), ..outcome })
     }
 
-    pub fn remove(&mut self, cluster: &dyn Cluster, call: &Call<'_>) -> Done {
+    pub fn remove(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Done {
         let has = |option| {
             call.args
                 .iter()
@@ -320,7 +320,7 @@ impl Files {
     }
 
     /// `mkdir` and `touch`.
-    pub fn create(&mut self, cluster: &dyn Cluster, call: &Call<'_>) -> Done {
+    pub fn create(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Done {
         for path in call.operands() {
             match call.name {
                 "mkdir" => self.store(self.absolute(path).trim_end_matches('/').to_owned() + "/", "")?,

@@ -9,7 +9,7 @@ use super::line_outcome::{CommandFailure, LineOutcome};
 use super::outcome::Outcome;
 use super::pipeline::Pipeline;
 use super::variables::Unset;
-use super::{Check, Cluster, Console, TerminalLineKind};
+use super::{Check, ClusterAccess, Console, TerminalLineKind};
 use crate::message::{Message, message};
 use crate::node::{ConsoleInput, EventId};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -77,7 +77,7 @@ impl Job {
 /// Runs a job that has been taken out of its terminal for one event.
 pub(super) struct Shell<'a> {
     pub console: &'a mut Console,
-    pub cluster: &'a mut dyn Cluster,
+    pub cluster: &'a mut dyn ClusterAccess,
     pub job: Job,
     pub terminal: usize,
     pub event: EventId,

@@ -7,7 +7,7 @@ use super::files::Files;
 use super::outcome::{Done, Outcome};
 use super::spelling::rejoin_values;
 use super::terminal::LINES_MAX;
-use super::{Check, Cluster};
+use super::{Check, ClusterAccess};
 use crate::disk::{Disk, DiskError, MemoryDisk, Slice};
 use crate::message::{Message, message};
 use crate::server::Server;
@@ -170,7 +170,7 @@ impl dump_log::Files for DiskCopy<'_> {
 /// The nodes' disks, as seen from the console's working directory.
 pub(super) struct NodeFiles<'a> {
     pub files: &'a Files,
-    pub cluster: &'a dyn Cluster,
+    pub cluster: &'a dyn ClusterAccess,
 }
 
 impl NodeFiles<'_> {

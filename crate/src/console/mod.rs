@@ -1,7 +1,7 @@
 //! The page's console: terminals, their jobs, text files, and corrections of commands that fail.
 //!
 //! In: typed lines, signals, and the events of the terminals' processes. Out: what each terminal shows, and calls of a
-//! [`Cluster`], which is all that the console knows of the simulation.
+//! [`ClusterAccess`], which is all that the console knows of the simulation.
 
 mod absent;
 mod arguments;
@@ -38,7 +38,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 pub(crate) use self::arguments::Arguments;
-pub(crate) use self::cluster::{Cluster, NodeStatus};
+pub(crate) use self::cluster::{ClusterAccess, NodeStatus};
 pub use self::dry_run::DryLine;
 #[cfg(target_arch = "wasm32")]
 pub use self::dry_run::DryRun;
@@ -103,11 +103,11 @@ impl Console {
         self.terminals.iter().filter_map(Terminal::process).collect()
     }
 
-    pub fn view(&self, cluster: &dyn Cluster, id: usize) -> TerminalView {
+    pub fn view(&self, cluster: &dyn ClusterAccess, id: usize) -> TerminalView {
         self.terminals.get(id).unwrap_or(&Terminal::default()).view(cluster)
     }
 
-    pub fn line_outcome(&self, cluster: &dyn Cluster, id: usize) -> LineOutcome {
+    pub fn line_outcome(&self, cluster: &dyn ClusterAccess, id: usize) -> LineOutcome {
         self.terminals
             .get(id)
             .map(|terminal| terminal.line_outcome(cluster))
@@ -122,7 +122,7 @@ impl Console {
     }
 
     /// The whole words that can replace the last one, sorted. A directory ends in `/`.
-    pub fn complete(&self, cluster: &dyn Cluster, line: &str) -> Vec<String> {
+    pub fn complete(&self, cluster: &dyn ClusterAccess, line: &str) -> Vec<String> {
         Completer { files: &self.files, cluster }.complete(line)
     }
 
@@ -135,7 +135,7 @@ impl Console {
         Ok(&terminal.continued)
     }
 
-    pub fn enter_line(&mut self, cluster: &mut dyn Cluster, id: usize, line: String, event: EventId) {
+    pub fn enter_line(&mut self, cluster: &mut dyn ClusterAccess, id: usize, line: String, event: EventId) {
         let Some(terminal) = self.terminals.get_mut(id) else { return };
         let line = with_line_feeds(line.strip_suffix('\r').unwrap_or(&line));
         match &terminal.job {
@@ -151,7 +151,7 @@ impl Console {
         }
     }
 
-    fn run_typed_lines(&mut self, cluster: &mut dyn Cluster, id: usize, event: EventId) {
+    fn run_typed_lines(&mut self, cluster: &mut dyn ClusterAccess, id: usize, event: EventId) {
         while self.terminals[id].job.is_none()
             && let Some(line) = self.terminals[id].typed_ahead.pop_front()
         {
@@ -196,7 +196,7 @@ impl Console {
     /// Gives the terminal's job an input, and runs it until it waits for a process or ends.
     fn with_job(
         &mut self,
-        cluster: &mut dyn Cluster,
+        cluster: &mut dyn ClusterAccess,
         id: usize,
         event: EventId,
         input: impl FnOnce(&mut Shell<'_>) -> Check,
@@ -207,7 +207,7 @@ impl Console {
         shell.proceed(result);
     }
 
-    pub fn signal(&mut self, cluster: &mut dyn Cluster, id: usize, signal: Signal, event: EventId) {
+    pub fn signal(&mut self, cluster: &mut dyn ClusterAccess, id: usize, signal: Signal, event: EventId) {
         let Some(terminal) = self.terminals.get_mut(id) else { return };
         terminal.continued = String::new();
         terminal.editing = None;
@@ -223,7 +223,7 @@ impl Console {
     }
 
     /// Gives the terminals what an event means for their processes.
-    pub fn follow(&mut self, cluster: &mut dyn Cluster, stepped: &Stepped) {
+    pub fn follow(&mut self, cluster: &mut dyn ClusterAccess, stepped: &Stepped) {
         let Stepped { event, ref replies, change, .. } = *stepped;
         for id in 0..TERMINALS {
             let Some(process) = self.terminals[id].process() else { continue };
@@ -247,7 +247,7 @@ impl Console {
         }
     }
 
-    fn give_lines(&mut self, cluster: &mut dyn Cluster, id: usize, text: &str, event: EventId) {
+    fn give_lines(&mut self, cluster: &mut dyn ClusterAccess, id: usize, text: &str, event: EventId) {
         self.history
             .record(cluster.elapsed(), id, ConsoleEventKind::Input(text.to_owned()));
         for line in text.lines() {
@@ -255,7 +255,7 @@ impl Console {
         }
     }
 
-    fn node_commands<'a>(&'a mut self, cluster: &'a mut dyn Cluster) -> NodeCommands<'a> {
+    fn node_commands<'a>(&'a mut self, cluster: &'a mut dyn ClusterAccess) -> NodeCommands<'a> {
         NodeCommands { cluster, files: &self.files, starts: &mut self.node_starts, history: &mut self.history }
     }
 }

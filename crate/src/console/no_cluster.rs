@@ -1,6 +1,6 @@
 //! The cluster of a dry run: an experiment whose nodes never start.
 
-use super::{Check, Cluster, NodeStatus, Process};
+use super::{Check, ClusterAccess, NodeStatus, Process};
 use crate::experiment::{Experiment, NodeCommand};
 use crate::message::message;
 use crate::metadata::MetadataImage;
@@ -11,7 +11,7 @@ use crate::tools::Tool;
 #[derive(Clone)]
 pub(super) struct NoCluster(pub Experiment);
 
-impl Cluster for NoCluster {
+impl ClusterAccess for NoCluster {
     fn experiment(&self) -> &Experiment {
         &self.0
     }
@@ -66,7 +66,7 @@ impl Cluster for NoCluster {
         None
     }
 
-    fn fork(&self) -> Box<dyn Cluster> {
+    fn fork(&self) -> Box<dyn ClusterAccess> {
         Box::new(self.clone())
     }
 

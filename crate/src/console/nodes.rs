@@ -4,7 +4,7 @@ use super::commands::Call;
 use super::files::Files;
 use super::history::History;
 use super::outcome::{Done, Outcome};
-use super::{Check, Cluster, ConsoleEventKind};
+use super::{Check, ClusterAccess, ConsoleEventKind};
 use crate::experiment::{NodeCommand, Role, ServerNode};
 use crate::message::{Message, message};
 use crate::node::{Duration, EventId};
@@ -32,7 +32,7 @@ pub(super) struct NodeStarts {
 
 /// The commands that list, start and stop nodes.
 pub(super) struct NodeCommands<'a> {
-    pub cluster: &'a mut dyn Cluster,
+    pub cluster: &'a mut dyn ClusterAccess,
     pub files: &'a Files,
     pub starts: &'a mut NodeStarts,
     pub history: &'a mut History,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::{Cluster, Job, LineOutcome, Process, Trial};
+use super::{ClusterAccess, Job, LineOutcome, Process, Trial};
 use crate::message::{Language, Message};
 use crate::node::{ConsoleInput, EventId};
 use crate::scrollback::Scrollback;
@@ -189,22 +189,22 @@ impl Terminal {
     }
 
     /// The one that runs, or that ran last.
-    pub fn tool<'a>(&self, cluster: &'a dyn Cluster) -> Option<&'a Tool> {
+    pub fn tool<'a>(&self, cluster: &'a dyn ClusterAccess) -> Option<&'a Tool> {
         cluster.tool(self.process?)
     }
 
-    pub fn start(&mut self, cluster: &mut dyn Cluster, id: usize, process: Process, event: EventId) {
+    pub fn start(&mut self, cluster: &mut dyn ClusterAccess, id: usize, process: Process, event: EventId) {
         self.process = Some(cluster.start(id, self.process, process, event));
         self.early_input = Some(Vec::new());
     }
 
-    pub fn on_booted(&mut self, cluster: &mut dyn Cluster, event: EventId) {
+    pub fn on_booted(&mut self, cluster: &mut dyn ClusterAccess, event: EventId) {
         for input in self.early_input.take().unwrap_or_default() {
             self.give_input(cluster, input, event);
         }
     }
 
-    pub fn give_input(&mut self, cluster: &mut dyn Cluster, input: ConsoleInput, event: EventId) {
+    pub fn give_input(&mut self, cluster: &mut dyn ClusterAccess, input: ConsoleInput, event: EventId) {
         match (&mut self.early_input, self.process) {
             (Some(early), _) => early.push(input),
             (None, Some(process)) => cluster.give_input(process, input, event),
@@ -212,7 +212,7 @@ impl Terminal {
         }
     }
 
-    fn state_and_prompt(&self, cluster: &dyn Cluster) -> (TerminalState, &'static str) {
+    fn state_and_prompt(&self, cluster: &dyn ClusterAccess) -> (TerminalState, &'static str) {
         let tool_prompt = self.tool(cluster).map_or("", Tool::prompt);
         match &self.job {
             Some(job) if job.reads_terminal && !tool_prompt.is_empty() => (TerminalState::Producing, tool_prompt),
@@ -222,7 +222,7 @@ impl Terminal {
         }
     }
 
-    pub fn line_outcome(&self, cluster: &dyn Cluster) -> LineOutcome {
+    pub fn line_outcome(&self, cluster: &dyn ClusterAccess) -> LineOutcome {
         let mut outcome = self.outcome.clone();
         outcome.is_busy = self.state_and_prompt(cluster).0 == TerminalState::Busy;
         if let Some((job, tool)) = self.job.as_ref().zip(self.tool(cluster)) {
@@ -232,7 +232,7 @@ impl Terminal {
         outcome
     }
 
-    pub fn view(&self, cluster: &dyn Cluster) -> TerminalView {
+    pub fn view(&self, cluster: &dyn ClusterAccess) -> TerminalView {
         let (state, prompt) = self.state_and_prompt(cluster);
         TerminalView {
             running: self.job.is_some(),

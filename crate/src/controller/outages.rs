@@ -22,16 +22,16 @@ use super::replication::ReplicationControl;
 const TOPIC: Uuid = Uuid([7; 16]);
 
 /// A cluster with one partition, led by the first of its replicas.
-struct Cluster {
+struct OnePartition {
     image: MetadataImage,
     config: ServerConfig,
 }
 
-impl Cluster {
-    fn new(outage: &Value) -> Cluster {
+impl OnePartition {
+    fn new(outage: &Value) -> OnePartition {
         let address = Address { host: "127.0.0.1".to_string(), port: 9092 };
         let config = ServerConfig::from_properties(&ServerConfig::standalone_properties(1, &address)).expect("valid");
-        let mut cluster = Cluster { image: MetadataImage::default(), config };
+        let mut cluster = OnePartition { image: MetadataImage::default(), config };
         let feature = "eligible.leader.replicas.version".to_string();
         let level = i16::from(outage["elr"].as_bool().unwrap_or(true));
         let set = |resource_type: i8, resource: &str, name: &str, value: String| ConfigRecord {
@@ -179,7 +179,7 @@ fn partition_state_matches_kafka_during_outages() {
     let outages = include_str!("../../../tests/fixtures/controller/outages.json");
     let outages: Vec<Value> = serde_json::from_str(outages).expect("JSON");
     for outage in &outages {
-        let mut cluster = Cluster::new(outage);
+        let mut cluster = OnePartition::new(outage);
         for step in outage["steps"].as_array().expect("steps") {
             let name = step[0].as_str().expect("a step");
             let change = partition_change(&cluster.step(name));
@@ -194,8 +194,8 @@ fn partition_state_matches_kafka_during_outages() {
 }
 
 /// Fences all three replicas in turn, then unfences the first one that left the ISR.
-fn cluster_with_whole_isr_fenced(rules: Rules) -> Cluster {
-    let mut cluster = Cluster::new(&json!({ "replicas": [1, 2, 3] }));
+fn cluster_with_whole_isr_fenced(rules: Rules) -> OnePartition {
+    let mut cluster = OnePartition::new(&json!({ "replicas": [1, 2, 3] }));
     cluster.config.rules = rules;
     for step in ["fence 3", "fence 2", "fence 1", "unfence 3"] {
         cluster.step(step);
@@ -224,7 +224,7 @@ fn unclean_shutdown_removes_broker_from_elr_unless_rule_is_off() {
 #[test]
 fn stale_partition_epoch_is_rejected_unless_rule_is_off() {
     let answer = |rules| {
-        let mut cluster = Cluster::new(&json!({ "replicas": [1, 2, 3] }));
+        let mut cluster = OnePartition::new(&json!({ "replicas": [1, 2, 3] }));
         cluster.config.rules = rules;
         let before = cluster.partition().clone();
         cluster.step("fence 3");

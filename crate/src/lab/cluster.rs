@@ -16,7 +16,7 @@ use crate::server::Server;
 use crate::sim::{Fault, ProcessId, ProcessSpec, ProcessState, World, WorldSetup};
 
 #[derive(Clone)]
-pub(super) struct Cluster {
+pub(super) struct SimulatedCluster {
     pub world: World<Member>,
     /// Node id → its process.
     servers: BTreeMap<i32, ProcessId>,
@@ -30,13 +30,13 @@ pub(super) struct Cluster {
     has_relays: bool,
 }
 
-impl Cluster {
+impl SimulatedCluster {
     /// The nodes start with the first events. The clients are not started.
     pub fn new(
         experiment: &Experiment,
         setup: WorldSetup,
         server_spec: fn(&str) -> ProcessSpec,
-    ) -> Result<Cluster, InvalidConfig> {
+    ) -> Result<SimulatedCluster, InvalidConfig> {
         let mut world = World::new(setup);
         let mut servers = BTreeMap::new();
         for node in &experiment.cluster.nodes {
@@ -48,7 +48,7 @@ impl Cluster {
         for client in experiment.initial_clients() {
             clients.push(world.add(ProcessSpec::named(&client.name), Member::for_client(experiment, &client)?));
         }
-        Ok(Cluster {
+        Ok(SimulatedCluster {
             world,
             servers,
             clients,

@@ -10,7 +10,7 @@ use crate::node::{CallId, Command, ConsoleInput, Duration, EventId, Instant};
 use crate::sim::{Fault, NoTrace, ProcessId, ProcessSpec, ProcessState, Stepped};
 use crate::tools::Tool;
 
-impl console::Cluster for Scenario {
+impl console::ClusterAccess for Scenario {
     fn experiment(&self) -> &Experiment {
         self.programs.experiment()
     }
@@ -96,7 +96,7 @@ impl console::Cluster for Scenario {
         self.cluster.world.machine(process)?.as_tool()
     }
 
-    fn fork(&self) -> Box<dyn console::Cluster> {
+    fn fork(&self) -> Box<dyn console::ClusterAccess> {
         Box::new(self.clone())
     }
 

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::added_clients::{commits_manually, consumer_program, consumer_source, is_unedited};
 use super::checks::Checks;
-use super::cluster::Cluster;
+use super::cluster::SimulatedCluster;
 use super::scenario::{Scenario, Setting};
 use crate::console::{Check, Console};
 use crate::experiment::{
@@ -39,7 +39,7 @@ impl Controls {
         self.executed > 0
     }
 
-    pub fn queue(&mut self, cluster: &mut Cluster, at: Instant, control: Control) {
+    pub fn queue(&mut self, cluster: &mut SimulatedCluster, at: Instant, control: Control) {
         self.queued.push_back(control);
         cluster.world.wake(at, CONTROL_TOKEN, None);
     }

@@ -1,7 +1,7 @@
 //! A lab that a host drives, and its replay: both apply the same inputs at the same positions.
 
 use super::Member;
-use super::cluster::Cluster;
+use super::cluster::SimulatedCluster;
 use super::controls::Controls;
 use super::scenario::Scenario;
 use crate::gateway::{Cursor, EntryKind, GATEWAY_LISTENER, Gateway, HostInput, SharedJournal};
@@ -121,13 +121,13 @@ impl HostInputs {
         Some(())
     }
 
-    fn advertise_at(&self, cluster: &mut Cluster, process: ProcessId) {
+    fn advertise_at(&self, cluster: &mut SimulatedCluster, process: ProcessId) {
         if let Some(Member::Server(server)) = cluster.world.machine_mut(process) {
             server.set_forwarded_addresses(GATEWAY_LISTENER, &self.advertised);
         }
     }
 
-    pub fn follow_gateways(&self, cluster: &mut Cluster, stepped: &Stepped) {
+    pub fn follow_gateways(&self, cluster: &mut SimulatedCluster, stepped: &Stepped) {
         if let Some(Change::Serving(process)) = stepped.change {
             self.advertise_at(cluster, process);
         }
@@ -150,7 +150,7 @@ impl HostInputs {
     }
 }
 
-fn submit_call(cluster: &mut Cluster, at: Instant, process: ProcessId, call: CallId, command: Command) {
+fn submit_call(cluster: &mut SimulatedCluster, at: Instant, process: ProcessId, call: CallId, command: Command) {
     // The limit is a dynamic setting, and any call may lead to an append.
     cluster.apply_memory_limits();
     // A process that was just added starts first.
@@ -159,7 +159,7 @@ fn submit_call(cluster: &mut Cluster, at: Instant, process: ProcessId, call: Cal
         .command(at + Duration::from_us(1), process, call, command, None);
 }
 
-fn update_topic_names(cluster: &mut Cluster, gateway: ProcessId) -> Option<()> {
+fn update_topic_names(cluster: &mut SimulatedCluster, gateway: ProcessId) -> Option<()> {
     let names = cluster.frame_observer(gateway)?.topics.missing(cluster.metadata()?)?;
     cluster.gateway_mut(gateway)?.observer.as_mut()?.topics.merge(names);
     Some(())

@@ -25,7 +25,7 @@ pub use self::member::Member;
 pub use self::scenario::{Setting, TopicSummary};
 
 use self::checks::Checks;
-use self::cluster::Cluster;
+use self::cluster::SimulatedCluster;
 use self::controls::Controls;
 use self::driver::Driver;
 use self::hosted::HostInputs;
@@ -127,7 +127,7 @@ impl Lab {
         setup: WorldSetup,
         server_spec: fn(&str) -> ProcessSpec,
     ) -> Result<Lab, InvalidConfig> {
-        let cluster = Cluster::new(programs.experiment(), setup, server_spec)?;
+        let cluster = SimulatedCluster::new(programs.experiment(), setup, server_spec)?;
         let mut scenario = Scenario::new(cluster, programs);
         Ok(Lab {
             seed: setup.seed,

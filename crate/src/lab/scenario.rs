@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::Member;
 use super::added_clients::is_unedited;
-use super::cluster::Cluster;
+use super::cluster::SimulatedCluster;
 use crate::config::BROKER_KEYS;
 use crate::console::Check;
 use crate::experiment::{
@@ -44,7 +44,7 @@ pub struct TopicSummary {
 
 #[derive(Clone)]
 pub(super) struct Scenario {
-    pub cluster: Cluster,
+    pub cluster: SimulatedCluster,
     /// They hold the experiment, with the nodes and clients that the reader has added.
     pub programs: Programs,
     /// Whether it is an embedded cluster or its replay.
@@ -56,7 +56,7 @@ pub(super) struct Scenario {
 }
 
 impl Scenario {
-    pub fn new(cluster: Cluster, programs: Programs) -> Scenario {
+    pub fn new(cluster: SimulatedCluster, programs: Programs) -> Scenario {
         Scenario { cluster, programs, is_hosted: false, settings: Arc::default(), deferred: Vec::new() }
     }
 

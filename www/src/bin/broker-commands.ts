@@ -1,7 +1,7 @@
 // The commands on the standard input of `steplog broker`. They and their responses are those of `steplog cluster`
 // (crate/src/native/cli/cluster); tests/package/transcript.txt tests both.
 
-import type { Cluster } from "../cluster/cluster.js";
+import type { WasmCluster } from "../cluster/cluster.js";
 import { partitionsOf } from "../cluster/topics.js";
 import type { Broker } from "../cluster/types.js";
 import { messageOf } from "../messages/error-message.js";
@@ -16,7 +16,7 @@ export const COMMANDS_HELP = [
 const HELP = `${COMMANDS_HELP.join(", ")}; Ctrl-C stops the cluster`;
 
 /** `rest` is the line after the command's name. Returns the response. */
-type Handler = (cluster: Cluster, rest: string, name: string) => Promise<string> | string;
+type Handler = (cluster: WasmCluster, rest: string, name: string) => Promise<string> | string;
 
 const DOWN: Broker["state"][] = ["down", "powered-off"];
 
@@ -33,7 +33,7 @@ const onNode =
   };
 
 const withoutArguments =
-  (respond: (cluster: Cluster) => string): Handler =>
+  (respond: (cluster: WasmCluster) => string): Handler =>
   (cluster, rest, name) => {
     if (rest !== "") throw new Error(`${name} takes no arguments`);
     return respond(cluster);
@@ -63,7 +63,7 @@ const HANDLERS: [names: string[], Handler][] = [
 ];
 
 /** Runs one command at a time, until the end of the input or `signal`. */
-export async function serveCommands(cluster: Cluster, signal: AbortSignal): Promise<void> {
+export async function serveCommands(cluster: WasmCluster, signal: AbortSignal): Promise<void> {
   for await (const line of inputLines(signal)) {
     if (line.trim() === "") continue;
     const response = await respond(cluster, line);
@@ -77,10 +77,10 @@ const oneLine = (text: string): string => text.replace(/[\r\n]/g, " ");
 export const errorResponse = (error: unknown): string => oneLine(`error: ${messageOf(error)}`);
 
 /** Runs a command, and resolves to its one line of response even if it fails. */
-export const respond = (cluster: Cluster, line: string): Promise<string> =>
+export const respond = (cluster: WasmCluster, line: string): Promise<string> =>
   execute(cluster, line.trim()).then(oneLine, errorResponse);
 
-async function execute(cluster: Cluster, line: string): Promise<string> {
+async function execute(cluster: WasmCluster, line: string): Promise<string> {
   const [name = ""] = line.split(/\s/, 1);
   const handler = HANDLERS.find(([names]) => names.includes(name))?.[1];
   if (!handler) throw new Error(`unknown command ${JSON.stringify(line)}. Commands: ${HELP}`);
@@ -93,19 +93,19 @@ function words(rest: string, count: number, usage: string): string[] {
   return found;
 }
 
-function nodeOf({ brokers }: Cluster, rest: string, name: string): Broker {
+function nodeOf({ brokers }: WasmCluster, rest: string, name: string): Broker {
   const [word] = words(rest, 1, `${name} needs one node, e.g. \`${name} 1\``);
   const broker = brokers.find(({ id }) => String(id) === word);
   if (!broker) throw new Error(`unknown node ${word}; the nodes are ${brokers.map(({ id }) => id).join(", ")}`);
   return broker;
 }
 
-function describeNode({ addresses }: Cluster, { id, state, isolated }: Broker): string {
+function describeNode({ addresses }: WasmCluster, { id, state, isolated }: Broker): string {
   if (state !== "running") return `${id} is ${state}`;
   return isolated ? `${id} is isolated` : `${id} serves at ${addresses[id - 1]}`;
 }
 
-async function restart(cluster: Cluster, rest: string, name: string): Promise<string> {
+async function restart(cluster: WasmCluster, rest: string, name: string): Promise<string> {
   const { id, state } = nodeOf(cluster, rest, name);
   if (state === "running") throw new Error(`node ${id} is already running`);
   if (state === "paused") throw new Error(`node ${id} is paused; use \`resume ${id}\``);
@@ -119,28 +119,28 @@ function numberOf(word: string, usage: string, min = -(2 ** 31)): number {
   throw new Error(usage);
 }
 
-function inject({ loop }: Cluster, rest: string): string {
+function inject({ loop }: WasmCluster, rest: string): string {
   if (rest === "") throw new Error("inject needs a fault, e.g. `inject cut-after api=Produce`");
   return `injected ${loop.input((engine) => engine.inject(rest))}`;
 }
 
-function cancel({ loop }: Cluster, rest: string): string {
+function cancel({ loop }: WasmCluster, rest: string): string {
   const id = numberOf(rest, "cancel needs the id of a fault, e.g. `cancel 1`", 0);
   loop.input((engine) => engine.cancelFault(id));
   return `cancelled ${id}`;
 }
 
-const runningBrokers = ({ brokers }: Cluster): number[] =>
+const runningBrokers = ({ brokers }: WasmCluster): number[] =>
   brokers.filter(({ state }) => state === "running").map(({ id }) => id);
 
-function checkPartition(cluster: Cluster, topic: string, partition: number): void {
+function checkPartition(cluster: WasmCluster, topic: string, partition: number): void {
   if (runningBrokers(cluster).length === 0)
     throw new Error(`cannot find the leader of ${topic}-${partition}: no broker is running`);
   if (!cluster.loop.engine.topicNames().includes(topic) || !partitionsOf(cluster.loop, topic)[partition])
     throw new Error(`topic ${JSON.stringify(topic)} does not exist, or has no partition ${partition}`);
 }
 
-async function leader(cluster: Cluster, rest: string): Promise<string> {
+async function leader(cluster: WasmCluster, rest: string): Promise<string> {
   const usage = "leader needs a topic and a partition, e.g. `leader orders 0`";
   const [topic = "", index = ""] = words(rest, 2, usage);
   const partition = numberOf(index, usage);
@@ -148,7 +148,7 @@ async function leader(cluster: Cluster, rest: string): Promise<string> {
   return `leader ${topic} ${partition} ${await cluster.leader(topic, partition)}`;
 }
 
-async function moveLeader(cluster: Cluster, rest: string): Promise<string> {
+async function moveLeader(cluster: WasmCluster, rest: string): Promise<string> {
   const usage = "move-leader needs a topic, a partition and a broker, e.g. `move-leader orders 0 2`";
   const [topic = "", index = "", id = ""] = words(rest, 3, usage);
   const partition = numberOf(index, usage);
@@ -163,12 +163,12 @@ async function moveLeader(cluster: Cluster, rest: string): Promise<string> {
   return `leader ${topic} ${partition} ${broker}`;
 }
 
-function recording(cluster: Cluster, name: string): Cluster {
+function recording(cluster: WasmCluster, name: string): WasmCluster {
   if (!cluster.hasRecording) throw new Error(`${name} needs a broker started with --record`);
   return cluster;
 }
 
-async function saveReport(cluster: Cluster, rest: string, name: string): Promise<string> {
+async function saveReport(cluster: WasmCluster, rest: string, name: string): Promise<string> {
   const file = rest.replace(/^"(.*)"$/, "$1");
   if (file === "") throw new Error("save-report needs a file, e.g. `save-report failure.html`");
   await recording(cluster, name).saveReport(file);

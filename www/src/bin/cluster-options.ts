@@ -1,7 +1,7 @@
 // The options of the commands that start a cluster, and its start.
 
 import { clientAddresses } from "../cluster/addresses.js";
-import { BROKERS_MAX, type Cluster, startCluster } from "../cluster/cluster.js";
+import { BROKERS_MAX, type WasmCluster, startCluster } from "../cluster/cluster.js";
 import { nodePlatform } from "../cluster/node-platform.js";
 import type { ClusterOptions, ListenOptions, TopicOptions } from "../cluster/types.js";
 import { loadEngine } from "../engine/node.js";
@@ -45,7 +45,7 @@ interface Listening extends ListenOptions {
 export async function listeningCluster(
   options: ClusterOptions,
   { advice = "", live = false, ...addresses }: Listening = {},
-): Promise<Cluster> {
+): Promise<WasmCluster> {
   const cluster = await startCluster(options, nodePlatform, { live }).catch((error: unknown) => {
     throw new UsageError(messageOf(error));
   });

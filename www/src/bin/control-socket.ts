@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 
-import type { Cluster } from "../cluster/cluster.js";
+import type { WasmCluster } from "../cluster/cluster.js";
 import { KafkaError } from "../cluster/kafka-error.js";
 import { LOOPBACK } from "../cluster/loopback.js";
 import { errorResponse, respond } from "./broker-commands.js";
@@ -30,7 +30,7 @@ const REPAIRS = new Map([
 ]);
 
 /** Call `close` before closing the cluster. Any number of processes can connect, at once or in turn. */
-export async function serveControl(cluster: Cluster): Promise<{ env: Record<string, string>; close(): void }> {
+export async function serveControl(cluster: WasmCluster): Promise<{ env: Record<string, string>; close(): void }> {
   const token = newToken();
   const sessions = new Map<Socket, Promise<void>>();
   const server = createServer({ noDelay: true }, (socket) => {
@@ -53,7 +53,7 @@ export async function serveControl(cluster: Cluster): Promise<{ env: Record<stri
 
 /** Resolves when the helper has disconnected, and the faults that it caused have ended. */
 async function serveHelper(
-  cluster: Cluster,
+  cluster: WasmCluster,
   socket: Socket,
   { token, earlierRepaired }: { token: string; earlierRepaired: () => Promise<unknown> },
 ): Promise<void> {
@@ -101,7 +101,7 @@ async function* linesOf(socket: Socket): AsyncGenerator<string> {
 }
 
 /** Checks that the cluster has the brokers and settings that a test needs, and creates its missing topics. */
-async function prepare(cluster: Cluster, args: string[]): Promise<void> {
+async function prepare(cluster: WasmCluster, args: string[]): Promise<void> {
   const { brokers, topics, config } = brokerOptions(args).cluster;
   const missing = [
     ...(brokers > cluster.brokers.length ? [`--brokers ${brokers}`] : []),

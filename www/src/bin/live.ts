@@ -3,7 +3,7 @@
 import type { IncomingMessage } from "node:http";
 import { buffer } from "node:stream/consumers";
 
-import type { Cluster } from "../cluster/cluster.js";
+import type { WasmCluster } from "../cluster/cluster.js";
 import { textsOf } from "../messages/error-message.js";
 import type { Reply, Routes } from "./site-server.js";
 import { isToken, newToken } from "./token.js";
@@ -18,13 +18,13 @@ const ACTION_TOO_LARGE = {
 };
 
 export interface Live {
-  cluster: Cluster;
+  cluster: WasmCluster;
   /** The URL of the live view, relative to the site. */
   page: string;
   routes: Routes;
 }
 
-type Endpoint = (cluster: Cluster, request: IncomingMessage) => Promise<Reply>;
+type Endpoint = (cluster: WasmCluster, request: IncomingMessage) => Promise<Reply>;
 
 const ENDPOINTS = new Map<string, Endpoint>([
   ["api/live/recording", recording],
@@ -32,7 +32,7 @@ const ENDPOINTS = new Map<string, Endpoint>([
 ]);
 
 /** `cluster` was started with `live`. */
-export function liveView(cluster: Cluster): Live {
+export function liveView(cluster: WasmCluster): Live {
   const token = newToken();
   const routes: Routes = (path, request) => {
     const endpoint = ENDPOINTS.get(path);
@@ -50,7 +50,7 @@ function refusal({ method, headers }: IncomingMessage, token: string): Reply | u
   return { status: 401, body: "Open the URL that `steplog lab` printed at its start." };
 }
 
-async function recording(cluster: Cluster, request: IncomingMessage): Promise<Reply> {
+async function recording(cluster: WasmCluster, request: IncomingMessage): Promise<Reply> {
   const from = /[?&]from=(\d+)(&|$)/.exec(request.url ?? "")?.[1];
   if (from === undefined || Number(from) >= 2 ** 32)
     return { status: 400, body: "Expected ?from=N, a position in the recording." };
@@ -62,7 +62,7 @@ async function recording(cluster: Cluster, request: IncomingMessage): Promise<Re
   }));
 }
 
-async function action(cluster: Cluster, request: IncomingMessage): Promise<Reply> {
+async function action(cluster: WasmCluster, request: IncomingMessage): Promise<Reply> {
   const length = request.headers["content-length"];
   if (length === undefined) return { status: 411, body: "An action needs a Content-Length." };
   if (Number(length) > ACTION_BYTES_MAX) return errorReply(request, 413, ACTION_TOO_LARGE);

@@ -26,7 +26,7 @@ const STEP_US_MAX = 2_000_000;
 /** A playground on the screen, one without a picture, a lab's scenario with a listing, or a copy of a lesson. */
 export type ClusterKind = "shown" | "hidden" | "scenario" | "copy";
 
-export class Cluster {
+export class ChapterCluster {
   readonly run: LiveRun;
   readonly kind: ClusterKind;
   /** The `<pre>` of each block and set-up, in the order in which they have started. */

@@ -8,7 +8,7 @@ import type { Language } from "../messages/language.js";
 import { proseMessages } from "../messages/prose.js";
 import { LiveRun } from "../run/live-run.js";
 import { textOf, type Block, type Chapter, type Fence, type Tag } from "./blocks.js";
-import { Cluster } from "./cluster.js";
+import { ChapterCluster } from "./cluster.js";
 import type { Job } from "./job.js";
 import { blocksOn, type Lab } from "./labs.js";
 import { SCENARIO_S } from "./limits.js";
@@ -54,7 +54,7 @@ export interface Choices {
 
 /** A block's latest run. */
 export interface BlockRun {
-  cluster: Cluster;
+  cluster: ChapterCluster;
   job: Job;
   plan: BlockPlan;
   /** Whether the cluster had run just the blocks before it, in their order. */
@@ -79,18 +79,18 @@ export const outcomeOf = ({ job, outcome = {} }: Result): Outcome => job?.outcom
 export class Runner<L extends Lab> {
   readonly #host: Host<L>;
   /** Each with its lab, or else its section. The latest comes last. */
-  readonly #clusters = new Map<Cluster, Tag | undefined>();
+  readonly #clusters = new Map<ChapterCluster, Tag | undefined>();
   /** By the block's `<pre>`. */
   readonly #runs = new Map<Tag, BlockRun>();
   /** The plan's commands that have run, each with its time. */
-  readonly #prepared = new WeakMap<Cluster, Map<string, number>>();
+  readonly #prepared = new WeakMap<ChapterCluster, Map<string, number>>();
   #starting: Promise<unknown> = Promise.resolve();
 
   constructor(host: Host<L>) {
     this.#host = host;
   }
 
-  get clusters(): Cluster[] {
+  get clusters(): ChapterCluster[] {
     return [...this.#clusters.keys()];
   }
 
@@ -194,7 +194,7 @@ export class Runner<L extends Lab> {
   }
 
   /** Forgets these clusters and the runs of their blocks. A playground on the screen stays as it is. */
-  discard(isMeant: (cluster: Cluster, owner: Tag | undefined) => boolean = () => true): void {
+  discard(isMeant: (cluster: ChapterCluster, owner: Tag | undefined) => boolean = () => true): void {
     for (const [cluster, owner] of this.#clusters) {
       if (!isMeant(cluster, owner)) continue;
       this.#clusters.delete(cluster);
@@ -231,7 +231,7 @@ export class Runner<L extends Lab> {
     return { cluster, plan, wasInOrder };
   }
 
-  async #runSteps(cluster: Cluster, assumed: Assumed): Promise<void> {
+  async #runSteps(cluster: ChapterCluster, assumed: Assumed): Promise<void> {
     const done = this.#prepared.get(cluster) ?? new Map<string, number>();
     this.#prepared.set(cluster, done);
     const due = commandsOf(assumed, done);
@@ -239,7 +239,12 @@ export class Runner<L extends Lab> {
     for (const command of due) done.set(command, cluster.run.nowUs);
   }
 
-  async #clusterFor(chapter: Chapter, block: Block, brokers: number[], { args, knobs }: Choices): Promise<Cluster> {
+  async #clusterFor(
+    chapter: Chapter,
+    block: Block,
+    brokers: number[],
+    { args, knobs }: Choices,
+  ): Promise<ChapterCluster> {
     const host = this.#host;
     const lab = host.labOf(block);
     const owner = lab ?? block.section;
@@ -249,14 +254,14 @@ export class Runner<L extends Lab> {
       const blocks = [block, ...this.#blocksBeside(chapter, block)];
       opened = await host.openScenario(lab, clientListings(await host.loadCompiler(), chapter, blocks, args), knobs);
     } else {
-      const isCurrent = ({ kind, run }: Cluster): boolean => kind !== "copy" && !run.isClosed;
+      const isCurrent = ({ kind, run }: ChapterCluster): boolean => kind !== "copy" && !run.isClosed;
       const current = this.clusters.findLast((cluster) => this.#clusters.get(cluster) === owner && isCurrent(cluster));
       if (current) return current;
       opened = await host.open(lab, brokers);
     }
     const run =
       opened.kind === "shown" ? opened.run : ((await host.startRun?.(opened.session)) ?? new LiveRun(opened.session));
-    const cluster = new Cluster(run, opened.kind);
+    const cluster = new ChapterCluster(run, opened.kind);
     this.#clusters.set(cluster, owner);
     await goToStart(cluster.run, opened).catch((error: unknown) => {
       this.discard((other) => other === cluster);
@@ -288,7 +293,7 @@ async function runPrograms(run: LiveRun): Promise<void> {
 }
 
 /** Rejects if it fails. No reader copies it, so it may rely on the console's repairs. */
-async function runSetup(cluster: Cluster, setup: Fence): Promise<void> {
+async function runSetup(cluster: ChapterCluster, setup: Fence): Promise<void> {
   const job = await cluster.startCommands(setup);
   await cluster.settle(job);
   await cluster.finish(job);

@@ -48,7 +48,7 @@ export async function startCluster(
   options: api.ClusterOptions | undefined,
   platform: Platform,
   { live = false } = {},
-): Promise<Cluster> {
+): Promise<WasmCluster> {
   const known = ["brokers", "topics", "config", "seed", "startTime", "record"];
   check.checkOptions("the options of createCluster", options, known);
   const { brokers = 1, topics = [], config, seed = 1, startTime, record = live } = options ?? {};
@@ -76,7 +76,7 @@ export async function startCluster(
   await platform.loadEngine();
   const clock = new WallClock(startTime, platform.systemTime);
   const engine = new EmbeddedCluster({ ...setup, startTime: clock.startTime });
-  const cluster = new Cluster(new EventLoop(engine, clock, platform.createChannel), platform, setup);
+  const cluster = new WasmCluster(new EventLoop(engine, clock, platform.createChannel), platform, setup);
   try {
     for (const { id } of cluster.brokers) await cluster.started(id);
     await cluster.metadataPropagated();
@@ -89,7 +89,7 @@ export async function startCluster(
 }
 
 /** The members that `api.Cluster` lacks are for this package only. */
-export class Cluster implements api.Cluster {
+export class WasmCluster implements api.Cluster {
   readonly hasRecording: boolean;
   /** The keys that it was started with. */
   readonly config: Record<string, string>;

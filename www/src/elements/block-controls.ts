@@ -6,7 +6,7 @@ import { property, state } from "lit/decorators.js";
 import { Memo } from "../basics/memo.js";
 import { SKIPPED } from "../chapter/attributes.js";
 import { textOf, type Block, type Chapter } from "../chapter/blocks.js";
-import type { Cluster } from "../chapter/cluster.js";
+import type { ChapterCluster } from "../chapter/cluster.js";
 import type { Job, Runnable } from "../chapter/job.js";
 import type { Outcome } from "../chapter/outcome.js";
 import { isRefused } from "../chapter/plan/description.js";
@@ -371,7 +371,7 @@ export abstract class BlockControls extends LitElement {
     return run;
   }
 
-  #follow(cluster: Cluster | undefined): void {
+  #follow(cluster: ChapterCluster | undefined): void {
     const mayChange = this.isRunning || this.#wasRunning || this.run?.job.block.language === "java";
     if (!cluster || (this.run?.cluster === cluster && mayChange)) this.requestUpdate();
   }

@@ -1,6 +1,6 @@
 // Paces one of the runner's clusters by the display.
 
-import type { Cluster } from "../chapter/cluster.js";
+import type { ChapterCluster } from "../chapter/cluster.js";
 import type { Job } from "../chapter/job.js";
 import { ProgramJob } from "../chapter/program-job.js";
 import { JavaPrograms } from "../playground/java-programs.js";
@@ -18,14 +18,14 @@ const JOINING_S = { min: 0.3, max: 6 };
 const isSkipped = ({ waitsForTime, quietS }: Job): boolean => waitsForTime && quietS > QUIET_S && quietS < QUIET_S_MAX;
 
 export class PacedCluster implements Watcher {
-  readonly cluster: Cluster;
+  readonly cluster: ChapterCluster;
   readonly java: JavaPrograms;
   readonly offers: ScenarioOffers | undefined;
   readonly #draw: () => void;
   /** The reader's, while time runs faster. */
   #speed: number | undefined;
 
-  constructor(cluster: Cluster, offers: ScenarioOffers | undefined, draw: () => void) {
+  constructor(cluster: ChapterCluster, offers: ScenarioOffers | undefined, draw: () => void) {
     this.cluster = cluster;
     this.offers = offers;
     this.#draw = draw;

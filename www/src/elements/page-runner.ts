@@ -1,7 +1,7 @@
 // The chapter's runner in a page. It loads with the engine.
 
 import { textOf, type Block, type Chapter, type Tag } from "../chapter/blocks.js";
-import type { Cluster } from "../chapter/cluster.js";
+import type { ChapterCluster } from "../chapter/cluster.js";
 import { isRefused } from "../chapter/plan/description.js";
 import { planOf } from "../chapter/plan/plan.js";
 import { Runner, outcomeOf, type BlockRun, type Choices } from "../chapter/runner.js";
@@ -32,16 +32,16 @@ export class PageRunner {
   readonly stage = new StagePlacement();
   readonly #labs = new PageLabs();
   readonly #runner = new Runner(this.#labs);
-  readonly #paced = new WeakMap<Cluster, PacedCluster>();
+  readonly #paced = new WeakMap<ChapterCluster, PacedCluster>();
   /** By lab: how often its lesson has moved. */
   readonly #moves = new WeakMap<Tag, number>();
-  readonly #draw: (cluster?: Cluster) => void;
+  readonly #draw: (cluster?: ChapterCluster) => void;
   #path = location.pathname;
   /** One at a time. A Run cancels them. */
   readonly #rehearsals = { last: Promise.resolve(), cancel: new AbortController() };
 
   /** `draw` updates the controls of one cluster's blocks, or of all blocks. */
-  constructor(draw: (cluster?: Cluster) => void) {
+  constructor(draw: (cluster?: ChapterCluster) => void) {
     this.#draw = draw;
   }
 
@@ -50,7 +50,7 @@ export class PageRunner {
     return run && { ...run, paced: this.#pace(run.cluster) };
   }
 
-  #pace(cluster: Cluster): PacedCluster {
+  #pace(cluster: ChapterCluster): PacedCluster {
     const offers = this.#labs.offers.get(cluster.run.session);
     const paced = this.#paced.get(cluster) ?? new PacedCluster(cluster, offers, () => this.#draw(cluster));
     this.#paced.set(cluster, paced);

@@ -4,7 +4,7 @@
 import { adoptStyles, render } from "lit";
 
 import type { Block, Chapter } from "../chapter/blocks.js";
-import type { Cluster } from "../chapter/cluster.js";
+import type { ChapterCluster } from "../chapter/cluster.js";
 import type { Job } from "../chapter/job.js";
 import { compileBlock } from "../chapter/listings.js";
 import { Runner, type Opened } from "../chapter/runner.js";
@@ -38,7 +38,7 @@ class UnseenLabs extends PageLabs {
 }
 
 /** Most of a first render is parsing the styles and the templates. */
-function drawOffPage(cluster: Cluster, job: Job, language: Language): void {
+function drawOffPage(cluster: ChapterCluster, job: Job, language: Language): void {
   const ignore = (): void => undefined;
   const paced = new PacedCluster(cluster, undefined, ignore);
   const stage = Object.assign(new Stage(), { paced, job, language, listener: { close: ignore, rerun: undefined } });

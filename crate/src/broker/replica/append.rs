@@ -179,7 +179,9 @@ impl ReplicaManager {
 
     /// The lowest log start offset among the live replicas of a partition that this broker leads.
     pub fn low_watermark(&self, image: &MetadataImage, key: PartitionKey, now: Instant) -> Result<i64, ErrorCode> {
-        Ok(self.awaited_partition(key)?.low_watermark(&self.cluster(image, now)))
+        Ok(self
+            .awaited_partition(key)?
+            .low_watermark(&self.isr_context(image, now)))
     }
 }
 

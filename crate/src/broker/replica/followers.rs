@@ -38,7 +38,7 @@ pub(crate) struct FollowerFetch {
 
 /// The inputs to ISR decisions other than the followers' own progress.
 #[derive(Clone, Copy)]
-pub(crate) struct Cluster<'a> {
+pub(crate) struct IsrContext<'a> {
     pub image: &'a MetadataImage,
     pub now: Instant,
     /// `replica.lag.time.max.ms`
@@ -56,11 +56,11 @@ impl ReplicaManager {
         id: i32,
         fetch: &FollowerFetch,
     ) -> Result<(), ErrorCode> {
-        let cluster = self.cluster(image, cx.now());
+        let isr_context = self.isr_context(image, cx.now());
         let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
         let Some(follower) = partition.followers.get_mut(&id) else { return Ok(()) };
         let before = *follower;
-        follower.fetched(id, fetch, &cluster)?;
+        follower.fetched(id, fetch, &isr_context)?;
         let moved = fetch.fetch_offset != before.log_end_offset;
         let log_start_advanced = fetch.log_start_offset > before.log_start_offset;
         if moved {
@@ -103,16 +103,16 @@ impl Follower {
 
     /// Records a fetch. One with a stale broker epoch is rejected, because the broker may have lost data in its restart
     /// (KIP-903).
-    pub fn fetched(&mut self, id: i32, fetch: &FollowerFetch, cluster: &Cluster<'_>) -> Result<(), ErrorCode> {
-        let alive = cluster.image.brokers.get(&id).filter(|broker| !broker.fenced);
+    pub fn fetched(&mut self, id: i32, fetch: &FollowerFetch, isr_context: &IsrContext<'_>) -> Result<(), ErrorCode> {
+        let alive = isr_context.image.brokers.get(&id).filter(|broker| !broker.fenced);
         let is_stale = fetch.broker_epoch != -1 && alive.is_some_and(|broker| broker.broker_epoch > fetch.broker_epoch);
-        if is_stale && cluster.rules.holds(Rule::FencingByBrokerEpoch) {
+        if is_stale && isr_context.rules.holds(Rule::FencingByBrokerEpoch) {
             return Err(ErrorCode::NOT_LEADER_OR_FOLLOWER);
         }
         // Under constant writes a follower may never reach the current log end offset. If it has reached the leader's
         // log end offset as of its previous fetch, it was caught up at that time.
         let caught_up = if fetch.fetch_offset >= fetch.leader_end {
-            Some(cluster.now)
+            Some(isr_context.now)
         } else if fetch.fetch_offset >= self.last_fetch_leader_end {
             self.last_fetch
         } else {
@@ -125,13 +125,13 @@ impl Follower {
         self.log_start_offset = fetch.log_start_offset;
         self.log_end_offset = fetch.fetch_offset;
         self.last_fetch_leader_end = self.last_fetch_leader_end.max(fetch.leader_end);
-        self.last_fetch = Some(cluster.now);
+        self.last_fetch = Some(isr_context.now);
         self.broker_epoch = Some(fetch.broker_epoch);
         Ok(())
     }
 
-    pub fn is_caught_up(&self, leader_end: i64, cluster: &Cluster<'_>) -> bool {
-        let is_recent = |caught_up: Instant| cluster.now.since(caught_up) <= cluster.lag_max;
+    pub fn is_caught_up(&self, leader_end: i64, isr_context: &IsrContext<'_>) -> bool {
+        let is_recent = |caught_up: Instant| isr_context.now.since(caught_up) <= isr_context.lag_max;
         self.log_end_offset == leader_end || self.last_caught_up.is_some_and(is_recent)
     }
 
@@ -142,9 +142,9 @@ impl Follower {
 
     /// Whether the follower may join the ISR: its broker is active (KIP-841), and its last fetch had the current broker
     /// epoch or none (KIP-903).
-    pub fn is_eligible(&self, id: i32, cluster: &Cluster<'_>) -> bool {
-        let broker = cluster.image.brokers.get(&id).filter(|broker| broker.is_active());
-        let any_epoch = !cluster.rules.holds(Rule::FencingByBrokerEpoch);
+    pub fn is_eligible(&self, id: i32, isr_context: &IsrContext<'_>) -> bool {
+        let broker = isr_context.image.brokers.get(&id).filter(|broker| broker.is_active());
+        let any_epoch = !isr_context.rules.holds(Rule::FencingByBrokerEpoch);
         let same_epoch =
             |epoch: i64| broker.is_some_and(|broker| any_epoch || epoch == -1 || epoch == broker.broker_epoch);
         self.broker_epoch.is_some_and(same_epoch)

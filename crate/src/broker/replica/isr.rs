@@ -12,7 +12,7 @@ use crate::wire::messages::alter_partition::{
     BrokerState,
 };
 
-use super::followers::Cluster;
+use super::followers::IsrContext;
 use super::partition::{Partition, PartitionKey};
 use super::{ReplicaManager, ReplicaRequest};
 
@@ -69,7 +69,7 @@ impl IsrChanges {
 
 impl Partition {
     /// The ISR with `follower` added; `None` if it cannot join now.
-    fn expanded_isr(&self, follower: i32, cluster: &Cluster<'_>) -> Option<Vec<i32>> {
+    fn expanded_isr(&self, follower: i32, isr_context: &IsrContext<'_>) -> Option<Vec<i32>> {
         let state = self.followers.get(&follower)?;
         if !self.is_leader() || self.isr_change.is_some() || self.registration.isr.contains(&follower) {
             return None;
@@ -77,20 +77,21 @@ impl Partition {
         let end = state.log_end_offset;
         // A new leader's high watermark can be below the previous leader's. Only a follower that has reached the start
         // of the current epoch is certain to have every committed record (KAFKA-7128).
-        let reached_epoch_start = end >= self.epoch_start_offset() || !cluster.rules.holds(Rule::InSyncWithLeaderEpoch);
-        let can_join = end >= self.high_watermark() && reached_epoch_start && state.is_eligible(follower, cluster);
+        let reached_epoch_start =
+            end >= self.epoch_start_offset() || !isr_context.rules.holds(Rule::InSyncWithLeaderEpoch);
+        let can_join = end >= self.high_watermark() && reached_epoch_start && state.is_eligible(follower, isr_context);
         can_join.then(|| sorted(self.registration.isr.iter().copied().chain([follower])))
     }
 
     /// The ISR without its lagging followers; `None` if there are none.
-    fn shrunk_isr(&self, cluster: &Cluster<'_>) -> Option<Vec<i32>> {
+    fn shrunk_isr(&self, isr_context: &IsrContext<'_>) -> Option<Vec<i32>> {
         if !self.is_leader() || self.isr_change.is_some() {
             return None;
         }
         let end = self.log.log_end_offset();
         let isr = &self.registration.isr;
         let is_in_sync = |id: &i32| match self.followers.get(id) {
-            Some(follower) => follower.is_caught_up(end, cluster),
+            Some(follower) => follower.is_caught_up(end, isr_context),
             None => *id == self.node_id(),
         };
         let remaining = sorted(isr.iter().copied().filter(is_in_sync));
@@ -106,11 +107,11 @@ fn sorted(ids: impl Iterator<Item = i32>) -> Vec<i32> {
 
 impl ReplicaManager {
     pub fn maybe_expand_isr(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey, follower: i32) {
-        let cluster = self.cluster(image, cx.now());
+        let isr_context = self.isr_context(image, cx.now());
         let expanded = self
             .partitions
             .get(&key)
-            .and_then(|partition| partition.expanded_isr(follower, &cluster));
+            .and_then(|partition| partition.expanded_isr(follower, &isr_context));
         if let Some(isr) = expanded {
             self.propose_isr_change(cx, key, isr, Some(follower));
         }
@@ -127,13 +128,13 @@ impl ReplicaManager {
         let now = cx.now();
         if self.isr_changes.next_check.is_some_and(|due| due <= now) {
             self.isr_changes.next_check = None;
-            let cluster = self.cluster(image, now);
+            let isr_context = self.isr_context(image, now);
             let followed = self
                 .partitions
                 .iter()
                 .filter(|(_, partition)| !partition.followers.is_empty());
             let followed: Vec<(PartitionKey, Option<Vec<i32>>)> = followed
-                .map(|(key, partition)| (*key, partition.shrunk_isr(&cluster)))
+                .map(|(key, partition)| (*key, partition.shrunk_isr(&isr_context)))
                 .collect();
             if !followed.is_empty() {
                 self.watch_followers(now);

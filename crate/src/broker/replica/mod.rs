@@ -40,7 +40,7 @@ use self::cleanup::CleanupTasks;
 pub(crate) use self::cleanup::CleanupWait;
 use self::directories::Assignments;
 use self::fetcher::Fetcher;
-use self::followers::Cluster;
+use self::followers::IsrContext;
 use self::isr::IsrChanges;
 use self::purgatory::Purgatory;
 use self::storage::StorageTasks;
@@ -244,10 +244,10 @@ impl ReplicaManager {
 
     /// The only place where a leader's high watermark advances.
     fn update_high_watermark(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey) {
-        let cluster = self.cluster(image, cx.now());
+        let isr_context = self.isr_context(image, cx.now());
         let limit = self.awaited_flushes.get(&key).map_or(i64::MAX, |flush| flush.from);
         if let Some(partition) = self.partitions.get_mut(&key)
-            && partition.raise_high_watermark(&cluster, limit)
+            && partition.raise_high_watermark(&isr_context, limit)
         {
             let offset = partition.high_watermark();
             cx.out
@@ -258,7 +258,7 @@ impl ReplicaManager {
         }
     }
 
-    fn cluster<'a>(&self, image: &'a MetadataImage, now: Instant) -> Cluster<'a> {
-        Cluster { image, now, lag_max: self.settings.lag_max, rules: self.config.rules }
+    fn isr_context<'a>(&self, image: &'a MetadataImage, now: Instant) -> IsrContext<'a> {
+        IsrContext { image, now, lag_max: self.settings.lag_max, rules: self.config.rules }
     }
 }

@@ -8,7 +8,7 @@ use crate::node::{EventId, Rule, Rules, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::wire::{ErrorCode, Uuid};
 
-use super::followers::{Cluster, Follower};
+use super::followers::{Follower, IsrContext};
 use super::isr::IsrChange;
 use super::transactions::VerificationState;
 
@@ -121,7 +121,11 @@ impl Partition {
     }
 
     /// Applies a partition's metadata and returns the replica's role; `None` if the partition epoch is stale.
-    pub fn register(&mut self, registration: PartitionRegistration, cluster: &Cluster<'_>) -> Option<ReplicaRole> {
+    pub fn register(
+        &mut self,
+        registration: PartitionRegistration,
+        isr_context: &IsrContext<'_>,
+    ) -> Option<ReplicaRole> {
         if registration.partition_epoch < self.registration.partition_epoch {
             return None;
         }
@@ -149,7 +153,7 @@ impl Partition {
         for id in replicas.iter().filter(|id| **id != self.node_id) {
             self.followers
                 .entry(*id)
-                .or_insert_with(|| Follower::new(false, cluster.now));
+                .or_insert_with(|| Follower::new(false, isr_context.now));
         }
         if new_epoch {
             let end = self.log.log_end_offset();
@@ -157,9 +161,9 @@ impl Partition {
             for (id, follower) in &mut self.followers {
                 let in_sync = isr.contains(id);
                 if stayed_leader {
-                    follower.begin_epoch(end, in_sync, cluster.now);
+                    follower.begin_epoch(end, in_sync, isr_context.now);
                 } else {
-                    *follower = Follower::new(in_sync, cluster.now);
+                    *follower = Follower::new(in_sync, isr_context.now);
                 }
             }
         }
@@ -192,15 +196,15 @@ impl Partition {
     /// Advances the leader's high watermark to the lowest log end offset in the ISR, at most to `limit`. Returns whether it
     /// moved. A caught-up follower outside the ISR counts too, or it could never join. The high watermark does not advance
     /// while the ISR is below its minimum (KIP-966).
-    pub fn raise_high_watermark(&mut self, cluster: &Cluster<'_>, limit: i64) -> bool {
-        let needs_min_isr = cluster.rules.holds(Rule::HighWatermarkNeedsMinIsr);
+    pub fn raise_high_watermark(&mut self, isr_context: &IsrContext<'_>, limit: i64) -> bool {
+        let needs_min_isr = isr_context.rules.holds(Rule::HighWatermarkNeedsMinIsr);
         if !self.is_leader() || (needs_min_isr && !self.has_enough_replicas()) {
             return false;
         }
         let end = self.log.log_end_offset();
         let mut high_watermark = end.min(limit);
         for (id, follower) in &self.followers {
-            let may_join_isr = || follower.is_caught_up(end, cluster) && follower.is_eligible(*id, cluster);
+            let may_join_isr = || follower.is_caught_up(end, isr_context) && follower.is_eligible(*id, isr_context);
             if follower.log_end_offset < high_watermark && (self.is_in_maximal_isr(*id) || may_join_isr()) {
                 high_watermark = follower.log_end_offset;
             }
@@ -227,8 +231,8 @@ impl Partition {
     }
 
     /// The lowest log start offset of all live replicas. Earlier records are deleted on all of them.
-    pub fn low_watermark(&self, cluster: &Cluster<'_>) -> i64 {
-        let is_alive = |id: &i32| cluster.image.brokers.get(id).is_some_and(|broker| !broker.fenced);
+    pub fn low_watermark(&self, isr_context: &IsrContext<'_>) -> i64 {
+        let is_alive = |id: &i32| isr_context.image.brokers.get(id).is_some_and(|broker| !broker.fenced);
         let live = self.followers.iter().filter(|(id, _)| is_alive(id));
         live.map(|(_, follower)| follower.log_start_offset)
             .chain([self.log.log_start_offset()])

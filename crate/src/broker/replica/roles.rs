@@ -48,10 +48,10 @@ impl ReplicaManager {
         {
             self.finish_flush_before_leading(cx, key)?;
         }
-        let cluster = self.cluster(image, cx.now());
+        let isr_context = self.isr_context(image, cx.now());
         let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
         let was_leader = partition.is_leader();
-        match partition.register(registration, &cluster) {
+        match partition.register(registration, &isr_context) {
             Some(ReplicaRole::Leader { new_epoch }) => {
                 if new_epoch {
                     partition.begin_epoch(cx.disk)?;

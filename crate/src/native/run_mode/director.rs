@@ -6,7 +6,7 @@ use tokio::sync::mpsc;
 
 use super::clients::{ClientReply, Clients};
 use super::progress::Progress;
-use super::{Cluster, NodeChange, NodeEvent, Outcome, Ran, RunError};
+use super::{NodeChange, NodeEvent, Outcome, Ran, RealNodes, RunError};
 use crate::commands::java_run::Print;
 use crate::experiment::Party;
 use crate::lab::{RUN_MAX, WARM_UP_MAX};
@@ -60,7 +60,7 @@ impl Director {
 
     pub async fn run(
         mut self,
-        cluster: &mut impl Cluster,
+        cluster: &mut impl RealNodes,
         mut proxies: Proxies,
         events: &mut mpsc::UnboundedReceiver<NodeEvent>,
         until: Option<Duration>,
@@ -89,7 +89,7 @@ impl Director {
     /// Runs Java programs until all have ended, and returns them. The first Ctrl-C runs their shutdown hooks.
     pub async fn run_java(
         mut self,
-        cluster: &mut impl Cluster,
+        cluster: &mut impl RealNodes,
         mut proxies: Proxies,
         events: &mut mpsc::UnboundedReceiver<NodeEvent>,
         progress: Progress,
@@ -122,7 +122,7 @@ impl Director {
     /// Starts the declared clients, and runs to t = 0.
     async fn warm_up(
         &mut self,
-        cluster: &mut impl Cluster,
+        cluster: &mut impl RealNodes,
         proxies: &mut Proxies,
         events: &mut mpsc::UnboundedReceiver<NodeEvent>,
         progress: &Progress,
@@ -161,7 +161,7 @@ impl Director {
         &mut self,
         clients: &mut Clients,
         proxies: &mut Proxies,
-        cluster: &mut impl Cluster,
+        cluster: &mut impl RealNodes,
         events: &mut mpsc::UnboundedReceiver<NodeEvent>,
         limit: Instant,
     ) -> Result<(), RunError> {
@@ -200,7 +200,7 @@ impl Director {
         Ok(())
     }
 
-    fn run_due_steps<C: Cluster>(&mut self, cluster: &mut C, proxies: &Proxies) {
+    fn run_due_steps<C: RealNodes>(&mut self, cluster: &mut C, proxies: &Proxies) {
         let now = self.clock.now().mono;
         while let Some(FaultStep { index, at, kind }) = self.schedule.pop_front_if(|step| step.at <= now) {
             let later =
@@ -222,7 +222,7 @@ impl Director {
         }
     }
 
-    fn inject(&self, fault: Fault, cluster: &mut impl Cluster, proxies: &Proxies) {
+    fn inject(&self, fault: Fault, cluster: &mut impl RealNodes, proxies: &Proxies) {
         let party = |process: ProcessId| self.parties[process.0 as usize].clone();
         if let Fault::CutLink { between, one_way } | Fault::MendLink { between, one_way } = fault {
             let is_cut = matches!(fault, Fault::CutLink { .. });

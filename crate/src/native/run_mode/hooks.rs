@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use tokio::sync::mpsc;
 
-use super::{Cluster, NodeChange, NodeEvent, REAL_TIME_VERBS, RunError, comparison, node_faults};
+use super::{NodeChange, NodeEvent, REAL_TIME_VERBS, RealNodes, RunError, comparison, node_faults};
 use crate::experiment::{Experiment, FaultKind, Party};
 use crate::message::{Argument, Message, message};
 use crate::native::shell::Clock;
@@ -157,7 +157,7 @@ fn compare_nodes(experiment: &Experiment, found: &BTreeMap<i32, Address>) -> Res
     Err(RunError::CannotDo(message!("run-mode-other-brokers", wanted = list(&wanted), found = list(&found))))
 }
 
-impl Cluster for ExternalCluster {
+impl RealNodes for ExternalCluster {
     const DELAYS_BOOT: bool = false;
 
     fn bootstrap_servers(&self) -> String {

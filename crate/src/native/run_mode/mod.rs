@@ -73,7 +73,7 @@ struct NodeEvent {
 }
 
 /// The nodes of a run.
-trait Cluster {
+trait RealNodes {
     /// Whether a restart waits for `boot_ms`. Kafka has a start-up time of its own.
     const DELAYS_BOOT: bool;
     fn bootstrap_servers(&self) -> String;

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use tokio::sync::mpsc;
 
-use super::{Cluster, NodeChange, NodeEvent, RunError, node_faults};
+use super::{NodeChange, NodeEvent, RealNodes, RunError, node_faults};
 use crate::config::properties;
 use crate::experiment::{Experiment, Party, Role, ServerNode};
 use crate::log::LOG_SUFFIX;
@@ -131,7 +131,7 @@ fn forwarder(node: i32, clock: Clock, events: mpsc::UnboundedSender<NodeEvent>) 
     }
 }
 
-impl Cluster for Processes {
+impl RealNodes for Processes {
     const DELAYS_BOOT: bool = true;
 
     fn bootstrap_servers(&self) -> String {

@@ -1,6 +1,6 @@
 // Tells from the cluster's side when a service has finished its work.
 
-import type { Cluster } from "../../cluster/cluster.js";
+import type { WasmCluster } from "../../cluster/cluster.js";
 import { FETCHES, JOINS } from "./fault.js";
 
 /** A service without a group, or whose groups have lag, gets this many times as long. */
@@ -11,13 +11,13 @@ const WRITES = ["Produce", "ShareAcknowledge"];
 const WORK = [...WRITES, ...JOINS, ...FETCHES];
 
 export class Activity {
-  readonly #cluster: Cluster;
+  readonly #cluster: WasmCluster;
   #state = "";
   #changedAt = 0;
   #workAtStart = 0;
   #fetchesAtStart = 0;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: WasmCluster) {
     this.#cluster = cluster;
   }
 

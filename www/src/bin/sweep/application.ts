@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Cluster } from "../../cluster/cluster.js";
+import type { WasmCluster } from "../../cluster/cluster.js";
 import { Activity, UNFINISHED_FACTOR } from "./activity.js";
 import { Child, type Outcome } from "./child.js";
 import type { Step } from "./history.js";
@@ -44,7 +44,7 @@ export class Application {
   /** How many fewer those are than without a fault. */
   stoppedConsumers = 0;
   readonly #sweep: Sweep;
-  readonly #cluster: Cluster;
+  readonly #cluster: WasmCluster;
   readonly #env: Record<string, string>;
   readonly #activity: Activity;
   /** In the order of their starts. */
@@ -58,7 +58,7 @@ export class Application {
   #deadline = 0;
   #endsWhenIdle: boolean;
 
-  constructor(sweep: Sweep, cluster: Cluster, env: Record<string, string>, usual: Consumers | undefined) {
+  constructor(sweep: Sweep, cluster: WasmCluster, env: Record<string, string>, usual: Consumers | undefined) {
     this.#usual = usual;
     this.#sweep = sweep;
     this.#cluster = cluster;

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Cluster } from "../../cluster/cluster.js";
+import type { WasmCluster } from "../../cluster/cluster.js";
 import type { InjectedFault } from "../../cluster/types.js";
 import { messageOf } from "../../messages/error-message.js";
 import { UsageError } from "../command.js";
@@ -20,7 +20,7 @@ const POLL_MS = 10;
 
 type Trigger = Pick<InjectedFault, "hits" | "cancel">;
 
-function afterDelivery({ loop }: Cluster, api: string, { skip, ms }: Delivery): Trigger {
+function afterDelivery({ loop }: WasmCluster, api: string, { skip, ms }: Delivery): Trigger {
   let due: number | undefined;
   return {
     get hits() {
@@ -60,13 +60,13 @@ export class Injection {
   /** Whether the fault has happened. */
   isHit = false;
   readonly #fault: Fault;
-  readonly #cluster: Cluster;
+  readonly #cluster: WasmCluster;
   readonly #trigger: Trigger;
   /** Those that a daemon of the set-up keeps open. */
   readonly #otherSockets: number;
   #isArmed = true;
 
-  static async arm(fault: Fault, cluster: Cluster, { delayMs }: Sweep): Promise<Injection> {
+  static async arm(fault: Fault, cluster: WasmCluster, { delayMs }: Sweep): Promise<Injection> {
     if (typeof fault.trigger !== "function")
       return new Injection(fault, cluster, afterDelivery(cluster, fault.api, fault.trigger));
     const trigger = await cluster.inject(fault.trigger(delayMs)).catch((cause: unknown) => {
@@ -75,7 +75,7 @@ export class Injection {
     return new Injection(fault, cluster, trigger);
   }
 
-  private constructor(fault: Fault, cluster: Cluster, trigger: Trigger) {
+  private constructor(fault: Fault, cluster: WasmCluster, trigger: Trigger) {
     this.#fault = fault;
     this.#cluster = cluster;
     this.#trigger = trigger;

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Cluster } from "../../cluster/cluster.js";
+import type { WasmCluster } from "../../cluster/cluster.js";
 import { FETCHES } from "./fault.js";
 
 const POLL_MS = 100;
@@ -14,7 +14,7 @@ export interface Consumers {
   standalone: number;
 }
 
-export const countMembers = (cluster: Cluster): number =>
+export const countMembers = (cluster: WasmCluster): number =>
   cluster.loop.engine.groups().flatMap(({ members }) => members).length;
 
 export const countMissing = (expected: Consumers, found: Consumers): number =>
@@ -22,7 +22,7 @@ export const countMissing = (expected: Consumers, found: Consumers): number =>
 
 /** It waits up to `waitMs` for the expected number. */
 export async function pollingConsumers(
-  cluster: Cluster,
+  cluster: WasmCluster,
   expected: Consumers,
   waitMs: number,
   signal: AbortSignal,
@@ -39,7 +39,7 @@ export async function pollingConsumers(
 }
 
 /** A fetch names no member, so `fetching` has client ids. A member without partitions has nothing to fetch. */
-async function count(cluster: Cluster, fetching: Set<string>): Promise<Consumers> {
+async function count(cluster: WasmCluster, fetching: Set<string>): Promise<Consumers> {
   const joins = (await cluster.requests({ api: "JoinGroup" })).filter(({ outcome }) => outcome === "pending");
   const standalone = new Set(fetching);
   let polling = 0;

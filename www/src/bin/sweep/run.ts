@@ -1,7 +1,7 @@
 // One run on a fresh cluster: the set-up, the command with at most one fault, and the check.
 
 import type { Finding } from "../../../pkg/steplog.js";
-import type { Cluster } from "../../cluster/cluster.js";
+import type { WasmCluster } from "../../cluster/cluster.js";
 import { examine } from "../../cluster/recording.js";
 import { listeningCluster } from "../cluster-options.js";
 import { UsageError } from "../command.js";
@@ -20,7 +20,7 @@ const OUTPUT_LINES_SHOWN = 20;
 
 export interface Run extends Evidence, Workload {
   fault: Fault | undefined;
-  cluster: Cluster;
+  cluster: WasmCluster;
   command: Outcome;
   check: Outcome | undefined;
   seconds: number;
@@ -60,7 +60,7 @@ async function execute(
   sweep: Sweep,
   fault: Fault | undefined,
   baseline: Run | undefined,
-  cluster: Cluster,
+  cluster: WasmCluster,
   env: Record<string, string>,
 ) {
   const { timeoutMs, signal, isService, isStrict } = sweep;
@@ -120,7 +120,7 @@ async function execute(
   };
 }
 
-async function topicsOf(sweep: Sweep, cluster: Cluster, requests: Map<string, number>): Promise<Target[]> {
+async function topicsOf(sweep: Sweep, cluster: WasmCluster, requests: Map<string, number>): Promise<Target[]> {
   const logged = (await cluster.requests({ api: "Produce" })).map(({ topics }) => topics);
   const declared = sweep.cluster.topics.map(({ name }) => name);
   return writesByTopic(requests.get("Produce") ?? 0, logged, declared);
