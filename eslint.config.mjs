@@ -10,9 +10,30 @@ const FOLDERS = readFileSync(new URL("ARCHITECTURE.md", import.meta.url), "utf8"
   .reverse()
   .flatMap((line) => line.split("│")[2]?.match(/\S+/g) ?? []);
 
+/** tests/ci/readable-rust.yml has the same rules for Rust. */
+const UNREADABLE = [
+  {
+    selector: "VariableDeclarator[id.type='ArrayPattern'][init.type='ArrayExpression']",
+    message: "Give each name a declaration of its own.",
+  },
+  {
+    selector: "AssignmentExpression[left.type='ArrayPattern'][right.type='ArrayExpression']",
+    message: "Give each assignment a statement of its own.",
+  },
+  {
+    selector: "ReturnStatement > UnaryExpression[operator='void']",
+    message: "Put the call and the `return` into two statements.",
+  },
+  {
+    selector: "CallExpression[callee.property.name='filter'] > ArrowFunctionExpression[params.length=0]",
+    message: "Write this condition as an `if`.",
+  },
+];
+
+/** A later setting of a rule replaces the earlier one, so each repeats `UNREADABLE`. */
 const forbid = (files, selector, message) => ({
   files: [`www/src/${files}`],
-  rules: { "no-restricted-syntax": ["error", { selector, message }] },
+  rules: { "no-restricted-syntax": ["error", ...UNREADABLE, { selector, message }] },
 });
 
 /** `no-restricted-imports` would miss `import()`. A selector's pattern cannot contain a slash. */
@@ -29,6 +50,7 @@ export default ts.config(
     ignores: ["target/", "node_modules/", "dist/", "www/pkg/", "www/dist/", "book/out/", "tests/fixtures/"],
   },
   js.configs.recommended,
+  { rules: { "no-restricted-syntax": ["error", ...UNREADABLE], "one-var": ["error", "never"] } },
   { files: ["**/*.mjs"], languageOptions: { globals: globals.node } },
   {
     files: ["tests/package/runners/**/*.{js,cjs}"],

@@ -131,6 +131,7 @@ const REST: Parts = {
         check(`clippy for ${tool}`, `cargo rustc -p ${tool} --profile xtask --tests -- -D warnings`, localSite),
       ),
     ),
+    check("ast-grep", "npx ast-grep scan --rule tests/ci/readable-rust.yml --globs !tests/fixtures crate tests"),
     check("prettier", "npx prettier --check ."),
     check("eslint", "npx eslint ."),
     // Not next to the first clippy: it would wait for Cargo's lock, and keep a core idle.

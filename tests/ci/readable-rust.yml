@@ -1,0 +1,42 @@
+# ast-grep's rules for Rust, which clippy lacks. eslint.config.mjs has those for TypeScript.
+id: packed-declaration
+language: rust
+severity: error
+message: Give each name a `let` of its own.
+rule:
+  kind: let_declaration
+  all:
+    - has: { field: pattern, kind: tuple_pattern }
+    - has: { field: value, kind: tuple_expression }
+    # With `else`, it matches several values at once.
+    - not: { has: { field: alternative, kind: block } }
+---
+id: packed-assignment
+language: rust
+severity: error
+message: Give each assignment a statement of its own.
+rule:
+  kind: assignment_expression
+  all:
+    - has: { field: left, kind: tuple_expression }
+    - has: { field: right, kind: tuple_expression }
+---
+id: disguised-condition
+language: rust
+severity: error
+message: Write this condition as an `if`.
+rule:
+  any:
+    - pattern: $VALUE.filter(|_| $CONDITION)
+    - pattern: $LIST.extend($CONDITION.then($VALUE))
+    - pattern: $LIST.extend($CONDITION.then_some($VALUE))
+    - pattern: $ITEMS.chain($CONDITION.then($VALUE))
+    - pattern: $ITEMS.chain($CONDITION.then_some($VALUE))
+    - pattern: $CONDITION.then($VALUE).flatten()
+    - pattern: $CONDITION.then_some($VALUE).flatten()
+    - pattern: $CONDITION.then($VALUE).transpose()
+    - pattern: $CONDITION.then($VALUE).ok_or($ERROR)
+    - pattern: $CONDITION.then($VALUE).ok_or_else($ERROR)
+    - pattern: $CONDITION.then_some($VALUE).ok_or($ERROR)
+    - pattern: $CONDITION.then_some($VALUE).ok_or_else($ERROR)
+    - pattern: $CONDITION.then_some(())
