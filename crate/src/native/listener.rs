@@ -20,6 +20,7 @@ const ATTEMPTS_MAX: usize = 16;
 pub(crate) struct BoundPort {
     pub port: u16,
     socket: TcpSocket,
+    /// The same port on the other loopback address, if `socket` is on a loopback address.
     other_family: Option<io::Result<TcpSocket>>,
 }
 
@@ -28,6 +29,7 @@ impl BoundPort {
     pub fn bind(host: &str, port: u16) -> io::Result<BoundPort> {
         let mut addresses: Vec<_> = (host, port).to_socket_addrs()?.collect();
         addresses.sort_by_key(SocketAddr::is_ipv6);
+
         let mut first_error = None;
         for address in addresses {
             match BoundPort::bind_both(address) {
@@ -44,7 +46,8 @@ impl BoundPort {
             IpAddr::V6(Ipv6Addr::LOCALHOST) => Some(Ipv4Addr::LOCALHOST.into()),
             _ => None,
         };
-        // Kept, so that the kernel selects another port.
+
+        // These sockets stay bound, so that the kernel selects another port.
         let mut unsuitable = Vec::new();
         loop {
             let socket = bind_socket(address)?;
@@ -66,18 +69,20 @@ impl BoundPort {
     pub fn listen(self) -> io::Result<Listener> {
         let port = self.port;
         let socket = self.socket.listen(BACKLOG)?;
-        let other_family = self.other_family.map(|socket| socket?.listen(BACKLOG)).transpose().unwrap_or_else(|error| {
-            // Any other error means that the machine lacks the family.
-            if error.kind() == io::ErrorKind::AddrInUse {
+        let other_family = match self.other_family.map(|socket| socket?.listen(BACKLOG)) {
+            Some(Ok(listener)) => Some(listener),
+            Some(Err(error)) if error.kind() == io::ErrorKind::AddrInUse => {
                 tracing::warn!(
                     target: NETWORK,
                     port,
                     "Another process has this port on the other loopback address (127.0.0.1 or ::1), and clients of \
                      localhost may reach it instead. Stop it, or choose another port"
                 );
+                None
             }
-            None
-        });
+            // Any other error means that the machine lacks the family.
+            Some(Err(_)) | None => None,
+        };
         Ok(Listener { port, socket, other_family })
     }
 }
@@ -123,5 +128,7 @@ fn socket_for(address: SocketAddr) -> io::Result<(TcpSocket, SocketAddr)> {
     {
         return Ok((socket, (Ipv6Addr::UNSPECIFIED, address.port()).into()));
     }
-    Ok((if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? }, address))
+
+    let socket = if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
+    Ok((socket, address))
 }

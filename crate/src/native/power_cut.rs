@@ -29,11 +29,13 @@ impl FlushLog {
         (&self.0).write_all(&[inode.to_le_bytes(), flushed.to_le_bytes()].concat())
     }
 
+    /// The latest flushed length of each file, by inode.
     fn read(path: &Path) -> io::Result<BTreeMap<u64, u64>> {
         let bytes = match std::fs::read(path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
             read => read?,
         };
+
         let number = |bytes: &[u8]| bytes.first_chunk().map_or(0, |bytes| u64::from_le_bytes(*bytes));
         let entries = bytes
             .chunks_exact(ENTRY_BYTES)
@@ -52,15 +54,21 @@ pub fn cut(directory: &Path, flushes: &Path, batches: Option<u32>) -> io::Result
 
 fn cut_below(directory: &Path, flushed: &BTreeMap<u64, u64>, batches: Option<u32>) -> io::Result<()> {
     for entry in std::fs::read_dir(directory)? {
-        let (path, is_directory) = entry.and_then(|entry| Ok((entry.path(), entry.file_type()?.is_dir())))?;
-        if is_directory {
+        let entry = entry?;
+        let path = entry.path();
+        if entry.file_type()?.is_dir() {
             cut_below(&path, flushed, batches)?;
             continue;
         }
+
         let file = OpenOptions::new().read(true).write(true).open(&path)?;
         let metadata = file.metadata()?;
         let flushed = flushed.get(&file_identity(&file)?).copied().unwrap_or(0);
-        let Some(unflushed) = metadata.len().checked_sub(flushed).filter(|len| *len > 0) else { continue };
+        let unflushed = metadata.len().saturating_sub(flushed);
+        if unflushed == 0 {
+            continue;
+        }
+
         let kept_bytes = match batches {
             None => 0,
             Some(batches) if path.to_string_lossy().ends_with(LOG_SUFFIX) => {

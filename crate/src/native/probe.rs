@@ -14,7 +14,7 @@ use crate::node::{Address, TopicPartition};
 use crate::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
 use crate::wire::messages::list_offsets::ListOffsetsResponse;
 use crate::wire::messages::metadata::{
-    MetadataRequest, MetadataRequestTopic, MetadataResponse, MetadataResponsePartition,
+    MetadataRequest, MetadataRequestTopic, MetadataResponse, MetadataResponsePartition, MetadataResponseTopic,
 };
 use crate::wire::{ErrorCode, Message, RequestHeader, decode_response, encode_request};
 
@@ -29,7 +29,7 @@ const RESPONSE_BYTES_MAX: u32 = 64 * 1024 * 1024;
 
 const REQUEST_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(5);
 
-/// Between two probes that wait for the same thing.
+/// The pause between two probes that wait for the same thing.
 pub const INTERVAL: std::time::Duration = std::time::Duration::from_millis(50);
 
 /// The addresses of the registered, unfenced brokers, by id.
@@ -70,32 +70,37 @@ pub async fn leaders_serve(bootstrap: &str, topics: &[String]) -> io::Result<boo
     if topics.iter().any(|topic| is_pending(topic.error_code)) {
         return Ok(false);
     }
+
     for broker in brokers {
-        let mut partitions = Vec::new();
-        for topic in &topics {
-            let name = topic.name.clone().unwrap_or_default();
-            let led = topic
-                .partitions
-                .iter()
-                .filter(|partition| partition.leader_id == broker.node_id);
-            partitions.extend(led.map(|it| TopicPartition { topic: name.clone(), partition: it.partition_index }));
-        }
+        let partitions = partitions_led_by(broker.node_id, &topics);
         if partitions.is_empty() {
             continue;
         }
+
         let request = requests::list_offsets(&partitions, requests::EARLIEST, 0);
         let address = format!("{}:{}", broker.host, broker.port);
         let response: ListOffsetsResponse = send_request(&address, LIST_OFFSETS_VERSION, &request).await?;
-        if response
-            .topics
-            .iter()
-            .flat_map(|topic| &topic.partitions)
-            .any(|found| is_pending(found.error_code))
-        {
+        let mut results = response.topics.iter().flat_map(|topic| &topic.partitions);
+        if results.any(|result| is_pending(result.error_code)) {
             return Ok(false);
         }
     }
     Ok(true)
+}
+
+fn partitions_led_by(broker: i32, topics: &[MetadataResponseTopic]) -> Vec<TopicPartition> {
+    let mut partitions = Vec::new();
+    for topic in topics {
+        for led in topic
+            .partitions
+            .iter()
+            .filter(|partition| partition.leader_id == broker)
+        {
+            let topic = topic.name.clone().unwrap_or_default();
+            partitions.push(TopicPartition { topic, partition: led.partition_index });
+        }
+    }
+    partitions
 }
 
 async fn metadata(bootstrap: &str, topics: Option<Vec<MetadataRequestTopic>>) -> io::Result<MetadataResponse> {
@@ -122,10 +127,12 @@ pub async fn send_request<Q: Message, R: Message>(bootstrap: &str, version: i16,
     let exchange = async {
         let mut stream = connect(bootstrap).await?;
         stream.write_all(&frame(version, request)?).await?;
+
         let size = stream.read_u32().await?;
         if size > RESPONSE_BYTES_MAX {
             return Err(not_kafka(message!("probe-invalid-size")));
         }
+
         let mut frame = vec![0; size as usize];
         stream.read_exact(&mut frame).await?;
         let decoded = decode_response(&Bytes::from(frame), version);
@@ -133,6 +140,7 @@ pub async fn send_request<Q: Message, R: Message>(bootstrap: &str, version: i16,
             .map(|(_, response)| response)
             .map_err(|error| not_kafka(format!("{error:?}")))
     };
+
     let result = tokio::time::timeout(REQUEST_TIMEOUT, exchange).await;
     result.map_err(|_| {
         io::Error::new(io::ErrorKind::TimedOut, message!("probe-no-response", seconds = REQUEST_TIMEOUT.as_secs()))

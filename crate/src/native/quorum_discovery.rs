@@ -21,7 +21,7 @@ use crate::wire::messages::describe_quorum::{
 };
 
 const RETRY_BACKOFF: Duration = Duration::from_millis(200);
-/// A controller that is started at the same time needs no warning.
+/// The attempt at which a warning is logged. A controller that is started at the same time needs none.
 const WARN_AFTER_ATTEMPTS: u32 = 10;
 
 /// `EndpointType.CONTROLLER`, and the first version of DescribeCluster that has it.
@@ -52,16 +52,16 @@ pub(super) fn discover_quorum(config: &mut ServerConfig) -> Result<Discovery, St
             })
         })
     });
-    let Some(Quorum { cluster_id, voters }) = found.map_err(|error| format!("cannot start the runtime: {error}"))?
-    else {
-        return Ok(Discovery::Interrupted);
-    };
+    let found = found.map_err(|error| format!("cannot start the runtime: {error}"))?;
+    let Some(Quorum { cluster_id, voters }) = found else { return Ok(Discovery::Interrupted) };
+
     if voters.contains_key(&config.node_id) {
         return Err(format!("node.id={} is the id of a controller. Give this broker another one.", config.node_id));
     }
     if let Some(given) = config.cluster_id.as_ref().filter(|given| **given != cluster_id) {
         return Err(format!("the controllers have the cluster id {cluster_id}, not {given}. Omit it, or give theirs."));
     }
+
     info!(target: CONTROLLER, cluster_id, voters = ?voters.keys(), "Found the controller quorum");
     config.cluster_id = Some(cluster_id);
     config.voters = voters;
@@ -86,7 +86,7 @@ async fn wait_for_quorum(servers: &[String]) -> Quorum {
     }
 }
 
-/// Any controller names the active one, and only that one describes the quorum.
+/// Asks `server` for the active controller, and then that controller for the quorum, which only it describes.
 async fn describe_quorum(server: &str) -> io::Result<Quorum> {
     let request = DescribeClusterRequest { endpoint_type: CONTROLLERS, ..Default::default() };
     let cluster: DescribeClusterResponse = probe::send_request(server, DESCRIBE_CLUSTER_VERSION, &request).await?;
@@ -96,6 +96,7 @@ async fn describe_quorum(server: &str) -> io::Result<Quorum> {
             .unwrap_or_else(|| ErrorCode(cluster.error_code).name().to_owned());
         return Err(io::Error::other(message));
     }
+
     let active = cluster
         .brokers
         .into_iter()
@@ -109,6 +110,7 @@ async fn describe_quorum(server: &str) -> io::Result<Quorum> {
     let quorum = probe::send_request(&active.to_string(), DESCRIBE_QUORUM_VERSION, &request).await;
     let quorum: DescribeQuorumResponse =
         quorum.map_err(|error| io::Error::other(format!("the active controller advertises {active}: {error}")))?;
+
     let voters = quorum.nodes.into_iter().filter_map(|node| {
         let listener = node.listeners.into_iter().next()?;
         Some((node.node_id, Address { host: listener.host, port: listener.port }))

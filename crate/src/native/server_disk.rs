@@ -8,7 +8,8 @@ use super::shell::FlushJob;
 use crate::config::ServerConfig;
 use crate::disk::{DiskError, FileId};
 
-/// Only the metadata log's directory is required. The node takes any other failed directory offline by itself.
+/// Opens and locks the log directories. Only the metadata log's directory is required. The node takes any other failed
+/// directory offline by itself.
 pub fn open_disk(config: &ServerConfig) -> Result<FileDisk, DiskError> {
     let mut disk = FileDisk::open(Path::new(&config.metadata_log_dir))?;
     for path in config

@@ -73,12 +73,12 @@ fn parse_feature(text: &str) -> Result<(String, i16), String> {
             did_you_mean(name, SUPPORTED_FEATURES.map(|feature| feature.name))
         ));
     };
-    let level = level
-        .parse()
-        .ok()
-        .filter(|level| (feature.min..=feature.max).contains(level));
-    let level = level.ok_or_else(|| format!("the level of {name} must be from {} to {}", feature.min, feature.max))?;
-    Ok((name.to_owned(), level))
+
+    let supported = feature.min..=feature.max;
+    match level.parse() {
+        Ok(level) if supported.contains(&level) => Ok((name.to_owned(), level)),
+        _ => Err(format!("the level of {name} must be from {} to {}", feature.min, feature.max)),
+    }
 }
 
 fn parse_route(text: &str) -> Result<(Address, Address), String> {
@@ -90,16 +90,17 @@ fn parse_route(text: &str) -> Result<(Address, Address), String> {
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     arguments.log.install();
     let mut config = configure(&arguments).map_err(Outcome::Wrong)?;
-    arguments
-        .parent
-        .map_or(Ok(()), exit_with_parent)
-        .map_err(Outcome::Failed)?;
+    if let Some(parent) = arguments.parent {
+        exit_with_parent(parent).map_err(Outcome::Failed)?;
+    }
     os::raise_open_file_limit();
     make_paths_absolute(&mut config).map_err(|error| Outcome::failed("cannot resolve log.dirs", error))?;
+
     // A broker registers its ports before it listens on them.
     let listeners = config.listeners.iter_mut().chain(&mut config.controller_listeners);
-    let _held: Vec<_> = listeners.map(|listener| choose_port(&mut listener.address)).collect();
+    let _reservations: Vec<_> = listeners.map(|listener| choose_port(&mut listener.address)).collect();
     advertise_chosen_ports(&mut config);
+
     let _span = logging::enter_node(config.node_id);
     if config.voters.is_empty() {
         match discover_quorum(&mut config).map_err(Outcome::Failed)? {
@@ -107,6 +108,7 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
             Discovery::Interrupted => return Ok(()),
         }
     }
+
     let routes: Routes = arguments.routes.into_iter().collect();
     let seed = super::random_seed();
     if arguments.memory {
@@ -114,6 +116,7 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
         let server = Server::new(config, MemoryDisk::new(), seed);
         return serve(server, shell::no_flusher(), Server::apply_memory_limit, None, routes, arguments.topics);
     }
+
     let mut disk = open_disk(&config).map_err(|error| match error {
         DiskError::Locked { path } => Outcome::Failed(format!(
             "another process is using {path}. Stop it, or choose another directory with --set log.dirs=DIR."
@@ -124,6 +127,7 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
         let failed = |error| Outcome::failed(&format!("cannot use {}", file.display()), error);
         disk = disk.with_flush_log(FlushLog::open(&file).map_err(failed)?);
     }
+
     log_start(&config, false);
     let write_buffer = Some(disk.buffer_appends());
     serve(Server::new(config, disk, seed), Box::new(flush_on_file), |_| {}, write_buffer, routes, arguments.topics)
@@ -133,17 +137,10 @@ fn configure(arguments: &Arguments) -> Result<ServerConfig, String> {
     if let Some(port) = arguments.port {
         return Err(format!("broker has no --port option. Use --set listeners=PLAINTEXT://127.0.0.1:{port}"));
     }
-    let variables = std::env::vars_os().filter(|_| arguments.from_env);
-    let mut environment: Vec<(String, String)> = variables
-        .map(|(name, value)| (name.to_string_lossy().into(), value.to_string_lossy().into()))
-        .collect();
-    environment.sort();
-    let set: Vec<String> = arguments
-        .set
-        .iter()
-        .cloned()
-        .chain(arguments.memory_limit.setting())
-        .collect();
+
+    let environment = if arguments.from_env { sorted_environment() } else { Vec::new() };
+    let mut set = arguments.set.clone();
+    set.extend(arguments.memory_limit.setting());
     let sources = Sources {
         file: arguments.file.as_deref(),
         environment: &environment,
@@ -151,13 +148,23 @@ fn configure(arguments: &Arguments) -> Result<ServerConfig, String> {
         set: &set,
     };
     let (mut config, unknown) = sources.load().map_err(|error| error.to_string())?;
+
     // A parent that starts several nodes warns once for all of them.
     if arguments.parent.is_none() {
         logging::warn_about_ignored_keys(&config, &unknown);
     }
+
     config.features.extend(arguments.features.iter().cloned());
     config.cluster_id = arguments.cluster_id.clone().or(config.cluster_id);
     Ok(config)
+}
+
+fn sorted_environment() -> Vec<(String, String)> {
+    let mut variables: Vec<(String, String)> = std::env::vars_os()
+        .map(|(name, value)| (name.to_string_lossy().into(), value.to_string_lossy().into()))
+        .collect();
+    variables.sort();
+    variables
 }
 
 fn log_start(config: &ServerConfig, is_in_memory: bool) {
@@ -176,6 +183,7 @@ fn log_start(config: &ServerConfig, is_in_memory: bool) {
         advertised = join(&config.advertised_listeners),
         "Starting"
     );
+
     if is_in_memory {
         info!(target: SERVER, "Keeping data in memory; it is lost on exit");
     } else {
@@ -200,7 +208,7 @@ fn make_paths_absolute(config: &mut ServerConfig) -> io::Result<()> {
     Ok(())
 }
 
-/// `configure_disk` is called whenever the dynamic configuration may have changed.
+/// Runs the node until it stops. `configure_disk` is called whenever the dynamic configuration may have changed.
 fn serve<D: Disk + 'static>(
     server: Server<D>,
     flusher: Flusher<LoggedServer<D>>,
@@ -218,13 +226,14 @@ fn serve<D: Disk + 'static>(
             dynamic.update(node.server.configs(), limits);
         }),
     );
+
     let (orders, receiver) = mpsc::unbounded_channel();
     let end: Result<End, String> = runtime.block_on(async {
-        let signals = os::survive_file_size_limit().and_then(|()| StopSignals::install());
-        tokio::spawn(shut_down_on(
-            signals.map_err(|error| format!("cannot install signal handlers: {error}"))?,
-            orders,
-        ));
+        let signals = os::survive_file_size_limit()
+            .and_then(|()| StopSignals::install())
+            .map_err(|error| format!("cannot install signal handlers: {error}"))?;
+        tokio::spawn(shut_down_on(signals, orders));
+
         let (serving, served) = oneshot::channel();
         let report = Box::new(report_serving(serving));
         let parts = Parts { node: LoggedServer::new(server), flusher, clock: Clock::starting_now(), routes, report };
@@ -233,6 +242,7 @@ fn serve<D: Disk + 'static>(
             Err(message) = announce_ready(served, topics) => Err(message),
         }
     });
+
     // A running fsync must not delay the exit: the kernel finishes it.
     runtime.shutdown_background();
     check_end(end.map_err(Outcome::Failed)?).map_err(Outcome::Failed)
@@ -278,11 +288,13 @@ async fn announce_ready(served: oneshot::Receiver<Address>, topics: Vec<NewTopic
     if is_wildcard(&address) {
         "localhost".clone_into(&mut address.host);
     }
+
     if !topics.is_empty() {
         topics::create(address.to_string(), Routes::default(), topics)
             .await
             .map_err(|message| format!("--topic: {message}"))?;
     }
+
     info!(target: SERVER, %address, "Ready");
     // On a terminal, `ready` then comes after the startup log.
     let _ = tokio::task::spawn_blocking(logging::flush).await;
@@ -295,14 +307,19 @@ async fn announce_ready(served: oneshot::Receiver<Address>, topics: Vec<NewTopic
 /// The first signal starts a controlled shutdown, the second stops waiting for the controller, and the third exits at once.
 async fn shut_down_on(mut signals: StopSignals, orders: mpsc::UnboundedSender<Order>) {
     // Sending fails only if the node has already stopped.
-    let shut_down = || drop(orders.send(Order::Command(CallId(0), Command::Shutdown)));
+    let shut_down = || {
+        let _ = orders.send(Order::Command(CallId(0), Command::Shutdown));
+    };
+
     let signal = signals.next().await.name;
     info!(target: SERVER, signal, "Shutting down");
     shut_down();
+
     if tokio::time::timeout(SLOW_SHUTDOWN, signals.next()).await.is_err() {
         warn!(target: SERVER, "Still waiting for a controller to move partition leadership. Signal again to skip this");
         signals.next().await;
     }
+
     shut_down();
     signals.next().await;
     let _ = orders.send(Order::Stop);

@@ -50,11 +50,12 @@ fn decode(arguments: &Arguments) -> Result<(), String> {
     let input = read_input(&arguments.hex.join(" "))?;
     let (Reading { frame, tree, error, .. }, remarks) = reading::choose(&input, response, arguments.length_prefix)?;
     let kind = response.map_or(Kind::Request(request_key(&frame)), |(key, _)| Kind::Response(key.0));
+
     if arguments.tree {
         let mut fields = frame_fields(&frame, &tree);
-        if let Some(last) = fields
-            .last_mut()
-            .filter(|last| error.is_some() && is_unread(&frame, last))
+        if error.is_some()
+            && let Some(last) = fields.last_mut()
+            && is_unread(&frame, last)
         {
             "(unreadable)".clone_into(&mut last.value);
         }
@@ -62,8 +63,14 @@ fn decode(arguments: &Arguments) -> Result<(), String> {
     } else if error.is_none() {
         print(&format!("{}\n", json::frame_to_json(&frame, &tree, kind)));
     }
-    remarks.iter().for_each(|text| super::remark(text));
-    error.map_or(Ok(()), |error| Err(explain(&frame, kind, &error)))
+
+    for remark in &remarks {
+        super::remark(remark);
+    }
+    match error {
+        Some(error) => Err(explain(&frame, kind, &error)),
+        None => Ok(()),
+    }
 }
 
 /// The tree leaves the field at which decoding failed as null, although its bytes do not encode null.
@@ -89,7 +96,7 @@ fn read_input(argument: &str) -> Result<String, String> {
     }
 }
 
-/// Key and version of the request that a response belongs to.
+/// Parses the values of `--response`: the API key and version of the request that a response belongs to.
 fn parse_response(values: &[String]) -> Result<(ApiKey, i16), String> {
     let [key, version] = values else { return Err("--response takes an API and a version".to_string()) };
     let api = match key.parse() {
@@ -102,6 +109,7 @@ fn parse_response(values: &[String]) -> Result<(ApiKey, i16), String> {
         let near = did_you_mean(key, crate::wire::api::all().iter().map(|api| api.name));
         return Err(format!("--response: `{key}` is not the name or key of a Kafka 4.3.0 API{near}"));
     };
+
     let range = format!("{} has versions {} to {}", api.name, api.first_version, api.last_version);
     match version.strip_prefix(['v', 'V']).unwrap_or(version).parse() {
         Ok(version) if (api.first_version..=api.last_version).contains(&version) => Ok((api.key, version)),
@@ -116,6 +124,7 @@ fn request_key(frame: &Bytes) -> i16 {
 
 /// Describes a decoding error, with its position and a hint.
 fn explain(frame: &Bytes, kind: Kind, error: &WireError) -> String {
+    // A wrong length prefix is read as an API key and a version. It shows in the valid request that follows it.
     if let (Kind::Request(_), Some((size, rest))) = (kind, frame.split_first_chunk())
         && matches!(error.kind, WireErrorKind::UnsupportedVersion { .. })
         && u32::from_be_bytes(*size) as usize != rest.len()
@@ -125,13 +134,15 @@ fn explain(frame: &Bytes, kind: Kind, error: &WireError) -> String {
         let size = u32::from_be_bytes(*size);
         return format!("the length prefix of this {name} request says {size} bytes, but {} follow", rest.len());
     }
+
     let key = ApiKey(kind.key());
     let name = match (kind, key.api()) {
         (_, None) => "frame".to_string(),
         (Kind::Response(_), Some(api)) => format!("{} response", api.name),
         (_, Some(api)) => format!("{} request", api.name),
     };
-    let what = match error.kind {
+
+    let problem = match error.kind {
         WireErrorKind::UnknownMessage { .. } if key.api().is_some() && messages::schema(kind).is_none() => {
             return format!("byte 0: {} (key {}) cannot be decoded: it is not implemented", key.name(), key.0);
         }
@@ -148,12 +159,13 @@ fn explain(frame: &Bytes, kind: Kind, error: &WireError) -> String {
         // The error's own text without its position, which is printed first.
         _ => WireError { at: 0, field: "", ..error.clone() }.to_string(),
     };
+
     let field = if error.field.is_empty() { String::new() } else { format!(", {}", error.field) };
     let hint = match kind {
         Kind::Request(_) => "for a response, use --response KEY VERSION",
         _ => "check the API and version of the request",
     };
-    format!("byte {} of {} ({name}{field}): {what}; {hint}", error.at, frame.len())
+    format!("byte {} of {} ({name}{field}): {problem}; {hint}", error.at, frame.len())
 }
 
 fn tree_json(fields: &[Field]) -> String {
@@ -180,6 +192,7 @@ fn tree_text(frame: &Bytes, fields: &[Field]) -> String {
         .max()
         .unwrap_or(0);
     let offset_width = frame.len().saturating_sub(1).to_string().len();
+
     let mut text = String::new();
     for (index, field) in fields.iter().enumerate() {
         let is_parent = fields.get(index + 1).is_some_and(|next| next.depth > field.depth);
@@ -192,11 +205,13 @@ fn tree_text(frame: &Bytes, fields: &[Field]) -> String {
         if bytes.len() > BYTES_SHOWN {
             hex.push('…');
         }
+
         let range = match bytes.len() {
             0 => String::new(),
             1 => format!("{:>offset_width$}", field.start),
             _ => format!("{:>offset_width$}–{}", field.start, field.end - 1),
         };
+
         let hex = if is_parent { "" } else { hex.as_str() };
         let name = format!("{:indent$}{}", "", field.name, indent = 2 * usize::from(field.depth));
         let line = format!(
@@ -211,7 +226,7 @@ fn tree_text(frame: &Bytes, fields: &[Field]) -> String {
     text
 }
 
-/// The name of an API key or an error code.
+/// A space and the name of the field's API key or error code. Other fields get an empty string.
 fn symbolic_name(field: &Field) -> String {
     let Ok(number) = field.value.parse::<i16>() else { return String::new() };
     match field.name.as_str() {

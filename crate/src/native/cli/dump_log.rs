@@ -29,6 +29,7 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
         write_error = written.err();
         if write_error.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     });
+
     match write_error.filter(|error| error.kind() != ErrorKind::BrokenPipe) {
         Some(error) => Err(Outcome::failed("cannot write the output", error)),
         None if code == 0 => Ok(()),

@@ -18,12 +18,11 @@ pub struct Arguments {
 }
 
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
-    let variants = match arguments.all {
-        true => experiment::load(&arguments.name, &[], arguments.lang).map(|lesson| lesson.variants),
-        false => arguments
-            .knobs
-            .variant_of(&arguments.name, arguments.lang)
-            .map(|variant| vec![variant]),
+    let variants = if arguments.all {
+        experiment::load(&arguments.name, &[], arguments.lang).map(|lesson| lesson.variants)
+    } else {
+        let chosen = arguments.knobs.variant_of(&arguments.name, arguments.lang);
+        chosen.map(|variant| vec![variant])
     };
     let variants = variants.map_err(|error| Outcome::Wrong(error.text(arguments.lang)))?;
     print_output(explain(&arguments.name, &variants, arguments.lang))

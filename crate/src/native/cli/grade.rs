@@ -31,47 +31,55 @@ pub fn execute(Arguments { exercise, file, knobs, json, solution, lang, .. }: Ar
     if exercise.ends_with(".java") {
         return Err(Outcome::Wrong(message!("check-exercise-first").text(lang)));
     }
+
     let wrong = |error: Message| Outcome::Wrong(error.text(lang));
     let lesson = load(&exercise, &[], lang).map_err(wrong)?;
     let grade = Grade { lesson: &lesson, variant: knobs.choose(&lesson).map_err(wrong)?, json, language: lang };
     if file.is_empty() {
         return print_output(grade.listing(solution));
     }
-    print_output(
-        grade.check(
-            file.iter()
-                .map(|path| (path.clone(), submissions(Path::new(path), lang)))
-                .collect(),
-        ),
-    )
+
+    let submitted = file
+        .iter()
+        .map(|path| (path.clone(), submissions(Path::new(path), lang)));
+    print_output(grade.check(submitted.collect()))
 }
 
 /// Every entry below a folder. Any other path is read as Java, and so is a folder that cannot be listed.
 fn submissions(path: &Path, language: Language) -> Vec<Submission> {
-    let only = |path: &Path, content| vec![Submission { path: path.display().to_string(), content }];
-    let read = |path: &Path| match File::java(path, language) {
-        Ok(file) => only(path, SubmissionContent::Java(file.text)),
-        Err(error) => only(path, SubmissionContent::Unreadable(error.to_message().text(language))),
-    };
-    let Ok(mut entries) = path.read_dir().and_then(Iterator::collect::<Result<Vec<_>, _>>) else { return read(path) };
+    let listed: std::io::Result<Vec<DirEntry>> = path.read_dir().and_then(Iterator::collect);
+    let Ok(mut entries) = listed else { return vec![submission(path, read_java(path, language))] };
     if entries.is_empty() {
-        return only(path, SubmissionContent::EmptyFolder);
+        return vec![submission(path, SubmissionContent::EmptyFolder)];
     }
+
     entries.sort_by_key(DirEntry::file_name);
-    let below = |entry: &DirEntry| {
-        let inner = entry.path();
-        if entry.file_name().as_encoded_bytes().starts_with(b".") {
-            only(&inner, SubmissionContent::Hidden)
-        } else if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-            submissions(&inner, language)
-        } else if inner
+    let mut found = Vec::new();
+    for entry in entries {
+        let child = entry.path();
+        let is_java = child
             .extension()
-            .is_some_and(|extension| extension.eq_ignore_ascii_case("java"))
-        {
-            read(&inner)
+            .is_some_and(|extension| extension.eq_ignore_ascii_case("java"));
+        if entry.file_name().as_encoded_bytes().starts_with(b".") {
+            found.push(submission(&child, SubmissionContent::Hidden));
+        } else if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
+            found.extend(submissions(&child, language));
+        } else if is_java {
+            found.push(submission(&child, read_java(&child, language)));
         } else {
-            only(&inner, SubmissionContent::Other)
+            found.push(submission(&child, SubmissionContent::Other));
         }
-    };
-    entries.iter().flat_map(below).collect()
+    }
+    found
+}
+
+fn submission(path: &Path, content: SubmissionContent) -> Submission {
+    Submission { path: path.display().to_string(), content }
+}
+
+fn read_java(path: &Path, language: Language) -> SubmissionContent {
+    match File::java(path, language) {
+        Ok(file) => SubmissionContent::Java(file.text),
+        Err(error) => SubmissionContent::Unreadable(error.to_message().text(language)),
+    }
 }

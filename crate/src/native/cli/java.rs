@@ -39,7 +39,9 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     if arguments.classes {
         return print_classes();
     }
-    let files = if is_java_file(&arguments.name) { completed(&arguments)? } else { generated(&arguments)? };
+
+    let files =
+        if is_java_file(&arguments.name) { completed_fragment(&arguments)? } else { client_programs(&arguments)? };
     if let Some(directory) = &arguments.out {
         return write(directory, &files);
     }
@@ -55,10 +57,11 @@ fn print_classes() -> Result<(), Outcome> {
     Ok(())
 }
 
-fn completed(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
+fn completed_fragment(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
     if arguments.client.is_some() || !arguments.knobs.is_empty() {
         return Err(Outcome::Wrong("a Java file has no clients or knobs: give only the file".to_owned()));
     }
+
     let compiled =
         compile_java(std::slice::from_ref(&arguments.name), &[], Language::English).map_err(Outcome::wrong)?;
     Ok(compiled
@@ -67,7 +70,7 @@ fn completed(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
         .collect())
 }
 
-fn generated(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
+fn client_programs(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
     let experiment = arguments
         .knobs
         .variant_of(&arguments.name, Language::English)
@@ -84,6 +87,7 @@ fn files_of(experiment: &Experiment, client: &Client) -> Option<Vec<Source>> {
     })
 }
 
+/// The files of the client named `wanted`, or of all clients.
 fn select(experiment: &Experiment, wanted: Option<&str>) -> Result<Vec<Source>, String> {
     let all = experiment
         .clients
@@ -93,21 +97,20 @@ fn select(experiment: &Experiment, wanted: Option<&str>) -> Result<Vec<Source>, 
     if files.is_empty() {
         return Err(format!("{} has no program that kafka-clients can run", experiment.name));
     }
+
     let Some(wanted) = wanted else { return Ok(files.concat()) };
-    names
-        .iter()
-        .position(|name| *name == wanted)
-        .map(|index| files.swap_remove(index))
-        .ok_or_else(|| {
-            let problem = match experiment.client(wanted) {
-                None => format!("{} has no client `{wanted}`{}", experiment.name, did_you_mean(wanted, names.clone())),
-                Some(client) if client.kind == ClientKind::Raw => {
-                    format!("`{wanted}` sends raw requests, which kafka-clients cannot")
-                }
-                Some(_) => format!("`{wanted}` has no program of its own"),
-            };
-            format!("{problem}: choose one of {}", names.join(", "))
-        })
+    if let Some(index) = names.iter().position(|name| *name == wanted) {
+        return Ok(files.swap_remove(index));
+    }
+
+    let problem = match experiment.client(wanted) {
+        None => format!("{} has no client `{wanted}`{}", experiment.name, did_you_mean(wanted, names.clone())),
+        Some(client) if client.kind == ClientKind::Raw => {
+            format!("`{wanted}` sends raw requests, which kafka-clients cannot")
+        }
+        Some(_) => format!("`{wanted}` has no program of its own"),
+    };
+    Err(format!("{problem}: choose one of {}", names.join(", ")))
 }
 
 fn write(directory: &Path, files: &[Source]) -> Result<(), Outcome> {
@@ -118,6 +121,7 @@ fn write(directory: &Path, files: &[Source]) -> Result<(), Outcome> {
             path.display()
         )));
     }
+
     for file in files {
         let path = path_of(file);
         let written = std::fs::create_dir_all(directory).and_then(|()| write_program(&path, &file.text));
@@ -131,6 +135,7 @@ fn write_program(path: &Path, program: &str) -> io::Result<()> {
     let backup = copy_if_edited(path, program)
         .map_err(|error| io::Error::other(format!("cannot keep a copy of it: {error}. The file is unchanged.")))?;
     let result = user_file::write(path, with_checksum(program).as_bytes());
+
     match (backup, &result) {
         (Some(backup), Ok(())) => {
             remark(&format!("{} may have been edited, so it is kept as {}", path.display(), backup.display()));
@@ -151,12 +156,12 @@ fn copy_if_edited(path: &Path, program: &str) -> io::Result<Option<PathBuf>> {
     if !path.is_file() {
         return Ok(None);
     }
+
     let text = String::from_utf8_lossy(&std::fs::read(path)?).into_owned();
-    if text == program
-        || text
-            .rsplit_once(CHECKSUM)
-            .is_some_and(|(written, _)| with_checksum(written) == text)
-    {
+    let is_unedited = text
+        .rsplit_once(CHECKSUM)
+        .is_some_and(|(written, _)| with_checksum(written) == text);
+    if text == program || is_unedited {
         return Ok(None);
     }
 

@@ -34,6 +34,7 @@ impl Knobs {
                 return Err(message!("cli-given-twice", argument = format!("--knob {knob}")));
             }
         }
+
         lesson
             .variant(&choices)
             .map_err(|error| Message::verbatim(&lesson.name).with_detail(&error.to_message()))

@@ -18,7 +18,7 @@ const HOW_TO_GET_THE_SITE: &str = "Get it in one of two ways:
 
 const LIVE_NOTICE: &str = "Data is kept in memory, and by default only the newest 4 MiB of each partition.";
 
-/// The other brokers take the ports after it.
+/// The highest port for the first broker, because the other brokers take the ports after it.
 const FIRST_PORT_MAX: i64 = u16::MAX as i64 + 1 - BROKERS as i64;
 
 #[derive(Debug, clap::Args)]
@@ -52,6 +52,7 @@ pub fn execute(
     if listen.is_some() && !site.join("embed.html").is_file() {
         return Err(Outcome::Wrong(format!("--listen needs embed.html in {}. {HOW_TO_GET_THE_SITE}", site.display())));
     }
+
     crate::native::logging::Options::WARNINGS.install();
     let runtime = super::runtime().map_err(|error| Outcome::failed("cannot start the runtime", error))?;
     let addresses = AddressOptions { port: listen, bind, advertise };
@@ -60,10 +61,12 @@ pub fn execute(
         let endpoints = host.as_ref().map(Host::endpoints);
         let signals =
             StopSignals::install().map_err(|error| Outcome::failed("cannot install signal handlers", error))?;
+
         let (server, listener) = LabServer::bind(port, site, watch, endpoints).map_err(|error| {
             Outcome::Failed(format!("cannot listen on port {port}: {error}. Choose another with --port."))
         })?;
         print(&format!("{}\n", server.url()));
+
         let result = tokio::select! {
             result = server.serve(listener, signals) => result,
             Some(never) = serve_brokers(host) => match never {},
@@ -81,17 +84,18 @@ fn start_brokers(addresses: &AddressOptions, set: &[String], topics: Vec<NewTopi
         .map(|argument| split_argument(argument))
         .collect::<Result<_, _>>();
     let cluster = start_cluster(config.map_err(Outcome::wrong)?, topics).map_err(Outcome::Wrong)?;
+
     Host::listen(cluster, clients).map_err(|(address, error)| {
         let advice = match error.kind() {
             ErrorKind::AddrNotAvailable => BIND_ADVICE,
             _ => "Choose another port with --listen PORT, or free ones with --listen 0.",
         };
-        let place = if addresses.bind.is_some() { address.to_string() } else { format!("port {}", address.port) };
-        Outcome::Failed(format!("cannot listen on {place}: {error}. {advice}"))
+        let target = if addresses.bind.is_some() { address.to_string() } else { format!("port {}", address.port) };
+        Outcome::Failed(format!("cannot listen on {target}: {error}. {advice}"))
     })
 }
 
-/// Ends only if there is no host.
+/// Prints the brokers' addresses and serves them for ever. Without a host, it returns at once.
 async fn serve_brokers(host: Option<Host>) -> Option<Infallible> {
     let host = host?;
     let addresses: Vec<String> = host.addresses().values().map(ToString::to_string).collect();
@@ -105,8 +109,9 @@ fn find_site(given: Option<PathBuf>) -> Result<PathBuf, String> {
     match given {
         Some(site) if is_built(&site) => Ok(site),
         Some(site) => Err(format!("--site {}: this directory has no built site", site.display())),
-        None => Some(Path::new(env!("CARGO_MANIFEST_DIR")).join("www/dist"))
-            .filter(is_built)
-            .ok_or_else(|| "the site is not part of this program".to_owned()),
+        None => {
+            let site = Path::new(env!("CARGO_MANIFEST_DIR")).join("www/dist");
+            if is_built(&site) { Ok(site) } else { Err("the site is not part of this program".to_owned()) }
+        }
     }
 }

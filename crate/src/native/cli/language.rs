@@ -25,21 +25,22 @@ impl ValueEnum for Language {
 /// The language of a command's errors. It is needed even if the arguments cannot be parsed.
 pub fn of_errors(arguments: &[String]) -> Language {
     let mut pairs = arguments.windows(2).rev();
-    let last = pairs.find_map(|pair| {
-        pair[1]
-            .strip_prefix("--lang=")
-            .or((pair[0] == "--lang").then_some(&pair[1]))
+    let last = pairs.find_map(|pair| match pair[1].strip_prefix("--lang=") {
+        Some(value) => Some(value),
+        None if pair[0] == "--lang" => Some(pair[1].as_str()),
+        None => None,
     });
     if last == Some("zh") { Language::Chinese } else { Language::English }
 }
 
-/// Clap's own texts are only in English.
+/// Converts an error of clap, whose own texts are only in English, to a message that can be translated.
 pub fn parse_error(error: &clap::Error) -> Option<Message> {
     let context = |kind| error.get(kind).map(ToString::to_string);
     // Clap names an option together with its placeholder.
     let name = |kind| context(kind)?.split(' ').next().map(str::to_owned);
     let argument = name(ContextKind::InvalidArg)?;
     let value = context(ContextKind::InvalidValue).unwrap_or_default();
+
     Some(match error.kind() {
         ErrorKind::UnknownArgument if argument.starts_with('-') => {
             let suggested = context(ContextKind::SuggestedArg);

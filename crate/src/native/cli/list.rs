@@ -29,27 +29,31 @@ pub fn execute(Arguments { words, knobs, lang, json }: Arguments) -> Result<(), 
     let wrong = |error: Message| Outcome::Wrong(error.text(lang));
     let query = words.join(" ");
     let is_file = is_path(&query, experiment::file_at(&query).exists());
-    let is_one = !knobs.is_empty() || is_file || experiment::names().any(|name| name == query);
+    let selects_one = !knobs.is_empty() || is_file || experiment::names().any(|name| name == query);
+
     let catalog = experiment::built_in();
     let compile = &|name: &str| catalog.lesson(name);
     let listing = || match catalog.summaries() {
         Ok(summaries) => Ok(Listing { summaries, compile, words_file: WORDS_FILE, language: lang }),
         Err(error) => Err(wrong(error.to_message())),
     };
-    let lesson = is_one
-        .then(|| experiment::load(&query, &[], lang))
-        .transpose()
-        .map_err(wrong)?;
-    let chosen = lesson
-        .as_ref()
-        .map(|lesson| knobs.choose(lesson).map(|variant| (lesson, &variant.experiment)));
-    let text = match (chosen.transpose().map_err(wrong)?, json) {
-        (Some(entry), false) => return print_output(listing()?.one(entry)),
-        (None, false) => return print_output(listing()?.matches(&query, std::io::stdout().is_terminal())),
-        (Some(entry), true) => json_text(&[entry]),
-        (None, true) => json_text(&default_entries(&listing()?.lessons(&query).map_err(wrong)?).map_err(wrong)?),
-    };
-    print(&text);
+
+    if selects_one {
+        let lesson = experiment::load(&query, &[], lang).map_err(wrong)?;
+        let entry = (&lesson, &knobs.choose(&lesson).map_err(wrong)?.experiment);
+        if !json {
+            return print_output(listing()?.one(entry));
+        }
+        print(&json_text(&[entry]));
+        return Ok(());
+    }
+
+    let listing = listing()?;
+    if !json {
+        return print_output(listing.matches(&query, std::io::stdout().is_terminal()));
+    }
+    let lessons = listing.lessons(&query).map_err(wrong)?;
+    print(&json_text(&default_entries(&lessons).map_err(wrong)?));
     Ok(())
 }
 
@@ -81,7 +85,7 @@ fn node(node: &ServerNode) -> Json {
     json!({ "id": node.id, "roles": node.roles.iter().copied().map(Role::name).collect::<Vec<_>>(), "config": node.config })
 }
 
-/// Its program's steps are those of [`crate::script::program::What`].
+/// A client with its compiled program, whose steps are [`crate::script::program::What`] values.
 fn client(experiment: &Experiment, client: &Client) -> Json {
     let program = experiment.program_of(&client.name);
     json!({

@@ -56,103 +56,130 @@ fn parse_codec(name: &str) -> Result<Compression, String> {
 }
 
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
-    let read = match &arguments.file {
+    let contents = match &arguments.file {
         Some(file) => read_file(file),
-        None => build(&arguments).map(|batch| (vec![(0, batch)], None)),
+        None => build(&arguments).map(|batch| Contents { batches: vec![(0, batch)], failure: None }),
     };
-    let (batches, failure) = read.map_err(Outcome::Wrong)?;
+    let Contents { batches, failure } = contents.map_err(Outcome::Wrong)?;
+
     if arguments.json {
         print(&format!("{}\n", to_json(&batches)));
     } else if !batches.is_empty() || failure.is_none() {
-        let empty = if batches.is_empty() { "The log is empty.\n\n" } else { "" };
-        let list = arguments.file.map(|_| format!("{empty}{}\n", batches_text(&batches)));
-        print(&format!("{}{}", list.unwrap_or_default(), fields_text(&batches)));
+        if batches.is_empty() {
+            print("The log is empty.\n\n");
+        }
+        if arguments.file.is_some() {
+            print(&format!("{}\n", batches_text(&batches)));
+        }
+        print(&fields_text(&batches));
     }
-    failure.map_or(Ok(()), |message| Err(Outcome::Wrong(message)))
+
+    match failure {
+        Some(message) => Err(Outcome::Wrong(message)),
+        None => Ok(()),
+    }
 }
 
-/// Batches with their positions, and the error that stopped reading, if any.
-type Read = (Vec<(u64, BatchSizes)>, Option<String>);
+struct Contents {
+    /// Each batch with its position in the file.
+    batches: Vec<(u64, BatchSizes)>,
+    /// The error that stopped reading.
+    failure: Option<String>,
+}
 
-fn read_file(path: &PathBuf) -> Result<Read, String> {
+fn read_file(path: &PathBuf) -> Result<Contents, String> {
     let bytes = std::fs::read(path).map_err(|error| format!("cannot read {}: {error}", path.display()))?;
     let size = bytes.len() as u64;
-    let mut batches = Batches::new(bytes.into());
-    let mut sizes = Vec::new();
+    let failure_at = |position: u64, what: String| Some(format!("{}, byte {position}: {what}", path.display()));
+
+    let mut batches = Vec::new();
     let mut position = 0;
-    let failure = |position: u64, what: String| Some(format!("{}, byte {position}: {what}", path.display()));
-    for batch in batches.by_ref() {
-        match batch.map(|batch| BatchSizes::of(&batch)) {
-            Ok(Ok(batch)) => {
+    for batch in Batches::new(bytes.into()) {
+        let sizes = batch
+            .map_err(|error| error.to_string())
+            .and_then(|batch| BatchSizes::of(&batch).map_err(|error| format!("the batch's {error}")));
+        match sizes {
+            Ok(sizes) => {
                 let start = position;
-                position += batch.bytes;
-                sizes.push((start, batch));
+                position += sizes.bytes;
+                batches.push((start, sizes));
             }
-            Ok(Err(error)) => return Ok((sizes, failure(position, format!("the batch's {error}")))),
-            Err(error) => return Ok((sizes, failure(position, error.to_string()))),
+            Err(problem) => return Ok(Contents { batches, failure: failure_at(position, problem) }),
         }
     }
-    let left = size - position;
-    let truncated = (left > 0)
-        .then(|| failure(position, format!("the last {left} bytes are an incomplete batch")))
-        .flatten();
-    Ok((sizes, truncated))
+
+    let failure = match size - position {
+        0 => None,
+        left => failure_at(position, format!("the last {left} bytes are an incomplete batch")),
+    };
+    Ok(Contents { batches, failure })
 }
 
 /// Half of what the int32 length field allows.
 const BATCH_BYTES_MAX: usize = 1 << 30;
 
+/// Builds the batch that the options describe.
 fn build(arguments: &Arguments) -> Result<BatchSizes, String> {
-    let bytes = |text: &Option<String>, size: Option<u32>| match (text, size) {
-        (Some(text), _) => Some(text.clone().into_bytes()),
-        (None, size) => size
-            .filter(|size| *size as usize <= BATCH_BYTES_MAX)
-            .map(|size| vec![0; size as usize]),
+    let too_large = || format!("the batch is larger than {BATCH_BYTES_MAX} bytes; use fewer or smaller records");
+    if arguments
+        .key_size
+        .max(arguments.value_size)
+        .is_some_and(|size| size as usize > BATCH_BYTES_MAX)
+    {
+        return Err(too_large());
+    }
+
+    let text_or_zeros = |text: &Option<String>, size: Option<u32>| match text {
+        Some(text) => Some(text.clone().into_bytes()),
+        None => size.map(|size| vec![0; size as usize]),
     };
-    let too_large = [arguments.key_size, arguments.value_size]
-        .iter()
-        .flatten()
-        .any(|s| *s as usize > BATCH_BYTES_MAX);
-    let key = bytes(&arguments.key, arguments.key_size);
-    let value = bytes(&arguments.value, arguments.value_size);
+    let key = text_or_zeros(&arguments.key, arguments.key_size);
+    let value = text_or_zeros(&arguments.value, arguments.value_size);
     let headers = arguments.headers.iter().map(|header| match header.split_once('=') {
         Some((name, value)) => (name.as_bytes(), Some(value.as_bytes())),
         None => (header.as_bytes(), None),
     });
     let headers: Vec<HeaderRef<'_>> = headers.collect();
+
     let mut builder = BatchBuilder::new().compressed(arguments.compression, CompressionRatio::ONE);
     for index in 0..arguments.records {
         let timestamp = i64::from(index) * i64::from(arguments.interval);
         let size = builder.next_record_size(timestamp, key.as_deref(), value.as_deref(), headers.iter().copied());
-        if too_large || builder.unpacked_size() + size > BATCH_BYTES_MAX {
-            return Err(format!("the batch is larger than {BATCH_BYTES_MAX} bytes; use fewer or smaller records"));
+        if builder.unpacked_size() + size > BATCH_BYTES_MAX {
+            return Err(too_large());
         }
         builder.append(timestamp, key.as_deref(), value.as_deref(), headers.iter().copied());
     }
+
     let batch = Batch::new(builder.build(ProducerIdentity::NONE)).map_err(|error| error.to_string())?;
     BatchSizes::of(&batch).map_err(|error| error.to_string())
 }
 
-/// A short description of a field.
-fn remark(is_header: bool, field: &str) -> &'static str {
-    match (is_header, field) {
-        (true, "base_offset") => "of the first record; the leader sets it",
-        (true, "batch_length") => "how many bytes follow",
-        (true, "partition_leader_epoch") => "the leader sets it, outside the CRC",
-        (true, "magic") => "format version: 2",
-        (true, "crc") => "CRC-32C of all that follows",
-        (true, "attributes") => "codec, timestamp type, transactional, control",
-        (true, "last_offset_delta") => "last offset minus base_offset",
-        (true, "base_timestamp") => "of the first record",
-        (true, "max_timestamp") => "of all records",
-        (true, "producer_id" | "producer_epoch") => "-1 without idempotence",
-        (true, "base_sequence") => "of the first record; -1 without idempotence",
-        (false, "length") => "varint: how many bytes of this record follow",
-        (false, "attributes") => "unused",
-        (false, "timestamp_delta") => "varint: relative to base_timestamp, 1 byte up to 63 ms",
-        (false, "offset_delta") => "varint: relative to base_offset, 1 byte up to 63",
-        (false, "key_length" | "value_length" | "header_value_length") => "varint; -1 is null",
-        (false, "header_key_length" | "headers_count") => "varint",
+fn header_field_description(field: &str) -> &'static str {
+    match field {
+        "base_offset" => "of the first record; the leader sets it",
+        "batch_length" => "how many bytes follow",
+        "partition_leader_epoch" => "the leader sets it, outside the CRC",
+        "magic" => "format version: 2",
+        "crc" => "CRC-32C of all that follows",
+        "attributes" => "codec, timestamp type, transactional, control",
+        "last_offset_delta" => "last offset minus base_offset",
+        "base_timestamp" => "of the first record",
+        "max_timestamp" => "of all records",
+        "producer_id" | "producer_epoch" => "-1 without idempotence",
+        "base_sequence" => "of the first record; -1 without idempotence",
+        _ => "",
+    }
+}
+
+fn record_field_description(field: &str) -> &'static str {
+    match field {
+        "length" => "varint: how many bytes of this record follow",
+        "attributes" => "unused",
+        "timestamp_delta" => "varint: relative to base_timestamp, 1 byte up to 63 ms",
+        "offset_delta" => "varint: relative to base_offset, 1 byte up to 63",
+        "key_length" | "value_length" | "header_value_length" => "varint; -1 is null",
+        "header_key_length" | "headers_count" => "varint",
         _ => "",
     }
 }
@@ -161,13 +188,16 @@ fn remark(is_header: bool, field: &str) -> &'static str {
 fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
     let mut table = table::new(&["field", "each", "count", "bytes", ""]);
     align_right(&mut table, 1..4);
+
     let count = batches.len() as u64;
     let header = RECORD_BATCH_OVERHEAD as u64 * count;
     table.add_row(["batch header", "61", &count.to_string(), &header.to_string(), ""]);
     for (name, _, size) in BATCH_HEADER {
         let bytes = (size as u64 * count).to_string();
-        table.add_row([&format!("  {name}"), &size.to_string(), &count.to_string(), &bytes, remark(true, name)]);
+        let description = header_field_description(name);
+        table.add_row([&format!("  {name}"), &size.to_string(), &count.to_string(), &bytes, description]);
     }
+
     let fields = all_fields(batches);
     let sum = |of: fn(&BatchSizes) -> u64| batches.iter().map(|(_, batch)| of(batch)).sum::<u64>();
     let records = sum(|batch| batch.record_count.max(0) as u64);
@@ -180,8 +210,9 @@ fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
     {
         let times = field.times.to_string();
         let bytes = field.bytes.to_string();
-        table.add_row([&format!("  {name}"), &each(field), &times, &bytes, remark(false, name)]);
+        table.add_row([&format!("  {name}"), &size_range(field), &times, &bytes, record_field_description(name)]);
     }
+
     let compressed = sum(|batch| batch.packed);
     if compressed != uncompressed {
         table.add_row(["records, compressed", "", "", &compressed.to_string(), ""]);
@@ -189,6 +220,7 @@ fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
     let bytes = sum(|batch| batch.bytes);
     let data = sum(BatchSizes::data);
     table.add_row(["total", "", "", &bytes.to_string(), ""]);
+
     let rest = (header + uncompressed).saturating_sub(data);
     let overhead = format!("{data} bytes are keys, values and headers; {rest} are overhead");
     let text = match records {
@@ -201,10 +233,9 @@ fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
 fn all_fields(batches: &[(u64, BatchSizes)]) -> [FieldSize; RECORD_FIELDS.len()] {
     let mut fields = [FieldSize::default(); RECORD_FIELDS.len()];
     for (_, batch) in batches {
-        fields
-            .iter_mut()
-            .zip(batch.fields)
-            .for_each(|(all, field)| all.join(field));
+        for (total, field) in fields.iter_mut().zip(batch.fields) {
+            total.join(field);
+        }
     }
     fields
 }
@@ -226,35 +257,38 @@ fn batches_text(batches: &[(u64, BatchSizes)]) -> String {
     ];
     let mut table = table::new(&headings);
     align_right(&mut table, 0..headings.len());
-    let mut row = |labels: [String; 4], batches: &[(u64, BatchSizes)]| {
+
+    let mut add_row = |labels: [String; 4], batches: &[(u64, BatchSizes)]| {
         let sum = |of: &dyn Fn(&BatchSizes) -> u64| batches.iter().map(|(_, batch)| of(batch)).sum::<u64>();
-        let parts: [u64; 3] = std::array::from_fn(|i| sum(&|batch| batch.keys_values_headers()[i]));
+        let [keys, values, headers]: [u64; 3] = std::array::from_fn(|i| sum(&|batch| batch.keys_values_headers()[i]));
         let uncompressed = sum(&|batch| batch.unpacked());
         let compressed = sum(&|batch| batch.packed);
         let numbers = [
             (RECORD_BATCH_OVERHEAD * batches.len()).to_string(),
-            (uncompressed - parts.iter().sum::<u64>()).to_string(),
-            parts[0].to_string(),
-            parts[1].to_string(),
-            parts[2].to_string(),
+            (uncompressed - (keys + values + headers)).to_string(),
+            keys.to_string(),
+            values.to_string(),
+            headers.to_string(),
             if compressed == uncompressed { String::new() } else { compressed.to_string() },
             sum(&|batch| batch.bytes).to_string(),
         ];
         table.add_row(labels.into_iter().chain(numbers));
     };
+
     let mut records = 0;
     for (position, batch) in batches {
         records += i64::from(batch.record_count);
-        let offsets = match batch.base_offset == batch.last_offset {
-            true => batch.base_offset.to_string(),
-            false => format!("{}–{}", batch.base_offset, batch.last_offset),
+        let offsets = if batch.base_offset == batch.last_offset {
+            batch.base_offset.to_string()
+        } else {
+            format!("{}–{}", batch.base_offset, batch.last_offset)
         };
         let labels =
             [position.to_string(), offsets, batch.record_count.to_string(), batch.compression.name().to_owned()];
-        row(labels, &[(*position, batch.clone())]);
+        add_row(labels, &[(*position, batch.clone())]);
     }
     if batches.len() != 1 {
-        row(["total".to_string(), String::new(), records.to_string(), String::new()], batches);
+        add_row(["total".to_string(), String::new(), records.to_string(), String::new()], batches);
     }
     table::text(&table)
 }
@@ -268,7 +302,7 @@ fn align_right(table: &mut Table, columns: std::ops::Range<usize>) {
 }
 
 /// The size of one occurrence, or a range if the sizes differ.
-fn each(field: &FieldSize) -> String {
+fn size_range(field: &FieldSize) -> String {
     if field.least == field.most { field.most.to_string() } else { format!("{}–{}", field.least, field.most) }
 }
 

@@ -73,6 +73,7 @@ impl Outcome {
             Outcome::Wrong(text) => (2, text),
             Outcome::CannotDo(text) => (3, text),
         };
+
         super::logging::flush();
         if !text.is_empty() {
             remark(&text);
@@ -144,36 +145,44 @@ enum Command {
     Tool(tools::Arguments),
 }
 
+/// The subcommand for a tool's name, which may be spelt as Kafka's script.
+fn tool_subcommand(word: &OsString) -> Option<OsString> {
+    let word = word.to_str()?;
+    if word == "cluster" {
+        return None;
+    }
+    if let Some(kind) = ToolKind::from_name(word) {
+        return Some(tools::subcommand(kind).into());
+    }
+
+    let name = script_name(word);
+    ["dump-log", "server-start", "server-stop"]
+        .into_iter()
+        .find(|known| *known == name)
+        .map(OsString::from)
+}
+
+fn is_verb_of_kafka_cluster(word: &OsString) -> bool {
+    ["cluster-id", "list-endpoints", "unregister"]
+        .iter()
+        .any(|verb| word == verb)
+}
+
 /// Accepts Kafka's script names, and turns `help TOOL` into `TOOL --help`, since the tools parse their own flags.
 fn with_tool_aliases(mut args: Vec<OsString>) -> Vec<OsString> {
-    let tool = |word: &OsString| match word.to_str()? {
-        "cluster" => None,
-        word => match ToolKind::from_name(word) {
-            Some(kind) => Some(OsString::from(tools::subcommand(kind))),
-            None => ["dump-log", "server-start", "server-stop"]
-                .into_iter()
-                .find(|name| *name == script_name(word))
-                .map(OsString::from),
-        },
-    };
     match args.as_mut_slice() {
         [_, first, second] if *first == "help" => {
-            if let Some(name) = tool(second) {
+            if let Some(name) = tool_subcommand(second) {
                 *first = name;
                 *second = "--help".into();
             }
         }
         // Kafka's kafka-cluster, which has nothing to do with our `cluster`.
-        [_, first, second, ..]
-            if *first == "cluster"
-                && ["cluster-id", "list-endpoints", "unregister"]
-                    .iter()
-                    .any(|verb| second == verb) =>
-        {
+        [_, first, second, ..] if *first == "cluster" && is_verb_of_kafka_cluster(second) => {
             *first = tools::subcommand(ToolKind::Cluster).into();
         }
         [_, first, ..] => {
-            if let Some(name) = tool(first) {
+            if let Some(name) = tool_subcommand(first) {
                 *first = name;
             }
         }
@@ -188,16 +197,19 @@ pub fn main() -> ExitCode {
     if let Some(Ok(false)) = os::launcher().map(os::exit_with_parent) {
         return ExitCode::FAILURE;
     }
+
     let args = with_tool_aliases(std::env::args_os().collect());
     if args.get(1).is_some_and(|name| name == "server-start") && args.iter().any(|word| word == "-daemon") {
         let advice = "-daemon is not supported. Use a service manager, or `nohup steplog server-start FILE &`.";
         return Outcome::Wrong(advice.to_owned()).exit();
     }
+
     let matches = options::apply(commands::describe(Cli::command()), &args).try_get_matches_from(&args);
     let command = match matches.and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => cli.command,
         Err(error) => return invalid_command_line(&error).exit(),
     };
+
     let result = match command {
         Command::Broker(arguments) | Command::ServerStart(arguments) => broker::execute(arguments),
         Command::Cluster(arguments) => cluster::execute(arguments),
@@ -220,32 +232,42 @@ pub fn main() -> ExitCode {
     result.err().unwrap_or(Outcome::Success).exit()
 }
 
-/// Clap also reports `--help` and `--version` as errors.
+/// Explains a command line that clap has rejected. Clap also reports `--help` and `--version` as errors.
 fn invalid_command_line(error: &clap::Error) -> Outcome {
-    let subcommand = error
-        .get(ContextKind::InvalidSubcommand)
-        .filter(|_| error.kind() == ErrorKind::InvalidSubcommand);
-    if let Some(tool) = subcommand.and_then(|name| AbsentTool::from_name(&name.to_string())) {
-        return Outcome::Wrong(tool.advice());
+    if error.kind() == ErrorKind::InvalidSubcommand
+        && let Some(name) = error.get(ContextKind::InvalidSubcommand)
+        && let Some(advice) = advice_for_absent_command(&name.to_string())
+    {
+        return Outcome::Wrong(advice);
     }
-    if subcommand.is_some_and(|name| ToolKind::from_name(&name.to_string()) == Some(ToolKind::Kcat)) {
-        return Outcome::Wrong("kcat is not built in. The real kcat works against a steplog broker.".to_owned());
-    }
-    if let Some(name) = subcommand.filter(|name| commands::is_only_in_npm(&name.to_string())) {
-        return Outcome::Wrong(format!("`{name}` is a command of the npm package: run `npx steplog {name} --help`"));
-    }
+
     if error.kind() == ErrorKind::UnknownArgument
         && let (Some(name), Some(option)) = (arguments().first(), error.get(ContextKind::InvalidArg))
         && options::is_only_in_npm(name, &option.to_string())
     {
         return Outcome::Wrong(format!("{option} is an option of the npm package: run `npx steplog {name} --help`"));
     }
+
     let language = language::of_errors(&arguments());
     if language != Language::English
         && let Some(message) = language::parse_error(error)
     {
         return Outcome::Wrong(message.text(language));
     }
+
     let _ = error.print();
     if error.use_stderr() { Outcome::Wrong(String::new()) } else { Outcome::Success }
+}
+
+/// What to use instead of a well-known command that this binary does not have.
+fn advice_for_absent_command(name: &str) -> Option<String> {
+    if let Some(tool) = AbsentTool::from_name(name) {
+        Some(tool.advice())
+    } else if ToolKind::from_name(name) == Some(ToolKind::Kcat) {
+        Some("kcat is not built in. The real kcat works against a steplog broker.".to_owned())
+    } else if commands::is_only_in_npm(name) {
+        Some(format!("`{name}` is a command of the npm package: run `npx steplog {name} --help`"))
+    } else {
+        None
+    }
 }

@@ -15,20 +15,22 @@ static TABLE: LazyLock<Value> =
 /// An option or an argument in the table.
 #[derive(Clone, Copy)]
 struct Entry {
-    own: &'static Value,
+    /// What the command's table says about it.
+    specific: &'static Value,
+    /// The defaults for every option of this name.
     common: &'static Value,
 }
 
 impl Entry {
     fn of(command: &'static Value, name: &str) -> Entry {
         Entry {
-            own: command["arguments"].get(name).unwrap_or(&command["options"][name]),
+            specific: command["arguments"].get(name).unwrap_or(&command["options"][name]),
             common: &TABLE["common"][name],
         }
     }
 
     fn get<T: Deserialize<'static>>(self, key: &str) -> Option<T> {
-        let value = self.own.get(key).or(self.common.get(key))?;
+        let value = self.specific.get(key).or(self.common.get(key))?;
         Some(T::deserialize(value).expect("a key of options.json has its type"))
     }
 
@@ -53,7 +55,7 @@ fn name_of(arg: &Arg) -> &str {
     arg.get_long().unwrap_or(arg.get_id().as_str())
 }
 
-/// `option` is as typed, with its dashes.
+/// Whether only the npm package has `option`, which is given with its dashes.
 pub fn is_only_in_npm(command: &str, option: &str) -> bool {
     option
         .strip_prefix("--")
@@ -64,19 +66,21 @@ pub fn is_only_in_npm(command: &str, option: &str) -> bool {
 /// A command that `args` do not name is left as it is.
 pub fn apply(parser: Command, args: &[OsString]) -> Command {
     parser.mut_subcommands(|command| {
-        if !command
+        let is_named = command
             .get_all_aliases()
             .chain([command.get_name()])
-            .any(|name| args.iter().any(|arg| arg == name))
-        {
+            .any(|name| args.iter().any(|arg| arg == name));
+        if !is_named {
             return command;
         }
+
         let bare = command.clone();
         let command = command.args_override_self(!table_of(&bare).is_null());
         command.mut_args(|arg| if arg.get_help().is_none() { complete(arg, &bare) } else { arg })
     })
 }
 
+/// Gives an argument its help, requirements, conflicts and default from the table.
 fn complete(mut arg: Arg, command: &Command) -> Arg {
     let table = table_of(command);
     let entry = Entry::of(table, name_of(&arg));
@@ -87,6 +91,7 @@ fn complete(mut arg: Arg, command: &Command) -> Arg {
             .find(|arg| name_of(arg) == name)
             .expect("options.json refers to an argument of the command")
     };
+
     let mut conflicts = entry.conflicts();
     if let Some(required) = entry.text("requires") {
         // Clap does not ask for a required option that conflicts with a given one.
@@ -96,6 +101,7 @@ fn complete(mut arg: Arg, command: &Command) -> Arg {
             help = format!("With --{long}: {help}");
         }
     }
+
     if entry.is("multiple") && !arg.is_positional() {
         help += ". Can be repeated";
     }
@@ -108,6 +114,7 @@ fn complete(mut arg: Arg, command: &Command) -> Arg {
     if let Some(implied) = entry.text("implied") {
         arg = arg.num_args(0..=1).default_missing_value(implied);
     }
+
     let conflicts = conflicts.into_iter().map(|name| named(name).get_id());
     arg.help(help)
         .required(entry.is("required"))
@@ -146,6 +153,7 @@ mod tests {
             assert!(visible().all(|arg| arg.get_help().is_none()), "the help of {command} belongs in the table");
             compared.push(command.get_name());
         }
+
         assert_eq!(compared, ["broker", "explain", "grade", "lab", "list", "new", "run", "server-start"]);
         let names: Vec<_> = parser
             .get_subcommands()

@@ -78,7 +78,7 @@ impl Arguments {
         is_java_file(&self.name)
     }
 
-    /// Rejects what only Java files can have.
+    /// Rejects the arguments and options that apply only to a run of Java files.
     fn check_for_experiment(&self) -> Result<(), Message> {
         match self.more.iter().find(|path| !is_java_file(path)) {
             Some(path) if path.ends_with(".md") => Err(message!("cli-chapter-needs-npm", path)),
@@ -90,16 +90,18 @@ impl Arguments {
         }
     }
 
-    /// The Java files are the programs of its clients.
+    /// The chosen variant of the experiment, with the Java files as the programs of its clients.
     fn variant(&self) -> Result<Variant, Message> {
         let files = experiment::compile_java(&self.more, &[], self.lang)?;
         if self.bootstrap.is_some() {
             refuse_invented_topics(&files)?;
         }
+
         let (listings, notes) = if files.is_empty() { Default::default() } else { client_listings(files)? };
-        notes
-            .iter()
-            .for_each(|note| remark(&escape_controls(&note.text(self.lang))));
+        for note in &notes {
+            remark(&escape_controls(&note.text(self.lang)));
+        }
+
         self.knobs
             .choose(&experiment::load(&self.name, &listings, self.lang)?)
             .cloned()
@@ -115,7 +117,7 @@ pub(super) fn parse_instant(text: &str) -> Result<Duration, Message> {
     duration(text).ok_or_else(|| message!("cli-expected-duration"))
 }
 
-/// As `bootstrap.servers`: one address, or several separated by commas.
+/// Checks a value in the form of `bootstrap.servers`: one address, or several separated by commas.
 fn parse_bootstrap(text: &str) -> Result<String, Message> {
     for address in text.split(',') {
         let why = match Address::parse(address) {
@@ -131,10 +133,13 @@ fn parse_bootstrap(text: &str) -> Result<String, Message> {
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let variant = arguments.check_for_experiment().and_then(|()| arguments.variant());
     let variant = variant.map_err(|error| Outcome::Wrong(error.text(arguments.lang)))?;
-    match (arguments.real, &arguments.bootstrap) {
-        (true, _) => run_in_real_time(&arguments, &variant, RunMode::Real),
-        (_, Some(_)) => run_in_real_time(&arguments, &variant, RunMode::Bootstrap),
-        _ => print_output(report::simulate(&variant, &arguments.options())),
+
+    if arguments.real {
+        run_in_real_time(&arguments, &variant, RunMode::Real)
+    } else if arguments.bootstrap.is_some() {
+        run_in_real_time(&arguments, &variant, RunMode::Bootstrap)
+    } else {
+        print_output(report::simulate(&variant, &arguments.options()))
     }
 }
 
@@ -143,16 +148,18 @@ pub(super) fn own_executable(language: Language) -> Result<PathBuf, Outcome> {
     std::env::current_exe().map_err(|error| Outcome::Failed(message!("run-mode-no-executable", error).text(language)))
 }
 
-/// Our nodes as processes, or an existing cluster.
+/// Runs the experiment on our nodes as processes, or on an existing cluster.
 fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> Result<(), Outcome> {
     let language = arguments.lang;
     if let Some(error) = report::unsupported(&variant.experiment, mode, language) {
         return print_output(error);
     }
+
     let options = arguments.options();
     let experiment = Arc::new(variant.experiment.clone());
     let seed = arguments.seed.unwrap_or(experiment.seed);
     let limit = Some(options.limit());
+
     let ran = if let Some(address) = &arguments.bootstrap {
         experiment
             .check_own_topics()
@@ -165,6 +172,7 @@ fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> 
     } else {
         run_mode::run_processes(Arc::clone(&experiment), seed, limit, &own_executable(language)?)
     };
+
     let run_mode::Outcome { ran, unfinished, failure_messages } = ran.map_err(|error| match error {
         RunError::CannotDo(why) => Outcome::CannotDo(why.text(language)),
         error => Outcome::Failed(error.to_message().text(language)),

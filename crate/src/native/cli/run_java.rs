@@ -30,15 +30,20 @@ pub fn execute(arguments: &Arguments) -> ExitCode {
 fn run(arguments: &Arguments) -> Result<Conclusion, Outcome> {
     let wrong = |error: Message| Outcome::Wrong(error.text(arguments.lang));
     let failed = |error: &dyn Argument| Outcome::Failed(error.to_message().text(arguments.lang));
+
     let paths: Vec<String> = arguments.names().cloned().collect();
     check(arguments, &paths).map_err(wrong)?;
-    let run = JavaRun::new(compile_java(&paths, &arguments.args, arguments.lang).map_err(wrong)?, options(arguments))
-        .map_err(wrong)?;
+
+    let files = compile_java(&paths, &arguments.args, arguments.lang).map_err(wrong)?;
+    let run = JavaRun::new(files, options(arguments)).map_err(wrong)?;
     print(Stream::Error, &run.notes);
-    let (ended, mode) = match (arguments.real, &arguments.bootstrap) {
-        (true, _) => (run_mode::java::on_processes(&run, &own_executable(arguments.lang)?, &mut print), RunMode::Real),
-        (_, Some(address)) => (run_mode::java::on_cluster(&run, address, &mut print), RunMode::Bootstrap),
-        _ => return run.simulate(&mut print).map_err(|error| failed(&error)),
+
+    let (ended, mode) = if arguments.real {
+        (run_mode::java::on_processes(&run, &own_executable(arguments.lang)?, &mut print), RunMode::Real)
+    } else if let Some(address) = &arguments.bootstrap {
+        (run_mode::java::on_cluster(&run, address, &mut print), RunMode::Bootstrap)
+    } else {
+        return run.simulate(&mut print).map_err(|error| failed(&error));
     };
     Ok(run.conclude(&ended.map_err(|error| failed(&error))?, mode))
 }
@@ -58,7 +63,8 @@ fn check(arguments: &Arguments, paths: &[String]) -> Result<(), Message> {
     check_arguments(paths, &given)
 }
 
-/// In real time the user stops a program. The seed is random there, or two commands would share their member ids.
+/// The options for the chosen run mode. In real time there is no default time limit, and the default seed is random:
+/// otherwise two commands would share their member ids.
 fn options(arguments: &Arguments) -> JavaOptions {
     let Arguments { seed, until, lang: language, .. } = *arguments;
     let brokers = arguments.brokers.unwrap_or(1);
@@ -66,11 +72,12 @@ fn options(arguments: &Arguments) -> JavaOptions {
     if !arguments.real && arguments.bootstrap.is_none() {
         return JavaOptions::simulated(brokers, topics, seed, until, language);
     }
+
     let brokers = arguments.bootstrap.is_none().then_some(brokers);
     JavaOptions { brokers, topics, seed: seed.unwrap_or_else(random_seed), until, language }
 }
 
-/// Like `System.out`, it shows part of a line at once, and ignores a closed pipe.
+/// Prints a program's output. Like `System.out`, it shows part of a line at once, and ignores a closed pipe.
 fn print(stream: Stream, text: &str) {
     let _ = match stream {
         Stream::Out => std::io::stdout()

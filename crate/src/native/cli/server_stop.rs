@@ -32,6 +32,7 @@ fn log_directory(arguments: &Arguments) -> Result<PathBuf, String> {
     if path.is_dir() {
         return Ok(path.to_owned());
     }
+
     let sources = Sources { file: Some(path), overrides: &arguments.overrides, ..Sources::default() };
     let (config, _) = sources.load().map_err(|error| error.to_string())?;
     Ok(config.metadata_log_dir.into())
@@ -42,9 +43,12 @@ fn stop(directory: &Path, node_id: Option<i32>) -> Result<(), String> {
     // `steplog cluster` also locks a directory, but only a node's has this file.
     let identity = std::fs::read_to_string(directory.join("meta.properties"))
         .map_err(|error| format!("{name} is not a node's log directory: meta.properties: {error}"))?;
-    if let Some(id) = node_id.filter(|id| !identity.lines().any(|line| line == format!("node.id={id}"))) {
+    if let Some(id) = node_id
+        && !identity.lines().any(|line| line == format!("node.id={id}"))
+    {
         return Err(format!("{name} does not belong to node {id}"));
     }
+
     match os::terminate_lock_holder(&directory.join(LOCK_FILE)) {
         Ok(true) => Ok(()),
         Ok(false) => Err(format!("no server to stop: no process is using {name}")),

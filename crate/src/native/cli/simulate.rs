@@ -11,6 +11,7 @@ use crate::native::experiment;
 use crate::native::simulation::{EventLog, Failure, read, run, watch_and_log, write};
 use crate::node::{Rule, RuleText};
 
+const SEEDS_DEFAULT: u64 = 200;
 /// A disabled rule must cause a violation within this many seeds.
 const SEEDS_PER_RULE: u64 = 2000;
 
@@ -46,57 +47,83 @@ fn rule_named(name: &str) -> Result<Rule, String> {
         .ok_or_else(|| format!("expected one of {}", known()))
 }
 
+/// The numbers of seeds, or of rules, that have passed and failed.
+struct Tally {
+    passed: u64,
+    failed: u64,
+}
+
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
-    let Arguments { experiment, seeds, from, without, each_rule, print: wanted, trace } = arguments;
-    if let Some(seed) = wanted {
-        print(&write(seed, without));
+    if let Some(seed) = arguments.print {
+        print(&write(seed, arguments.without));
         return Ok(());
     }
-    let rules = Rule::ALL
-        .iter()
-        .filter(|text| each_rule || Some(text.rule) == without);
-    let rules: Vec<&RuleText> = rules.collect();
-    let (passed, failed) = if rules.is_empty() || trace.is_some() {
-        let given = experiment
-            .as_deref()
-            .map(experiment::find)
-            .transpose()
-            .map_err(Outcome::wrong)?
-            .map(Arc::new);
-        let (from, seeds) = trace.map_or((from, seeds.unwrap_or(200)), |seed| (seed, 1));
-        let range = seed_range(from, seeds)?;
-        let log = trace.map(|_| print as EventLog);
-        let progress = if trace.is_some() { ProgressBar::hidden() } else { progress_bar(seeds, String::new()) };
-        let failed = on_all_cores(range, |seed| {
-            let experiment = given.clone().map_or_else(|| read(seed, &write(seed, without)), Ok);
-            let outcome = experiment.and_then(|experiment| watch_and_log(experiment, Some(seed), log));
-            progress.inc(1);
-            let is_random = given.is_none() && without.is_none();
-            outcome
-                .inspect_err(|failure| progress.suspend(|| print_failure(seed, failure, is_random)))
-                .is_err()
-        });
-        progress.finish_and_clear();
-        (seeds.saturating_sub(failed), failed)
+
+    let is_disabled = |text: &&RuleText| arguments.each_rule || Some(text.rule) == arguments.without;
+    let rules: Vec<&RuleText> = Rule::ALL.iter().filter(is_disabled).collect();
+    let Tally { passed, failed } = if rules.is_empty() || arguments.trace.is_some() {
+        run_seeds(&arguments)?
     } else {
-        let seeds = seed_range(from, seeds.unwrap_or(SEEDS_PER_RULE))?;
-        let detected = rules.iter().filter(|rule| {
-            let violation = first_violation(rule, seeds.clone());
-            let RuleText { name, source, meaning, breaks, .. } = rule;
-            print(&format!("without {name} ({source})\n  rule:      {}\n  guarantee: {breaks}\n", meaning.trim()));
-            print(&match &violation {
-                Some((seed, how)) => {
-                    format!("  seed {seed}: {how}\n{}", open_command(&format!("{seed} --without {name}")))
-                }
-                None => "  no seed violated the guarantee\n".to_owned(),
-            });
-            violation.is_some()
-        });
-        let detected = detected.count() as u64;
-        (detected, rules.len() as u64 - detected)
+        check_rules(&rules, seed_range(arguments.from, arguments.seeds.unwrap_or(SEEDS_PER_RULE))?)
     };
+
     print(&format!("{passed} passed, {failed} failed\n"));
     if failed == 0 { Ok(()) } else { Err(Outcome::Failed(String::new())) }
+}
+
+/// Runs the given experiment, or a random workload, with each seed. Prints every failure.
+fn run_seeds(arguments: &Arguments) -> Result<Tally, Outcome> {
+    let Arguments { without, trace, .. } = *arguments;
+    let given = match &arguments.experiment {
+        Some(name) => Some(Arc::new(experiment::find(name).map_err(Outcome::wrong)?)),
+        None => None,
+    };
+    let is_random = given.is_none() && without.is_none();
+
+    let (from, seeds) = match trace {
+        Some(seed) => (seed, 1),
+        None => (arguments.from, arguments.seeds.unwrap_or(SEEDS_DEFAULT)),
+    };
+    let range = seed_range(from, seeds)?;
+    let log = trace.map(|_| print as EventLog);
+    let progress = if trace.is_some() { ProgressBar::hidden() } else { progress_bar(seeds, String::new()) };
+
+    let failed = AtomicU64::new(0);
+    on_all_cores(range, |seed| {
+        let experiment = match &given {
+            Some(experiment) => Ok(Arc::clone(experiment)),
+            None => read(seed, &write(seed, without)),
+        };
+        let outcome = experiment.and_then(|experiment| watch_and_log(experiment, Some(seed), log));
+        progress.inc(1);
+        if let Err(failure) = outcome {
+            progress.suspend(|| print_failure(seed, &failure, is_random));
+            failed.fetch_add(1, Ordering::Relaxed);
+        }
+    });
+    progress.finish_and_clear();
+
+    let failed = failed.into_inner();
+    Ok(Tally { passed: seeds.saturating_sub(failed), failed })
+}
+
+/// Disables each rule in turn. A rule passes if one of the seeds then violates its guarantee.
+fn check_rules(rules: &[&RuleText], seeds: RangeInclusive<u64>) -> Tally {
+    let mut tally = Tally { passed: 0, failed: 0 };
+    for rule in rules {
+        let violation = first_violation(rule, seeds.clone());
+        let RuleText { name, source, meaning, breaks, .. } = rule;
+        print(&format!("without {name} ({source})\n  rule:      {}\n  guarantee: {breaks}\n", meaning.trim()));
+
+        if let Some((seed, how)) = violation {
+            print(&format!("  seed {seed}: {how}\n{}", open_command(&format!("{seed} --without {name}"))));
+            tally.passed += 1;
+        } else {
+            print("  no seed violated the guarantee\n");
+            tally.failed += 1;
+        }
+    }
+    tally
 }
 
 fn seed_range(from: u64, count: u64) -> Result<RangeInclusive<u64>, Outcome> {
@@ -107,7 +134,7 @@ fn seed_range(from: u64, count: u64) -> Result<RangeInclusive<u64>, Outcome> {
     Ok(from..=from.checked_add(more).ok_or_else(too_high)?)
 }
 
-/// Draws on stderr, and only if that is a terminal.
+/// A progress bar that draws on stderr, and only if that is a terminal.
 fn progress_bar(seeds: u64, message: String) -> ProgressBar {
     let style = ProgressStyle::with_template("{bar:30} {pos}/{len} seeds, {elapsed} {msg}");
     let progress = ProgressBar::new(seeds).with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
@@ -129,6 +156,7 @@ fn first_violation(rule: &RuleText, seeds: RangeInclusive<u64>) -> Option<(u64, 
     let first: Mutex<Option<(u64, Failure)>> = Mutex::new(None);
     let end = AtomicU64::new(*seeds.end());
     let progress = progress_bar(seeds.end() - seeds.start() + 1, format!("without {}", rule.name));
+
     on_all_cores(seeds, |seed| {
         // Lower seeds that are still running may yet replace the first violation.
         if seed <= end.load(Ordering::Relaxed)
@@ -141,26 +169,25 @@ fn first_violation(rule: &RuleText, seeds: RangeInclusive<u64>) -> Option<(u64, 
                 *first = Some((seed, failure));
             }
         }
-        false
     });
     progress.finish_and_clear();
+
     first.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner)
 }
 
-/// Counts the seeds for which the predicate holds.
-fn on_all_cores(seeds: RangeInclusive<u64>, predicate: impl Fn(u64) -> bool + Sync) -> u64 {
+/// Calls `run_seed` for each seed, on one thread per core.
+fn on_all_cores(seeds: RangeInclusive<u64>, run_seed: impl Fn(u64) + Sync) {
     let seeds = Mutex::new(seeds);
-    let count = AtomicU64::new(0);
     let next = || seeds.lock().unwrap_or_else(std::sync::PoisonError::into_inner).next();
     let work = || {
         while let Some(seed) = next() {
-            count.fetch_add(u64::from(predicate(seed)), Ordering::Relaxed);
+            run_seed(seed);
         }
     };
+
     std::thread::scope(|scope| {
         for _ in 0..std::thread::available_parallelism().map_or(1, usize::from) {
             scope.spawn(work);
         }
     });
-    count.into_inner()
 }

@@ -63,7 +63,7 @@ impl Subcommand for Arguments {
     }
 }
 
-/// kcat runs only in the page.
+/// The tools of this binary: all but kcat, which runs only in the page.
 pub fn native_tools() -> impl Iterator<Item = ToolKind> {
     ToolKind::KINDS.iter().copied().filter(|kind| *kind != ToolKind::Kcat)
 }
@@ -73,18 +73,23 @@ pub fn subcommand(kind: ToolKind) -> &'static str {
     if kind == ToolKind::Cluster { "kafka-cluster" } else { kind.name() }
 }
 
-/// The exit code is that of Kafka's tool.
+/// Runs a tool. The exit code is that of Kafka's tool.
 pub fn execute(Arguments { kind, args }: Arguments) -> ExitCode {
-    let code = environment(kind, &args).and_then(|environment| {
-        let code = super::runtime().and_then(|runtime| {
-            let code = runtime.block_on(run(kind, Tool::new(kind, &args, environment)));
-            // Do not wait for a name lookup that is still running.
-            runtime.shutdown_background();
-            code
-        });
-        code.map_err(|error| format!("cannot run {}: {error}", kind.name()))
-    });
-    code.map_or_else(|error| Outcome::Failed(error).exit(), |code| ExitCode::from(u8::try_from(code).unwrap_or(1)))
+    match run_to_exit(kind, &args) {
+        Ok(code) => ExitCode::from(u8::try_from(code).unwrap_or(1)),
+        Err(error) => Outcome::Failed(error).exit(),
+    }
+}
+
+fn run_to_exit(kind: ToolKind, args: &[String]) -> Result<i32, String> {
+    let cannot_run = |error: io::Error| format!("cannot run {}: {error}", kind.name());
+    let environment = environment(kind, args)?;
+    let runtime = super::runtime().map_err(cannot_run)?;
+
+    let code = runtime.block_on(run(kind, Tool::new(kind, args, environment)));
+    // Do not wait for a name lookup that is still running.
+    runtime.shutdown_background();
+    code.map_err(cannot_run)
 }
 
 fn environment(kind: ToolKind, args: &[String]) -> Result<Environment, String> {
@@ -120,9 +125,11 @@ async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
     let writer_input = input.clone();
     let tool_output = output.clone();
     std::thread::Builder::new().spawn(move || exit_sender.send(write_output(&output_receiver, &writer_input)))?;
+
     let report = Box::new(move |report| match report {
-        Report::Reply(_, Reply::Console(text)) => drop(tool_output.send(text)),
-        Report::Reply(_, Reply::Returned) => unconsumed_lines.try_recv().unwrap_or_default(),
+        Report::Reply(_, Reply::Console(text)) => _ = tool_output.send(text),
+        // The producer has taken a line, so one more may be read.
+        Report::Reply(_, Reply::Returned) => _ = unconsumed_lines.try_recv(),
         _ => {}
     });
     let parts = Parts {
@@ -132,11 +139,13 @@ async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
         routes: shell::Routes::default(),
         report,
     };
+
     let supervise = async move {
         if kind == ToolKind::ConsoleProducer {
             let input = input.clone();
             std::thread::Builder::new().spawn(move || read_input(&input, &reserve_line, &output))?;
         }
+
         tokio::pin!(exit);
         let mut signalled = None;
         loop {
@@ -151,6 +160,7 @@ async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
             input.send(ConsoleInput::Interrupt);
         }
     };
+
     tokio::select! {
         // The tool starts first, so that its warnings precede the prompt.
         biased;
@@ -164,6 +174,7 @@ fn write_output(output: &Receiver<ConsoleOutput>, input: &ToolInput) -> i32 {
     let mut stdout = io::stdout().lock();
     // A Windows console rejects bytes that are not UTF-8.
     let is_text_only = cfg!(windows) && stdout.is_terminal();
+
     for item in output {
         let item = match item {
             ConsoleOutput::Stdout(bytes) if is_text_only => {
@@ -172,18 +183,18 @@ fn write_output(output: &Receiver<ConsoleOutput>, input: &ToolInput) -> i32 {
             item => item,
         };
         match item {
-            ConsoleOutput::Stdout(bytes) => input.send(match stdout.write_all(&bytes).and_then(|()| stdout.flush()) {
-                Ok(()) => ConsoleInput::OutputWritten,
-                Err(_) => ConsoleInput::OutputClosed,
-            }),
-            ConsoleOutput::Stderr(bytes) => drop(io::stderr().write_all(&bytes)),
+            ConsoleOutput::Stdout(bytes) => {
+                let written = stdout.write_all(&bytes).and_then(|()| stdout.flush());
+                input.send(if written.is_ok() { ConsoleInput::OutputWritten } else { ConsoleInput::OutputClosed });
+            }
+            ConsoleOutput::Stderr(bytes) => _ = io::stderr().write_all(&bytes),
             ConsoleOutput::Exit(code) => return code,
         }
     }
     1
 }
 
-/// `reserve_line` blocks while too many lines wait for the producer.
+/// Passes the lines of standard input to the tool. `reserve_line` blocks while too many lines wait for the producer.
 fn read_input(input: &ToolInput, reserve_line: &SyncSender<()>, output: &Sender<ConsoleOutput>) {
     let is_interactive = io::stdin().is_terminal() && io::stdout().is_terminal();
     let mut lines = text::lines(io::stdin());

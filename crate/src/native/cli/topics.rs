@@ -14,8 +14,10 @@ const CREATE_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// Unlike `steplog run`, the servers require the number of partitions.
 pub fn parse(text: &str) -> Result<NewTopic, String> {
-    let topic = parse_topic(text).ok().filter(|_| text.contains(':'));
-    topic.ok_or_else(|| format!("expected {FORM}, e.g. orders:3, with numbers above 0"))
+    match parse_topic(text) {
+        Ok(topic) if text.contains(':') => Ok(topic),
+        _ => Err(format!("expected {FORM}, e.g. orders:3, with numbers above 0")),
+    }
 }
 
 /// Creates topics with our admin client. Existing topics are left unchanged.

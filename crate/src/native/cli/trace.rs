@@ -12,7 +12,7 @@ use super::run::parse_instant;
 use super::{Outcome, print};
 use crate::lab::Lab;
 use crate::message::Language;
-use crate::node::{Command, ConnId, Duration, EffectKind, Input, Instant, Note, Reply};
+use crate::node::{CallId, Command, ConnId, Duration, EffectKind, Input, Instant, Note, Reply};
 use crate::sim::{self, Cause, Event, EventKind, Fault, Frame, Frames, ProcessId, Store, WriteId};
 use crate::wire::ApiKey;
 
@@ -40,9 +40,10 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
         .map_err(Outcome::wrong)?
         .experiment;
     let mut lab = Lab::new(Arc::new(experiment), arguments.seed).map_err(Outcome::wrong)?;
+
     let mut store = Store::default();
-    let warm = lab.warm_up(&mut store);
-    if warm.is_ok() {
+    let warm_up = lab.warm_up(&mut store);
+    if warm_up.is_ok() {
         let limit = lab.time_limit(arguments.until);
         let mut bytes = 0;
         while lab.step_within_limits(limit, &mut store) {
@@ -50,16 +51,14 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
             lab.limit_history(bytes);
         }
     }
-    if let Some(failure) = lab
-        .programs()
-        .measures()
-        .failures
-        .last()
-        .filter(|_| lab.programs().is_stopped())
+
+    if lab.programs().is_stopped()
+        && let Some(failure) = lab.programs().measures().failures.last()
     {
         let message = format!("{}. --until prints the events before {} ms.", failure.what, lab.elapsed().as_ms());
         return Err(Outcome::Failed(message));
     }
+
     let describer = Describer { frames: Frames::of(store.events()), store: &store, lab: &lab };
     let mut text = String::new();
     if !arguments.json {
@@ -67,13 +66,15 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     }
     for event in store.events() {
         let described = describer.describe(event);
-        match arguments.json {
-            true => _ = writeln!(text, "{}", Json::from(described)),
-            false => line(&mut text, &described),
+        if arguments.json {
+            let _ = writeln!(text, "{}", Json::from(described));
+        } else {
+            push_row(&mut text, &described);
         }
     }
+
     print(&text);
-    warm.map_err(|error| Outcome::Failed(error.to_string()))
+    warm_up.map_err(|error| Outcome::Failed(error.to_string()))
 }
 
 struct Describer<'a> {
@@ -89,6 +90,7 @@ impl Describer<'_> {
         let begun = self.lab.begun().unwrap_or(Instant::ZERO);
         object.insert("us".into(), (event.at.0.cast_signed() - begun.0.cast_signed()).into());
         object.insert("node".into(), event.process().map_or(Json::Null, |process| self.name(process)));
+
         let (kind, details) = self.kind(event);
         object.insert("kind".into(), kind.into());
         if let Json::Object(details) = details {
@@ -97,6 +99,7 @@ impl Describer<'_> {
         if let Some(frame) = self.frames.of_event(event) {
             object.insert("frame".into(), self.frame(frame));
         }
+
         let causes = sim::causes(self.store, event, |_| true);
         object.insert("because".into(), causes.iter().map(|cause| cause.ordinal).collect());
         self.add_effects(event, &mut object);
@@ -174,29 +177,13 @@ impl Describer<'_> {
                     let write = Cause { event: event.id, effect: Some(index as u32) };
                     sends.extend(self.frames.by_write(write).map(|frame| self.frame(frame)));
                 }
-                EffectKind::Reply(call, reply) => {
-                    let mut details = json!({"call": call.0, "reply": variant(json!(reply))});
-                    match reply {
-                        Reply::Acked(metadata) => details["offset"] = metadata.offset.into(),
-                        Reply::Failed(exception) | Reply::Threw(exception) => {
-                            details["exception"] = format!("{}: {}", exception.class, exception.message).into();
-                        }
-                        Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
-                            details["records"] = records.len().into()
-                        }
-                        Reply::Rebalance { event, partitions } => {
-                            details["event"] = json!(event);
-                            details["partitions"] = json!(partitions);
-                        }
-                        _ => {}
-                    }
-                    replies.push(details);
-                }
+                EffectKind::Reply(call, reply) => replies.push(describe_reply(*call, reply)),
                 EffectKind::Note(Note::FollowsFrom { .. }) => {}
                 EffectKind::Note(note) => notes.push(json!(note)),
                 _ => {}
             }
         }
+
         for (name, list) in [("sends", sends), ("replies", replies), ("notes", notes)] {
             if !list.is_empty() {
                 object.insert(name.into(), list.into());
@@ -204,6 +191,7 @@ impl Describer<'_> {
         }
     }
 
+    /// Describes the frame that a write has sent.
     fn written(&self, write: WriteId) -> Json {
         let frame = self
             .frames
@@ -231,6 +219,23 @@ impl Describer<'_> {
     }
 }
 
+fn describe_reply(call: CallId, reply: &Reply) -> Json {
+    let mut details = json!({"call": call.0, "reply": variant(json!(reply))});
+    match reply {
+        Reply::Acked(metadata) => details["offset"] = metadata.offset.into(),
+        Reply::Failed(exception) | Reply::Threw(exception) => {
+            details["exception"] = format!("{}: {}", exception.class, exception.message).into();
+        }
+        Reply::Polled { records, .. } | Reply::Acquired { records, .. } => details["records"] = records.len().into(),
+        Reply::Rebalance { event, partitions } => {
+            details["event"] = json!(event);
+            details["partitions"] = json!(partitions);
+        }
+        _ => {}
+    }
+    details
+}
+
 /// The two ends of a connection have adjacent ids, and share this number.
 fn number_of(conn: ConnId) -> u64 {
     conn.0 / 2
@@ -244,39 +249,41 @@ fn variant(value: Json) -> Json {
     }
 }
 
-/// One row of the table: everything but the ids and the node comes in one column.
-fn line(text: &mut String, object: &Map<String, Json>) {
+/// Appends one row of the table. Everything but the event's number, its time and its node is in the details column.
+fn push_row(text: &mut String, object: &Map<String, Json>) {
     let us = object["us"].as_i64().unwrap_or(0);
     let sign = if us < 0 { "-" } else { "" };
     let ms = format!("{sign}{}.{:03}", us.unsigned_abs() / 1000, us.unsigned_abs() % 1000);
-    let mut what = String::new();
+
+    let mut details = String::new();
     for (key, value) in object {
         match key.as_str() {
             "event" | "us" | "node" => {}
-            "kind" => what.push_str(plain(value).as_str()),
-            "fault" => _ = write!(what, " {}", plain(value)),
-            "frame" => _ = write!(what, ": {}", frame_text(value)),
+            "kind" => details.push_str(plain(value).as_str()),
+            "fault" => _ = write!(details, " {}", plain(value)),
+            "frame" => _ = write!(details, ": {}", frame_text(value)),
             "because" => {
                 let ids: Vec<String> = value.as_array().into_iter().flatten().map(Json::to_string).collect();
                 if !ids.is_empty() {
-                    _ = write!(what, "  ← {}", ids.join(", "));
+                    _ = write!(details, "  ← {}", ids.join(", "));
                 }
             }
-            "sends" => each(&mut what, value, |frame| format!("sends {}", frame_text(frame))),
-            "replies" => each(&mut what, value, |reply| format!("replies {}", fields_text(reply))),
-            "notes" => each(&mut what, value, note_text),
-            // Already part of the frame's text.
+            "sends" => push_lines(&mut details, value, |frame| format!("sends {}", frame_text(frame))),
+            "replies" => push_lines(&mut details, value, |reply| format!("replies {}", fields_text(reply))),
+            "notes" => push_lines(&mut details, value, note_text),
+            // The frame's text has these already.
             "connection" | "bytes" if object.contains_key("frame") => {}
-            key => _ = write!(what, " {key} {}", plain(value)),
+            key => _ = write!(details, " {key} {}", plain(value)),
         }
     }
-    let _ = writeln!(text, "{:>7}  {ms:>12}  {:<12}  {what}", plain(&object["event"]), plain(&object["node"]));
+
+    let _ = writeln!(text, "{:>7}  {ms:>12}  {:<12}  {details}", plain(&object["event"]), plain(&object["node"]));
 }
 
 /// Appends one continuation line per item, aligned with the details column.
-fn each(what: &mut String, list: &Json, text: impl Fn(&Json) -> String) {
+fn push_lines(details: &mut String, list: &Json, text: impl Fn(&Json) -> String) {
     for item in list.as_array().into_iter().flatten() {
-        let _ = write!(what, "\n{:39}{}", "", text(item));
+        let _ = write!(details, "\n{:39}{}", "", text(item));
     }
 }
 

@@ -15,15 +15,15 @@ const SOURCE_DIRECTORY: Option<&str> = option_env!("STEPLOG_EXPERIMENT_SOURCES")
 
 /// The name and text of each experiment, sorted by name.
 pub(super) static EXPERIMENTS: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
-    match SOURCE_DIRECTORY
-        .map(Path::new)
-        .filter(|directory| directory.is_dir())
-        .map(read_directory)
+    if let Some(directory) = SOURCE_DIRECTORY.map(Path::new)
+        && directory.is_dir()
     {
-        Some(Ok(sources)) => return sources,
-        Some(Err(error)) => eprintln!("warning: using the experiments embedded at build time: {error}"),
-        None => {}
+        match read_directory(directory) {
+            Ok(sources) => return sources,
+            Err(error) => eprintln!("warning: using the experiments embedded at build time: {error}"),
+        }
     }
+
     EMBEDDED
         .iter()
         .map(|(name, text)| (name.to_string(), text.to_string()))

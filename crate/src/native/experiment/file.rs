@@ -25,38 +25,35 @@ impl File {
         if let Some((name, text)) = catalog::EXPERIMENTS.iter().find(|(known, _)| known == name) {
             return Ok(File { name: name.clone(), path: Catalog::file_of(name), text: text.clone() });
         }
+
         let file = file_at(name);
         if !name.contains(['/', '\\', '.']) && !file.exists() {
             return Err(FindError::Unknown(name.to_string()));
         }
+
         let path = file.display().to_string();
         let text = read(&file, message!("file-too-large", max = SIZE_MAX_MIB)).and_then(|bytes| decode(&bytes));
         let text = text.map_err(|why| FindError::Unreadable { path: path.clone(), why })?;
-        // An experiment.toml is named after its directory, any other file after itself.
-        let absolute = std::path::absolute(&file).unwrap_or_else(|_| file.clone());
-        let directory = absolute
-            .parent()
-            .filter(|_| file.ends_with("experiment.toml"))
-            .and_then(Path::file_stem);
-        let name = directory
-            .or(file.file_stem())
-            .map_or_else(|| path.clone(), |stem| stem.to_string_lossy().into_owned());
+        let name = experiment_name(&file).unwrap_or_else(|| path.clone());
         Ok(File { name, path, text })
     }
 
-    /// It may also be in GBK, the default of Java 17 on Chinese Windows. A warning in `language` then says so.
+    /// Reads a Java file. It may also be in GBK, the default of Java 17 on Chinese Windows. A warning in `language`
+    /// then says so.
     pub fn java(file: &Path, language: Language) -> Result<File, FindError> {
         let path = file.display().to_string();
-        let text = read(file, message!("run-java-too-large", max = SIZE_MAX_MIB)).and_then(|bytes| {
-            decode(&bytes).or_else(|error| {
-                let text = encoding_rs::GBK
-                    .decode_without_bom_handling_and_without_replacement(&bytes)
-                    .ok_or(error)?;
+        let unreadable = |why| FindError::Unreadable { path: path.clone(), why };
+        let bytes = read(file, message!("run-java-too-large", max = SIZE_MAX_MIB)).map_err(unreadable)?;
+
+        let text = match decode(&bytes) {
+            Ok(text) => text,
+            Err(error) => {
+                let gbk = encoding_rs::GBK.decode_without_bom_handling_and_without_replacement(&bytes);
+                let text = gbk.ok_or_else(|| unreadable(error))?;
                 warn(message!("file-read-as-gbk", path), language);
-                Ok(text.into_owned())
-            })
-        });
-        let text = text.map_err(|why| FindError::Unreadable { path: path.clone(), why })?;
+                text.into_owned()
+            }
+        };
         Ok(File { name: String::new(), path, text })
     }
 
@@ -74,12 +71,24 @@ impl File {
             }
             Renderer::plain().render(&[group])
         };
+
         let count = (errors.len() > 1).then(|| message!("file-error-count", count = errors.len(), path = self.path));
         let rendered = errors
             .iter()
             .map(|error| Message::translated(render(error, Language::English), render(error, Language::Chinese)));
         Message::joined(count.into_iter().chain(rendered).collect(), "\n\n")
     }
+}
+
+/// An experiment.toml is named after its directory, and any other file after itself.
+fn experiment_name(file: &Path) -> Option<String> {
+    if file.ends_with("experiment.toml") {
+        let absolute = std::path::absolute(file).unwrap_or_else(|_| file.to_path_buf());
+        if let Some(directory) = absolute.parent().and_then(Path::file_stem) {
+            return Some(directory.to_string_lossy().into_owned());
+        }
+    }
+    file.file_stem().map(|stem| stem.to_string_lossy().into_owned())
 }
 
 /// A directory stands for its experiment.toml.
@@ -108,7 +117,7 @@ fn read(path: &Path, too_large: Message) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// UTF-8, or UTF-16 with a byte order mark, which Windows tools write.
+/// Decodes UTF-8, or UTF-16 with a byte order mark, which Windows tools write.
 fn decode(bytes: &[u8]) -> io::Result<String> {
     let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
         let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(unit).collect();

@@ -7,7 +7,7 @@ use crate::commands::java_run::{CompiledFile, compile_files};
 use crate::experiment::reader::ReadError;
 use crate::message::{Argument, Language, Message};
 
-/// The error has all compile errors, each with its source line.
+/// Reads and compiles Java files. The error has all compile errors, each with its source line.
 pub(crate) fn compile_java(
     paths: &[String],
     arguments: &[String],
@@ -18,18 +18,19 @@ pub(crate) fn compile_java(
         .map(|path| File::java(Path::new(path), language))
         .collect();
     let files = files.map_err(|error| error.to_message())?;
+
     let texts: Vec<_> = files
         .iter()
         .map(|file| (file.path.clone(), file.text.clone()))
         .collect();
     compile_files(&texts, arguments).map_err(|errors| {
         let render = |file: &File| {
-            let own: Vec<ReadError> = errors
+            let in_file: Vec<ReadError> = errors
                 .iter()
                 .filter(|error| error.file == file.path)
                 .cloned()
                 .collect();
-            (!own.is_empty()).then(|| file.render(&own))
+            (!in_file.is_empty()).then(|| file.render(&in_file))
         };
         Message::joined(files.iter().filter_map(render).collect(), "\n\n")
     })

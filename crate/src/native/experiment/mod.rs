@@ -33,12 +33,12 @@ pub fn read(name: &str, file: &str, text: &str) -> Result<Experiment, FileError>
     read_default(name, file, text).map_err(FileError::from)
 }
 
-/// As [`read`], with an error in each language.
+/// Reads the default variant like [`read`], but returns an error that has a text in each language.
 pub(crate) fn read_default(name: &str, file: &str, text: &str) -> Result<Experiment, ReadError> {
     reader::read_default(name, file, text, Some(built_in()))
 }
 
-/// As [`read`], with every variant.
+/// Reads every variant of an experiment from its text. `file` is what errors call it.
 pub fn read_lesson(name: &str, file: &str, text: &str) -> Result<Lesson, FileError> {
     reader::read_lesson(name, file, text, Some(built_in())).map_err(FileError::from)
 }
@@ -72,7 +72,7 @@ pub fn all_lessons() -> Result<Vec<Lesson>, FileError> {
 /// Why an experiment could not be loaded.
 #[derive(Debug)]
 pub enum FindError {
-    /// Neither a name nor a file.
+    /// The argument is neither the name of a built-in experiment nor a file.
     Unknown(String),
     Unreadable {
         path: String,
@@ -115,19 +115,20 @@ pub fn find(name: &str) -> Result<Experiment, FindError> {
     find_with(name, read)
 }
 
-/// As [`find`], with every variant.
+/// Every variant of a built-in experiment by its name, or of any other by the path of its file or folder.
 pub fn find_lesson(name: &str) -> Result<Lesson, FindError> {
     find_with(name, read_lesson)
 }
 
-/// As [`find_lesson`], for a command. It prints the file's warnings. The error has all errors of the file, each with its
-/// source line.
+/// Finds a lesson for a command, and prints the file's warnings. `listings` become the programs of their clients. The
+/// error has all errors of the file, each with its source line.
 pub(crate) fn load(name: &str, listings: &[ClientListing], language: Language) -> Result<Lesson, Message> {
     let file = File::find(name).map_err(|error| error.to_message())?;
     let catalog = Some(built_in());
-    let listed = Vec::from_iter(listings.iter().map(|it| it.client.clone()));
+    let listed = Vec::from_iter(listings.iter().map(|listing| listing.client.clone()));
     let lesson = reader::check_lesson(&file.name, &file.path, &file.text, catalog, &listed)
         .map_err(|errors| file.render(&errors))?;
+
     for warning in lesson.translated_warnings() {
         file::warn(file.render(&[warning]), language);
     }

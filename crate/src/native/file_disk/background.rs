@@ -18,7 +18,7 @@ pub(super) enum Job {
     Remove(String),
 }
 
-/// Dropping it abandons the queued jobs, as a crash would.
+/// The handle of the background thread. Dropping it abandons the queued jobs, as a crash would.
 #[derive(Debug)]
 pub(super) struct Background {
     running: Option<(Sender<Job>, AssertUnwindSafe<JoinHandle<()>>)>,
@@ -67,6 +67,7 @@ fn run(environment: &Environment, jobs: &Receiver<Job>, is_stopping: &AtomicBool
                 Job::Remove(path) => removals.push(path),
             }
         }
+
         directories.dedup_by(|a, b| Arc::ptr_eq(a, b));
         directories.retain(|directory| directory.has_deferred());
         Directory::finish_together(&directories);
@@ -74,6 +75,7 @@ fn run(environment: &Environment, jobs: &Receiver<Job>, is_stopping: &AtomicBool
             // The directory keeps the error for its next write or flush.
             let _ = directory.finish_all();
         }
+
         for path in removals.iter().take_while(|_| is_running()) {
             if let Err(error) = environment.remove(path) {
                 warn!(target: STORAGE, path, %error, "Cannot remove deleted files. The next start tries again");

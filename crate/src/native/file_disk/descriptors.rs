@@ -14,7 +14,8 @@ use super::lru::Lru;
 use crate::disk::FileId;
 use crate::native::os;
 
-/// Each of the node's thread and the background thread needs two to remove a directory.
+/// The descriptors for single operations. The node's thread and the background thread each need two to remove a
+/// directory.
 const TEMPORARY: usize = 4;
 const FLUSHES_MAX: usize = 16;
 /// If the process is out of descriptors and the cache is empty, only another thread can release one.
@@ -36,7 +37,8 @@ pub(super) struct Descriptor {
 }
 
 impl Descriptor {
-    /// At least half of the open descriptors stay evictable, even if the process allows fewer than the capacity.
+    /// Whether a file range may keep this descriptor open. At least half of the open descriptors stay evictable, even
+    /// if the process allows fewer than the capacity.
     pub fn can_pin(&self) -> bool {
         let Counts { open, pinned } = &*self.counts;
         self.pins.load(Ordering::Relaxed) > 0 || 2 * pinned.load(Ordering::Relaxed) < open.load(Ordering::Relaxed)
@@ -79,7 +81,8 @@ pub(super) struct Descriptors {
     cache: Mutex<Lru<Arc<Descriptor>>>,
     capacity: usize,
     counts: Arc<Counts>,
-    /// Since the last success, so that the remaining operations of a failing request do not wait again.
+    /// The retries since the last success. They are shared, so that the remaining operations of a failing request do
+    /// not wait again.
     retries: AtomicUsize,
     free_flush_slots: Mutex<usize>,
     flush_ended: Condvar,
@@ -104,7 +107,12 @@ impl Descriptors {
 
     /// Makes room, opens a file and caches it.
     pub fn insert(&self, file: FileId, open: impl FnOnce() -> io::Result<File>) -> io::Result<Arc<Descriptor>> {
-        while self.counts.open.load(Ordering::Relaxed) >= self.capacity && self.evict_oldest() {}
+        while self.counts.open.load(Ordering::Relaxed) >= self.capacity {
+            if !self.evict_oldest() {
+                break;
+            }
+        }
+
         let descriptor =
             Arc::new(Descriptor { file: open()?, pins: AtomicUsize::new(0), counts: Arc::clone(&self.counts) });
         self.counts.open.fetch_add(1, Ordering::Relaxed);
@@ -116,6 +124,7 @@ impl Descriptors {
         let _closed_outside_the_lock = locked(&self.cache).remove(file);
     }
 
+    /// Returns false if the cache is empty.
     fn evict_oldest(&self) -> bool {
         let evicted = locked(&self.cache).remove_oldest();
         evicted.is_some()
@@ -129,6 +138,7 @@ impl Descriptors {
                 self.retries.store(0, Ordering::Relaxed);
                 return result;
             }
+
             if !self.evict_oldest() {
                 if self.retries.fetch_add(1, Ordering::Relaxed) >= RETRIES {
                     return result;

@@ -18,7 +18,7 @@ use crate::native::power_cut::FlushLog;
 
 /// A replacement is written under this suffix and then renamed, as in Kafka's CheckpointFile.
 const STAGED_SUFFIX: &str = ".tmp";
-/// From this many directories on, one sync of the file system costs less than an fsync of each file.
+/// With more directories than this, one sync of the file system costs less than an fsync of each file.
 const SYNC_TOGETHER_MIN: usize = 256;
 
 /// What all directories and threads of a disk share.
@@ -35,11 +35,13 @@ impl Environment {
         self.descriptors.retry(|| options.read(true).write(true).open(&path))
     }
 
-    /// Must be called for an empty file, which may have the inode of one that is gone.
+    /// Records in the flush log that nothing of the file is flushed. Must be called for an empty file, which may have
+    /// the inode of one that is gone.
     pub fn note_empty(&self, file: &File) -> io::Result<()> {
-        self.flush_log
-            .get()
-            .map_or(Ok(()), |flush_log| flush_log.note(file, 0))
+        match self.flush_log.get() {
+            Some(flush_log) => flush_log.note(file, 0),
+            None => Ok(()),
+        }
     }
 
     fn sync(&self, file: &File) -> io::Result<()> {
@@ -53,9 +55,12 @@ impl Environment {
     /// Removes a file or a directory tree. Returns whether it existed.
     pub fn remove(&self, path: &str) -> io::Result<bool> {
         let path = self.root.join(path);
-        let removed = path.symlink_metadata().and_then(|metadata| match metadata.is_dir() {
-            true => self.descriptors.retry(|| remove_directory(&path)),
-            false => std::fs::remove_file(&path),
+        let removed = path.symlink_metadata().and_then(|metadata| {
+            if metadata.is_dir() {
+                self.descriptors.retry(|| remove_directory(&path))
+            } else {
+                std::fs::remove_file(&path)
+            }
         });
         Ok(if_found(removed)?.is_some())
     }
@@ -68,7 +73,7 @@ pub(in crate::native) fn remove_directory(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// A file may be deleted while its flush is queued.
+/// Turns `NotFound` into `None`, because a file may be deleted while its flush is queued.
 fn if_found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
     match result {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
@@ -79,7 +84,7 @@ fn if_found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
 #[derive(Debug)]
 pub(super) struct Directory {
     environment: Arc<Environment>,
-    /// `None` for a log directory.
+    /// The directory that contains this one. A log directory has no parent.
     pub parent: Option<Arc<Directory>>,
     state: Mutex<State>,
 }
@@ -115,6 +120,7 @@ impl State {
         if self.path.is_empty() { name.to_owned() } else { format!("{}/{name}", self.path) }
     }
 
+    /// The path of the file that holds the content of `name` now.
     fn source_of(&self, name: &str, is_staged: bool) -> String {
         self.path_of(name) + if is_staged { STAGED_SUFFIX } else { "" }
     }
@@ -132,7 +138,7 @@ impl State {
 }
 
 impl Directory {
-    /// Its names count as unsynced, because a killed process may have left them so.
+    /// The names in a new `Directory` count as unsynced, because a killed process may have left them so.
     pub fn new(environment: Arc<Environment>, path: &str, parent: Option<Arc<Directory>>) -> Directory {
         let state = State { path: path.to_owned(), changes: 1, named_by: 1, ..State::default() };
         Directory { environment, parent, state: Mutex::new(state) }
@@ -151,7 +157,7 @@ impl Directory {
         locked(&self.state).failure.clone().map_or(Ok(()), Err)
     }
 
-    /// Must be called after a name in the directory was added or removed.
+    /// Must be called after a name in the directory was added or removed. Returns the number of this change.
     pub fn note_change(&self) -> u64 {
         let mut state = locked(&self.state);
         state.changes += 1;
@@ -211,6 +217,7 @@ impl Directory {
             state.defer(name, is_staged);
             Ok(())
         };
+
         self.check()?;
         self.creating(write).map_err(|error| self.error(name, error))
     }
@@ -265,13 +272,17 @@ impl Directory {
 
     /// Makes a file durable, and before it everything that was deferred in the directory. Opens the file if none is given.
     pub fn flush_file(&self, name: &str, file: Option<&File>) -> Result<(), DiskError> {
-        self.parent
-            .as_ref()
-            .map_or(Ok(()), |parent| parent.finish_requested_flush())?;
+        if let Some(parent) = &self.parent {
+            parent.finish_requested_flush()?;
+        }
         self.finish_all()?;
+
         let sync = || match file {
             Some(file) => self.environment.sync(file),
-            None => if_found(self.open(name, false))?.map_or(Ok(()), |file| self.environment.sync(&file)),
+            None => match if_found(self.open(name, false))? {
+                Some(file) => self.environment.sync(&file),
+                None => Ok(()),
+            },
         };
         sync().map_err(|error| self.error(name, error))?;
         self.sync_names()
@@ -284,6 +295,7 @@ impl Directory {
         self.check()
     }
 
+    /// Flushes one deferred file, and renames it if it is staged. A failure becomes the directory's permanent error.
     pub fn finish(&self, name: &str) -> Result<(), DiskError> {
         self.try_finish(name).map_err(|error| {
             let error = self.error(name, error);
@@ -294,14 +306,17 @@ impl Directory {
     fn try_finish(&self, name: &str) -> io::Result<()> {
         loop {
             let state = locked(&self.state);
-            let Some(own) = state.deferred.get_key_value(name) else { return Ok(()) };
-            let (next, deferred) = state.first_unstaged().filter(|_| own.1.is_staged).unwrap_or(own);
-            let next = next.clone();
-            let deferred = *deferred;
+            let Some(requested) = state.deferred.get(name) else { return Ok(()) };
+            // A staged file waits until all unstaged files are flushed.
+            let (next, deferred) = match state.first_unstaged() {
+                Some((unstaged, deferred)) if requested.is_staged => (unstaged.clone(), *deferred),
+                _ => (name.to_owned(), *requested),
+            };
             let file = self
                 .environment
                 .open(&state.source_of(&next, deferred.is_staged), &mut OpenOptions::new())?;
             drop(state);
+
             self.environment.sync(&file)?;
             drop(file);
             if self.commit(&next, deferred)? && next == name {
@@ -310,14 +325,18 @@ impl Directory {
         }
     }
 
-    /// Called after the fsync. Returns false if the file has been written again since, or has to wait for another.
+    /// Completes a deferred file after its fsync. Returns false if the file has been written again since, or has to
+    /// wait for another.
     fn commit(&self, name: &str, deferred: Deferred) -> io::Result<bool> {
         // Freeing a file's blocks can be slow. If it is open, that happens when it is closed, after the lock is released.
         let _replaced;
         let mut state = locked(&self.state);
-        if state.deferred.get(name) != Some(&deferred) || (deferred.is_staged && state.first_unstaged().is_some()) {
+        let is_rewritten = state.deferred.get(name) != Some(&deferred);
+        let must_wait = deferred.is_staged && state.first_unstaged().is_some();
+        if is_rewritten || must_wait {
             return Ok(false);
         }
+
         if deferred.is_staged {
             let root = &self.environment.root;
             let target = root.join(state.path_of(name));
@@ -325,6 +344,7 @@ impl Directory {
             os::rename(&root.join(state.source_of(name, true)), &target)?;
             state.changes += 1;
         }
+
         state.deferred.remove(name);
         Ok(true)
     }
@@ -336,11 +356,13 @@ impl Directory {
             (state.named_by, state.changes)
         };
         self.sync_up_to(changes)?;
-        self.parent
-            .as_ref()
-            .map_or(Ok(()), |parent| parent.sync_up_to(named_by))
+        match &self.parent {
+            Some(parent) => parent.sync_up_to(named_by),
+            None => Ok(()),
+        }
     }
 
+    /// Syncs the directory until the change with this number is durable.
     fn sync_up_to(&self, change: u64) -> Result<(), DiskError> {
         let mut state = locked(&self.state);
         while state.synced < change {
@@ -353,6 +375,8 @@ impl Directory {
                 .retry(|| os::sync_directory(&self.environment.root.join(&path)));
             state = locked(&self.state);
             if_found(synced).map_err(|error| disk_error(&state.path_of(""), error))?;
+
+            // If the directory was renamed meanwhile, the sync may have missed it.
             if state.path == path {
                 state.synced = state.synced.max(changes);
             }
@@ -363,15 +387,15 @@ impl Directory {
     /// If there are many directories, tries to do the work of [`Directory::finish_all`] with one sync of the file system.
     /// The caller must still call that for each: it finishes what is left, and reports the errors.
     pub fn finish_together(directories: &[Arc<Directory>]) {
-        let Some(environment) = directories
-            .get(SYNC_TOGETHER_MIN)
-            .map(|directory| &directory.environment)
-        else {
+        if directories.len() <= SYNC_TOGETHER_MIN {
             return;
-        };
+        }
+        let environment = &directories[SYNC_TOGETHER_MIN].environment;
         if environment.flush_log.get().is_some() {
             return;
         }
+
+        // The sync covers only what was deferred before it.
         let snapshot = |directory: &Arc<Directory>| {
             let state = locked(&directory.state);
             (environment.root.join(&state.path), (state.changes, state.deferred.clone()))
@@ -384,11 +408,13 @@ impl Directory {
         {
             return;
         }
+
         for (directory, (changes, deferred)) in directories.iter().zip(before) {
             let (staged, unstaged): (Vec<_>, Vec<_>) = deferred.into_iter().partition(|(_, file)| file.is_staged);
             for (name, deferred) in unstaged.into_iter().chain(staged) {
                 let _ = directory.commit(&name, deferred);
             }
+
             let mut state = locked(&directory.state);
             state.synced = state.synced.max(changes);
         }

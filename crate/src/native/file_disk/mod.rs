@@ -52,6 +52,7 @@ pub struct FileDisk {
 #[derive(Debug)]
 struct UsedDirectory {
     directory: Arc<Directory>,
+    /// The open files in the directory, each with its name.
     open: BTreeSet<(Arc<str>, FileId)>,
 }
 
@@ -138,6 +139,7 @@ impl FileDisk {
         if let Some(used) = self.directories.get(path) {
             return Arc::clone(&used.directory);
         }
+
         let is_log_dir = path.is_empty() || self.held.iter().any(|(log_dir, _)| log_dir == Path::new(path));
         let parent = (!is_log_dir).then(|| self.directory(split(path).0));
         let directory = Arc::new(Directory::new(Arc::clone(&self.environment), path, parent));
@@ -158,7 +160,7 @@ impl FileDisk {
         self.open.insert(file, open);
     }
 
-    /// Also closes the file's descriptor.
+    /// Removes a file from the open files, and closes its descriptor.
     fn unregister(&mut self, file: FileId) -> Option<OpenFile> {
         self.environment.descriptors.evict(file);
         let open = self.open.remove(&file)?;
@@ -209,18 +211,17 @@ impl FileDisk {
         Ok(())
     }
 
-    /// Called before a file or a directory is removed.
+    /// Drops the deferred work and the directories at and below a path that is about to be removed.
     fn forget(&mut self, path: &str) -> Result<(), DiskError> {
         self.detach(path)?;
+
         let (parent, name) = split(path);
         if let Some(parent) = self.directories.get(parent) {
             parent.directory.cancel(Some(name));
         }
-        for directory in self
-            .tree(path)
-            .map(|used| Arc::clone(&used.directory))
-            .collect::<Vec<_>>()
-        {
+
+        let directories: Vec<_> = self.tree(path).map(|used| Arc::clone(&used.directory)).collect();
+        for directory in directories {
             directory.cancel(None);
             self.directories.remove(&directory.path());
         }
@@ -230,13 +231,14 @@ impl FileDisk {
     /// Removes without a sync, and returns the directory that needs one, if there was anything to remove.
     fn remove_entry(&mut self, path: &str) -> Result<Option<Arc<Directory>>, DiskError> {
         self.forget(path)?;
-        if !self
+        let existed = self
             .environment
             .remove(path)
-            .map_err(|error| disk_error(path, error))?
-        {
+            .map_err(|error| disk_error(path, error))?;
+        if !existed {
             return Ok(None);
         }
+
         let parent = self.directory(split(path).0);
         parent.note_change();
         Ok(Some(parent))
@@ -247,14 +249,17 @@ impl FileDisk {
         let source = self.locate(from);
         let target = self.locate(to);
         source.directory.finish(&source.name)?;
+
         let renamed = self.open_at(from);
         // A flush that is queued would look for the file under its old name.
         renamed.iter().try_for_each(|file| self.flush(*file))?;
         self.forget(to)?;
+
         // Windows does not rename a directory that holds open files.
-        self.open_below(from)
-            .into_iter()
-            .for_each(|file| self.environment.descriptors.evict(file));
+        for file in self.open_below(from) {
+            self.environment.descriptors.evict(file);
+        }
+
         let moved: Vec<_> = self.tree(from).map(|used| Arc::clone(&used.directory)).collect();
         let old_paths: Vec<_> = moved.iter().map(|directory| directory.path()).collect();
         let root = &self.environment.root;
@@ -263,6 +268,8 @@ impl FileDisk {
             .directory
             .creating(rename)
             .map_err(|error| disk_error(from, error))?;
+
+        // Register the moved directories and the renamed files under their new paths.
         for path in old_paths {
             if let Some(used) = self.directories.remove(&path) {
                 self.directories.insert(used.directory.path(), used);
@@ -285,22 +292,21 @@ impl Disk for FileDisk {
         if directory.is_staged(name) {
             directory.finish(name)?;
         }
+
         let file = FileId(self.next_file);
         self.next_file += 1;
         let open =
             || if create { directory.creating(|| directory.open(name, true)) } else { directory.open(name, false) };
-        let len = self
-            .environment
-            .descriptors
-            .insert(file, open)
-            .and_then(|descriptor| {
-                let len = descriptor.file.metadata()?.len();
-                if len == 0 {
-                    self.environment.note_empty(&descriptor.file)?;
-                }
-                Ok(len)
-            });
+        let descriptor = self.environment.descriptors.insert(file, open);
+        let len = descriptor.and_then(|descriptor| {
+            let len = descriptor.file.metadata()?.len();
+            if len == 0 {
+                self.environment.note_empty(&descriptor.file)?;
+            }
+            Ok(len)
+        });
         let len = len.map_err(|error| disk_error(path, error))?;
+
         self.register(file, OpenFile { location, len, preallocated: Preallocated::default(), removed: None });
         Ok(file)
     }
@@ -314,8 +320,8 @@ impl Disk for FileDisk {
         let (open, descriptor) = self.handle_mut(file)?;
         open.append(&descriptor.file, parts).map_err(|error| {
             // What was written before the error must not look like a batch.
-            let cut = descriptor.file.set_len(open.len);
-            open.location.error(cut.err().unwrap_or(error))
+            let truncation = descriptor.file.set_len(open.len);
+            open.location.error(truncation.err().unwrap_or(error))
         })
     }
 
@@ -332,7 +338,7 @@ impl Disk for FileDisk {
         self.append(file, &[header, &records])
     }
 
-    /// It does not wait for buffered appends: after a crash, recovery rebuilds the indexes that it writes.
+    /// This write does not wait for buffered appends: after a crash, recovery rebuilds the indexes that it writes.
     fn write_at(&mut self, file: FileId, position: u64, bytes: &[u8]) -> Result<(), DiskError> {
         let (open, descriptor) = self.handle_mut(file)?;
         descriptor
@@ -396,22 +402,26 @@ impl Disk for FileDisk {
             .get(directory)
             .map(|used| used.directory.staged_names())
             .unwrap_or_default();
+
         let path = self.environment.root.join(directory);
         let entries = match self.environment.descriptors.retry(|| std::fs::read_dir(&path)) {
             Ok(entries) => entries,
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
             Err(error) => return Err(disk_error(directory, error)),
         };
+
         let mut names = Vec::new();
         for entry in entries {
             let name = entry.map_err(|error| disk_error(directory, error))?.file_name();
             // The lock and the staged files belong to this disk, and no name of ours is invalid UTF-8.
-            names.extend(
-                name.into_string()
-                    .ok()
-                    .filter(|name| name != LOCK_FILE && !staged.contains(name)),
-            );
+            if let Ok(name) = name.into_string()
+                && name != LOCK_FILE
+                && !staged.contains(&name)
+            {
+                names.push(name);
+            }
         }
+
         names.sort();
         Ok(names)
     }
@@ -471,10 +481,12 @@ impl Disk for FileDisk {
     }
 
     fn replace_deferred(&mut self, path: &str, bytes: &[u8]) -> Result<(), DiskError> {
+        // An existing file is staged. A new one is written in place, but only if a power cut cannot tear it.
         let exists = self.exists(path);
         if !exists && bytes.len() > SECTOR_BYTES {
             return self.replace(path, bytes);
         }
+
         self.detach(path)?;
         let Location { directory, name } = self.locate(path);
         directory.write(&name, bytes, exists)?;
@@ -499,16 +511,17 @@ impl Disk for FileDisk {
     fn finish_deferred(&mut self, directory: &str) -> Result<(), DiskError> {
         let top = self.directory(directory);
         let is_child = |child: &&Arc<Directory>| child.parent.as_ref().is_some_and(|parent| Arc::ptr_eq(parent, &top));
-        let similar = self
+        let with_prefix = self
             .directories
             .range(directory.to_owned()..)
             .take_while(|(path, _)| path.starts_with(directory));
-        let mut all: Vec<_> = similar
+        let mut all: Vec<_> = with_prefix
             .map(|(_, used)| &used.directory)
             .filter(is_child)
             .cloned()
             .collect();
         all.push(top);
+
         // The second round syncs the renames of the first.
         Directory::finish_together(&all);
         Directory::finish_together(&all);
@@ -517,7 +530,7 @@ impl Disk for FileDisk {
     }
 }
 
-/// Reopens the file if its descriptor was evicted.
+/// The descriptor of an open file. Reopens the file if its descriptor was evicted.
 fn descriptor(environment: &Environment, file: FileId, open: &OpenFile) -> Result<Arc<Descriptor>, DiskError> {
     if let Some(descriptor) = open.removed.clone().or_else(|| environment.descriptors.cached(file)) {
         return Ok(descriptor);
@@ -529,12 +542,12 @@ fn descriptor(environment: &Environment, file: FileId, open: &OpenFile) -> Resul
         .map_err(|error| open.location.error(error))
 }
 
-/// The directory and the name.
+/// Splits a path into its directory and its name.
 fn split(path: &str) -> (&str, &str) {
     path.rsplit_once('/').unwrap_or(("", path))
 }
 
-/// No code panics while it holds one of this module's locks.
+/// Locks a mutex and ignores poisoning: no code panics while it holds one of this module's locks.
 fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -549,6 +562,7 @@ pub(super) fn lock(directory: &Path) -> Result<File, DiskError> {
         .truncate(false)
         .open(directory.join(LOCK_FILE));
     let lock = lock.map_err(|error| disk_error(&name, error))?;
+
     match os::try_lock(&lock) {
         Ok(()) => Ok(lock),
         Err(std::fs::TryLockError::WouldBlock) => Err(DiskError::Locked { path: name }),

@@ -71,6 +71,7 @@ impl OpenFile {
 fn write_all_at(file: &File, mut position: u64, parts: &[impl AsRef<[u8]>]) -> io::Result<()> {
     let mut slices: Vec<IoSlice<'_>> = parts.iter().map(|part| IoSlice::new(part.as_ref())).collect();
     let mut left = slices.as_mut_slice();
+    // Advancing by 0 skips empty parts at the start.
     IoSlice::advance_slices(&mut left, 0);
     while !left.is_empty() {
         match os::write_vectored_at(file, left, position) {

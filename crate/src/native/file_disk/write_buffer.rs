@@ -37,7 +37,7 @@ impl WriteBuffer {
         locked(&self.0).files.len() >= FILES_MAX
     }
 
-    /// `position` is the file's length, counting what is buffered.
+    /// Buffers an append at `position`, which is the file's length including what is buffered.
     pub(super) fn push(&self, id: FileId, position: u64, parts: [Bytes; 2], file: impl FnOnce() -> Arc<SharedFile>) {
         let files = &mut locked(&self.0).files;
         match files.iter_mut().find(|unwritten| unwritten.id == id) {

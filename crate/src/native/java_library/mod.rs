@@ -13,13 +13,16 @@ const SOURCE_DIRECTORY: Option<&str> = option_env!("STEPLOG_JAVA_SOURCES");
 
 /// The name and text of each file. Only the page can be without them.
 pub(crate) fn files() -> Option<Vec<(String, String)>> {
-    let current = SOURCE_DIRECTORY.and_then(|directory| sources::read_directory(Path::new(directory)).ok());
-    current.or_else(|| {
-        Some(
-            EMBEDDED
-                .iter()
-                .map(|(name, text)| (name.to_string(), text.to_string()))
-                .collect(),
-        )
-    })
+    if let Some(directory) = SOURCE_DIRECTORY
+        && let Ok(files) = sources::read_directory(Path::new(directory))
+    {
+        return Some(files);
+    }
+
+    Some(
+        EMBEDDED
+            .iter()
+            .map(|(name, text)| (name.to_string(), text.to_string()))
+            .collect(),
+    )
 }

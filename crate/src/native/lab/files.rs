@@ -9,7 +9,7 @@ use hyper::{StatusCode, Uri};
 
 use super::{Response, response, text};
 
-/// By extension. The npm package reads the same file.
+/// The media type for each file extension. The npm package reads the same file.
 static MEDIA_TYPES: LazyLock<BTreeMap<&str, &str>> =
     LazyLock::new(|| serde_json::from_str(include_str!("media-types.json")).expect("the table is valid JSON"));
 
@@ -37,15 +37,13 @@ pub(super) fn of_site(site: &Path, uri: &Uri) -> Response {
     }
 
     let extension = format!(".{}", file.extension().unwrap_or_default().display()).to_ascii_lowercase();
-    read(
-        &file,
-        MEDIA_TYPES
-            .get(extension.as_str())
-            .unwrap_or(&"application/octet-stream"),
-    )
+    let media_type = MEDIA_TYPES
+        .get(extension.as_str())
+        .unwrap_or(&"application/octet-stream");
+    read(&file, media_type)
 }
 
-/// A `%` without two hexadecimal digits stands for itself, as in a browser.
+/// Decodes a URL's path. A `%` without two hexadecimal digits stands for itself, as in a browser.
 fn percent_decoded(path: &str) -> String {
     let digit = |byte: &u8| char::from(*byte).to_digit(16);
     let mut decoded = Vec::new();
@@ -66,9 +64,9 @@ fn percent_decoded(path: &str) -> String {
 
 fn redirect(location: &str) -> Response {
     let mut response = text(StatusCode::FOUND, "");
-    response
-        .headers_mut()
-        .extend(location.parse().ok().map(|location| (LOCATION, location)));
+    if let Ok(location) = location.parse() {
+        response.headers_mut().insert(LOCATION, location);
+    }
     response
 }
 

@@ -93,6 +93,7 @@ impl LabServer {
                 Err(error) if error.kind() == io::ErrorKind::ConnectionAborted => continue,
                 Err(error) => return error,
             };
+
             let server = Arc::clone(self);
             let service = service_fn(move |request| {
                 let server = server.clone();
@@ -115,18 +116,21 @@ impl LabServer {
         if !is_loopback(host) {
             return text(StatusCode::FORBIDDEN, format!("Open this server as http://127.0.0.1:{}/.", self.port));
         }
+
         let path = request.uri().path().trim_start_matches('/');
         match (request.method(), path, &self.watched) {
             (&Method::POST, _, _) if path.starts_with("api/") => {
                 if header(ORIGIN) != Some(&format!("http://{host}")) {
                     return text(StatusCode::FORBIDDEN, "Only this server's own pages may use its endpoints.");
                 }
+
                 let language =
                     if request.uri().query() == Some("lang=zh") { Language::Chinese } else { Language::English };
                 let token = header(AUTHORIZATION).and_then(|value| value.strip_prefix("Bearer "));
                 if !token.is_some_and(|token| equal_in_constant_time(token, &self.token)) {
                     return text(StatusCode::UNAUTHORIZED, message!("lab-needs-token").text(language));
                 }
+
                 match (path, &self.live) {
                     ("api/run", _) => self.runs.run(request.into_body(), language).await,
                     ("api/live/recording", Some(live)) => live.recording(request).await,
@@ -141,12 +145,13 @@ impl LabServer {
     }
 }
 
-/// The port may be any: `ssh -L`, a container or an editor may forward another one.
+/// Whether a `Host` header names this machine. The port may be any: `ssh -L`, a container or an editor may forward
+/// another one.
 fn is_loopback(host: &str) -> bool {
-    let name = host
-        .rsplit_once(':')
-        .filter(|(_, port)| port.parse::<u16>().is_ok())
-        .map_or(host, |(name, _)| name);
+    let name = match host.rsplit_once(':') {
+        Some((name, port)) if port.parse::<u16>().is_ok() => name,
+        _ => host,
+    };
     ["127.0.0.1", "localhost", "[::1]"]
         .iter()
         .any(|loopback| name.eq_ignore_ascii_case(loopback))

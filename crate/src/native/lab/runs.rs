@@ -59,13 +59,16 @@ impl Runs {
         let Ok(file) = String::from_utf8(body.to_bytes().into()) else {
             return fail(StatusCode::BAD_REQUEST, message!("lab-run-not-utf8"));
         };
+
         let checked = experiment::read_default("lab", FILE, &file).map_err(|error| error.to_message());
         if let Err(message) = checked.and_then(|experiment| check(&experiment)) {
             return fail(StatusCode::BAD_REQUEST, message);
         }
+
         let Ok(permit) = self.permit.clone().try_acquire_owned() else {
             return fail(StatusCode::CONFLICT, message!("lab-run-busy"));
         };
+
         // A task of its own, so that the processes end in order even if the page is closed.
         let is_stopping = self.is_stopping.subscribe();
         let runs = tokio::spawn(async move {
@@ -79,15 +82,18 @@ impl Runs {
     }
 }
 
-/// The reader already refuses a client's `bootstrap.servers`.
+/// Refuses too many nodes, and broker keys that could name a path or an address. The reader already refuses a client's
+/// `bootstrap.servers`.
 fn check(experiment: &Experiment) -> Result<(), Message> {
     let nodes = &experiment.cluster.nodes;
     if nodes.len() > NODES_MAX {
         return Err(message!("lab-run-too-many-nodes", limit = NODES_MAX));
     }
+
     for (key, value) in nodes.iter().flat_map(|node| &node.config) {
         let is_plain = key.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'.');
-        if !is_plain || key.split('.').any(|word| REFUSED_WORDS.contains(&word)) || value.contains(char::is_control) {
+        let names_path_or_address = key.split('.').any(|word| REFUSED_WORDS.contains(&word));
+        if !is_plain || names_path_or_address || value.contains(char::is_control) {
             return Err(message!("lab-run-refused-key", key = format!("{key:?}")));
         }
     }
@@ -114,11 +120,14 @@ async fn run_one(
         // The run's own directory goes into this one, which is removed however the run ends.
         .envs(["TMPDIR", "TMP"].map(|variable| (variable, directory)))
         .args(["run", "./experiment.toml", "--json"])
-        .args((language == Language::Chinese).then_some("--lang=zh"))
-        .args(flags)
         .stdout(Stdio::piped())
         .stderr(Stdio::piped());
+    if language == Language::Chinese {
+        command.arg("--lang=zh");
+    }
+    command.args(flags);
     let (child, signaller) = os::spawn(&mut command)?;
+
     let mut output = std::pin::pin!(child.wait_with_output());
     let ended = tokio::select! {
         output = &mut output => Ok(output),
@@ -128,7 +137,7 @@ async fn run_one(
     let output = match ended {
         Ok(output) => output?,
         Err(message) => {
-            // This lets it stop its nodes.
+            // Unlike a kill, this signal lets the child stop its nodes.
             signaller.send(Signal::Terminate)?;
             if tokio::time::timeout(STOP_MAX, &mut output).await.is_err() {
                 signaller.send(Signal::Kill)?;
@@ -136,6 +145,7 @@ async fn run_one(
             return Ok(json!({ "messages": message.text(language) }));
         }
     };
+
     let report = serde_json::from_slice::<Value>(&output.stdout).ok();
     Ok(json!({ "report": report, "messages": String::from_utf8_lossy(&output.stderr).trim() }))
 }

@@ -19,12 +19,14 @@ pub(super) struct Framing {
 impl Framing {
     pub fn push(&mut self, mut bytes: &[u8], frame_bytes_max: i32) {
         while self.problem.is_none() {
+            // Skip the rest of the current frame, and add one byte to the head of the next.
             let skipped = self.remaining.min(bytes.len());
             self.remaining -= skipped;
             let Some((byte, rest)) = bytes[skipped..].split_first() else { return };
             bytes = rest;
             self.head[self.head_length] = *byte;
             self.head_length += 1;
+
             let [size @ .., key_high, key_low] = self.head;
             if self.head_length == size.len() {
                 self.problem = size_problem(size, frame_bytes_max);
@@ -40,8 +42,11 @@ impl Framing {
 
 fn size_problem(bytes: [u8; 4], max: i32) -> Option<String> {
     let size = i32::from_be_bytes(bytes);
+    if (HEADER_BYTES_MIN..=max).contains(&size) {
+        return None;
+    }
+
     Some(match &bytes {
-        _ if (HEADER_BYTES_MIN..=max).contains(&size) => return None,
         [0x16, 0x03, ..] => "the client started a TLS handshake; set security.protocol=PLAINTEXT".to_owned(),
         b"GET " | b"POST" | b"PUT " | b"HEAD" | b"PRI " => "the client sent HTTP to a Kafka listener".to_owned(),
         _ if size > max => format!("the request size {size} exceeds socket.request.max.bytes={max}"),

@@ -22,9 +22,11 @@ pub(super) struct MetadataLog {
 
 impl MetadataLog {
     pub fn log_changes(&mut self, image: &MetadataImage, is_active_controller: bool) {
-        if std::mem::replace(&mut self.end_offset, image.end_offset) == image.end_offset {
+        if self.end_offset == image.end_offset {
             return;
         }
+        self.end_offset = image.end_offset;
+
         for (&broker, registration) in &image.brokers {
             let was_fenced = self.is_fenced.insert(broker, registration.fenced);
             match (was_fenced, registration.fenced) {
@@ -33,13 +35,14 @@ impl MetadataLog {
                 _ => {}
             }
         }
+
         if self.configs != image.configs {
             self.warn_about_new_keys(image);
             self.configs.clone_from(&image.configs);
         }
     }
 
-    /// One line per key, however many resources set it.
+    /// Warns about changed keys that have no effect, with one line per key, however many resources set it.
     fn warn_about_new_keys(&self, image: &MetadataImage) {
         let mut ignored: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
         for (resource @ (kind, name), configs) in &image.configs {
@@ -50,19 +53,22 @@ impl MetadataLog {
                 GROUP_RESOURCE => ("group", GROUP_KEYS),
                 _ => continue,
             };
+
             let before = self.configs.get(resource);
             for (key, value) in configs {
-                if before.and_then(|before| before.get(key)) != Some(value)
-                    && !(*kind == BROKER_RESOURCE && is_listener_limit(key))
-                    && (STATIC_ONLY.contains(&key.as_str()) || !table.find(key).is_some_and(|key| key.is_acted_on()))
-                {
-                    ignored
-                        .entry((label, key))
-                        .or_default()
-                        .push(if name.is_empty() { "<default>" } else { name });
+                let has_changed = before.and_then(|before| before.get(key)) != Some(value);
+                let is_applied_by_shell = *kind == BROKER_RESOURCE && is_listener_limit(key);
+                if !has_changed || is_applied_by_shell {
+                    continue;
+                }
+
+                if STATIC_ONLY.contains(&key.as_str()) || !table.find(key).is_some_and(|key| key.is_acted_on()) {
+                    let shown_name = if name.is_empty() { "<default>" } else { name };
+                    ignored.entry((label, key)).or_default().push(shown_name);
                 }
             }
         }
+
         for ((label, key), names) in ignored {
             let name = names.first().copied();
             let others = Some(names.len() - 1).filter(|count| *count > 0);

@@ -67,10 +67,10 @@ enum Format {
 }
 
 impl Options {
-    /// For the nodes of an experiment, whose report is the only expected output.
+    /// The options for the nodes of an experiment, whose report is the only expected output.
     pub const ERRORS_ONLY: Options = Options { log_level: Some(Level::Error), log_format: Format::Text };
 
-    /// For `steplog lab`, whose listeners may warn.
+    /// The options for `steplog lab`, whose listeners may warn.
     pub const WARNINGS: Options = Options { log_level: Some(Level::Warn), log_format: Format::Text };
 
     /// Starts logging for this process.
@@ -86,11 +86,13 @@ impl Options {
         let targets = parsed.as_ref().cloned().unwrap_or_default();
         let default = targets.default_level().unwrap_or(LevelFilter::INFO);
         let targets = targets.with_default(default).with_target(NODE, LevelFilter::ERROR);
+
         let layer = tracing_subscriber::fmt::layer().with_writer(writer::start);
         let layer = match self.log_format {
             Format::Text => layer.boxed(),
             Format::Json => layer.json().flatten_event(true).with_span_list(false).boxed(),
         };
+
         // It fails only if a program that embeds us has its own subscriber, which then gets the events.
         let _ = tracing_subscriber::registry().with(layer).with(targets).try_init();
         if let Err(error) = parsed {
@@ -98,13 +100,14 @@ impl Options {
         }
     }
 
-    /// The same options for a child process.
+    /// These options as arguments for a child process.
     pub fn arguments(self) -> impl Iterator<Item = OsString> {
-        let level = self.log_level.map(|level| format!("--log-level={}", name_of(&level)));
-        level
-            .into_iter()
-            .chain([format!("--log-format={}", name_of(&self.log_format))])
-            .map(OsString::from)
+        let mut arguments = Vec::new();
+        if let Some(level) = self.log_level {
+            arguments.push(format!("--log-level={}", name_of(&level)));
+        }
+        arguments.push(format!("--log-format={}", name_of(&self.log_format)));
+        arguments.into_iter().map(OsString::from)
     }
 }
 
@@ -141,14 +144,17 @@ pub(super) fn warn_about_ignored_keys(config: &ServerConfig, unknown: &[UnknownK
             None => warn!(target: CONFIG, key, origin, "Ignoring an unknown configuration key"),
         }
     }
+
     for (key, value) in config.all_given() {
         if let Some(pasted) = Pasted::find(value) {
             warn!(target: CONFIG, key, "The value of a configuration key has {pasted}");
         }
     }
+
     for path in config.log_dirs.iter().filter(|path| path.contains(" #")) {
         warn!(target: CONFIG, path = path.as_str(), "The # in log.dirs is part of the path. A comment must be on a line of its own");
     }
+
     let keys = config.without_effect();
     if !keys.is_empty() {
         warn!(target: CONFIG, keys = keys.join(", "), "These configuration keys have no effect in steplog");

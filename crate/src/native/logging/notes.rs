@@ -18,7 +18,8 @@ macro_rules! info_if {
     };
 }
 
-/// Their fifty partitions change together, which would bury the lines about the user's topics.
+/// Whether a topic is internal. The fifty partitions of such a topic change together, which would bury the lines about
+/// the user's topics.
 pub(super) fn is_internal(topic: &str) -> bool {
     matches!(topic, "__consumer_offsets" | "__transaction_state" | "__share_group_state")
 }
@@ -168,7 +169,11 @@ impl NoteLog {
             }
             return;
         }
-        match self.led.insert(partition.clone(), isr.to_vec()).filter(|_| !is_new) {
+
+        // A new partition may have the name of a deleted one, whose ISR is still stored.
+        let stored_isr = self.led.insert(partition.clone(), isr.to_vec());
+        let previous_isr = if is_new { None } else { stored_isr };
+        match previous_isr {
             None => {
                 info_if!(is_notable, target: REPLICATION, partition = name(partition), leader_epoch, ?isr, "Became leader")
             }

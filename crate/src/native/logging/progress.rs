@@ -61,14 +61,17 @@ impl ProgressLog {
             }
             Some(_) => None,
         };
+
         if obstacle != self.obstacle {
             self.obstacle = obstacle;
             self.since = now;
             self.lasted = Duration::ZERO;
         }
+
         let lasted = now.since(self.since);
         let before = std::mem::replace(&mut self.lasted, lasted);
         let just_passed = |limit: Duration| before < limit && limit <= lasted;
+
         match obstacle {
             Some(Obstacle::NoController) if just_passed(NO_CONTROLLER_AFTER) => {
                 let voters: Vec<_> = config
@@ -92,7 +95,8 @@ impl ProgressLog {
                         "Waiting for the previous session of this broker to expire"
                     );
                 }
-                if just_passed(Duration(session.0.saturating_mul(2).saturating_add(DUPLICATE_MARGIN.0))) {
+                let surely_expired = Duration(session.0.saturating_mul(2).saturating_add(DUPLICATE_MARGIN.0));
+                if just_passed(surely_expired) {
                     warn!(
                         target: SERVER,
                         "Cannot register: the session for this id is still active. Is another broker running with \

@@ -46,7 +46,7 @@ struct Connection {
     peer: Address,
     listener: ListenerKind,
     framing: Framing,
-    /// At debug: the bytes of the requests that the server has not taken yet.
+    /// The bytes of the requests that the server has not taken yet. They are kept only at the debug level.
     frames: Option<FrameSplitter>,
 }
 
@@ -57,8 +57,15 @@ struct Request {
     version: i16,
     correlation_id: i32,
     received: Instant,
-    /// At debug only.
+    /// The request's bytes, which are kept only at the debug level.
     frame: Option<RequestFrame>,
+}
+
+impl Request {
+    fn is_produce_without_acks(&self) -> bool {
+        let Some(frame) = &self.frame else { return false };
+        self.api == ApiKey::PRODUCE && frame.read::<ProduceRequest>().is_some_and(|body| body.acks == 0)
+    }
 }
 
 #[derive(Debug)]
@@ -161,6 +168,7 @@ impl RequestLog {
         if api != ApiKey::STREAMS_GROUP_HEARTBEAT {
             return;
         }
+
         let reason = "steplog has no streams groups. Set group.protocol=classic";
         let Some(Connection { peer, .. }) = self.connections.get(&conn) else { return };
         self.unsupported_group.run(now, |suppressed| {
@@ -169,15 +177,14 @@ impl RequestLog {
     }
 
     fn begin(&mut self, conn: ConnId, mut request: Request) {
-        let frames = self
-            .connections
-            .get_mut(&conn)
-            .and_then(|connection| connection.frames.as_mut());
-        request.frame = frames.and_then(|frames| RequestFrame::new(frames.next_frame().ok()??).ok());
-        let produce = request.frame.as_ref().filter(|_| request.api == ApiKey::PRODUCE);
-        let has_no_response = produce
-            .and_then(|frame| frame.read::<ProduceRequest>())
-            .is_some_and(|body| body.acks == 0);
+        if let Some(Connection { frames: Some(frames), .. }) = self.connections.get_mut(&conn)
+            && let Ok(Some(bytes)) = frames.next_frame()
+        {
+            request.frame = RequestFrame::new(bytes).ok();
+        }
+
+        let has_no_response = request.is_produce_without_acks();
+
         let now = request.received;
         self.pending.insert(conn, request);
         if has_no_response {
@@ -191,6 +198,7 @@ impl RequestLog {
         let (error, detail) = response.and_then(|chunks| first_error(&request, chunks)).unzip();
         let api = request.api.name();
         let detail = detail.flatten();
+
         debug!(
             target: REQUEST,
             api,
@@ -205,7 +213,10 @@ impl RequestLog {
             detail,
             "Request"
         );
-        if let Some(error) = error.filter(|error| !error.is_retriable() && !ROUTINE_ERRORS.contains(error))
+
+        if let Some(error) = error
+            && !error.is_retriable()
+            && !ROUTINE_ERRORS.contains(&error)
             && SETUP_APIS.contains(&request.api)
         {
             self.rejected.run(now, |suppressed| {
@@ -214,21 +225,22 @@ impl RequestLog {
         }
     }
 
-    /// The server closes a connection. `after` starts with that effect.
+    /// Logs why the server closes a connection. `after` starts with that effect, and `before` has the earlier ones.
     fn close(&mut self, conn: ConnId, (before, after): (&[Effect], &[Effect]), now: Instant) {
         let Some(connection) = self.remove(conn, now) else { return };
         let peer = &connection.peer;
-        if after
+        let is_refused = after
             .get(1)
-            .is_some_and(|next| next.kind == EffectKind::Note(Note::ConnectionRefused { conn }))
-        {
+            .is_some_and(|next| next.kind == EffectKind::Note(Note::ConnectionRefused { conn }));
+        let is_exiting = after
+            .last()
+            .is_some_and(|last| matches!(last.kind, EffectKind::Exit { .. }));
+
+        if is_refused {
             self.closed.run(now, |suppressed| {
                 warn!(target: NETWORK, %peer, reason = refusal_reason(conn, &connection, before), suppressed, "Closed a connection");
             });
-        } else if !after
-            .last()
-            .is_some_and(|last| matches!(last.kind, EffectKind::Exit { .. }))
-        {
+        } else if !is_exiting {
             self.closed.run(now, |suppressed| {
                 info!(target: NETWORK, %peer, reason = "idle for connections.max.idle.ms", suppressed, "Closed a connection");
             });
@@ -257,6 +269,7 @@ fn first_error(request: &Request, chunks: &[Slice]) -> Option<(ErrorCode, Option
 
 /// Why the server closed a connection, inferred from the preceding effects.
 fn refusal_reason(conn: ConnId, connection: &Connection, before: &[Effect]) -> String {
+    // Look back for a request of this connection that has no response.
     let mut produce_error = None;
     let mut unanswered = None;
     for effect in before.iter().rev() {
@@ -270,6 +283,7 @@ fn refusal_reason(conn: ConnId, connection: &Connection, before: &[Effect]) -> S
             _ => {}
         }
     }
+
     let problem = connection.framing.problem.clone();
     if let Some(error) = produce_error {
         return format!("a Produce request with acks=0 failed with {}", error.name());
@@ -278,6 +292,7 @@ fn refusal_reason(conn: ConnId, connection: &Connection, before: &[Effect]) -> S
         return problem
             .unwrap_or_else(|| "malformed request header, or a request that cannot get a response".to_owned());
     };
+
     match api.served(connection.listener) {
         None => format!("{} is not supported on this listener", api.name),
         Some(versions) if !versions.contains(&version) => {

@@ -38,11 +38,32 @@ impl<D: Disk> LoggedServer<D> {
         let Some(image) = self.server.metadata() else { return };
         self.progress
             .check(self.server.config(), image, self.server.broker_state(), now);
+
         // Until the node serves, it may be replaying the history of earlier runs.
         if self.progress.is_serving {
             self.metadata
                 .log_changes(image, self.progress.is_active_controller(self.server.config()));
             self.notes.forget_deleted_topics(image);
+        }
+    }
+
+    fn log_notes(&mut self, effects: &[Effect], now: Instant) {
+        // The notes for all loaded logs come from one input.
+        let has_loaded_logs = effects
+            .iter()
+            .any(|effect| matches!(&effect.kind, EffectKind::Note(Note::LogLoaded { .. })));
+        if has_loaded_logs && let Some(report) = self.server.load_report() {
+            log_load_report(report);
+        }
+
+        for effect in effects {
+            let EffectKind::Note(note) = &effect.kind else { continue };
+            let starts_serving = matches!(note, Note::Serving { .. }) && !self.progress.is_serving;
+            if starts_serving && let Some(report) = self.server.load_report() {
+                log_ignored_directories(report);
+            }
+            self.notes.log(note);
+            self.progress.observe(note, now);
         }
     }
 }
@@ -55,29 +76,14 @@ impl<D: Disk> Node for LoggedServer<D> {
             self.notes.is_shutting_down = true;
         }
         self.requests.observe_input(&input, now);
+
         let first = out.len();
         self.server.handle(at, input, out);
         let effects = out.get(first..).unwrap_or_default();
+
         self.requests.observe_effects(effects, now);
-        // The notes for all loaded logs come from one input.
-        if effects
-            .iter()
-            .any(|effect| matches!(&effect.kind, EffectKind::Note(Note::LogLoaded { .. })))
-            && let Some(report) = self.server.load_report()
-        {
-            log_load_report(report);
-        }
-        for effect in effects {
-            if let EffectKind::Note(note) = &effect.kind {
-                if let (Note::Serving { .. }, Some(report)) = (note, self.server.load_report())
-                    && !self.progress.is_serving
-                {
-                    log_ignored_directories(report);
-                }
-                self.notes.log(note);
-                self.progress.observe(note, now);
-            }
-        }
+        self.log_notes(effects, now);
+
         if now >= self.next_inspection && !self.notes.is_shutting_down {
             self.inspect(now);
         }

@@ -21,7 +21,7 @@ impl Default for Throttle {
 }
 
 impl Throttle {
-    /// For a warning that a limit has been reached.
+    /// A throttle for a warning that a limit has been reached.
     pub fn once_a_minute() -> Throttle {
         Throttle { lines_max: 1, window: Duration::from_ms(60_000), ..Throttle::default() }
     }
@@ -32,6 +32,7 @@ impl Throttle {
             self.window_start = now;
             self.lines = 0;
         }
+
         if self.lines == self.lines_max {
             self.suppressed += 1;
         } else {

@@ -33,11 +33,9 @@ pub(super) fn start() -> Writer {
     static THREAD: Once = Once::new();
     // Without a thread the backlog fills up, and the server runs without a log.
     THREAD.call_once(|| {
-        drop(
-            std::thread::Builder::new()
-                .name("log".to_owned())
-                .spawn(write_backlog),
-        )
+        let _ = std::thread::Builder::new()
+            .name("log".to_owned())
+            .spawn(write_backlog);
     });
     Writer
 }
@@ -67,14 +65,17 @@ fn write_backlog() {
         let bytes = std::mem::take(&mut waiting.bytes);
         waiting.is_writing = true;
         drop(waiting);
+
         let lines = DROPPED_LINES.swap(0, Ordering::Relaxed);
         if lines > 0 {
             warn!(target: super::SERVER, lines, "Dropped log lines because stderr was not read fast enough");
         }
+
         // The nodes of a cluster share stderr. One write per line keeps their lines from interleaving.
         for line in bytes.split_inclusive(|byte| *byte == b'\n') {
             let _ = io::stderr().write_all(line);
         }
+
         backlog().is_writing = false;
         CHANGED.notify_all();
     }

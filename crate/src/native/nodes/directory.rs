@@ -16,7 +16,7 @@ pub fn check_data_directory(directory: &Path) -> io::Result<()> {
     Err(io::Error::new(io::ErrorKind::InvalidInput, format!("the path {} {problem}", absolute.display())))
 }
 
-/// Removed when it is dropped.
+/// A directory that is removed when this value is dropped.
 #[derive(Debug)]
 pub struct TemporaryDirectory {
     path: PathBuf,
@@ -35,6 +35,7 @@ impl TemporaryDirectory {
             .filter(|c| c.is_alphanumeric() || *c == '-')
             .take(40)
             .collect();
+
         let mut attempt = 0;
         loop {
             let path = parent.join(format!("steplog-{name}-{}-{attempt}", std::process::id()));

@@ -27,18 +27,19 @@ pub trait Brokers {
     fn timeout_message(&self, what: &str) -> String;
 }
 
-/// After a fault this waits for the failover.
+/// The leader's view of a partition. After a fault this waits for the failover.
 pub fn leader(brokers: &impl Brokers, partition: &TopicPartition) -> Result<PartitionView, String> {
     let TopicPartition { topic, partition: index } = partition;
     if brokers.views(partition).is_empty() {
         return Err(format!("cannot find the leader of {topic}-{index}: no broker is running"));
     }
-    poll(NEW_TOPIC_TIMEOUT, || brokers.views(partition).into_values().flatten().next())
+    let known_view = || brokers.views(partition).into_values().flatten().next();
+    poll(NEW_TOPIC_TIMEOUT, known_view)
         .ok_or_else(|| format!("topic {topic:?} does not exist, or has no partition {index}"))?;
     wait_for(brokers, partition, &format!("a leader of {topic}-{index}"), |_| true)
 }
 
-/// Makes `broker` the preferred replica and elects it. If it has no replica, it gets the leader's.
+/// Makes `broker` the preferred replica and elects it. If it has no replica, it takes over the leader's.
 pub fn move_leader(brokers: &impl Brokers, partition: &TopicPartition, broker: i32) -> Result<(), String> {
     let name = format!("{}-{}", partition.topic, partition.partition);
     let failed = |cause: String| format!("cannot move the leader of {name} to broker {broker}: {cause}");
@@ -48,6 +49,7 @@ pub fn move_leader(brokers: &impl Brokers, partition: &TopicPartition, broker: i
         let ids: Vec<String> = running.keys().map(i32::to_string).collect();
         return Err(failed(format!("the running brokers are {}", ids.join(", "))));
     }
+
     let mut admin = brokers.admin().map_err(failed)?;
     let mut call = |command| match admin.call(Command::Admin(command), TIMEOUT) {
         Some(Reply::Done) => Ok(()),
@@ -62,6 +64,7 @@ pub fn move_leader(brokers: &impl Brokers, partition: &TopicPartition, broker: i
     call(AdminCommand::Reassign { partition: partition.clone(), replicas: replicas.clone() })?;
     let is_reassigned = |view: &PartitionView| view.replicas == replicas && view.isr.contains(&broker);
     wait_for(brokers, partition, &format!("broker {broker} to join the ISR of {name}"), is_reassigned)?;
+
     call(AdminCommand::ElectLeaders { partition: partition.clone(), unclean: false })?;
     wait_for(brokers, partition, &format!("broker {broker} to lead {name}"), |view| view.leader == broker).map(drop)
 }
@@ -80,7 +83,7 @@ fn wait_for(
             view.as_ref()
                 .is_some_and(|view| view.leader == leader && condition(view))
         });
-        views.remove(&leader)?.filter(|_| is_agreed)
+        if is_agreed { views.remove(&leader)? } else { None }
     });
     agreed.ok_or_else(|| brokers.timeout_message(what))
 }

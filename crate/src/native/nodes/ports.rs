@@ -9,6 +9,9 @@ use crate::native::listener::BoundPort;
 use crate::native::shell::Routes;
 use crate::node::Address;
 
+/// Only Linux lets a node bind a port that is still reserved.
+const CAN_BIND_RESERVED_PORT: bool = cfg!(target_os = "linux");
+
 /// One reserved port per listener.
 ///
 /// The sockets stay bound but never listen. This keeps the kernel from assigning a node's port elsewhere while the node
@@ -29,8 +32,8 @@ impl Ports {
         Ports::reserve_for_clients(listeners, ClientAddresses::on_loopback(first), false)
     }
 
-    /// With `has_proxy`, each broker gets a second, free loopback port to listen on, which leaves the port for clients to
-    /// a proxy. Controllers are always on loopback.
+    /// Reserves the ports that `clients` describes. With `has_proxy`, each broker gets a second, free loopback port to
+    /// listen on, which leaves the port for clients to a proxy. Controllers are always on loopback.
     pub fn reserve_for_clients(
         listeners: &[(i32, Role)],
         clients: ClientAddresses,
@@ -47,26 +50,26 @@ impl Ports {
             numbers.insert(*listener, bound.port);
             held.push(bound);
         }
+
         let brokers: Vec<_> = listeners
             .iter()
             .copied()
             .filter(|(_, role)| *role == Role::Broker)
             .collect();
-        let behind_proxy = has_proxy
-            .then(|| Ports::reserve(&brokers, None).map(Box::new))
-            .transpose()?;
-        // Only Linux lets the node bind a port that is still reserved.
-        held.retain(|_| cfg!(target_os = "linux"));
+        let behind_proxy = if has_proxy { Some(Box::new(Ports::reserve(&brokers, None)?)) } else { None };
+
+        if !CAN_BIND_RESERVED_PORT {
+            held.clear();
+        }
         Ok(Ports { numbers, clients, behind_proxy, _held: held })
     }
 
     /// Where the node itself listens.
     pub fn direct_address(&self, node: i32, role: Role) -> Address {
-        self.behind_proxy
-            .as_deref()
-            .filter(|_| role == Role::Broker)
-            .unwrap_or(self)
-            .bound_address(node, role)
+        match &self.behind_proxy {
+            Some(direct) if role == Role::Broker => direct.bound_address(node, role),
+            _ => self.bound_address(node, role),
+        }
     }
 
     /// The routes that bypass the proxy, if there is one.
@@ -96,9 +99,13 @@ fn bound_host(clients: &ClientAddresses, role: Role) -> String {
 /// Replaces port 0 with a free port, reserved as in [`Ports`] until the result is dropped. An address that cannot be
 /// bound is left unchanged, so that its listener reports the error.
 pub fn choose_port(address: &mut Address) -> Option<BoundPort> {
-    let bound = (address.port == 0).then(|| BoundPort::bind(&address.host, 0))?.ok()?;
+    if address.port != 0 {
+        return None;
+    }
+
+    let bound = BoundPort::bind(&address.host, 0).ok()?;
     address.port = bound.port;
-    Some(bound).filter(|_| cfg!(target_os = "linux"))
+    CAN_BIND_RESERVED_PORT.then_some(bound)
 }
 
 #[cfg(test)]

@@ -48,7 +48,7 @@ impl NodeProcess {
         NodeProcess { steplog, arguments, log: logging::Options::ERRORS_ONLY, running: Rc::default() }
     }
 
-    /// By default a node logs only errors.
+    /// Sets what the node logs. By default it logs only errors.
     pub(in crate::native) fn with_log(self, log: logging::Options) -> NodeProcess {
         NodeProcess { log, ..self }
     }
@@ -65,14 +65,17 @@ impl NodeProcess {
             .kill_on_drop(true);
         // The parent decides what Ctrl-C means for a node.
         os::ignore_console_interrupts(&mut command);
+
         let (mut child, signaller) = os::spawn(&mut command)?;
         let running =
             Rc::new(Running { pid: child.id().into(), signaller: Some(signaller).into(), is_stopping: false.into() });
         self.running = Rc::clone(&running);
+
         tokio::task::spawn_local(async move {
             if let Some(address) = wait_until_ready(&mut child).await {
                 on_change(ProcessEvent::Ready(address));
             }
+
             let status = child.wait().await;
             running.pid.set(None);
             running.signaller.take();
@@ -82,7 +85,7 @@ impl NodeProcess {
         Ok(())
     }
 
-    /// `None` if the process was never started, or its exit has been reported.
+    /// The process id. There is none if the process was never started, or its exit has been reported.
     pub fn pid(&self) -> Option<u32> {
         self.running.pid.get()
     }
@@ -101,10 +104,9 @@ impl NodeProcess {
     /// Signals the process, if there is one.
     pub fn signal(&self, signal: Signal) {
         if let Some(signaller) = &*self.running.signaller.borrow() {
-            let is_stop = matches!(signal, Signal::Kill | Signal::Terminate);
-            self.running
-                .is_stopping
-                .set(self.running.is_stopping.get() || is_stop);
+            if matches!(signal, Signal::Kill | Signal::Terminate) {
+                self.running.is_stopping.set(true);
+            }
             let _ = signaller.send(signal);
         }
     }

@@ -61,25 +61,28 @@ pub fn listeners(roles: &Roles) -> Vec<(i32, Role)> {
 /// The keys of one node, whose data is in a subdirectory of `directory`.
 pub fn keys(roles: &Roles, ports: &Ports, id: i32, directory: &Path) -> BTreeMap<String, String> {
     let address = |id, role| ports.direct_address(id, role);
-    let own = roles.get(&id).into_iter().flatten().map(|role| match role {
+    let endpoints = roles.get(&id).into_iter().flatten().map(|role| match role {
         Role::Broker => ("broker", format!("PLAINTEXT://{}", address(id, Role::Broker))),
         Role::Controller => ("controller", format!("CONTROLLER://{}", address(id, Role::Controller))),
     });
-    let (own_roles, listeners): (Vec<&str>, Vec<String>) = own.unzip();
+    let (role_names, listeners): (Vec<&str>, Vec<String>) = endpoints.unzip();
+
     let voters = with_role(roles, Role::Controller).map(|id| format!("{id}@{}", address(id, Role::Controller)));
     let mut keys = vec![
         ("node.id", id.to_string()),
-        ("process.roles", own_roles.join(",")),
+        ("process.roles", role_names.join(",")),
         ("listeners", listeners.join(",")),
         ("log.dirs", directory.join(format!("node-{id}")).display().to_string()),
         ("controller.listener.names", "CONTROLLER".to_owned()),
         ("controller.quorum.voters", voters.collect::<Vec<_>>().join(",")),
         ("group.initial.rebalance.delay.ms", "0".to_owned()),
     ];
+
     let advertised = ports.address(id, Role::Broker);
     if advertised != address(id, Role::Broker) {
         keys.push(("advertised.listeners", format!("PLAINTEXT://{advertised}")));
     }
+
     // The internal topics default to three replicas.
     let brokers = with_role(roles, Role::Broker).count();
     if brokers < 3 {
@@ -91,5 +94,6 @@ pub fn keys(roles: &Roles, ports: &Ports, id: i32, directory: &Path) -> BTreeMap
             ("transaction.state.log.min.isr", "1".to_owned()),
         ]);
     }
+
     keys.into_iter().map(|(key, value)| (key.to_owned(), value)).collect()
 }

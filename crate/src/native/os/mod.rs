@@ -19,7 +19,7 @@ pub use platform::signals::{StopSignals, survive_file_size_limit};
 /// Whether [`Signal::Stop`] and [`Signal::Continue`] have an effect.
 pub const CAN_PAUSE_PROCESSES: bool = cfg!(unix);
 
-/// For standard streams, listeners, locks, the runtime, and files that are open for a moment.
+/// The descriptors kept for standard streams, listeners, locks, the runtime, and files that are open for a moment.
 const RESERVED_DESCRIPTORS: u64 = 32;
 
 /// How many files this process may keep open, and how many sockets: each get half of the unreserved descriptors.
@@ -31,7 +31,7 @@ pub fn descriptor_share() -> usize {
 /// What a parent can request of a child steplog process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Signal {
-    /// The same as `Terminate`. Unix merges two pending signals of one kind, so a second request uses this one.
+    /// Has the effect of `Terminate`. Unix merges two pending signals of one kind, so a second request uses this one.
     Interrupt,
     Terminate,
     Kill,
@@ -43,7 +43,7 @@ pub enum Signal {
 #[derive(Debug, Clone, Copy)]
 pub struct StopSignal {
     pub name: &'static str,
-    /// On Windows, the number that a JVM gives the same event.
+    /// The signal's number. On Windows, it is the number that a JVM gives the same event.
     pub number: i32,
 }
 

@@ -19,7 +19,7 @@ use crate::native::nodes::Ports;
 use crate::native::runtime;
 use crate::node::Address;
 
-/// Dropping it closes its ports and connections.
+/// The handle of the proxy's thread. Dropping it closes the proxy's ports and connections.
 #[derive(Debug)]
 pub struct ClientProxy {
     pub interception: Interception,
@@ -38,7 +38,7 @@ pub struct BrokerPort {
     orders: mpsc::UnboundedSender<Order>,
 }
 
-/// Dropping it closes the port. Open connections end when the broker's side does.
+/// An open port. Dropping it closes the port, and open connections end when the broker's side does.
 pub struct Listening {
     task: Option<tokio::task::JoinHandle<()>>,
     orders: mpsc::UnboundedSender<Order>,
@@ -51,10 +51,11 @@ enum Order {
 }
 
 impl ClientProxy {
-    /// Listens on no port yet.
+    /// Starts the proxy's thread, which listens on no port yet.
     pub fn start(brokers: Vec<i32>) -> io::Result<ClientProxy> {
         let interception = Interception::new(brokers);
         let (orders, receiver) = mpsc::unbounded_channel();
+
         let runtime = runtime()?;
         let shared = interception.clone();
         let run = move || LocalSet::new().block_on(&runtime, execute(receiver, shared));
@@ -64,7 +65,7 @@ impl ClientProxy {
         Ok(ClientProxy { interception, orders, thread: Some(thread) })
     }
 
-    /// `None` for a node that is not a broker.
+    /// The port for a broker's clients. A node that is not a broker has none.
     pub fn port(&self, config: &ServerConfig, ports: &Ports) -> Option<BrokerPort> {
         let target = Target {
             address: config.listeners.first()?.address.clone(),
@@ -113,9 +114,10 @@ async fn execute(mut orders: mpsc::UnboundedReceiver<Order>, interception: Inter
             Some(Order::Listen(BrokerPort { address, broker, target, .. }, result)) => {
                 let interception = interception.clone();
                 let new_hooks = move || interception.connection(broker);
-                let _ = result.send(Listener::bind(&address.host, address.port).map(|listener| {
+                let task = Listener::bind(&address.host, address.port).map(|listener| {
                     tokio::task::spawn_local(connection::serve(listener, target, Arc::clone(&permits), new_hooks))
-                }));
+                });
+                let _ = result.send(task);
             }
             Some(Order::Close(task, closed)) => {
                 task.abort();

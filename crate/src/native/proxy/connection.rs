@@ -40,7 +40,7 @@ pub(super) trait Hooks: 'static {
     /// Waits while the link is cut in this direction.
     async fn wait_for_link(&self, _direction: Direction) {}
 
-    /// No response will follow. It can be called more than once.
+    /// Called when no response will follow, possibly more than once.
     fn on_close(&self) {}
 }
 
@@ -56,7 +56,7 @@ pub(super) struct Target {
 struct Connection<H> {
     hooks: H,
     target: Target,
-    /// For each duplicated request, whether its first response has been forwarded.
+    /// Whether the first response to a duplicated request has been forwarded, by correlation id.
     duplicated: RefCell<BTreeMap<i32, bool>>,
     injector: RefCell<ErrorInjector>,
     stop: StopFlag,
@@ -123,6 +123,7 @@ pub(super) async fn serve<H: Hooks>(
             });
             continue;
         };
+
         let connection = Connection {
             hooks: new_hooks(),
             target: target.clone(),
@@ -149,12 +150,14 @@ impl<H: Hooks> Connection<H> {
             // This fails only on a broken socket, which the first read reports.
             let _ = stream.set_nodelay(true);
         }
+
         let (mut from_client, mut to_client) = client.into_split();
         let (mut from_server, mut to_server) = server.into_split();
         let requests = self.forward(Direction::Request, &mut from_client, &mut to_server);
         let responses = self.forward(Direction::Response, &mut from_server, &mut to_client);
         let (requests, responses) = tokio::join!(requests, responses);
         self.hooks.on_close();
+
         let delay = match requests.max(responses) {
             End::Finished | End::Stopped => return,
             End::Reset => {
@@ -163,6 +166,7 @@ impl<H: Hooks> Connection<H> {
             }
             End::Cut(delay) => delay,
         };
+
         // Forward nothing, and close both ends normally after the delay. Keep reading: with unread data the kernel
         // would send a reset instead, which can discard data that was already delivered.
         let _ = tokio::time::timeout(delay, async {
@@ -170,6 +174,7 @@ impl<H: Hooks> Connection<H> {
             std::future::pending::<()>().await;
         })
         .await;
+
         let _ = tokio::join!(to_client.shutdown(), to_server.shutdown());
         let ends = async { tokio::join!(discard(&mut from_client), discard(&mut from_server)) };
         let _ = tokio::time::timeout(LINGER, ends).await;
@@ -189,6 +194,7 @@ impl<H: Hooks> Connection<H> {
                 () = self.stop.wait() => return End::Stopped,
                 () = self.hooks.wait_for_link(direction) => {}
             }
+
             let forwarded = match frame {
                 Ok(Some(frame)) => self.forward_frame(direction, frame, to).await,
                 Ok(None) => {
@@ -218,16 +224,18 @@ impl<H: Hooks> Connection<H> {
                 .on_response(frame)
                 .ok_or(End::Cut(Duration::ZERO))?;
         }
-        let (action, failing) = self
-            .hooks
-            .on_frame(direction, &frame)
-            .map(|action| (action.kind, action.failing))
-            .unzip();
+
+        let action = self.hooks.on_frame(direction, &frame);
+        let (action, failing) = action.map(|action| (action.kind, action.failing)).unzip();
         if !is_response && let Ok(request) = RequestFrame::new(frame.clone()) {
-            let error = if let Some(FrameAction::Error(code)) = action { Some(ErrorCode(code)) } else { None };
+            let error = match action {
+                Some(FrameAction::Error(code)) => Some(ErrorCode(code)),
+                _ => None,
+            };
             let handled = self.injector.borrow_mut().on_request(request, error.zip(failing));
             frame = handled.ok_or(End::Cut(Duration::ZERO))?.bytes().clone();
         }
+
         match action {
             Some(FrameAction::CutBefore(delay)) => return Err(End::Cut(std_duration(delay))),
             Some(FrameAction::CutAfter(delay)) => {
@@ -243,14 +251,15 @@ impl<H: Hooks> Connection<H> {
                 }
             }
             Some(FrameAction::SendAgain) => {
-                self.duplicated
-                    .borrow_mut()
-                    .extend(correlation_id.map(|id| (id, false)));
+                if let Some(id) = correlation_id {
+                    self.duplicated.borrow_mut().insert(id, false);
+                }
                 write_frame(to, &frame).await?;
             }
             None if is_response && correlation_id.is_some_and(|id| self.is_duplicate_response(id)) => return Ok(()),
             None | Some(FrameAction::Error(_)) => {}
         }
+
         write_frame(to, &frame).await
     }
 
@@ -277,7 +286,7 @@ pub(super) fn correlation_id(direction: Direction, frame: &[u8]) -> Option<i32> 
     frame.get(at..)?.first_chunk().map(|bytes| i32::from_be_bytes(*bytes))
 }
 
-/// `None` if the peer has closed the connection.
+/// Reads one frame without its size prefix. Returns `None` if the peer has closed the connection.
 async fn read_frame(from: &mut OwnedReadHalf, bytes_max: u32) -> io::Result<Option<Bytes>> {
     let size = match from.read_u32().await {
         Ok(size) if size <= bytes_max => size,
@@ -285,6 +294,7 @@ async fn read_frame(from: &mut OwnedReadHalf, bytes_max: u32) -> io::Result<Opti
         Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Ok(None),
         Err(error) => return Err(error),
     };
+
     let mut frame = Vec::with_capacity(size.min(PREALLOCATED_BYTES_MAX) as usize);
     let mut rest = from.take(size.into());
     while rest.limit() > 0 {

@@ -9,23 +9,26 @@ use crate::experiment::Party;
 
 #[derive(Default)]
 pub struct CutLinks {
-    /// Senders and receivers.
+    /// Each cut link as its sender and its receiver.
     cut: RefCell<BTreeSet<(Party, Party)>>,
     changed: Notify,
 }
 
 impl CutLinks {
+    /// Cuts or restores the link from `one` to `other` and, unless `one_way`, the link back.
     pub fn set(&self, [one, other]: &[Party; 2], one_way: bool, is_cut: bool) {
+        let mut links = vec![(one.clone(), other.clone())];
+        if !one_way {
+            links.push((other.clone(), one.clone()));
+        }
+
         let mut cut = self.cut.borrow_mut();
-        for link in [(one, other), (other, one)]
-            .into_iter()
-            .take(if one_way { 1 } else { 2 })
-        {
-            let link = (link.0.clone(), link.1.clone());
-            match is_cut {
-                true => cut.insert(link),
-                false => cut.remove(&link),
-            };
+        for link in links {
+            if is_cut {
+                cut.insert(link);
+            } else {
+                cut.remove(&link);
+            }
         }
         self.changed.notify_waiters();
     }

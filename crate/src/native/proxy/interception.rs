@@ -21,7 +21,7 @@ pub struct Interception(Arc<Mutex<State>>);
 struct State {
     interceptor: Interceptor,
     brokers: Vec<i32>,
-    /// From Metadata responses, which is where the clients get the ids too.
+    /// The topics' names by id. They come from Metadata responses, which is where the clients get the ids too.
     topic_names: BTreeMap<Uuid, String>,
     last_conn: u64,
 }
@@ -81,7 +81,7 @@ pub(super) struct ClientHooks {
     conn: u64,
     broker: i32,
     clock: Clock,
-    /// Of the Metadata requests in flight.
+    /// The versions of the Metadata requests in flight.
     metadata_versions: RefCell<PendingRequests<i16>>,
 }
 
@@ -96,15 +96,19 @@ impl Hooks for ClientHooks {
     fn on_frame(&self, direction: Direction, frame: &Bytes) -> Option<Action> {
         let State { interceptor, topic_names, .. } = &mut *self.interception.lock();
         if direction == Direction::Response {
-            let topics = self
-                .metadata_response(frame)
-                .into_iter()
-                .flat_map(|response| response.topics);
-            let found = topics.filter(|topic| topic.error_code == 0 && topic.topic_id != Uuid::default());
-            topic_names.extend(found.filter_map(|topic| Some((topic.topic_id, topic.name?))));
+            let topics = self.metadata_response(frame).map(|response| response.topics);
+            for topic in topics.unwrap_or_default() {
+                if topic.error_code == 0
+                    && topic.topic_id != Uuid::default()
+                    && let Some(name) = topic.name
+                {
+                    topic_names.insert(topic.topic_id, name);
+                }
+            }
             interceptor.on_response(self.conn, frame);
             return None;
         }
+
         if let Ok(request) = RequestFrame::new(frame.clone())
             && request.api_key() == ApiKey::METADATA
         {
@@ -112,6 +116,7 @@ impl Hooks for ClientHooks {
                 .borrow_mut()
                 .push(request.correlation_id(), request.version());
         }
+
         let time_ms = self.clock.now().wall_ms;
         interceptor.on_request(self.conn, self.broker, time_ms, frame, &|id| topic_names.get(&id).cloned())
     }

@@ -46,7 +46,7 @@ pub struct Proxies {
     injector: Rc<FaultInjector>,
     pub cut_links: Rc<CutLinks>,
     pub triggered: mpsc::UnboundedReceiver<FaultTriggered>,
-    /// By connecting client or node.
+    /// The routes of each client or node that connects through a proxy.
     routes: BTreeMap<Party, Routes>,
 }
 
@@ -91,11 +91,13 @@ impl Proxies {
         nodes: &BTreeMap<i32, Vec<Role>>,
         address: impl Fn(i32, Role) -> Address,
     ) -> io::Result<Proxies> {
-        let others = |id| nodes.iter().filter(move |(other, _)| **other != id);
-        let links = nodes.keys().flat_map(|id| {
-            others(*id).flat_map(|(other, roles)| roles.iter().map(|role| (Party::Node(*id), *other, *role)))
-        });
-        Proxies::listen(links.collect(), Vec::new(), |id, role| Some(address(id, role)), Clock::starting_now()).await
+        let mut links = BTreeSet::new();
+        for id in nodes.keys() {
+            for (other, roles) in nodes.iter().filter(|(other, _)| *other != id) {
+                links.extend(roles.iter().map(|role| (Party::Node(*id), *other, *role)));
+            }
+        }
+        Proxies::listen(links, Vec::new(), |id, role| Some(address(id, role)), Clock::starting_now()).await
     }
 
     async fn listen(
@@ -108,6 +110,7 @@ impl Proxies {
         let injector = Rc::new(FaultInjector { faults: RefCell::new(faults), clock, triggered: sender });
         let cut_links = Rc::new(CutLinks::default());
         let permits = connection::permits();
+
         let mut routes: BTreeMap<Party, Routes> = BTreeMap::new();
         for (client, node, listener) in links {
             let Some(target) = address(node, listener) else { continue };
@@ -117,6 +120,7 @@ impl Proxies {
                 .entry(client.clone())
                 .or_default()
                 .insert(target.clone(), proxy);
+
             let injector = Rc::clone(&injector);
             let cut_links = Rc::clone(&cut_links);
             let target = Target { address: target, request_bytes_max: REQUEST_BYTES_MAX };
@@ -137,13 +141,8 @@ impl Proxies {
 
     /// Starts counting frames for the fault with this index.
     pub fn arm(&self, index: usize) {
-        for state in self
-            .injector
-            .faults
-            .borrow_mut()
-            .iter_mut()
-            .filter(|state| state.index == index)
-        {
+        let mut faults = self.injector.faults.borrow_mut();
+        for state in faults.iter_mut().filter(|state| state.index == index) {
             state.armed = true;
         }
     }
@@ -165,12 +164,8 @@ fn affected_links(experiment: &Experiment) -> BTreeSet<Link> {
             FaultKind::CutLink { between: [one, other], .. } => {
                 for (client, server) in [(one, other), (other, one)] {
                     let Party::Node(id) = server else { continue };
-                    let roles = experiment
-                        .cluster
-                        .nodes
-                        .iter()
-                        .filter(|node| node.id == *id)
-                        .flat_map(|node| &node.roles);
+                    let nodes = experiment.cluster.nodes.iter();
+                    let roles = nodes.filter(|node| node.id == *id).flat_map(|node| &node.roles);
                     pairs.extend(roles.map(|role| (client.clone(), *id, *role)));
                 }
             }
@@ -199,10 +194,11 @@ impl Hooks for LinkHooks {
             }
             Direction::Response => self.in_flight.borrow_mut().complete(correlation_id)?,
         };
+
         let (client, node, listener) = &self.link;
         self.injector.count(|fault| {
-            (&fault.client, fault.node, fault.listener, fault.api_key, fault.direction)
-                == (client, *node, *listener, key, direction)
+            let is_on_link = fault.client == *client && fault.node == *node && fault.listener == *listener;
+            is_on_link && fault.api_key == key && fault.direction == direction
         })
     }
 

@@ -30,7 +30,7 @@ pub struct Clients {
     sender: mpsc::UnboundedSender<ClientReply>,
     bootstrap_servers: String,
     seed: u64,
-    /// One per client, so that each restart draws a new seed.
+    /// A source of seeds for each client, so that each restart draws a new seed.
     seeds: BTreeMap<usize, Rng>,
     clock: Clock,
 }
@@ -59,9 +59,11 @@ impl Clients {
             .seeds
             .entry(index)
             .or_insert_with(|| Rng::new(self.seed).fork(&client.name));
+
         let config = ClientConfig::read(programs.experiment(), &client, &self.bootstrap_servers)
             .map_err(|error| RunError::failed(&client.name, error))?;
         let node = config.make(&client.name, seeds.next_u64());
+
         let sender = self.sender.clone();
         let clock = self.clock;
         let routes = proxies.routes(&Party::Client(client.name.clone()));
@@ -69,15 +71,17 @@ impl Clients {
             // It fails only after the run has ended.
             let _ = sender.send(ClientReply { at: clock.now().mono, client: index, call, reply });
         });
-        self.handles
-            .insert(index, handle.map_err(|error| RunError::failed(message!("run-mode-cannot-start-client"), error))?);
+        let handle = handle.map_err(|error| RunError::failed(message!("run-mode-cannot-start-client"), error))?;
+        self.handles.insert(index, handle);
         Ok(())
     }
 
     pub fn submit(&mut self, order: Order, programs: &Programs, proxies: &Proxies) -> Result<(), RunError> {
         let Order { client, call, command, .. } = order;
         match command {
-            Command::Crash => drop(self.handles.remove(&client)),
+            Command::Crash => {
+                self.handles.remove(&client);
+            }
             Command::Restart => {
                 self.spawn(client, programs, proxies)?;
                 // This cannot fail: `self` owns the receiver.

@@ -1,5 +1,5 @@
-//! Whether a foreign cluster is configured as an experiment wants it: every key that the experiment gives a node, by our
-//! own admin client. A key that differs would make the run tell of something else.
+//! Checks that an external cluster has the configuration and the features that an experiment gives its nodes. With
+//! another value, the run would be a different experiment.
 
 use super::RunError;
 use crate::broker::config::{BROKER_KEYS, described_value};
@@ -12,7 +12,7 @@ use crate::node::{AdminCommand, Command, ConfigEntry, ConfigResource, Reply};
 
 const RESPONSE_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
 
-/// Asks each broker that the experiment configures.
+/// Compares the keys of each broker that the experiment configures.
 pub async fn compare_keys(experiment: &Experiment, bootstrap: &str) -> Result<(), RunError> {
     for node in experiment.brokers().filter(|node| !node.config.is_empty()) {
         let found = configs_of(node.id, bootstrap).await?;
@@ -23,12 +23,13 @@ pub async fn compare_keys(experiment: &Experiment, bootstrap: &str) -> Result<()
     Ok(())
 }
 
-/// The levels of features with which the experiment wants its cluster to be formatted.
+/// Compares the cluster's feature levels with those that the experiment sets.
 pub async fn compare_features(experiment: &Experiment, bootstrap: &str) -> Result<(), RunError> {
     let wanted = &experiment.cluster.features;
     if wanted.is_empty() {
         return Ok(());
     }
+
     let found = probe::features(bootstrap).await;
     let found = found.map_err(|error| RunError::failed(message!("run-mode-cannot-read-features", bootstrap), error))?;
     for (feature, wanted) in wanted {
@@ -48,9 +49,10 @@ fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<
             .map_or_else(|| value.to_owned(), |key| described_value(key, value))
     };
     let wanted = as_shown(wanted);
+
     let difference = match found.iter().find(|entry| entry.name == key) {
         None => message!("run-mode-unknown-key", key, wanted, node),
-        // Nobody is told what it is.
+        // The broker does not reveal a sensitive value.
         Some(entry) if entry.is_sensitive => return Ok(()),
         Some(ConfigEntry { value: Some(value), .. }) if as_shown(value) == wanted => return Ok(()),
         Some(ConfigEntry { value: Some(value), .. }) => message!("run-mode-other-value", key, wanted, node, value),
@@ -59,7 +61,7 @@ fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<
     Err(RunError::CannotDo(difference))
 }
 
-/// What is in force on a broker.
+/// The configuration that is in force on a broker.
 async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, RunError> {
     let describe = Command::Admin(AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(node) });
     let entries = with_admin(bootstrap.to_owned(), Routes::default(), move |mut admin| {

@@ -27,11 +27,11 @@ pub struct Director {
     programs: Programs,
     seed: u64,
     clock: Clock,
-    /// By [`ProcessId`]: the nodes, then the clients.
+    /// The party of each [`ProcessId`]: the nodes, then the clients.
     parties: Vec<Party>,
     servers: BTreeMap<i32, ProcessId>,
     clients: Vec<ProcessId>,
-    /// Ordered by time.
+    /// The fault steps that are still to come, ordered by time.
     schedule: VecDeque<FaultStep>,
     orders: Vec<Order>,
 }
@@ -45,6 +45,7 @@ impl Director {
             .iter()
             .map(|client| Party::Client(client.name.clone()));
         let parties: Vec<Party> = nodes.clone().map(Party::Node).chain(names).collect();
+
         let mut ids = (0..).map(ProcessId).take(parties.len());
         let servers = nodes.zip(&mut ids).collect();
         let clients = ids.collect();
@@ -70,6 +71,7 @@ impl Director {
         let begun = self.clock.now().mono;
         self.schedule_faults(|programs, ids| programs.timed_fault_steps(begun, ids));
         self.programs.begin(begun, &mut self.orders);
+
         let limit = begun + until.unwrap_or(RUN_MAX);
         while !self.programs.ended() && self.clock.now().mono < limit {
             let refresh = progress
@@ -79,6 +81,7 @@ impl Director {
                 .await?;
             self.programs.enforce_limits();
         }
+
         let elapsed = self.clock.now().mono.since(begun);
         let remarks = cluster.remarks(self.programs.measures())?;
         let ran = Ran { measures: self.programs.measures().clone(), elapsed, ended: self.programs.ended(), remarks };
@@ -96,25 +99,30 @@ impl Director {
         print: Print<'_>,
     ) -> Result<Programs, RunError> {
         let mut clients = unless_interrupted(self.warm_up(cluster, &mut proxies, events, &progress)).await?;
-        // Its line would be drawn over the programs' output.
+        // The status line would be drawn over the programs' output.
         drop(progress);
+
         let mut signals = stop_signals()?;
         let mut is_interrupted = false;
         self.programs.begin(self.clock.now().mono, &mut self.orders);
+
         loop {
-            self.programs
-                .take_written()
-                .iter()
-                .for_each(|(stream, text)| print(*stream, text));
+            for (stream, text) in &self.programs.take_written() {
+                print(*stream, text);
+            }
             if self.programs.ended() {
                 return Ok(self.programs);
             }
+
             tokio::select! {
                 stepped = self.step(&mut clients, &mut proxies, cluster, events, Instant(u64::MAX)) => stepped?,
-                _ = signals.next() => match std::mem::replace(&mut is_interrupted, true) {
-                    true => return Err(RunError::Interrupted),
-                    false => self.programs.interrupt(self.clock.now().mono, &mut self.orders),
-                },
+                _ = signals.next() => {
+                    if is_interrupted {
+                        return Err(RunError::Interrupted);
+                    }
+                    is_interrupted = true;
+                    self.programs.interrupt(self.clock.now().mono, &mut self.orders);
+                }
             }
         }
     }
@@ -130,21 +138,23 @@ impl Director {
         let mut clients = Clients::start(&self.programs, cluster.bootstrap_servers(), proxies, self.seed, self.clock)?;
         self.programs.warm_up(&mut self.orders);
         let topics = created_topics(&self.orders);
+
         let warm_up_limit = self.clock.now().mono + WARM_UP_MAX;
         let not_ready = || RunError::Failed(message!("run-mode-topics-not-ready"));
         while !self.programs.is_warm() {
             progress.update(&self.programs, self.clock.now().mono);
             self.step(&mut clients, proxies, cluster, events, warm_up_limit)
                 .await?;
-            if let ([failure, ..], [what, ..]) =
-                (&self.programs.measures().failures[..], self.programs.failure_messages())
+            if let Some(failure) = self.programs.measures().failures.first()
+                && let Some(message) = self.programs.failure_messages().first()
             {
-                return Err(RunError::Failed(Message::verbatim(&failure.client).with_detail(what)));
+                return Err(RunError::Failed(Message::verbatim(&failure.client).with_detail(message)));
             }
             if self.clock.now().mono >= warm_up_limit {
                 return Err(not_ready());
             }
         }
+
         // A first request that is refused and retried would shift every fault that counts requests.
         let servers = cluster.bootstrap_servers();
         while !topics.is_empty() && !probe::leaders_serve(&servers, &topics).await.unwrap_or(false) {
@@ -173,8 +183,10 @@ impl Director {
         for order in self.orders.drain(..) {
             clients.submit(order, &self.programs, proxies)?;
         }
+
         let next_fault = self.schedule.front().map(|step| step.at);
         let wake = earliest(&[self.programs.next_timeout(), next_fault, Some(limit)]);
+
         tokio::select! {
             reply = clients.replies.recv() => {
                 let Some(ClientReply { at, client, call, reply }) = reply else {
@@ -189,7 +201,7 @@ impl Director {
                     NodeChange::Serving => self.programs.on_node_serving(event.at, event.node),
                     NodeChange::Failed(error) => return Err(error),
                 }
-                // A program may wait for it.
+                // A program may be waiting for this change.
                 self.programs.tick(event.at, &mut self.orders);
             }
             Some(FaultTriggered { at, index }) = proxies.triggered.recv() => self.programs.fault_began(at, index),
@@ -235,7 +247,7 @@ impl Director {
     }
 }
 
-/// Their names on the cluster.
+/// The topics that these orders create, by their names on the cluster.
 fn created_topics(orders: &[Order]) -> Vec<String> {
     let topics = orders.iter().flat_map(|order| match &order.command {
         Command::Admin(AdminCommand::CreateTopics { topics }) => topics.as_slice(),
@@ -244,7 +256,7 @@ fn created_topics(orders: &[Order]) -> Vec<String> {
     topics.map(|topic| topic.name.clone()).collect()
 }
 
-/// It may return early.
+/// Waits until `at`. It may return early.
 async fn wait_until(at: Instant, clock: Clock) {
     if at.since(clock.now().mono) < TIMER_MIN {
         tokio::task::yield_now().await;

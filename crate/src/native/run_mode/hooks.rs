@@ -43,7 +43,7 @@ impl Hooks {
     pub fn parse(arguments: &[String]) -> Result<Hooks, BadHook> {
         let parse = |argument: &str| {
             let (event, command) = argument.split_once('=')?;
-            // The released name, after SIGSTOP.
+            // `stop` is the released name of `pause`, after SIGSTOP.
             let verb = if event == "stop" { Verb::Pause } else { Verb::named(event)? };
             (REAL_TIME_VERBS.contains(&verb) && !command.trim().is_empty()).then(|| (verb, command.to_owned()))
         };
@@ -53,14 +53,16 @@ impl Hooks {
         hooks.collect::<Result<_, _>>().map(Hooks)
     }
 
-    /// Replaces `{node}`, and `{batches}` for a power cut. The error says which hook to add.
+    /// The command for a fault, with `{node}` replaced, and `{batches}` for a power cut. The error says which hook to
+    /// add.
     fn command(&self, fault: Fault, node: i32) -> Result<String, Message> {
         let name = fault.verb().name();
-        let command = self
+        let template = self
             .0
             .get(&fault.verb())
-            .map(|command| command.replace("{node}", &node.to_string()));
-        let command = command.ok_or_else(|| message!("run-mode-needs-hook", name))?;
+            .ok_or_else(|| message!("run-mode-needs-hook", name))?;
+        let command = template.replace("{node}", &node.to_string());
+
         match fault {
             Fault::PowerCut { batches: Some(_), .. } if !command.contains(BATCHES) => {
                 Err(message!("run-mode-hook-needs-batches", name))
@@ -104,10 +106,12 @@ impl ExternalCluster {
         if experiment.faults.iter().any(|fault| is_between_nodes(&fault.what)) {
             return Err(RunError::CannotDo(message!("run-mode-between-nodes")));
         }
+
         let (cluster, events) = ExternalCluster::reach(clock, bootstrap, hooks).await?;
         compare_nodes(experiment, &cluster.addresses)?;
         comparison::compare_keys(experiment, bootstrap).await?;
         comparison::compare_features(experiment, bootstrap).await?;
+
         if experiment.has_java() {
             let topics = declared_topics(bootstrap, experiment).await?;
             if !topics.is_empty() {
@@ -117,7 +121,7 @@ impl ExternalCluster {
         Ok((cluster, events))
     }
 
-    /// Lists the brokers.
+    /// Lists the brokers, without comparing the cluster with an experiment.
     pub async fn reach(
         clock: Clock,
         bootstrap: &str,
@@ -137,7 +141,7 @@ impl ExternalCluster {
     }
 }
 
-/// The proxies are only between our clients and the cluster.
+/// Whether a fault affects traffic between nodes. The proxies are only between our clients and the cluster.
 fn is_between_nodes(kind: &FaultKind) -> bool {
     match kind {
         FaultKind::CutLink { between, .. } => between.iter().all(|party| matches!(party, Party::Node(_))),
@@ -166,6 +170,7 @@ impl RealNodes for ExternalCluster {
 
     fn inject(&mut self, node: i32, fault: Fault) {
         let Ok(command) = self.hooks.command(fault, node) else { return };
+
         let clock = self.clock;
         let events = self.events.clone();
         let runs = Rc::clone(&self.runs);
@@ -175,6 +180,7 @@ impl RealNodes for ExternalCluster {
             begin: clock.now().mono,
             end: None,
         });
+
         tokio::task::spawn_local(async move {
             let result = run_hook(&command).await;
             let at = clock.now().mono;
@@ -188,6 +194,7 @@ impl RealNodes for ExternalCluster {
             };
             let _ = events.send(NodeEvent { at, node, change });
         });
+
         if fault.verb() == Verb::Restart
             && let Some(address) = self.addresses.get(&node).cloned()
         {
@@ -204,7 +211,7 @@ impl RealNodes for ExternalCluster {
     }
 }
 
-/// Those of the experiment's topics that the cluster has under their plain names.
+/// The experiment's topics that the cluster has under their plain names.
 async fn declared_topics(bootstrap: &str, experiment: &Experiment) -> Result<Vec<String>, RunError> {
     let unreachable = |error| RunError::Failed(message!("run-mode-unreachable", bootstrap, error));
     let existing = probe::topics(bootstrap).await.map_err(unreachable)?;
@@ -222,22 +229,28 @@ pub async fn leftovers(bootstrap: &str, experiment: &Experiment, suffix: &str) -
         let command = format!("steplog topics --bootstrap-server {bootstrap} --delete --topic \"{pattern}\"");
         message!("run-mode-delete-topics", command)
     };
+
     if suffix.is_empty() {
-        let topics = declared_topics(bootstrap, experiment)
-            .await
-            .ok()
-            .filter(|topics| !topics.is_empty())?;
+        let topics = declared_topics(bootstrap, experiment).await.ok()?;
+        if topics.is_empty() {
+            return None;
+        }
         let left = message!("run-mode-plain-topics-left", topics = topics.join(", "));
         return Some(Message::joined(vec![left, delete(topics.join("|").replace('.', "[.]"))], "\n"));
     }
+
     let topics = match probe::topics(bootstrap).await {
         Ok(mut topics) => {
             topics.retain(|topic| topic.ends_with(suffix));
             topics.sort();
-            Some(topics.join(", ")).filter(|list| !list.is_empty())?.to_message()
+            if topics.is_empty() {
+                return None;
+            }
+            topics.join(", ").to_message()
         }
         Err(_) => message!("run-mode-topics-with-suffix", suffix),
     };
+
     let lines = vec![message!("run-mode-topics-left", topics, suffix), delete(format!(".*\\{suffix}"))];
     Some(Message::joined(lines, "\n"))
 }

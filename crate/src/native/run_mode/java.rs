@@ -11,7 +11,7 @@ use crate::commands::java_run::{JavaRun, Print};
 use crate::native::shell::Clock;
 use crate::runner::Programs;
 
-/// Runs them on our own nodes, which are started from the binary at `steplog`. Returns them after their end.
+/// Runs the programs on our own nodes, which are started from the binary at `steplog`. Returns them after their end.
 pub(crate) fn on_processes(run: &JavaRun, steplog: &Path, print: Print<'_>) -> Result<Programs, RunError> {
     let progress = Progress::start("starting the nodes");
     block_on(async {
@@ -21,6 +21,7 @@ pub(crate) fn on_processes(run: &JavaRun, steplog: &Path, print: Print<'_>) -> R
         let ports = processes::ports(&experiment)?;
         let proxies = proxies(&experiment, |node, role| Some(ports.address(node, role)), clock).await?;
         let (mut cluster, mut events) = Processes::start(&experiment, clock, steplog, ports, &proxies)?;
+
         let ran = async {
             unless_interrupted(cluster.wait_until_all_serve(&mut events)).await?;
             let director = Director::new(programs, experiment.seed, clock);
@@ -34,7 +35,7 @@ pub(crate) fn on_processes(run: &JavaRun, steplog: &Path, print: Print<'_>) -> R
     })
 }
 
-/// As [`on_processes`], against the cluster at `address`.
+/// Runs the programs against the cluster at `address`. Returns them after their end.
 pub(crate) fn on_cluster(run: &JavaRun, address: &str, print: Print<'_>) -> Result<Programs, RunError> {
     let progress = Progress::start("connecting to the cluster");
     block_on(async {
@@ -44,6 +45,7 @@ pub(crate) fn on_cluster(run: &JavaRun, address: &str, print: Print<'_>) -> Resu
         let (mut cluster, mut events) =
             unless_interrupted(ExternalCluster::reach(clock, address, Hooks::default())).await?;
         let proxies = proxies(&experiment, |node, _| cluster.address(node), clock).await?;
+
         let director = Director::new(programs, experiment.seed, clock);
         director
             .run_java(&mut cluster, proxies, &mut events, progress, print)

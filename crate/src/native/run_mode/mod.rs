@@ -37,9 +37,9 @@ pub use self::RunModeError as PlaceError;
 #[derive(Debug)]
 pub struct Ran {
     pub measures: Measures,
-    /// From t = 0 to the end.
+    /// The time from t = 0 to the end.
     pub elapsed: Duration,
-    /// Every program finished or failed.
+    /// Whether every program has finished or failed.
     pub ended: bool,
     /// Lines to print after the report.
     pub remarks: Vec<String>,
@@ -49,7 +49,7 @@ pub struct Ran {
 pub(crate) struct Outcome {
     pub ran: Ran,
     pub unfinished: Vec<Unfinished>,
-    /// Parallel to [`Measures::failures`].
+    /// The message of each of [`Measures::failures`], in the same order.
     pub failure_messages: Vec<Message>,
 }
 
@@ -95,7 +95,7 @@ pub fn real(
     Ok(run_processes(experiment, seed, until, steplog)?.ran)
 }
 
-/// As [`real`], with what a report needs and an error in each language.
+/// Runs an experiment like [`real`], but returns what a report needs, and an error in each language.
 pub(crate) fn run_processes(
     experiment: Arc<Experiment>,
     seed: u64,
@@ -104,6 +104,7 @@ pub(crate) fn run_processes(
 ) -> Result<Outcome, RunError> {
     reject_simulator_faults(&experiment)?;
     reject_unavailable_signals(&experiment)?;
+
     let progress = Progress::start("starting the nodes");
     block_on(async {
         let clock = Clock::starting_now();
@@ -111,6 +112,7 @@ pub(crate) fn run_processes(
         let ports = processes::ports(&experiment)?;
         let proxies = proxies(&experiment, |node, role| Some(ports.address(node, role)), clock).await?;
         let (mut cluster, mut events) = processes::Processes::start(&experiment, clock, steplog, ports, &proxies)?;
+
         let ran = async {
             cluster.wait_until_all_serve(&mut events).await?;
             director::Director::new(programs, seed, clock)
@@ -134,7 +136,7 @@ pub fn bootstrap(
     Ok(run_on_cluster(experiment, seed, until, address, hooks)?.ran)
 }
 
-/// As [`bootstrap`], with what a report needs and an error in each language.
+/// Runs an experiment like [`bootstrap`], but returns what a report needs, and an error in each language.
 pub(crate) fn run_on_cluster(
     experiment: Arc<Experiment>,
     seed: u64,
@@ -146,11 +148,13 @@ pub(crate) fn run_on_cluster(
     let progress = Progress::start("connecting to the cluster");
     // A Java program names its topics in its own code.
     let suffix = if experiment.has_java() { String::new() } else { run_suffix() };
+
     block_on(async {
         let clock = Clock::starting_now();
         let programs = load(&experiment, seed, clock, RunMode::Bootstrap).with_topic_suffix(&suffix);
         let connecting = hooks::ExternalCluster::connect(&experiment, clock, address, hooks);
         let (mut cluster, mut events) = director::unless_interrupted(connecting).await?;
+
         let ran = async {
             let proxies = proxies(&experiment, |node, _| cluster.address(node), clock).await?;
             director::Director::new(programs, seed, clock)
@@ -158,6 +162,7 @@ pub(crate) fn run_on_cluster(
                 .await
         };
         let ran = director::unless_interrupted(ran).await;
+
         match (ran, hooks::leftovers(address, &experiment, &suffix).await) {
             (ran, None) => ran,
             (Ok(mut outcome), Some(leftovers)) => {
@@ -191,9 +196,11 @@ async fn proxies(
 fn node_faults(experiment: &Experiment) -> impl Iterator<Item = (usize, Fault)> {
     (1..).zip(&experiment.faults).flat_map(|(number, fault)| {
         let (start, end) = fault.what.start_and_end(|_| Some(ProcessId(0)), |_| None).unzip();
-        let kill = start
-            .filter(|start| matches!(start, Fault::Die { .. }))
-            .map(|_| Fault::Kill(ProcessId(0)));
+        // A node that dies slowly is killed in the end.
+        let kill = match start {
+            Some(Fault::Die { .. }) => Some(Fault::Kill(ProcessId(0))),
+            _ => None,
+        };
         [start, kill, end.flatten()]
             .into_iter()
             .flatten()
@@ -202,21 +209,26 @@ fn node_faults(experiment: &Experiment) -> impl Iterator<Item = (usize, Fault)> 
 }
 
 fn reject_simulator_faults(experiment: &Experiment) -> Result<(), RunError> {
-    let message = node_faults(experiment).find_map(|(_, fault)| match fault {
-        Fault::TornWrite { .. } => Some(message!("run-mode-torn-write")),
-        _ if REAL_TIME_VERBS.contains(&fault.verb()) => None,
-        _ => Some(message!("run-mode-needs-simulator", verb = fault.verb().name())),
-    });
-    message.map_or(Ok(()), |message| Err(RunError::CannotDo(message)))
+    for (_, fault) in node_faults(experiment) {
+        if matches!(fault, Fault::TornWrite { .. }) {
+            return Err(RunError::CannotDo(message!("run-mode-torn-write")));
+        }
+        if !REAL_TIME_VERBS.contains(&fault.verb()) {
+            return Err(RunError::CannotDo(message!("run-mode-needs-simulator", verb = fault.verb().name())));
+        }
+    }
+    Ok(())
 }
 
-/// Windows cannot pause a process.
+/// Rejects a fault that pauses a process, which Windows cannot do.
 fn reject_unavailable_signals(experiment: &Experiment) -> Result<(), RunError> {
-    let Some((number, fault)) =
-        node_faults(experiment).find(|(_, fault)| fault.verb() == Verb::Pause && !os::CAN_PAUSE_PROCESSES)
-    else {
+    if os::CAN_PAUSE_PROCESSES {
+        return Ok(());
+    }
+    let Some((number, fault)) = node_faults(experiment).find(|(_, fault)| fault.verb() == Verb::Pause) else {
         return Ok(());
     };
+
     let kind = match fault {
         Fault::Die { .. } => message!("run-mode-slow-kill"),
         _ => Message::verbatim("`pause`"),

@@ -41,12 +41,12 @@ pub struct Processes {
 struct Node {
     process: NodeProcess,
     log_dir: PathBuf,
-    /// The file in which it records its flushes.
+    /// The file in which the node records its flushes.
     flushes: PathBuf,
     broker: Option<Address>,
-    /// Applied to its files once the process has exited.
+    /// The damage to apply to the node's files once the process has exited.
     disk_loss: Option<DiskLoss>,
-    /// It starts again once the process has exited.
+    /// Whether the node starts again once the process has exited.
     restarts: bool,
 }
 
@@ -74,6 +74,7 @@ impl Processes {
         for node in &experiment.cluster.nodes {
             nodes.insert(node.id, Node::new(experiment, node, steplog, &ports, proxies, directory.path())?);
         }
+
         let (events, receiver) = mpsc::unbounded_channel();
         let mut processes = Processes { clock, events, nodes, directory, emulated: Vec::new(), _ports: ports };
         for node in &experiment.cluster.nodes {
@@ -96,6 +97,7 @@ impl Processes {
             }
             Ok(())
         };
+
         match tokio::time::timeout(START_TIMEOUT, all_serve).await {
             Ok(result) => result,
             Err(_) => Err(RunError::failed(message!("run-mode-nodes-not-started"), format!("{missing:?}"))),
@@ -107,6 +109,7 @@ impl Processes {
         for node in self.nodes.values() {
             node.process.signal(Signal::Kill);
         }
+
         let all_gone = async {
             while self.nodes.values().any(|node| node.process.pid().is_some()) {
                 tokio::time::sleep(std::time::Duration::from_millis(1)).await;
@@ -123,10 +126,14 @@ fn forwarder(node: i32, clock: Clock, events: mpsc::UnboundedSender<NodeEvent>) 
     move |event| {
         // It fails only after the run has ended.
         let send = |change| _ = events.send(NodeEvent { at: clock.now().mono, node, change });
-        let ProcessEvent::Exited { how, is_requested } = event else { return send(NodeChange::Serving) };
-        send(NodeChange::Stopped);
-        if !is_requested {
-            send(NodeChange::Failed(RunError::failed(message!("run-mode-node-exited", node), how)));
+        match event {
+            ProcessEvent::Ready(_) => send(NodeChange::Serving),
+            ProcessEvent::Exited { how, is_requested } => {
+                send(NodeChange::Stopped);
+                if !is_requested {
+                    send(NodeChange::Failed(RunError::failed(message!("run-mode-node-exited", node), how)));
+                }
+            }
         }
     }
 }
@@ -153,6 +160,7 @@ impl RealNodes for Processes {
                 node.process.inject(verb);
             }
         }
+
         if fault.verb() == Verb::PowerCut {
             let how = "killed, and its files were truncated to the flushed data";
             self.emulated
@@ -161,20 +169,17 @@ impl RealNodes for Processes {
     }
 
     fn on_event(&mut self, event: &NodeEvent) {
-        let Some(node) = self
-            .nodes
-            .get_mut(&event.node)
-            .filter(|_| event.change == NodeChange::Stopped)
-        else {
+        if event.change != NodeChange::Stopped {
             return;
-        };
+        }
+        let Some(node) = self.nodes.get_mut(&event.node) else { return };
+
         if let Some(loss) = node.disk_loss.take()
             && let Err(error) = node.damage_files(loss)
         {
-            return self.fail(
-                event.node,
-                RunError::failed(message!("run-mode-cannot-damage-files", node = event.node), error),
-            );
+            let error = RunError::failed(message!("run-mode-cannot-damage-files", node = event.node), error);
+            self.fail(event.node, error);
+            return;
         }
         if std::mem::take(&mut node.restarts) {
             self.launch(event.node);
@@ -187,6 +192,7 @@ impl RealNodes for Processes {
         let Some(drained) = &measures.drained else {
             return Ok(remarks);
         };
+
         let mut partitions: BTreeMap<&TopicPartition, Vec<&[u8]>> = BTreeMap::new();
         for batch in &drained.batches {
             partitions.entry(&batch.partition).or_default().push(&batch.bytes);
@@ -220,13 +226,14 @@ impl Processes {
         batches: &[&[u8]],
     ) -> Result<String, RunError> {
         let name = format!("{topic}-{partition}");
-        let has = |node: &Node| log_contains(node.log_of(&name).unwrap_or_default(), batches);
+        let has_batches = |node: &Node| log_contains(node.log_of(&name).unwrap_or_default(), batches);
         let same: Vec<String> = self
             .nodes
             .iter()
-            .filter(|(_, node)| has(node))
+            .filter(|(_, node)| has_batches(node))
             .map(|(id, _)| id.to_string())
             .collect();
+
         let sizes: Vec<String> = batches.iter().map(|batch| batch.len().to_string()).collect();
         let fetched = message!("run-mode-log-check", name, count = batches.len(), sizes = listed(&sizes));
         match same.as_slice() {
@@ -252,7 +259,7 @@ fn log_contains(log: Vec<u8>, fetched: &[&[u8]]) -> bool {
     missing.is_empty()
 }
 
-/// A long list is shortened to its first and last item.
+/// Joins the sizes with commas. A long list is shortened to its first and last item.
 fn listed(sizes: &[String]) -> String {
     match sizes {
         [first, .., last] if sizes.len() > 8 => format!("{first}, …, {last}"),
@@ -275,6 +282,7 @@ impl Node {
         let file = directory.join(format!("node-{}.properties", node.id));
         std::fs::write(&file, properties::write(&keys))
             .map_err(|error| RunError::failed(file.display().to_string(), error))?;
+
         let mut arguments: Vec<OsString> = vec![file.into()];
         for (name, level) in &experiment.cluster.features {
             arguments.extend(["--feature".into(), format!("{name}={level}").into()]);
@@ -283,6 +291,7 @@ impl Node {
         if node_faults(experiment).any(|(_, fault)| fault.verb() == Verb::PowerCut) {
             arguments.extend(["--flushes".into(), flushes.clone().into()]);
         }
+
         let broker = node
             .roles
             .contains(&Role::Broker)

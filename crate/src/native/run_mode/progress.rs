@@ -9,7 +9,7 @@ use crate::runner::Programs;
 
 const REFRESH: Duration = Duration::from_ms(100);
 
-/// The line is removed when this is dropped.
+/// The status line, which is removed when this value is dropped.
 pub(super) struct Progress {
     bar: ProgressBar,
     next_update: Cell<Instant>,
@@ -43,17 +43,15 @@ fn status(programs: &Programs) -> String {
     if programs.begun().is_none() {
         return "creating the topics".to_string();
     }
+
     let measures = programs.measures();
     let faults = programs.experiment().faults.len();
     let mut parts = vec![format!("{} sent", measures.sends.len())];
     if faults > 0 {
         parts.push(format!("{} of {faults} faults", measures.fault_at.len()));
     }
-    parts.extend(
-        programs
-            .unfinished()
-            .iter()
-            .map(|program| format!("{} at line {}", program.client, program.line + 1)),
-    );
+    for program in programs.unfinished() {
+        parts.push(format!("{} at line {}", program.client, program.line + 1));
+    }
     parts.join(", ")
 }

@@ -5,25 +5,30 @@ use std::iter::once;
 /// `*` in a dump may not expand to more than Kafka's default request limit.
 const BYTES_MAX: usize = crate::wire::frame::FRAME_BYTES_MAX as usize;
 
-/// Hexadecimal digits, grouped in any way, or a byte list or string literal. Errors count bytes from 0.
+/// Parses hexadecimal digits, grouped in any way, or a byte list or string literal. Errors count bytes from 0.
 pub(super) fn parse_plain(text: &str) -> Result<Vec<u8>, String> {
     if text.contains("\\x") {
         return parse_string_literal(text);
     }
+
+    // A byte list is inside the last pair of braces or brackets, as in `new byte[] {0x00, (byte) 0xff}`.
     let text = without_comments(text);
-    let list = [('{', '}'), ('[', ']')]
+    let bracketed = [('{', '}'), ('[', ']')]
         .into_iter()
         .find_map(|(open, close)| text.rsplit_once(open)?.1.split_once(close));
-    let list = list.map_or(text.as_str(), |(inside, _)| inside).replace("(byte)", "");
+    let list = bracketed
+        .map_or(text.as_str(), |(inside, _)| inside)
+        .replace("(byte)", "");
     let list = list.trim().trim_matches(['"', '\'']);
+
     let mut bytes = Vec::new();
     if !list.contains([',', ':', '-', 'x', 'X']) {
-        return push_digits(&mut bytes, list).map(|()| bytes);
+        push_digits(&mut bytes, list)?;
+        return Ok(bytes);
     }
-    for item in list
-        .split(|c: char| c.is_whitespace() || ",:-".contains(c))
-        .filter(|item| !item.is_empty())
-    {
+
+    let is_separator = |c: char| c.is_whitespace() || ",:-".contains(c);
+    for item in list.split(is_separator).filter(|item| !item.is_empty()) {
         match item.strip_prefix("0x").or_else(|| item.strip_prefix("0X")) {
             Some(digit) if digit.len() == 1 => push_digits(&mut bytes, &format!("0{digit}"))?,
             digits => push_digits(&mut bytes, digits.unwrap_or(item))?,
@@ -43,7 +48,11 @@ fn push_digits(bytes: &mut Vec<u8>, digits: &str) -> Result<(), String> {
             Some(high) => bytes.push((high << 4 | value) as u8),
         }
     }
-    high.map_or(Ok(()), |_| Err(format!("byte {} has one hexadecimal digit, but needs two", bytes.len())))
+
+    if high.is_some() {
+        return Err(format!("byte {} has one hexadecimal digit, but needs two", bytes.len()));
+    }
+    Ok(())
 }
 
 fn without_comments(text: &str) -> String {
@@ -51,31 +60,30 @@ fn without_comments(text: &str) -> String {
     let first = parts.next().unwrap_or_default();
     let rest = parts.map(|part| part.rsplit_once("*/").map_or("", |(_, after)| after));
     let code: String = once(first).chain(rest).collect();
+
     code.lines()
         .map(|line| line.split("//").next().unwrap_or_default())
         .collect::<Vec<_>>()
         .join("\n")
 }
 
-/// `\x00\x12`, bare or in the string literals of C and Python. In a literal, other characters stand for themselves.
+/// Parses `\x00\x12`, bare or in the string literals of C and Python. In a literal, other characters stand for
+/// themselves.
 fn parse_string_literal(text: &str) -> Result<Vec<u8>, String> {
     let is_quoted = !text.trim_start().starts_with('\\');
     let mut quote = None;
     let mut bytes = Vec::new();
     let mut rest = text.chars();
+
     while let Some(c) = rest.next() {
         match c {
-            '"' | '\'' if is_quoted && quote.is_none_or(|quote| quote == c) => quote = quote.xor(Some(c)),
+            // A literal begins, or ends with the quote that began it.
+            '"' | '\'' if is_quoted && quote.is_none() => quote = Some(c),
+            '"' | '\'' if quote == Some(c) => quote = None,
+            // Source code outside the literals is skipped.
             _ if is_quoted && quote.is_none() => {}
             '\n' | '\r' => {}
-            ' ' | '\t'
-                if !is_quoted
-                    && rest
-                        .as_str()
-                        .trim_start()
-                        .chars()
-                        .next()
-                        .is_none_or(|next| next == '\\') => {}
+            ' ' | '\t' if !is_quoted && is_escape_or_end(rest.as_str().trim_start()) => {}
             '\\' => match rest.next() {
                 Some('x') => push_digits(&mut bytes, &rest.by_ref().take(2).collect::<String>())?,
                 Some('n') => bytes.push(b'\n'),
@@ -89,6 +97,10 @@ fn parse_string_literal(text: &str) -> Result<Vec<u8>, String> {
         }
     }
     Ok(bytes)
+}
+
+fn is_escape_or_end(text: &str) -> bool {
+    text.is_empty() || text.starts_with('\\')
 }
 
 /// One line of a dump.
@@ -109,22 +121,25 @@ pub(super) fn parse_dump(text: &str) -> Option<Result<Vec<u8>, String>> {
     let mut lines = lines
         .skip_while(|(_, line)| split_offset(line).is_none() && parse_plain(line).is_err())
         .peekable();
-    let (offset, has_colon, rest) = split_offset(lines.peek()?.1)?;
-    let width = rest.split_whitespace().next()?.len();
+
+    // The first row shows which tool has made the dump.
+    let OffsetLine { offset, has_colon, rest } = split_offset(lines.peek()?.1)?;
+    let group_width = rest.split_whitespace().next()?.len();
     // `od -x` and plain `hexdump` print little-endian words.
-    let is_swapped = !has_colon && width == 4 && matches!(offset.len(), 6 | 7);
-    if !has_colon && width == 6 && offset == "0000000" {
+    let is_swapped = !has_colon && group_width == 4 && matches!(offset.len(), 6 | 7);
+    if !has_colon && group_width == 6 && offset == "0000000" {
         return Some(Err("this is an octal dump; use `od -A x -t x1`".to_owned()));
     }
-    if !(has_colon || is_swapped || width == 2) {
+    if !(has_colon || is_swapped || group_width == 2) {
         return None;
     }
+
     let mut rows = Vec::new();
     let mut follows_repeat = false;
     for (number, line) in lines {
         if line == "*" {
             follows_repeat = true;
-        } else if let Some((offset, _, rest)) = split_offset(line) {
+        } else if let Some(OffsetLine { offset, rest, .. }) = split_offset(line) {
             let Some(bytes) = row_bytes(rest, is_swapped) else {
                 return Some(Err(format!("line {number}: expected hexadecimal bytes after the offset")));
             };
@@ -133,28 +148,43 @@ pub(super) fn parse_dump(text: &str) -> Option<Result<Vec<u8>, String>> {
             return Some(Err(format!("line {number}: expected an offset at the start of the line")));
         }
     }
+
     // With nothing to confirm it, a number other than zero is more likely the first field.
     if rows.len() == 1 && !has_colon && offset.contains(|digit| digit != '0') && parse_plain(rest).is_ok() {
         return None;
     }
-    Some(join(&rows, 16, is_swapped).or_else(|error| {
+
+    // The offsets may be hexadecimal, octal or decimal. If none of these fits, the error is the hexadecimal one.
+    let bytes = join(&rows, 16, is_swapped).or_else(|hex_error| {
         join(&rows, 8, is_swapped)
             .or_else(|_| join(&rows, 10, is_swapped))
-            .map_err(|_| error)
-    }))
+            .map_err(|_| hex_error)
+    });
+    Some(bytes)
 }
 
-/// The summary of a packet, or the statistics at the end.
+/// Whether the line is tcpdump's summary of a packet, or its statistics at the end.
 fn is_tcpdump_remark(line: &str) -> bool {
     line.contains(" > ") || line.contains(" packet")
 }
 
-/// The digits of the offset, whether a colon follows them, and the rest of the line.
-fn split_offset(line: &str) -> Option<(&str, bool, &str)> {
+/// A line that starts with an offset, such as `0x0010:  0012 0003`.
+struct OffsetLine<'a> {
+    /// The digits of the offset.
+    offset: &'a str,
+    has_colon: bool,
+    rest: &'a str,
+}
+
+fn split_offset(line: &str) -> Option<OffsetLine<'_>> {
     let (first, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
-    let (first, has_colon) = first.strip_suffix(':').map_or((first, false), |first| (first, true));
-    let digits = first.strip_prefix("0x").filter(|_| has_colon).unwrap_or(first);
-    ((4..=16).contains(&digits.len()) && is_hex(digits)).then_some((digits, has_colon, rest))
+    let (offset, has_colon) = match first.strip_suffix(':') {
+        Some(number) => (number.strip_prefix("0x").unwrap_or(number), true),
+        None => (first, false),
+    };
+
+    let is_offset = (4..=16).contains(&offset.len()) && is_hex(offset);
+    is_offset.then_some(OffsetLine { offset, has_colon, rest })
 }
 
 fn is_hex(word: &str) -> bool {
@@ -169,13 +199,18 @@ fn row_bytes(mut rest: &str, is_swapped: bool) -> Option<Vec<u8>> {
         let has_gap = rest.len() - next.len() > 1 || rest.starts_with('\t');
         let (word, after) = next.split_at(next.find(char::is_whitespace).unwrap_or(next.len()));
         let is_group = word.len().is_multiple_of(2) && is_hex(word);
+
+        // The row ends where the rest of it, after a gap, shows the bytes so far as text.
         let column = text_column(next);
         if next.is_empty() || (has_gap && column == printable(&bytes)) {
             return Some(bytes);
         }
+
         if !is_group {
-            return (has_gap && column.chars().count() <= bytes.len()).then_some(bytes);
+            let fits_text_column = has_gap && column.chars().count() <= bytes.len();
+            return fits_text_column.then_some(bytes);
         }
+
         let start = bytes.len();
         push_digits(&mut bytes, word).ok()?;
         if is_swapped {
@@ -185,7 +220,8 @@ fn row_bytes(mut rest: &str, is_swapped: bool) -> Option<Vec<u8>> {
     }
 }
 
-/// Without the delimiters of hexdump and od, and without spaces, which Wireshark also uses as padding.
+/// A row's text column without the delimiters of hexdump and od, and without spaces, which Wireshark also uses as
+/// padding.
 fn text_column(text: &str) -> String {
     let inside = |(open, close): (char, char)| text.strip_prefix(open)?.strip_suffix(close);
     [('|', '|'), ('>', '<')]
@@ -195,6 +231,7 @@ fn text_column(text: &str) -> String {
         .replace(' ', "")
 }
 
+/// How a text column shows these bytes, without spaces.
 fn printable(bytes: &[u8]) -> String {
     let shown = bytes.iter().filter(|byte| **byte != b' ');
     shown
@@ -213,16 +250,20 @@ fn join(rows: &[Row<'_>], radix: u32, is_swapped: bool) -> Result<Vec<u8>, Strin
         let position = offset
             .checked_sub(*start.get_or_insert(offset))
             .ok_or_else(mismatch)?;
+
         if position == 0 && !bytes.is_empty() {
             return Err(format!("line {}: a second packet starts here; decode one at a time", row.number));
         }
+
         while row.follows_repeat && !previous.is_empty() && bytes.len() < position && position <= BYTES_MAX {
             bytes.extend_from_slice(previous);
         }
+
         // The last word of an odd number of bytes is padded.
         if is_swapped && row.bytes.is_empty() && bytes.len().checked_sub(1) == Some(position) {
             bytes.pop();
         }
+
         if bytes.len() != position {
             return Err(mismatch());
         }

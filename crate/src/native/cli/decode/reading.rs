@@ -19,7 +19,7 @@ pub(super) enum LengthPrefix {
 
 /// One interpretation of the input.
 pub(super) struct Reading {
-    /// Without the length prefix.
+    /// The frame without its length prefix.
     pub frame: Bytes,
     pub tree: Tree,
     pub error: Option<WireError>,
@@ -27,6 +27,14 @@ pub(super) struct Reading {
     packet_header_bytes: usize,
     has_prefix: bool,
     later_frames: usize,
+}
+
+/// How well a reading decodes, from best to worst.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Fit {
+    Exact,
+    TrailingBytes,
+    Invalid,
 }
 
 impl Reading {
@@ -42,14 +50,24 @@ impl Reading {
         self.frame.len().saturating_sub(end)
     }
 
+    fn fit(&self) -> Fit {
+        if self.error.is_some() {
+            Fit::Invalid
+        } else if self.trailing_bytes() > 0 {
+            Fit::TrailingBytes
+        } else {
+            Fit::Exact
+        }
+    }
+
     /// Lower is better. Among valid readings the most literal one wins. Among invalid ones, the one that recognized the most
     /// structure has the most useful error.
-    fn rank(&self) -> (u8, i8) {
-        let skipped = i8::from(self.has_offsets) + i8::from(self.packet_header_bytes > 0) + i8::from(self.has_prefix);
-        match (&self.error, self.trailing_bytes()) {
-            (None, 0) => (0, skipped),
-            (None, _) => (1, skipped),
-            (Some(_), _) => (2, -skipped),
+    fn rank(&self) -> (Fit, isize) {
+        let layers = [self.has_offsets, self.packet_header_bytes > 0, self.has_prefix];
+        let skipped_layers = layers.into_iter().filter(|is_skipped| *is_skipped).count() as isize;
+        match self.fit() {
+            Fit::Invalid => (Fit::Invalid, -skipped_layers),
+            fit => (fit, skipped_layers),
         }
     }
 
@@ -63,6 +81,7 @@ impl Reading {
         if self.packet_header_bytes > 0 {
             remarks.push(format!("skipped {} bytes of packet headers", self.packet_header_bytes));
         }
+
         let is_ambiguous = others.iter().any(|other| other.has_prefix != self.has_prefix);
         let prefix = match (self.has_prefix, is_ambiguous) {
             (true, true) => Some("skipped the 4-byte length prefix; the input also parses with --length-prefix no"),
@@ -71,10 +90,12 @@ impl Reading {
             (false, false) => None,
         };
         remarks.extend(prefix.map(str::to_owned));
+
         if self.later_frames > 0 {
             remarks.push(format!("decoded the first of {} frames", self.later_frames + 1));
         }
-        if let (None, left @ 1..) = (&self.error, self.trailing_bytes()) {
+        if self.fit() == Fit::TrailingBytes {
+            let left = self.trailing_bytes();
             let end = self.frame.len() - left;
             remarks
                 .push(format!("the body ends at byte {end}; {left} bytes after it are ignored, as Kafka ignores them"));
@@ -89,6 +110,7 @@ pub(super) fn choose(
     response: Option<(ApiKey, i16)>,
     prefix: LengthPrefix,
 ) -> Result<(Reading, Vec<String>), String> {
+    // Each input is paired with whether its first column was read as offsets.
     let inputs = match (hex::parse_plain(text), hex::parse_dump(text)) {
         (Ok(plain), Some(Ok(dump))) => vec![(plain, false), (dump, true)],
         (_, Some(Ok(dump))) => vec![(dump, true)],
@@ -97,7 +119,7 @@ pub(super) fn choose(
         (Ok(plain), Some(Err(error))) => {
             let exact = readings(plain.into(), false, response, prefix)
                 .into_iter()
-                .find(|reading| reading.rank().0 == 0);
+                .find(|reading| reading.fit() == Fit::Exact);
             let reading = exact.ok_or(error)?;
             let remarks = reading.remarks(&[]);
             return Ok((reading, remarks));
@@ -107,27 +129,32 @@ pub(super) fn choose(
     if inputs.iter().all(|(bytes, _)| bytes.is_empty()) {
         return Err("the input contains no bytes".to_owned());
     }
-    let all = inputs
-        .into_iter()
-        .flat_map(|(bytes, has_offsets)| readings(bytes.into(), has_offsets, response, prefix));
-    let mut all: Vec<Reading> = all.collect();
-    all.sort_by_key(Reading::rank);
-    let mut all = all.into_iter();
-    let best = all
-        .next()
-        .ok_or("--length-prefix yes: the first 4 bytes do not match the length of the rest")?;
-    let remarks = best.remarks(&all.filter(|other| other.error.is_none()).collect::<Vec<_>>());
+
+    let mut candidates = Vec::new();
+    for (bytes, has_offsets) in inputs {
+        candidates.extend(readings(bytes.into(), has_offsets, response, prefix));
+    }
+    if candidates.is_empty() {
+        return Err("--length-prefix yes: the first 4 bytes do not match the length of the rest".to_owned());
+    }
+
+    candidates.sort_by_key(Reading::rank);
+    let best = candidates.remove(0);
+    candidates.retain(|other| other.error.is_none());
+    let remarks = best.remarks(&candidates);
     Ok((best, remarks))
 }
 
+/// Decodes the bytes with and without packet headers, and with and without a length prefix as far as `prefix` allows.
 fn readings(bytes: Bytes, has_offsets: bool, response: Option<(ApiKey, i16)>, prefix: LengthPrefix) -> Vec<Reading> {
     let mut readings = Vec::new();
     let payload = packet::tcp_payload(&bytes).map(|range| (range.start, bytes.slice(range)));
     for (packet_header_bytes, bytes) in [(0, bytes)].into_iter().chain(payload) {
-        let prefixed = split_frames(&bytes).filter(|_| prefix != LengthPrefix::No);
+        let prefixed = if prefix == LengthPrefix::No { None } else { split_frames(&bytes) };
         let bare = (prefix != LengthPrefix::Yes).then_some((bytes, 0));
         for (has_prefix, candidate) in [(false, bare), (true, prefixed)] {
             let Some((frame, later_frames)) = candidate else { continue };
+
             let (tree, error) = match response {
                 Some((key, version)) => tree::response(&frame, key, version),
                 None => tree::request(&frame),
@@ -142,14 +169,18 @@ fn readings(bytes: Bytes, has_offsets: bool, response: Option<(ApiKey, i16)>, pr
 fn split_frames(bytes: &Bytes) -> Option<(Bytes, usize)> {
     let mut splitter = FrameSplitter::new(i32::MAX);
     splitter.push(bytes.clone());
-    let next = || {
-        splitter
-            .next_frame()
-            .ok()
-            .flatten()
-            .map(|frame| (frame.len() >= FRAME_BYTES_MIN).then_some(frame))
-    };
-    let frames: Vec<Bytes> = std::iter::from_fn(next).collect::<Option<_>>()?;
-    let first = frames.first().filter(|_| splitter.buffered() == 0)?;
-    Some((first.clone(), frames.len() - 1))
+
+    let mut frames = Vec::new();
+    while let Ok(Some(frame)) = splitter.next_frame() {
+        if frame.len() < FRAME_BYTES_MIN {
+            return None;
+        }
+        frames.push(frame);
+    }
+    if splitter.buffered() > 0 {
+        return None;
+    }
+
+    let (first, later) = frames.split_first()?;
+    Some((first.clone(), later.len()))
 }

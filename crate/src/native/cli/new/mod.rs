@@ -34,11 +34,12 @@ pub fn execute(Arguments { name, from, lang }: Arguments) -> Result<(), Outcome>
     print_output(lesson.write(&create))
 }
 
+/// Creates a file. If the path exists already, returns the text that is there instead.
 fn create(path: &str, text: &str) -> Result<Option<String>, String> {
     let path = Path::new(path);
-    path.parent()
-        .map_or(Ok(()), fs::create_dir_all)
-        .map_err(|error| error.to_string())?;
+    if let Some(directory) = path.parent() {
+        fs::create_dir_all(directory).map_err(|error| error.to_string())?;
+    }
 
     match user_file::create(path, text.as_bytes()) {
         Ok(()) => Ok(None),

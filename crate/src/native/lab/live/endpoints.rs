@@ -14,7 +14,7 @@ use crate::native::lab::{Response, response, text};
 const ACTION_BYTES_MAX: usize = 64 << 10;
 const JSON: &str = "application/json";
 
-/// The page accepts JSON, which has an error in every language.
+/// The form of an error response. The page accepts JSON, which has the error in every language.
 #[derive(Clone, Copy)]
 enum ErrorFormat {
     Text,
@@ -43,6 +43,7 @@ impl Endpoints {
         let Some(from) = parameters.find_map(|parameter| parameter.strip_prefix("from=")?.parse().ok()) else {
             return text(StatusCode::BAD_REQUEST, "Expected ?from=N, a position in the recording.");
         };
+
         self.call(ErrorFormat::of(&request), move |cluster| {
             let bytes = cluster.recording(from).map_err(Message::verbatim)?;
             Ok(response(StatusCode::OK, "application/octet-stream", bytes))
@@ -59,6 +60,7 @@ impl Endpoints {
         let Ok(json) = String::from_utf8(body.to_bytes().into()) else {
             return text(StatusCode::BAD_REQUEST, "An action must be UTF-8.");
         };
+
         self.call(format, move |cluster| {
             cluster
                 .apply_page_action(&json)
@@ -67,16 +69,17 @@ impl Endpoints {
         .await
     }
 
+    /// Runs `call` in the host's task, and waits for its response.
     async fn call(
         &self,
         format: ErrorFormat,
         call: impl FnOnce(&mut Cluster) -> Result<Response, Message> + Send + 'static,
     ) -> Response {
         let (sender, result) = oneshot::channel();
+        let run = Box::new(move |cluster: &mut Cluster| _ = sender.send(call(cluster)));
         // If the host has ended, this drops `sender`.
-        let _ = self
-            .0
-            .send(super::Message::Call(Box::new(move |cluster| _ = sender.send(call(cluster)))));
+        let _ = self.0.send(super::Message::Call(run));
+
         match result.await {
             Ok(result) => result.unwrap_or_else(|message| format.response(StatusCode::BAD_REQUEST, &message)),
             Err(_) => format.response(StatusCode::SERVICE_UNAVAILABLE, &message!("embedded-cluster-stopped")),

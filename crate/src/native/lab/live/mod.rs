@@ -27,7 +27,7 @@ use crate::node::{Address, Duration, Instant};
 pub use self::endpoints::Endpoints;
 pub use self::startup::{BROKERS, start_cluster};
 
-/// A few milliseconds of work.
+/// The events that take a few milliseconds to simulate.
 const EVENTS_PER_SLICE: u32 = 2_000;
 /// How far the cluster may run ahead of real time. Without it, every hop between brokers would wait for a timer.
 const LOOKAHEAD: Duration = Duration::from_ms(2);
@@ -40,7 +40,7 @@ enum Message {
     Call(Box<dyn FnOnce(&mut Cluster) + Send>),
 }
 
-/// Each socket limits its own backlog, and each endpoint waits for its call.
+/// The queue to the host needs no bound: each socket limits its own backlog, and each endpoint waits for its call.
 type Sender = mpsc::UnboundedSender<Message>;
 
 pub struct Host {
@@ -51,7 +51,7 @@ pub struct Host {
     /// The cluster's wall clock at its time 0, as last set.
     start_time_ms: i64,
     ports: Ports,
-    /// By broker id. Absent while the broker refuses connections.
+    /// The task that accepts connections, by broker id. A broker has none while it refuses connections.
     listeners: BTreeMap<i32, JoinHandle<()>>,
     sockets: BTreeMap<SocketId, mpsc::UnboundedSender<SocketEvent>>,
     socket_permits: Arc<Semaphore>,
@@ -62,13 +62,18 @@ pub struct Host {
 }
 
 impl Host {
-    /// An error includes the unavailable address.
+    /// Opens the brokers' ports. An error includes the unavailable address.
     pub fn listen(cluster: Cluster, clients: ClientAddresses) -> Result<Host, (Address, io::Error)> {
         let brokers: Vec<_> = cluster
             .brokers()
             .iter()
             .map(|broker| (broker.id, Role::Broker))
             .collect();
+        // Each listener holds a permit while it waits.
+        let permits = sockets_max()
+            .saturating_add(brokers.len())
+            .min(Semaphore::MAX_PERMITS);
+
         let (sender, messages) = mpsc::unbounded_channel();
         let mut host = Host {
             clock: Clock::starting_now(),
@@ -78,24 +83,19 @@ impl Host {
             ports: Ports::reserve_for_clients(&brokers, clients, false)?,
             listeners: BTreeMap::new(),
             sockets: BTreeMap::new(),
-            // Each listener holds one while it waits.
-            socket_permits: Arc::new(Semaphore::new(
-                sockets_max()
-                    .saturating_add(brokers.len())
-                    .min(Semaphore::MAX_PERMITS),
-            )),
+            socket_permits: Arc::new(Semaphore::new(permits)),
             next_socket: 0,
             sender,
             messages,
             has_warned_of_memory: false,
         };
+
         host.cluster.limit_sockets(sockets_max());
         host.follow_clocks();
         host.cluster.advertise(host.addresses());
-        host.cluster
-            .brokers()
-            .into_iter()
-            .try_for_each(|broker| host.update_listener(broker))?;
+        for broker in host.cluster.brokers() {
+            host.update_listener(broker)?;
+        }
         Ok(host)
     }
 
@@ -116,11 +116,13 @@ impl Host {
         let mut messages = Vec::new();
         loop {
             let limit = self.follow_clocks() + LOOKAHEAD;
-            messages.drain(..).for_each(|message| self.handle_message(message));
-            self.cluster
-                .run(limit, EVENTS_PER_SLICE)
-                .into_iter()
-                .for_each(|event| self.handle_event(event));
+            for message in messages.drain(..) {
+                self.handle_message(message);
+            }
+            for event in self.cluster.run(limit, EVENTS_PER_SLICE) {
+                self.handle_event(event);
+            }
+
             let next = self.cluster.next_event_at().unwrap_or(Instant(u64::MAX));
             // Sockets, the page and signals are served between slices, even under load.
             tokio::task::yield_now().await;
@@ -136,6 +138,7 @@ impl Host {
         let real = self.clock.now();
         let now = real.mono + self.clock_offset;
         self.cluster.set_clock(now);
+
         let start_time_ms = real.wall_ms.saturating_sub_unsigned(now.since(Instant::ZERO).as_ms());
         if start_time_ms.abs_diff(self.start_time_ms) > CLOCK_TOLERANCE_MS {
             self.start_time_ms = start_time_ms;
@@ -184,7 +187,8 @@ impl Host {
             }
             // Most clients show only the standard text of POLICY_VIOLATION.
             Event::MemoryFull(reason) => {
-                if !std::mem::replace(&mut self.has_warned_of_memory, true) {
+                if !self.has_warned_of_memory {
+                    self.has_warned_of_memory = true;
                     warn(&format!("Rejecting records with POLICY_VIOLATION. {reason}"));
                 }
             }

@@ -44,7 +44,7 @@ pub(super) async fn serve(
     input(SocketInput::Close);
 }
 
-/// Ends when either side closes.
+/// Copies bytes between a socket and the cluster, until either side closes.
 async fn copy(mut stream: TcpStream, mut events: Events, input: impl Fn(SocketInput)) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let (mut reader, mut writer) = stream.split();
@@ -53,6 +53,7 @@ async fn copy(mut stream: TcpStream, mut events: Events, input: impl Fn(SocketIn
     let mut received = 0;
     let mut forwarded = 0;
     let mut is_paused = false;
+
     loop {
         tokio::select! {
             // A response is written before a reset that follows it.
@@ -78,11 +79,14 @@ async fn copy(mut stream: TcpStream, mut events: Events, input: impl Fn(SocketIn
                 }
             },
         }
-        if is_paused != (unsent.len() > BACKLOG_BYTES_MAX) {
-            is_paused = !is_paused;
+
+        let is_backlogged = unsent.len() > BACKLOG_BYTES_MAX;
+        if is_paused != is_backlogged {
+            is_paused = is_backlogged;
             input(SocketInput::Paused(is_paused));
         }
     }
+
     writer.write_all(&unsent).await?;
     writer.shutdown().await
 }

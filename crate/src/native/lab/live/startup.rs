@@ -11,12 +11,12 @@ use crate::sim::ProcessId;
 
 pub const BROKERS: u8 = 3;
 
-/// Of each step. Longer than the admin client's own default.api.timeout.ms.
+/// The time limit of each step of the start. It is longer than the admin client's own default.api.timeout.ms.
 const TIMEOUT: Duration = Duration::from_ms(90_000);
 /// There is one call at a time.
 const CALL: CallId = CallId(0);
 
-/// Nothing else can make it fail, so an error names `--set` or `--topic`.
+/// Starts the cluster. Only the settings or the topics can make that fail, so an error names `--set` or `--topic`.
 pub fn start_cluster(config: BTreeMap<String, String>, topics: Vec<NewTopic>) -> Result<Cluster, String> {
     let start_time = Clock::starting_now().now().wall_ms;
     // The seed must be exact in the page's numbers.
@@ -24,6 +24,7 @@ pub fn start_cluster(config: BTreeMap<String, String>, topics: Vec<NewTopic>) ->
     let setup = Setup { brokers: BROKERS, config, seed, start_time, live: true, ..Setup::default() };
     let mut cluster = Cluster::new(&setup).map_err(|error| format!("--set: {}", error.why))?;
     wait_until_ready(&mut cluster)?;
+
     let admin = cluster
         .add_client(ClientKind::Admin, BTreeMap::new())
         .map_err(|error| error.why)?;
@@ -31,6 +32,7 @@ pub fn start_cluster(config: BTreeMap<String, String>, topics: Vec<NewTopic>) ->
         let create = AdminCommand::CreateTopics { topics: vec![topic] };
         call(&mut cluster, admin, create).map_err(|error| format!("--topic: {error}"))?;
     }
+
     // A broker creates an internal topic at the first lookup of a coordinator, which fails. Real clients would log
     // that and back off.
     for lookup in [
@@ -39,6 +41,7 @@ pub fn start_cluster(config: BTreeMap<String, String>, topics: Vec<NewTopic>) ->
     ] {
         let _ = call(&mut cluster, admin, lookup);
     }
+
     cluster.remove_client(admin);
     wait_until_ready(&mut cluster)?;
     Ok(cluster)
@@ -46,11 +49,11 @@ pub fn start_cluster(config: BTreeMap<String, String>, topics: Vec<NewTopic>) ->
 
 fn wait_until_ready(cluster: &mut Cluster) -> Result<(), String> {
     let ready = run_until(cluster, |cluster, _| {
-        let all_run = cluster
+        let all_running = cluster
             .brokers()
             .iter()
             .all(|broker| broker.state == BrokerState::Running);
-        (all_run && cluster.is_metadata_propagated()).then_some(())
+        if all_running && cluster.is_metadata_propagated() { Some(()) } else { None }
     });
     ready.ok_or_else(|| "--set: the brokers do not start with these settings".to_owned())
 }
@@ -72,8 +75,8 @@ fn run_until<T>(cluster: &mut Cluster, find: impl Fn(&Cluster, &[Event]) -> Opti
     let deadline = cluster.now() + TIMEOUT;
     while cluster.next_event_at()? <= deadline {
         let events = cluster.run(deadline, 1);
-        if let found @ Some(_) = find(cluster, &events) {
-            return found;
+        if let Some(found) = find(cluster, &events) {
+            return Some(found);
         }
     }
     None

@@ -22,10 +22,8 @@ pub fn write_vectored_at(file: &File, slices: &[IoSlice<'_>], position: u64) -> 
 /// Allocates blocks for a range of a file, without changing its length. Fails if a write there would exceed `ulimit -f`.
 #[cfg(target_os = "linux")]
 pub fn preallocate(file: &File, range: Range<u64>) -> io::Result<()> {
-    if getrlimit(Resource::Fsize)
-        .current
-        .is_some_and(|limit| range.end > limit)
-    {
+    let size_limit = getrlimit(Resource::Fsize).current;
+    if size_limit.is_some_and(|limit| range.end > limit) {
         return Err(Errno::FBIG.into());
     }
     Ok(rustix::fs::fallocate(file, rustix::fs::FallocateFlags::KEEP_SIZE, range.start, range.end - range.start)?)
@@ -66,10 +64,15 @@ pub fn sync_file_systems(_directories: &[PathBuf]) -> io::Result<()> {
 /// taken.
 pub fn try_lock(file: &File) -> Result<(), TryLockError> {
     file.try_lock()?;
+
     let take_fcntl_lock = || fcntl_lock(file, FlockOperation::NonBlockingLockExclusive);
-    // On macOS, NFS and SMB the two kinds do exclude each other, so the conflict may be with our own.
-    let without_flock = |error| file.unlock().map_or(Err(error), |()| take_fcntl_lock());
-    take_fcntl_lock().or_else(without_flock).map_err(|error| match error {
+    let mut result = take_fcntl_lock();
+    // On macOS, NFS and SMB the two kinds do exclude each other, so the conflict may be with our own `flock`.
+    if result.is_err() && file.unlock().is_ok() {
+        result = take_fcntl_lock();
+    }
+
+    result.map_err(|error| match error {
         Errno::AGAIN | Errno::ACCESS => TryLockError::WouldBlock,
         error => TryLockError::Error(error.into()),
     })

@@ -48,12 +48,9 @@ pub fn shell_command(line: &str) -> Command {
 
 /// The process id of the npm command, if that has handed its command line to this process.
 pub fn launcher() -> Option<u32> {
-    // Descendants inherit the variable.
-    std::env::var("STEPLOG_LAUNCHER_PID")
-        .ok()?
-        .parse()
-        .ok()
-        .filter(|&id| id == std::os::unix::process::parent_id())
+    // Descendants inherit the variable, so it counts only if it names the parent.
+    let launcher: u32 = std::env::var("STEPLOG_LAUNCHER_PID").ok()?.parse().ok()?;
+    (launcher == std::os::unix::process::parent_id()).then_some(launcher)
 }
 
 /// Makes this process exit when `parent` does. False if that has already exited, or is not the parent.
@@ -98,15 +95,19 @@ pub fn terminate_lock_holder(lock: &Path) -> io::Result<bool> {
     let holder = || fcntl_getlk(&file, &FlockType::WriteLock.into()).map(|lock| lock.map(|lock| lock.pid));
     let Some(pid) = holder()? else { return Ok(false) };
     let pid = pid.ok_or_else(|| io::Error::other("its process is in another container or on another machine"))?;
+
     // The descriptor names this process even if its id is reused after the checks below.
     let process = pidfd_open(pid, PidfdFlags::empty())?;
+
     let entry = format!("/proc/{pid}");
     let ours = std::env::current_exe()?;
     // The kernel marks an executable that was replaced, as by an upgrade.
     let is_ours = |theirs: &Path| theirs == ours || *theirs.as_os_str() == *format!("{} (deleted)", ours.display());
-    if std::fs::metadata(&entry)?.uid() != geteuid().as_raw() || !is_ours(&std::fs::read_link(entry + "/exe")?) {
+    let is_same_user = std::fs::metadata(&entry)?.uid() == geteuid().as_raw();
+    if !is_same_user || !is_ours(&std::fs::read_link(entry + "/exe")?) {
         return Err(io::Error::other(format!("process {pid} is not {} run by this user", ours.display())));
     }
+
     if holder()? != Some(Some(pid)) {
         return Ok(false);
     }
@@ -114,7 +115,7 @@ pub fn terminate_lock_holder(lock: &Path) -> io::Result<bool> {
     Ok(true)
 }
 
-/// Only Linux lets us verify which program holds a lock.
+/// Always fails, because only Linux lets us verify which program holds a lock.
 #[cfg(not(target_os = "linux"))]
 pub fn terminate_lock_holder(_: &Path) -> io::Result<bool> {
     Err(io::Error::new(io::ErrorKind::Unsupported, "this needs Linux. Send the node SIGTERM, or press Ctrl-C."))

@@ -28,21 +28,19 @@ pub struct StopSignals {
 impl StopSignals {
     /// Replaces the default action, which ends the process at once.
     pub fn install() -> io::Result<StopSignals> {
-        let forwarded = |kind| launcher().map(|_| signal(kind)).transpose();
+        let forwarded = |kind| if launcher().is_some() { signal(kind).map(Some) } else { Ok(None) };
         Ok(StopSignals {
             forwarded_interrupt: forwarded(SignalKind::user_defined1())?,
             forwarded_terminate: forwarded(SignalKind::user_defined2())?,
             interrupt: signal(SignalKind::interrupt())?,
             terminate: signal(SignalKind::terminate())?,
-            hangup: (!is_under_nohup())
-                .then(|| signal(SignalKind::hangup()))
-                .transpose()?,
+            hangup: if is_under_nohup() { None } else { Some(signal(SignalKind::hangup())?) },
             direct_count: 0,
             forwarded_count: 0,
         })
     }
 
-    /// SIGHUP counts only as the first signal: a closing terminal may send it twice.
+    /// Waits for a signal. SIGHUP counts only as the first one: a closing terminal may send it twice.
     pub async fn next(&mut self) -> StopSignal {
         let signal = loop {
             let sent = self.direct_count.max(self.forwarded_count);
@@ -80,5 +78,8 @@ fn is_under_nohup() -> bool {
     let ignored = status
         .lines()
         .find_map(|line| u64::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());
-    ignored.map_or_else(|| !io::stdout().is_terminal(), |mask| mask & SIGHUP_BIT != 0)
+    match ignored {
+        Some(mask) => mask & SIGHUP_BIT != 0,
+        None => !io::stdout().is_terminal(),
+    }
 }

@@ -13,7 +13,7 @@ use winsafe::co::ERROR;
 
 use super::os_error;
 
-/// Without this flag a directory cannot be opened.
+/// A directory can be opened only with this flag.
 const FILE_FLAG_BACKUP_SEMANTICS: u32 = 0x0200_0000;
 /// A rename is retried after each of these delays, because a flush or a virus scanner holds a file only briefly.
 const RENAME_DELAYS_MS: [u64; 7] = [1, 2, 5, 10, 30, 100, 350];
@@ -76,7 +76,7 @@ pub fn preallocate(_file: &File, _range: std::ops::Range<u64>) -> io::Result<()>
     Err(ErrorKind::Unsupported.into())
 }
 
-/// Flushing a whole volume needs an administrator's rights.
+/// Always fails, because flushing a whole volume needs an administrator's rights.
 pub fn sync_file_systems(_directories: &[PathBuf]) -> io::Result<()> {
     Err(ErrorKind::Unsupported.into())
 }
@@ -113,10 +113,12 @@ fn move_files(from: &Path, to: &Path) -> io::Result<()> {
         .collect::<io::Result<Vec<_>>>()?;
     // `partition.metadata` sorts last. After a crash, its topic id still identifies what remains of a deleted topic.
     names.sort();
+
     fs::create_dir(to)?;
     names
         .iter()
         .try_for_each(|name| rename(&from.join(name), &to.join(name)))?;
+
     match fs::remove_dir(from) {
         // It may be a shell's current directory. An empty directory is no reason to take the log directory offline.
         Err(error) if is_in_use(&error) => Ok(()),
@@ -143,7 +145,7 @@ pub fn file_identity(file: &File) -> io::Result<u64> {
     Ok(winapi_util::file::information(file)?.file_index())
 }
 
-/// Windows allows a process about 16 million handles.
+/// Reports no limit: Windows allows a process about 16 million handles.
 pub fn open_file_limit() -> Option<u64> {
     None
 }

@@ -66,6 +66,7 @@ pub fn exit_with_parent(parent: u32) -> io::Result<bool> {
         Err(ERROR::INVALID_PARAMETER) => return Ok(false),
         opened => opened.map_err(os_error)?,
     };
+
     std::thread::Builder::new().name("parent".to_owned()).spawn(move || {
         if process.WaitForSingleObject(None).is_ok() {
             std::process::exit(1);
@@ -74,7 +75,7 @@ pub fn exit_with_parent(parent: u32) -> io::Result<bool> {
     Ok(true)
 }
 
-/// Windows has no signal that requests a shutdown from an unrelated process.
+/// Always fails, because Windows has no signal that requests a shutdown from an unrelated process.
 pub fn terminate_lock_holder(_: &Path) -> io::Result<bool> {
     Err(io::Error::new(ErrorKind::Unsupported, "this needs Linux. Press Ctrl-C in the node's console."))
 }

@@ -32,6 +32,7 @@ impl StopSignals {
         {
             return StopSignal { name: "parent", number: 15 };
         }
+
         tokio::select! {
             _ = self.ctrl_c.recv() => StopSignal { name: "Ctrl-C", number: 2 },
             _ = self.ctrl_break.recv() => StopSignal { name: "Ctrl-Break", number: 21 },
@@ -54,7 +55,7 @@ fn requests_on_stdin() -> io::Result<mpsc::UnboundedReceiver<()>> {
     Ok(receiver)
 }
 
-/// Windows has no file-size limit for a process.
+/// Does nothing, because Windows has no file-size limit for a process.
 pub fn survive_file_size_limit() -> io::Result<()> {
     Ok(())
 }
