@@ -125,7 +125,10 @@ impl std::fmt::Display for SourceError {
             write!(f, "{source}: ")?;
         }
         write!(f, "{}", self.error)?;
-        self.note.iter().try_for_each(|note| write!(f, "\nnote: {note}"))
+        if let Some(note) = &self.note {
+            write!(f, "\nnote: {note}")?;
+        }
+        Ok(())
     }
 }
 
@@ -135,9 +138,10 @@ pub(super) struct Sources<'a> {
     pub file: Option<&'a Path>,
     /// Variables with their values. Those that name no key are skipped.
     pub environment: &'a [(String, String)],
-    /// `KEY=VALUE`
+    /// The `KEY=VALUE` arguments of `--override`.
     pub overrides: &'a [String],
-    /// `KEY=VALUE`. Only here is a misspelled key an error: Kafka ignores it in the other sources.
+    /// The `KEY=VALUE` arguments of `--set`. Only here is a misspelled key an error: Kafka ignores it in the other
+    /// sources.
     pub set: &'a [String],
 }
 
@@ -168,6 +172,7 @@ pub(super) fn is_removed(key: &str) -> bool {
     REMOVED.contains(&key) || key.starts_with("zookeeper.") || key.starts_with("password.encoder.")
 }
 
+/// The value and the source of each key that was set.
 type Given = BTreeMap<String, (String, Source)>;
 
 /// Reads the file, if there is one, applies the `KEY=VALUE` arguments, and validates the result. Unknown keys are ignored,
@@ -185,16 +190,17 @@ impl Sources<'_> {
         let mut given = all.clone();
         let unknown = remove_unknown(&mut given)?;
         let mut config = validate(&given).map_err(|error| {
-            let (origin, source) = match key_of(&error)
+            let source = key_of(&error)
                 .and_then(|key| given.remove(key))
-                .map(|(_, source)| source)
-            {
+                .map(|(_, source)| source);
+            let (origin, source) = match source {
                 Some(Source::Origin(origin)) => (Some(origin), None),
                 source => (None, source),
             };
             let note = pasted_characters(&all);
             SourceError { source, error: Box::new(SettingsError::Refused { origin, error }), note }
         })?;
+
         let is_formatted = Path::new(&config.metadata_log_dir).join("meta.properties").exists();
         config.cluster_id = Environment(self.environment)
             .cluster_id(is_formatted)
@@ -214,6 +220,7 @@ impl Sources<'_> {
                 given.insert(property.key, (property.value, Source::Origin(origin)));
             }
         }
+
         Environment(self.environment).apply(&mut given, self.file.is_some());
         for (arguments, source) in [(self.overrides, Source::Override), (self.set, Source::Origin(Origin::Argument))] {
             for argument in arguments {
@@ -233,43 +240,53 @@ pub(super) fn split_argument(argument: &str) -> Result<(String, String), Setting
     }
 }
 
-/// One line for each entry with such characters. The command line reports those of its arguments itself.
+/// A line for each entry that has pasted characters. The command line reports those of its arguments itself.
 fn pasted_characters(given: &Given) -> Option<String> {
-    let notes = given.iter().filter_map(|(key, (value, source))| match source {
-        Source::Override | Source::Origin(Origin::Argument) => None,
-        _ => match Pasted::find(key) {
-            Some(pasted) => Some(format!("{source}: the key has {pasted}")),
-            None => Some(format!("{source}: the value of {key} has {}", Pasted::find(value.trim())?)),
-        },
-    });
-    let notes: Vec<String> = notes.take(NOTES_MAX).collect();
+    let mut notes = Vec::new();
+    for (key, (value, source)) in given {
+        if matches!(source, Source::Override | Source::Origin(Origin::Argument)) {
+            continue;
+        }
+        if let Some(pasted) = Pasted::find(key) {
+            notes.push(format!("{source}: the key has {pasted}"));
+        } else if let Some(pasted) = Pasted::find(value.trim()) {
+            notes.push(format!("{source}: the value of {key} has {pasted}"));
+        }
+    }
+
+    notes.truncate(NOTES_MAX);
     (!notes.is_empty()).then(|| notes.join("\nnote: "))
 }
 
+/// Removes the keys that Kafka does not define, and returns them. A misspelled key of `--set` is an error.
 fn remove_unknown(given: &mut Given) -> Result<Vec<UnknownKey>, SettingsError> {
-    let unknown = given.extract_if(.., |key, _| BROKER_KEYS.find(key).is_none() && !is_listener_limit(key));
-    let checked = unknown.map(|(key, (_, source))| {
+    let mut unknown = Vec::new();
+    for (key, (_, source)) in given.extract_if(.., |key, _| BROKER_KEYS.find(key).is_none() && !is_listener_limit(key))
+    {
         let normalized = key.to_lowercase().replace(['_', '-'], ".");
-        match broker_name_of(&normalized).or_else(|| BROKER_KEYS.nearest(&normalized)) {
-            Some(nearest) if source == Source::Origin(Origin::Argument) && !is_removed(&key) => {
-                Err(SettingsError::Refused {
-                    origin: Some(Origin::Argument),
-                    error: ConfigError::Unknown { key, nearest },
-                })
-            }
-            suggestion => Ok(UnknownKey { key, source, suggestion }),
+        let suggestion = broker_name_of(&normalized).or_else(|| BROKER_KEYS.nearest(&normalized));
+
+        if let Some(nearest) = suggestion
+            && source == Source::Origin(Origin::Argument)
+            && !is_removed(&key)
+        {
+            let error = ConfigError::Unknown { key, nearest };
+            return Err(SettingsError::Refused { origin: Some(Origin::Argument), error });
         }
-    });
-    checked.collect()
+        unknown.push(UnknownKey { key, source, suggestion });
+    }
+    Ok(unknown)
 }
 
 fn validate(given: &Given) -> Result<ServerConfig, ConfigError> {
     let mut keys = with_defaults(given);
     let of_listeners = keys.extract_if(.., |key, _| is_listener_limit(key)).collect();
+
     security::reject_unsupported(&keys)?;
     if cfg!(windows) {
         windows_paths::check(&keys)?;
     }
+
     let mut config = ServerConfig::from_properties(&keys)?;
     limits::check_and_store(&mut config, of_listeners)?;
     listeners::check_protocols(&config, given.contains_key("controller.listener.names"))?;
@@ -287,6 +304,7 @@ fn with_defaults(given: &Given) -> BTreeMap<String, String> {
         .unwrap_or(1);
     let default_listener = Address { host: "127.0.0.1".to_owned(), port: 9092 };
     let mut keys = ServerConfig::standalone_properties(node_id, &default_listener);
+
     let is_controller = value("process.roles").is_none_or(|roles| roles.contains("controller"));
     if !is_controller {
         keys.insert("listeners".to_owned(), format!("PLAINTEXT://{default_listener}"));
@@ -298,6 +316,7 @@ fn with_defaults(given: &Given) -> BTreeMap<String, String> {
         // A development broker serves its first consumer at once.
         keys.insert("group.initial.rebalance.delay.ms".to_owned(), "0".to_owned());
     }
+
     keys.extend(given.iter().map(|(key, (value, _))| (key.clone(), value.clone())));
     // Setting only the client listener keeps the default controller listener.
     if let Some(listeners) = keys.get_mut("listeners")

@@ -31,11 +31,17 @@ pub(super) fn lines(reader: impl Read) -> impl Iterator<Item = io::Result<Vec<u8
     std::iter::from_fn(move || {
         let mut line = Vec::new();
         for byte in &mut bytes {
-            match byte.map(|byte| (std::mem::replace(&mut previous, byte), byte)) {
-                Ok((b'\r', b'\n')) => {}
-                Ok((_, b'\r' | b'\n')) => return Some(Ok(line)),
-                Ok((_, byte)) => line.push(byte),
+            let byte = match byte {
+                Ok(byte) => byte,
                 Err(error) => return Some(Err(error)),
+            };
+            let follows_carriage_return = previous == b'\r';
+            previous = byte;
+
+            match byte {
+                b'\n' if follows_carriage_return => {}
+                b'\r' | b'\n' => return Some(Ok(line)),
+                _ => line.push(byte),
             }
         }
         (!line.is_empty()).then_some(Ok(line))

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::{os, random_seed};
 
-/// Linux follows as many.
+/// The most symbolic links to follow, as on Linux.
 const LINKS_MAX: usize = 40;
 
 /// Writes a complete new file beside `path`, and then renames it. A symbolic link stays, and an existing file keeps its
@@ -45,7 +45,7 @@ fn discard(path: &Path) {
     let _ = fs::remove_file(path);
 }
 
-/// Unlike `canonicalize`, it also follows a link whose target does not exist yet.
+/// The file that a path finally names. Unlike `canonicalize`, this also follows a link whose target does not exist yet.
 fn follow_links(path: &Path) -> io::Result<PathBuf> {
     let mut path = path.to_owned();
     for _ in 0..LINKS_MAX {
@@ -59,7 +59,7 @@ fn follow_links(path: &Path) -> io::Result<PathBuf> {
     Err(io::Error::other("too many levels of symbolic links"))
 }
 
-/// `None` if there is no file yet.
+/// The permissions of the file that is replaced, or `None` if there is no file yet.
 fn permissions_to_keep(path: &Path) -> io::Result<Option<Permissions>> {
     if !path.try_exists()? {
         return Ok(None);

@@ -59,19 +59,23 @@ impl<'a> Environment<'a> {
             self.0.iter().partition(|(name, _)| name.starts_with(BITNAMI_PREFIX));
         let is_bitnami = !of_bitnami.is_empty();
         if is_bitnami && !has_file {
-            let defaults = BITNAMI_DEFAULTS.iter();
-            given
-                .extend(defaults.map(|(key, value)| ((*key).to_owned(), ((*value).to_owned(), source("KAFKA_CFG_*")))));
+            for (key, value) in BITNAMI_DEFAULTS {
+                given.insert(key.to_owned(), (value.to_owned(), source("KAFKA_CFG_*")));
+            }
         }
+
         // As in Bitnami's image, a variable without its prefix wins.
         for (variable, value) in of_bitnami.into_iter().chain(others) {
-            let alias = BITNAMI_ALIASES
-                .iter()
-                .find(|(alias, _)| is_bitnami && alias == variable);
-            if let Some(key) = alias.map(|(_, key)| (*key).to_owned()).or_else(|| key_of(variable)) {
+            let key = match BITNAMI_ALIASES.iter().find(|(alias, _)| alias == variable) {
+                Some((_, key)) if is_bitnami => Some((*key).to_owned()),
+                _ => key_of(variable),
+            };
+            if let Some(key) = key {
                 given.insert(key, (value.clone(), source(variable)));
             }
         }
+
+        // Two keys get a default from other variables.
         let variable = "KAFKA_INITIAL_CONTROLLERS";
         if let Some(controllers) = self.get(variable) {
             given
@@ -85,10 +89,13 @@ impl<'a> Environment<'a> {
         }
     }
 
-    /// Bitnami's image prefers the id of a formatted directory to its variables.
+    /// The cluster id that the variables give. Bitnami's image prefers the id of a formatted directory to its own.
     pub fn cluster_id(self, is_formatted: bool) -> Option<&'a str> {
-        let of_bitnami = self.get("KAFKA_CLUSTER_ID").or(self.get("KAFKA_KRAFT_CLUSTER_ID"));
-        self.get("CLUSTER_ID").or(of_bitnami.filter(|_| !is_formatted))
+        match self.get("CLUSTER_ID") {
+            Some(id) => Some(id),
+            None if is_formatted => None,
+            None => self.get("KAFKA_CLUSTER_ID").or(self.get("KAFKA_KRAFT_CLUSTER_ID")),
+        }
     }
 
     fn get(self, variable: &str) -> Option<&'a str> {

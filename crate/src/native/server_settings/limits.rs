@@ -42,10 +42,12 @@ pub(super) fn check_and_store(
         let limit = limit.ok_or_else(|| invalid(&key, &value, "expected a number from 0 to 2147483647"))?;
         config.listener_max_connections.insert(key, limit);
     }
+
     let overrides = config.value(OVERRIDES).unwrap_or_default();
     if let Some(Err(entry)) = entries(overrides).find(Result::is_err) {
         return Err(invalid(OVERRIDES, entry, "expected HOST:COUNT, e.g. 127.0.0.1:200"));
     }
+
     BrokerConfigs { node: None, cluster: None, server: config }.check_connections_per_ip()?;
     let queued = config.get(broker_key!("queued.max.request.bytes" as i64));
     if (1..i64::from(config.socket_request_max_bytes)).contains(&queued) {
@@ -55,7 +57,7 @@ pub(super) fn check_and_store(
     Ok(())
 }
 
-/// `HOST:COUNT,…`. An invalid entry is an error.
+/// The host and count of each entry of `HOST:COUNT,…`. An invalid entry is returned as an error.
 fn entries(overrides: &str) -> impl Iterator<Item = Result<(&str, usize), &str>> {
     overrides
         .split(',')
@@ -73,23 +75,24 @@ pub(in crate::native) fn shell_limits<N>(config: &ServerConfig, refresh: Refresh
     let queued_bytes_max = config
         .queued_request_bytes_max()
         .and_then(|bytes| usize::try_from(bytes).ok());
+
     let listener = |Listener { name, .. }: &Listener, is_controller| ListenerLimits {
         key: format!("listener.name.{}.max.connections", name.to_lowercase()),
         total: usize::MAX,
         is_controller,
         is_protected: *name == config.inter_broker_listener_name && config.listeners.len() > 1,
     };
-    let of_broker = config.listeners.iter().map(|each| listener(each, false));
-    let of_controller = config.controller_listeners.iter().map(|each| listener(each, true));
+    let of_broker = config.listeners.iter().map(|broker| listener(broker, false));
+    let of_controller = config
+        .controller_listeners
+        .iter()
+        .map(|controller| listener(controller, true));
+    let all_listeners = config.listeners.iter().chain(&config.controller_listeners);
+
     Limits {
         sockets_max: sockets_max(),
         connections: ConnectionLimits { listeners: of_broker.chain(of_controller).collect(), ..Default::default() },
-        listener_ports: config
-            .listeners
-            .iter()
-            .chain(&config.controller_listeners)
-            .map(|each| each.address.port)
-            .collect(),
+        listener_ports: all_listeners.map(|listener| listener.address.port).collect(),
         requests: queued_bytes_max.map(|queued_bytes_max| RequestLimits { queued_bytes_max, request_bytes_max }),
         unread_bytes_max: config.unread_response_bytes_max(),
         uses_sendfile: config.get(broker_key!("steplog.sendfile.enable" as bool)),
@@ -100,7 +103,7 @@ pub(in crate::native) fn shell_limits<N>(config: &ServerConfig, refresh: Refresh
 /// Reads the connection limits that are in effect.
 #[derive(Debug, Default)]
 pub(in crate::native) struct DynamicLimits {
-    /// Host names are resolved only when this changes.
+    /// The latest value of `max.connections.per.ip.overrides`. Host names are resolved only when it changes.
     overrides: String,
 }
 
@@ -115,6 +118,7 @@ impl DynamicLimits {
                 .or(configs.server.listener_max_connections.get(key).copied())
                 .unwrap_or(usize::MAX);
         }
+
         let overrides = configs.value(OVERRIDES).unwrap_or_default();
         if overrides != self.overrides {
             overrides.clone_into(&mut self.overrides);
@@ -126,7 +130,11 @@ impl DynamicLimits {
 fn resolve(overrides: &str) -> HashMap<IpAddr, usize> {
     let mut resolved = HashMap::new();
     for entry in entries(overrides) {
-        match entry.and_then(|(host, count)| Ok(((host, 0).to_socket_addrs().map_err(|_| host)?, count))) {
+        let addresses_and_count = entry.and_then(|(host, count)| match (host, 0).to_socket_addrs() {
+            Ok(addresses) => Ok((addresses, count)),
+            Err(_) => Err(host),
+        });
+        match addresses_and_count {
             Ok((addresses, count)) => resolved.extend(addresses.map(|address| (address.ip().to_canonical(), count))),
             Err(entry) => warn!(target: CONFIG, entry, "Ignoring an entry of {OVERRIDES}: expected a known HOST:COUNT"),
         }

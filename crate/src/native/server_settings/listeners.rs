@@ -18,39 +18,46 @@ pub(crate) fn is_wildcard(address: &Address) -> bool {
 ///
 /// The controller's names need no entry in the default map, or if they are our default and not the user's.
 pub(super) fn check_protocols(config: &ServerConfig, has_own_controller_names: bool) -> Result<(), ConfigError> {
-    let mut mapped = Vec::new();
+    let mapped = mapped_names(config)?;
+    let require_protocol = |key: &str, name: &String| {
+        if mapped.contains(name) {
+            return Ok(());
+        }
+        let why = format!("No security protocol defined for listener {name}. Add {name}:PLAINTEXT to {PROTOCOL_MAP}.");
+        Err(invalid(key, config.value(key).unwrap_or_default(), why))
+    };
+
+    for listener in &config.listeners {
+        require_protocol("listeners", &listener.name)?;
+    }
+    if has_own_controller_names && config.given(PROTOCOL_MAP).is_some() {
+        let key = "controller.listener.names";
+        for name in list(config.value(key).unwrap_or_default()) {
+            require_protocol(key, &name.to_ascii_uppercase())?;
+        }
+    }
+    Ok(())
+}
+
+/// The listener names in the protocol map, in upper case.
+fn mapped_names(config: &ServerConfig) -> Result<Vec<String>, ConfigError> {
+    let is_protocol = |protocol: &str| {
+        PROTOCOLS
+            .iter()
+            .any(|known| known.eq_ignore_ascii_case(protocol.trim()))
+    };
+
+    let mut names = Vec::new();
     for entry in list(config.value(PROTOCOL_MAP).unwrap_or_default()) {
         match entry.rsplit_once(':') {
-            Some((name, protocol))
-                if PROTOCOLS
-                    .iter()
-                    .any(|known| known.eq_ignore_ascii_case(protocol.trim())) =>
-            {
-                mapped.push(name.trim().to_ascii_uppercase());
-            }
+            Some((name, protocol)) if is_protocol(protocol) => names.push(name.trim().to_ascii_uppercase()),
             _ => {
                 let why = format!("expected NAME:PROTOCOL, where PROTOCOL is one of {}", PROTOCOLS.join(", "));
                 return Err(invalid(PROTOCOL_MAP, entry, why));
             }
         }
     }
-    let mut names: Vec<_> = config
-        .listeners
-        .iter()
-        .map(|listener| ("listeners", listener.name.clone()))
-        .collect();
-    if has_own_controller_names && config.given(PROTOCOL_MAP).is_some() {
-        let key = "controller.listener.names";
-        let controller_names = list(config.value(key).unwrap_or_default());
-        names.extend(
-            controller_names
-                .into_iter()
-                .map(|name| (key, name.to_ascii_uppercase())),
-        );
-    }
-    let Some((key, name)) = names.into_iter().find(|(_, name)| !mapped.contains(name)) else { return Ok(()) };
-    let why = format!("No security protocol defined for listener {name}. Add {name}:PLAINTEXT to {PROTOCOL_MAP}.");
-    Err(invalid(key, config.value(key).unwrap_or_default(), why))
+    Ok(names)
 }
 
 /// Kafka refuses to advertise a literal 0.0.0.0, though it accepts an empty host. The parsed listeners no longer tell the two apart.
@@ -66,21 +73,21 @@ pub(super) fn check_routable(config: &ServerConfig, keys: &BTreeMap<String, Stri
             .iter()
             .any(|listener| listener.name.eq_ignore_ascii_case(name))
     };
-    let implied = literal_in("listeners")
-        .filter(is_for_clients)
-        .find(|_| config.advertised_listeners.is_empty());
-    let (key, entry, advice) = match (literal_in("advertised.listeners").next(), implied) {
-        (Some(entry), _) => ("advertised.listeners", entry, String::new()),
-        (None, Some(entry)) => {
-            let example = entry.replace("0.0.0.0", "localhost");
-            ("listeners", entry, format!(" For clients on this machine, set advertised.listeners={example}."))
-        }
-        (None, None) => return Ok(()),
-    };
-    let why = format!(
-        "advertised.listeners cannot use the nonroutable meta-address 0.0.0.0. Use a routable IP address.{advice}"
-    );
-    Err(invalid(key, entry, why))
+    let why = "advertised.listeners cannot use the nonroutable meta-address 0.0.0.0. Use a routable IP address.";
+
+    if let Some(entry) = literal_in("advertised.listeners").next() {
+        return Err(invalid("advertised.listeners", entry, why));
+    }
+
+    // Without advertised.listeners, the listeners themselves are advertised.
+    if config.advertised_listeners.is_empty()
+        && let Some(entry) = literal_in("listeners").find(is_for_clients)
+    {
+        let example = entry.replace("0.0.0.0", "localhost");
+        let why = format!("{why} For clients on this machine, set advertised.listeners={example}.");
+        return Err(invalid("listeners", entry, why));
+    }
+    Ok(())
 }
 
 /// Replaces wildcard hosts in advertised addresses (`ListenerInfo.withWildcardHostnamesResolved`).
@@ -89,6 +96,7 @@ pub(super) fn advertise_host_name(config: &mut ServerConfig, host_name: &str) {
     {
         config.advertised_listeners = config.listeners.clone();
     }
+
     let advertised = config
         .advertised_listeners
         .iter_mut()
@@ -118,6 +126,7 @@ pub(crate) fn advertise_chosen_ports(config: &mut ServerConfig) {
             address.port = bound.address.port;
         }
     }
+
     if let Some(voter) = config.voters.get_mut(&config.node_id).filter(|voter| voter.port == 0)
         && let Some(bound) = config.controller_listeners.first()
     {

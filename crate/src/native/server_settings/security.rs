@@ -21,6 +21,7 @@ const CLASS_KEYS: [&str; 3] =
 pub(super) fn reject_unsupported(properties: &BTreeMap<String, String>) -> Result<(), ConfigError> {
     let value = |key: &str| properties.get(key).map_or("", |value| value.trim());
     let entries = |key: &str| value(key).split(',').map(str::trim);
+
     for key in LISTENER_KEYS {
         for listener in entries(key) {
             let name = split_name(listener).0;
@@ -30,8 +31,10 @@ pub(super) fn reject_unsupported(properties: &BTreeMap<String, String>) -> Resul
             }
         }
     }
+
     let protocol = value(INTER_BROKER_PROTOCOL);
     require_plaintext(INTER_BROKER_PROTOCOL, protocol, protocol)?;
+
     let Some(key) = CLASS_KEYS.into_iter().find(|key| !value(key).is_empty()) else { return Ok(()) };
     let why = "steplog cannot run this class and would allow every request. Remove the key to run without it.";
     Err(invalid(key, value(key), why))
@@ -45,12 +48,11 @@ fn split_name(entry: &str) -> (&str, &str) {
 }
 
 fn require_plaintext(key: &str, value: &str, protocol: &str) -> Result<(), ConfigError> {
-    let Some(protocol) = SECURE_PROTOCOLS
+    let secure = SECURE_PROTOCOLS
         .iter()
-        .find(|secure| secure.eq_ignore_ascii_case(protocol))
-    else {
-        return Ok(());
-    };
+        .find(|secure| secure.eq_ignore_ascii_case(protocol));
+    let Some(protocol) = secure else { return Ok(()) };
+
     let why = format!("steplog does not support {protocol}. Use PLAINTEXT, which has no encryption or authentication.");
     Err(invalid(key, value, why))
 }

@@ -25,10 +25,12 @@ fn problem_of(path: &str) -> Option<String> {
     if let Some(invalid) = after_drive.unwrap_or(path).chars().find(is_invalid) {
         return Some(format!("a Windows path cannot contain {invalid:?}"));
     }
+
     // Such a path depends on the drive's current directory. It is what remains of `C:\kafka` in a file.
-    after_drive
-        .filter(|rest| !rest.starts_with(['/', '\\']))
-        .map(|_| "no separator follows the drive".to_owned())
+    if after_drive.is_some_and(|rest| !rest.starts_with(['/', '\\'])) {
+        return Some("no separator follows the drive".to_owned());
+    }
+    None
 }
 
 #[cfg(test)]

@@ -30,16 +30,22 @@ pub(super) struct Admission {
 #[derive(Default)]
 struct Counts {
     by_listener: RefCell<HashMap<ListenerId, usize>>,
-    /// The flag is [`ListenerLimits::is_controller`].
-    by_address: RefCell<HashMap<(bool, IpAddr), usize>>,
+    by_address: RefCell<HashMap<PeerAddress, usize>>,
     slot_freed: Notify,
+}
+
+/// An address's connections to the broker's listeners are counted apart from those to the controller's.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct PeerAddress {
+    ip: IpAddr,
+    is_to_controller: bool,
 }
 
 /// Counts an accepted connection against the quotas until it is dropped.
 pub(super) struct Slot {
     counts: Rc<Counts>,
     listener: ListenerId,
-    address: (bool, IpAddr),
+    address: PeerAddress,
 }
 
 impl Drop for Slot {
@@ -54,7 +60,9 @@ fn decrement<K: std::hash::Hash + Eq>(counts: &RefCell<HashMap<K, usize>>, key: 
     let mut counts = counts.borrow_mut();
     match counts.get_mut(&key) {
         Some(count) if *count > 1 => *count -= 1,
-        _ => drop(counts.remove(&key)),
+        _ => {
+            counts.remove(&key);
+        }
     }
 }
 
@@ -70,7 +78,7 @@ impl Admission {
         }
     }
 
-    /// `None` for a listener without limits.
+    /// The limits of a listener, if it has any.
     fn listener(&self, listener: ListenerId) -> Option<&ListenerLimits> {
         self.limits.listeners.get(listener.0 as usize)
     }
@@ -79,43 +87,47 @@ impl Admission {
         let counts = self.counts.by_listener.borrow();
         let of_role = counts.iter().filter(|(id, _)| {
             self.listener(**id)
-                .is_some_and(|of| of.is_controller == is_controller)
+                .is_some_and(|limits| limits.is_controller == is_controller)
         });
         of_role.map(|(_, count)| count).sum()
     }
 
     /// Whether the listener may take another connection. Warns if it may not.
     fn check_slots(&mut self, listener: ListenerId, now: Instant) -> bool {
-        let Some(own) = self.limits.listeners.get(listener.0 as usize) else { return true };
+        let Some(quota) = self.limits.listeners.get(listener.0 as usize) else { return true };
         let count = self.counts.by_listener.borrow().get(&listener).copied().unwrap_or(0);
-        let (key, limit) = if count >= own.total {
-            (own.key.as_str(), own.total)
-        } else if !own.is_protected && self.count_of_role(own.is_controller) >= self.limits.total {
+        let (key, limit) = if count >= quota.total {
+            (quota.key.as_str(), quota.total)
+        } else if !quota.is_protected && self.count_of_role(quota.is_controller) >= self.limits.total {
             ("max.connections", self.limits.total)
         } else {
             return true;
         };
+
         self.blocked.run(now, |_| {
             warn!(target: NETWORK, key, limit, "New connections wait until others close. Raise the key to allow more");
         });
         false
     }
 
-    /// `None` if the peer's address has too many connections.
+    /// Counts a new connection. Returns `None` if the peer's address has too many.
     fn take_slot(&mut self, listener: ListenerId, peer: SocketAddr, now: Instant) -> Option<Slot> {
-        let own = self.listener(listener);
+        let quota = self.listener(listener);
         let ip = peer.ip().to_canonical();
-        let address = (own.is_some_and(|own| own.is_controller), ip);
+        let address = PeerAddress { ip, is_to_controller: quota.is_some_and(|quota| quota.is_controller) };
         let (key, limit) = match self.limits.per_ip_overrides.get(&ip) {
             Some(limit) => ("max.connections.per.ip.overrides", *limit),
             None => ("max.connections.per.ip", self.limits.per_ip),
         };
-        if own.is_some() && self.counts.by_address.borrow().get(&address).copied().unwrap_or(0) >= limit {
+
+        let count = self.counts.by_address.borrow().get(&address).copied().unwrap_or(0);
+        if quota.is_some() && count >= limit {
             self.rejected.run(now, |suppressed| {
                 warn!(target: NETWORK, %ip, key, limit, suppressed, "Rejected a connection: its address has too many. Raise the key to allow more");
             });
             return None;
         }
+
         *self.counts.by_listener.borrow_mut().entry(listener).or_default() += 1;
         *self.counts.by_address.borrow_mut().entry(address).or_default() += 1;
         Some(Slot { counts: Rc::clone(&self.counts), listener, address })
@@ -124,7 +136,7 @@ impl Admission {
     /// Whether other nodes depend on the listener.
     fn has_priority(&self, listener: ListenerId) -> bool {
         self.listener(listener)
-            .is_some_and(|own| own.is_controller || own.is_protected)
+            .is_some_and(|quota| quota.is_controller || quota.is_protected)
     }
 }
 
@@ -135,6 +147,7 @@ impl<N: Node + 'static> Shell<N> {
         while !self.core.borrow_mut().has_slot(listener) {
             counts.slot_freed.notified().await;
         }
+
         let mut core = self.core.borrow_mut();
         let now = core.now;
         let has_priority = core.admission.has_priority(listener);
@@ -169,12 +182,13 @@ impl<N> Core<N> {
     /// Closes the least recently used connections above `max.connections`, except on the protected listener.
     fn close_excess_connections(&mut self) {
         for is_controller in [false, true] {
-            while self.admission.count_of_role(is_controller) > self.admission.limits.total
-                && let Some(conn) = self.oldest(|connection, listener| {
-                    let own = self.admission.listener(listener)?;
-                    (own.is_controller == is_controller && !own.is_protected).then(|| connection.activity.last.get())
-                })
-            {
+            while self.admission.count_of_role(is_controller) > self.admission.limits.total {
+                let least_recently_used = self.oldest(|connection, listener| {
+                    let quota = self.admission.listener(listener)?;
+                    let is_candidate = quota.is_controller == is_controller && !quota.is_protected;
+                    is_candidate.then(|| connection.activity.last.get())
+                });
+                let Some(conn) = least_recently_used else { break };
                 self.disconnect(conn, CloseReason::Reset);
             }
         }
@@ -186,33 +200,41 @@ impl<N> Core<N> {
         if self.usage.sockets.get() < limit {
             return true;
         }
+
         self.admission.out_of_sockets.run(self.now, |suppressed| {
             warn!(target: NETWORK, limit, suppressed, "{}", SocketLimit::Sockets.warning());
         });
+
         let idle = self.oldest(|connection, _| idle_since(connection).filter(|since| *since <= self.now));
-        let of_client = || {
-            self.oldest(|connection, listener| {
-                (has_priority && !self.admission.has_priority(listener)).then(|| connection.activity.last.get())
-            })
+        let victim = match idle {
+            None if has_priority => self.oldest(|connection, listener| {
+                let is_client = !self.admission.has_priority(listener);
+                is_client.then(|| connection.activity.last.get())
+            }),
+            idle => idle,
         };
-        let Some(conn) = idle.or_else(of_client) else { return false };
+        let Some(conn) = victim else { return false };
         self.disconnect(conn, CloseReason::Reset);
         true
     }
 
     /// The accepted connection with the earliest instant, among those that have one.
     pub(super) fn oldest(&self, instant: impl Fn(&Connection, ListenerId) -> Option<Instant>) -> Option<ConnId> {
-        let candidates = self
-            .connections
-            .iter()
-            .filter_map(|(conn, connection)| Some((instant(connection, connection.slot.as_ref()?.listener)?, *conn)));
+        let candidates = self.connections.iter().filter_map(|(conn, connection)| {
+            let listener = connection.slot.as_ref()?.listener;
+            Some((instant(connection, listener)?, *conn))
+        });
         candidates.min().map(|(_, conn)| conn)
     }
 }
 
-/// `None` while the node works on a request of the connection.
+/// The time from which a connection counts as idle. It never does while the node works on one of its requests.
 fn idle_since(connection: &Connection) -> Option<Instant> {
-    let last = connection.activity.last.get();
     let awaits_response = connection.gate.is_paused_by_node() && connection.writer.outbox.borrow().is_empty();
-    (!awaits_response).then(|| if connection.activity.has_sent.get() { last + IDLE_AFTER } else { last })
+    if awaits_response {
+        return None;
+    }
+
+    let last = connection.activity.last.get();
+    Some(if connection.activity.has_sent.get() { last + IDLE_AFTER } else { last })
 }

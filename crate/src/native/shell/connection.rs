@@ -22,14 +22,16 @@ pub struct Connection {
     pub gate: Rc<Gate>,
     pub reader: AbortHandle,
     pub activity: Rc<Activity>,
-    /// Set for inbound connections. Only they pause reading under backpressure: if both ends did, they could deadlock.
+    /// The quota slot of an inbound connection. Only those pause reading under backpressure: if both ends did, they
+    /// could deadlock.
     pub(super) slot: Option<Slot>,
 }
 
-/// Used to choose which connections to close when a limit is reached.
+/// A connection's recent traffic, which decides which connections are closed when a limit is reached.
 pub struct Activity {
     /// The latest read or write, or the opening.
     pub last: Cell<Instant>,
+    /// Whether the peer has sent any bytes.
     pub has_sent: Cell<bool>,
     /// When the request that the connection has reserved memory for last made progress.
     pub request_progress: Cell<Option<Instant>>,
@@ -49,13 +51,13 @@ pub struct Usage {
 }
 
 impl Connection {
-    /// Stop reading, send what is buffered, then FIN (when the last owner of the writer drops it).
+    /// Stops reading. What is buffered is still sent, and then FIN, when the last owner of the writer drops it.
     pub fn finish(self) {
         self.reader.abort();
         self.writer.closed.notify_one();
     }
 
-    /// The peer is gone: nothing buffered can reach it.
+    /// Stops reading, and discards what is buffered, because the peer is gone.
     pub fn abandon(self) {
         self.reader.abort();
         self.writer.outbox.borrow_mut().clear();
@@ -75,13 +77,13 @@ impl Connection {
 pub struct Writer {
     pub half: OwnedWriteHalf,
     pub outbox: RefCell<Outbox>,
-    /// A task is waiting for the socket to take more.
+    /// Whether a task is waiting for the socket to take more.
     pub waiting: Cell<bool>,
     /// The stream position that was reported to the node as written while the sends were still held.
     pub reported_written: Cell<u64>,
-    /// The node closed the connection.
+    /// Notified when the connection is closed.
     pub closed: Notify,
-    /// Its part of [`Usage::unread_bytes`].
+    /// This writer's part of [`Usage::unread_bytes`].
     unread: Cell<u64>,
     usage: Rc<Usage>,
 }
@@ -105,9 +107,10 @@ impl Writer {
     }
 
     pub fn set_unread(&self, bytes: u64) {
+        let previous = self.unread.replace(bytes);
         self.usage
             .unread_bytes
-            .set(self.usage.unread_bytes.get() - self.unread.replace(bytes) + bytes);
+            .set(self.usage.unread_bytes.get() - previous + bytes);
     }
 }
 

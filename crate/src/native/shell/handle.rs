@@ -26,7 +26,7 @@ where
     spawn_within(name, move || (None, build()))
 }
 
-/// As [`spawn`], for a server that has limits.
+/// Starts a shell like [`spawn`], for a server that has limits.
 pub(in crate::native) fn spawn_within<N, F>(name: &str, build: F) -> io::Result<Handle>
 where
     N: Node + 'static,

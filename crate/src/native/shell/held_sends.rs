@@ -9,7 +9,7 @@ use super::connection::Writer;
 use super::{Core, End, Shell};
 use crate::node::{ConnId, ExitReason, Input, Node};
 
-/// With more than this in its outbox, a connection's next request waits for the socket as usual.
+/// A connection's next request waits for the socket as usual if its outbox holds more than this.
 const EARLY_REPORT_BYTES_MAX: u64 = 64 * 1024;
 
 impl<N> Core<N> {
@@ -17,11 +17,12 @@ impl<N> Core<N> {
         self.write_buffer.as_ref().is_some_and(|buffer| !buffer.is_written())
     }
 
-    /// Called instead of writing the outbox.
+    /// Queues a connection until the end of the turn, instead of writing its outbox.
     pub(super) fn hold(&mut self, conn: ConnId, writer: &Rc<Writer>) {
         if self.held.last().is_none_or(|(last, _)| *last != conn) {
             self.held.push((conn, Rc::clone(writer)));
         }
+
         let outbox = writer.outbox.borrow();
         if outbox.unsent() <= EARLY_REPORT_BYTES_MAX {
             let up_to = outbox.sent() + outbox.unsent();
@@ -36,13 +37,14 @@ impl<N: Node + 'static> Shell<N> {
     pub(super) fn release_held_sends(self: &Rc<Self>, core: &mut Core<N>) {
         if let Some(Err(error)) = core.write_buffer.as_ref().map(|buffer| buffer.write()) {
             core.end = Some(End::Exited { code: 1, why: ExitReason::StorageFailed(error.to_string()) });
-            core.connections
-                .drain()
-                .for_each(|(_, connection)| connection.abandon());
-            core.held
-                .drain(..)
-                .for_each(|(_, writer)| writer.outbox.borrow_mut().clear());
+            for (_, connection) in core.connections.drain() {
+                connection.abandon();
+            }
+            for (_, writer) in core.held.drain(..) {
+                writer.outbox.borrow_mut().clear();
+            }
         }
+
         for (conn, writer) in std::mem::take(&mut core.held) {
             if !writer.waiting.get() && !writer.outbox.borrow().is_empty() {
                 self.write(core, conn, &writer);

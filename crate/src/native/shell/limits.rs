@@ -7,10 +7,10 @@ use std::net::IpAddr;
 pub(crate) type Refresh<N> = Box<dyn FnMut(&mut N, &mut ConnectionLimits)>;
 
 pub(crate) struct Limits<N> {
-    /// For all sockets of the shell, outbound ones included.
+    /// The limit on all sockets of the shell, outbound ones included.
     pub sockets_max: usize,
     pub connections: ConnectionLimits,
-    /// Of every listener. Two may have the same port, each in one address family.
+    /// The port of every listener. Two may have the same port, each in one address family.
     pub listener_ports: Vec<u16>,
     pub requests: Option<RequestLimits>,
     /// `steplog.queued.max.response.bytes`
@@ -21,7 +21,7 @@ pub(crate) struct Limits<N> {
     pub refresh: Refresh<N>,
 }
 
-/// As in Kafka, the broker's listeners and the controller's are counted separately.
+/// The quotas on connections. As in Kafka, the broker's listeners and the controller's are counted separately.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ConnectionLimits {
     /// `max.connections`
@@ -30,7 +30,7 @@ pub(crate) struct ConnectionLimits {
     pub per_ip: usize,
     /// `max.connections.per.ip.overrides`
     pub per_ip_overrides: HashMap<IpAddr, usize>,
-    /// By listener id.
+    /// The limits of each listener, indexed by its id.
     pub listeners: Vec<ListenerLimits>,
 }
 
@@ -40,7 +40,7 @@ pub(crate) struct ListenerLimits {
     pub key: String,
     pub total: usize,
     pub is_controller: bool,
-    /// The inter-broker listener of a broker with several. `max.connections` does not block it.
+    /// Whether this is the inter-broker listener of a broker with several. `max.connections` does not block it.
     pub is_protected: bool,
 }
 

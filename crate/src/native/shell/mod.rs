@@ -113,15 +113,15 @@ struct Core<N> {
     report: Box<dyn FnMut(Report)>,
     /// Inputs that the node has not handled yet, in order.
     inputs: VecDeque<Input>,
-    /// Reused from call to call.
+    /// The buffer for the node's effects, which is reused from call to call.
     effects: Vec<Effect>,
     slices: VecDeque<SliceToken>,
     connections: HashMap<ConnId, Connection>,
     next_connection: u64,
     next_event: u64,
-    /// When the timer will fire; `None` if it is not set.
+    /// When the timer will fire, if it is set.
     armed: Option<Instant>,
-    /// All connections read into it, so that idle ones cost no buffer.
+    /// The buffer that all connections read into, so that idle ones cost no buffer.
     read_buffer: BytesMut,
     scratch: SendScratch,
     uses_sendfile: bool,
@@ -145,7 +145,8 @@ pub async fn drive<N: Node + 'static>(parts: Parts<N>, orders: mpsc::UnboundedRe
     drive_within(None, None, parts, orders).await
 }
 
-/// As [`drive`], for a server that has limits. Nothing is sent while its disk's `write_buffer` holds appends.
+/// Runs a shell like [`drive`], for a server that has limits. Nothing is sent while its disk's `write_buffer` holds
+/// appends.
 pub(super) async fn drive_within<N: Node + 'static>(
     limits: Option<Limits<N>>,
     write_buffer: Option<Arc<WriteBuffer>>,
@@ -157,6 +158,8 @@ pub(super) async fn drive_within<N: Node + 'static>(
         Some(limits) => Admission::new(limits.connections.clone(), limits.sockets_max),
         None => Admission::new(ConnectionLimits::default(), usize::MAX),
     };
+    let request_limits = limits.as_ref().and_then(|limits| limits.requests);
+
     let shell = Rc::new(Shell {
         core: RefCell::new(Core {
             node,
@@ -182,11 +185,7 @@ pub(super) async fn drive_within<N: Node + 'static>(
             now: clock.now().mono,
             usage: Rc::default(),
             admission,
-            request_pool: limits
-                .as_ref()
-                .and_then(|limits| limits.requests)
-                .map(RequestPool::new)
-                .map(Rc::new),
+            request_pool: request_limits.map(|limits| Rc::new(RequestPool::new(limits))),
             unread_bytes_max: limits.as_ref().map_or(u64::MAX, |limits| limits.unread_bytes_max),
             too_much_unread: Throttle::once_a_minute(),
             write_buffer,
@@ -195,6 +194,7 @@ pub(super) async fn drive_within<N: Node + 'static>(
         }),
         changed: Notify::new(),
     });
+
     tokio::task::LocalSet::new().run_until(shell.run(orders)).await
 }
 
@@ -210,11 +210,13 @@ impl<N: Node + 'static> Shell<N> {
         if self.core.borrow().refresh.is_some() {
             tokio::task::spawn_local(Rc::clone(&self).check_limits());
         }
+
         let mut batch = Vec::with_capacity(ORDERS_PER_TURN);
         loop {
             if let Some(end) = self.core.borrow_mut().end.take() {
                 return end;
             }
+
             let (timer, has_slices) = self.arm();
             tokio::select! {
                 count = orders.recv_many(&mut batch, ORDERS_PER_TURN) => {
@@ -290,6 +292,7 @@ impl<N: Node + 'static> Shell<N> {
         self.drain(&mut core);
     }
 
+    /// Feeds the queued inputs to the node, and applies their effects.
     fn drain(self: &Rc<Self>, core: &mut Core<N>) {
         let mut effects = std::mem::take(&mut core.effects);
         while core.end.is_none()
@@ -297,23 +300,24 @@ impl<N: Node + 'static> Shell<N> {
         {
             let at = core.next_at();
             core.node.handle(at, input, &mut effects);
+
             // Drop the effects after an exit: a node that failed to listen must not be reported as serving.
             for effect in effects.drain(..) {
                 if core.end.is_none() {
                     self.apply_effect(core, at, effect.kind);
                 }
             }
+
             if core.inputs.is_empty() || core.end.is_some() {
                 self.release_held_sends(core);
             }
         }
         core.effects = effects;
+
         // A later timeout needs no wake-up: a timer that fires too early is set again.
-        let earlier = core
-            .node
-            .next_timeout()
-            .is_some_and(|timeout| core.armed.is_none_or(|armed| timeout < armed));
-        if core.end.is_some() || earlier || !core.slices.is_empty() {
+        let next_timeout = core.node.next_timeout();
+        let has_earlier_timeout = next_timeout.is_some_and(|timeout| core.armed.is_none_or(|armed| timeout < armed));
+        if core.end.is_some() || has_earlier_timeout || !core.slices.is_empty() {
             self.changed.notify_one();
         }
     }

@@ -26,7 +26,7 @@ pub struct SendScratch(Vec<u8>);
 
 /// A non-blocking socket. Both methods write as much as fits, or fail with `WouldBlock`.
 pub trait Sink {
-    /// `more` says that another call follows at once, so the bytes need no packet of their own.
+    /// Writes bytes. `more` says that another call follows at once, so they need no packet of their own.
     fn write(&mut self, slices: &[IoSlice<'_>], more: bool) -> io::Result<usize>;
     /// Sends `len` bytes of a file from `position` on; 0 if the file ends there.
     fn send_file(&mut self, file: &File, position: u64, len: u64) -> io::Result<usize>;
@@ -100,6 +100,7 @@ impl Outbox {
         let mut slices = [IoSlice::new(&[]); SLICES_PER_WRITE];
         let mut count = 0;
         let mut gathered = 0;
+
         let copied = self
             .chunks
             .iter()
@@ -120,6 +121,7 @@ impl Outbox {
                 break;
             }
         }
+
         sink.write(&slices[..count], gathered < self.unsent)
     }
 
@@ -140,10 +142,11 @@ impl Outbox {
         let mut left = written as u64;
         self.sent += left;
         self.unsent = self.unsent.saturating_sub(left);
+
         while left > 0
             && let Some(front) = self.chunks.front_mut()
         {
-            let len = match front {
+            let remaining = match front {
                 Slice::Bytes(bytes) => {
                     let taken = left.min(bytes.len() as u64);
                     bytes.advance(taken as usize);
@@ -158,7 +161,7 @@ impl Outbox {
                     range.len
                 }
             };
-            if len == 0 {
+            if remaining == 0 {
                 self.chunks.pop_front();
             }
         }

@@ -23,11 +23,11 @@ const WAIT_MAX: std::time::Duration = std::time::Duration::from_secs(30);
 
 pub(super) struct RequestPool {
     limits: RequestLimits,
-    /// One permit per byte.
+    /// The whole pool, with one permit per byte.
     all: Semaphore,
     /// Taken in addition by requests above [`ORDINARY_BYTES_MAX`], which leave a quarter of the pool to the others.
     large: Semaphore,
-    /// Each waiting connection holds a clone.
+    /// Counts the waiting connections: each holds a clone.
     waiters: Rc<()>,
     full: std::cell::RefCell<Throttle>,
 }
@@ -46,15 +46,24 @@ impl RequestPool {
     }
 
     fn try_reserve(&self, size: u32) -> Option<Reservation<'_>> {
-        Some([self.large.try_acquire_many(large_part(size)).ok()?, self.all.try_acquire_many(size).ok()?])
+        let large = self.large.try_acquire_many(large_part(size)).ok()?;
+        let all = self.all.try_acquire_many(size).ok()?;
+        Some([large, all])
     }
 
     async fn reserve(&self, size: u32) -> Option<Reservation<'_>> {
         let _waiting = Rc::clone(&self.waiters);
-        Some([self.large.acquire_many(large_part(size)).await.ok()?, self.all.acquire_many(size).await.ok()?])
+        let large = self.large.acquire_many(large_part(size)).await.ok()?;
+        let all = self.all.acquire_many(size).await.ok()?;
+        Some([large, all])
+    }
+
+    fn has_waiters(&self) -> bool {
+        Rc::strong_count(&self.waiters) > 1
     }
 }
 
+/// A request's permits from both semaphores of the pool.
 type Reservation<'a> = [SemaphorePermit<'a>; 2];
 
 fn large_part(size: u32) -> u32 {
@@ -68,7 +77,7 @@ pub(super) struct Receiver<'a> {
     /// The current frame's size prefix, and how many of its bytes have arrived.
     prefix: [u8; 4],
     prefix_len: usize,
-    /// Of the current frame, once its prefix is complete.
+    /// The bytes of the current frame that are still to come, once its prefix is complete.
     remaining: usize,
     reservation: Option<Reservation<'a>>,
     bytes_since_progress: usize,
@@ -96,6 +105,7 @@ impl<'a> Receiver<'a> {
             if self.remaining == 0 {
                 self.reservation = None;
             }
+
             let Some((byte, rest)) = bytes[skipped..].split_first() else { break };
             bytes = rest;
             self.prefix[self.prefix_len] = *byte;
@@ -104,6 +114,7 @@ impl<'a> Receiver<'a> {
                 self.remaining = u32::from_be_bytes(self.prefix) as usize;
             }
         }
+
         if self.reservation.is_none() || self.bytes_since_progress >= PROGRESS_BYTES {
             self.record_progress(now);
         }
@@ -127,7 +138,9 @@ impl<'a> Receiver<'a> {
 impl<N: Node + 'static> Shell<N> {
     /// Waits until the rest of the current frame may be read. False if that takes too long.
     pub(super) async fn reserve(&self, receiver: &mut Receiver<'_>) -> bool {
-        let (pool, Some(size)) = (receiver.pool, receiver.unreserved()) else { return true };
+        let Some(size) = receiver.unreserved() else { return true };
+        let pool = receiver.pool;
+
         receiver.reservation = pool.try_reserve(size);
         if receiver.reservation.is_none() {
             pool.full.borrow_mut().run(self.core.borrow().now, |suppressed| {
@@ -144,6 +157,7 @@ impl<N: Node + 'static> Shell<N> {
                 .ok()
                 .flatten();
         }
+
         receiver.record_progress(self.core.borrow().clock.now().mono);
         receiver.reservation.is_some()
     }
@@ -151,18 +165,15 @@ impl<N: Node + 'static> Shell<N> {
 
 impl<N> Core<N> {
     pub(super) fn close_stalled_requests(&mut self) {
-        if self
-            .request_pool
-            .as_ref()
-            .is_none_or(|pool| Rc::strong_count(&pool.waiters) == 1)
-        {
+        if !self.request_pool.as_ref().is_some_and(|pool| pool.has_waiters()) {
             return;
         }
+
         let is_stalled = |progress: Instant| self.now.since(progress) >= REQUEST_STALLED_AFTER;
         let stalled = self
             .connections
             .iter()
-            .filter(|(_, of)| of.activity.request_progress.get().is_some_and(is_stalled));
+            .filter(|(_, connection)| connection.activity.request_progress.get().is_some_and(is_stalled));
         for conn in stalled.map(|(conn, _)| *conn).collect::<Vec<_>>() {
             self.disconnect(conn, CloseReason::Reset);
         }

@@ -29,21 +29,23 @@ const READ_BYTES_MAX: usize = 1024 * 1024;
 
 impl<N: Node + 'static> Shell<N> {
     pub(super) fn listen(self: &Rc<Self>, core: &mut Core<N>, listener: ListenerId, address: Address) {
-        let is_shared = core
+        let listeners_on_port = core
             .listener_ports
             .iter()
             .filter(|port| **port == address.port)
-            .count()
-            > 1;
+            .count();
+        let is_shared = listeners_on_port > 1;
         let bound = BoundPort::bind(&address.host, address.port)
             .map(|bound| if is_shared { bound.in_one_family() } else { bound });
         let socket = match bound.and_then(BoundPort::listen) {
             Ok(socket) => socket,
             Err(error) => return core.finish(End::ListenFailed { address, error }),
         };
+
         let address = Address { host: address.host, port: socket.port };
         (core.report)(Report::Listening { listener, address: address.clone() });
         core.inputs.push_back(Input::Listening { listener, address });
+
         let shell = Rc::clone(self);
         tokio::task::spawn_local(async move {
             loop {
@@ -71,7 +73,7 @@ impl<N: Node + 'static> Shell<N> {
             };
             match connected.await {
                 Ok((stream, peer)) => {
-                    // Without room it uses a reserved descriptor.
+                    // If no room can be made, the socket uses one of the reserved descriptors.
                     shell.core.borrow_mut().make_room_for_socket(true);
                     shell.opened(stream, peer, OpenedBy::Connect(token), None);
                 }
@@ -91,16 +93,20 @@ impl<N: Node + 'static> Shell<N> {
         // This fails only on a broken socket, which the first read reports.
         let _ = stream.set_nodelay(true);
         let (read_half, write_half) = stream.into_split();
+
         let mut core = self.core.borrow_mut();
         let conn = core.new_connection();
         let gate = Rc::new(Gate::default());
         let activity = Rc::new(Activity::new(core.now));
-        let pool = core.request_pool.clone().filter(|_| slot.is_some());
+        // Only inbound connections carry requests.
+        let pool = if slot.is_some() { core.request_pool.clone() } else { None };
+
         let reader = Rc::clone(self).read(conn, read_half, Rc::clone(&gate), Rc::clone(&activity), pool);
         let reader = tokio::task::spawn_local(reader).abort_handle();
         let writer = Rc::new(Writer::new(write_half, Outbox::new(core.uses_sendfile), Rc::clone(&core.usage)));
         core.connections
             .insert(conn, Connection { writer, gate, reader, activity, slot });
+
         let peer = Address { host: peer.ip().to_canonical().to_string(), port: peer.port() };
         core.inputs.push_back(Input::Opened { conn, by, peer });
         self.drain(&mut core);
@@ -124,6 +130,7 @@ impl<N: Node + 'static> Shell<N> {
             {
                 break CloseReason::Reset;
             }
+
             let read = self.read_once(&mut half, read_size).await;
             // Reads may have been paused in the meantime. Keep the bytes until they resume.
             gate.wait_until_open().await;
@@ -144,6 +151,7 @@ impl<N: Node + 'static> Shell<N> {
                 Err(_) => break CloseReason::Reset,
             }
         };
+
         let mut core = self.core.borrow_mut();
         core.disconnect(conn, why);
         self.drain(&mut core);
@@ -168,6 +176,7 @@ impl<N: Node + 'static> Shell<N> {
         let writer = Rc::clone(&connection.writer);
         let response_bytes = if connection.slot.is_some() { bytes_in_memory(&chunks) } else { 0 };
         writer.outbox.borrow_mut().push(chunks);
+
         if writer.waiting.get() {
             connection.apply_backpressure();
         } else if core.must_hold_sends() {
@@ -183,6 +192,7 @@ impl<N: Node + 'static> Shell<N> {
         if let Err(why) = writer.flush(core) {
             return core.disconnect(conn, why);
         }
+
         core.written(conn, writer);
         if !writer.outbox.borrow().is_empty() {
             writer.waiting.set(true);
@@ -190,6 +200,7 @@ impl<N: Node + 'static> Shell<N> {
         }
     }
 
+    /// Writes the outbox as the socket takes more. Once the connection is closed, each wait is limited to [`LINGER`].
     async fn write_rest(self: Rc<Self>, conn: ConnId, writer: Rc<Writer>) {
         let mut closed = false;
         while !writer.outbox.borrow().is_empty() {
@@ -207,6 +218,7 @@ impl<N: Node + 'static> Shell<N> {
                     }
                 }
             }
+
             let mut core = self.core.borrow_mut();
             match writer.flush(&mut core) {
                 Ok(()) => core.written(conn, &writer),

@@ -88,12 +88,14 @@ fn bytes_come_in_go_out_and_are_reported_written() {
     let Input::Opened { conn, by, peer } = next(&inputs) else { panic!("expected Opened") };
     assert_eq!(by, OpenedBy::Listener(ListenerId(0)));
     assert_eq!(peer.port, client.local_addr().unwrap().port());
+
     client.write_all(b"hello").unwrap();
     let mut back = [0; 5];
     client.read_exact(&mut back).unwrap();
     assert_eq!(&back, b"hello");
     assert_eq!(next(&inputs), Input::Bytes { conn, bytes: Bytes::from_static(b"hello") });
     assert_eq!(next(&inputs), Input::Written { conn, up_to: 5 });
+
     drop(client);
     assert_eq!(next(&inputs), Input::Closed { conn, why: CloseReason::Finished });
 }
@@ -121,6 +123,7 @@ fn megabytes_to_a_slow_reader_arrive_whole_and_in_order() {
         Input::Opened { conn, .. } => vec![send(*conn, payload.clone()), EffectKind::Close(*conn)],
         _ => vec![],
     });
+
     let mut client = TcpStream::connect(("127.0.0.1", port(&inputs))).unwrap();
     std::thread::sleep(StdDuration::from_millis(100));
     let mut received = Vec::new();
@@ -136,12 +139,14 @@ fn a_paused_connection_delivers_nothing_until_it_is_resumed() {
         Input::Command(call, _) => vec![EffectKind::ResumeReads(ConnId(call.0))],
         _ => vec![],
     });
+
     let mut client = TcpStream::connect(("127.0.0.1", port(&inputs))).unwrap();
     let Input::Opened { conn, .. } = next(&inputs) else { panic!("expected Opened") };
     client.write_all(b"one").unwrap();
     assert_eq!(next(&inputs), Input::Bytes { conn, bytes: Bytes::from_static(b"one") });
     client.write_all(b"two").unwrap();
     assert!(inputs.recv_timeout(StdDuration::from_millis(200)).is_err());
+
     shell.command(CallId(conn.0), Command::Shutdown);
     assert!(matches!(next(&inputs), Input::Command(..)));
     assert_eq!(next(&inputs), Input::Bytes { conn, bytes: Bytes::from_static(b"two") });
@@ -155,6 +160,7 @@ fn reads_pause_while_a_peer_does_not_read_its_responses() {
         Input::Bytes { conn, .. } => vec![send(*conn, response.clone())],
         _ => vec![],
     });
+
     let mut client = TcpStream::connect(("127.0.0.1", port(&inputs))).unwrap();
     client.set_write_timeout(Some(StdDuration::from_millis(300))).unwrap();
     for _ in 0..10_000 {
@@ -162,6 +168,7 @@ fn reads_pause_while_a_peer_does_not_read_its_responses() {
             break;
         }
     }
+
     let reads = inputs
         .try_iter()
         .filter(|(_, input)| matches!(input, Input::Bytes { .. }))
@@ -182,6 +189,7 @@ fn ticks_come_when_they_are_due_and_a_slice_comes_after_waiting_inputs() {
         }
         _ => vec![],
     });
+
     assert_eq!(next(&inputs), Input::Started);
     assert!(matches!(next(&inputs), Input::Listening { .. }));
     // On a slow machine the tick is due before the slice has run.
@@ -213,6 +221,7 @@ fn bytes_that_arrive_during_a_slice_come_before_the_next_slice() {
         }
         _ => vec![],
     });
+
     while next(&inputs) != Input::Slice(SliceToken(1)) {}
     assert!(matches!(next(&inputs), Input::Bytes { .. }));
     assert_eq!(next(&inputs), Input::Slice(SliceToken(2)));
@@ -235,6 +244,7 @@ fn connect_failures_and_flush_results_are_reported() {
         Input::ConnectFailed { .. } => vec![EffectKind::Flush { file: FileId(0), token: FlushToken(9) }],
         _ => vec![],
     });
+
     assert_eq!(next(&inputs), Input::Started);
     assert_eq!(next(&inputs), Input::ConnectFailed { token: ConnectToken(1), why: CloseReason::Refused });
     assert_eq!(next(&inputs), Input::ConnectFailed { token: ConnectToken(2), why: CloseReason::Unreachable });
@@ -249,6 +259,7 @@ fn a_busy_port_ends_the_shell_with_its_address() {
         let address = Address { host: "127.0.0.1".into(), port };
         vec![EffectKind::Listen { listener: ListenerId(0), address }]
     });
+
     match shell.join().unwrap() {
         End::ListenFailed { address, error } => {
             assert_eq!(address.port, port);

@@ -9,7 +9,7 @@ use crate::native::logging::NETWORK;
 use crate::network::socket_limits::{RESPONSE_STALLED_AFTER, SMALL_BYTES_MAX, SocketLimit};
 use crate::node::{CloseReason, ConnId};
 
-/// Ranges of files take no memory.
+/// The size of the chunks in memory. Ranges of files take none.
 pub(super) fn bytes_in_memory(chunks: &[Slice]) -> u64 {
     chunks
         .iter()
@@ -25,6 +25,7 @@ impl<N> Core<N> {
         if bytes <= SMALL_BYTES_MAX.into() || writer.outbox.borrow().is_empty() {
             return;
         }
+
         writer.set_unread(writer.unread() + bytes);
         let limit = self.unread_bytes_max;
         while writer.unread() > 0 && self.usage.unread_bytes.get() > limit.max(writer.unread()) {
@@ -33,7 +34,8 @@ impl<N> Core<N> {
             });
             let stalled = self.oldest(|connection, _| {
                 let last = connection.activity.last.get();
-                (connection.writer.unread() > 0 && self.now.since(last) >= RESPONSE_STALLED_AFTER).then_some(last)
+                let is_stalled = connection.writer.unread() > 0 && self.now.since(last) >= RESPONSE_STALLED_AFTER;
+                is_stalled.then_some(last)
             });
             self.disconnect(stalled.unwrap_or(conn), CloseReason::Reset);
         }

@@ -4,7 +4,7 @@ use crate::lab::Lab;
 use crate::node::{EffectKind, Input, Reply};
 use crate::sim::{Event, EventKind};
 
-/// Each line starts with the event's ordinal, the milliseconds since t = 0, and the process.
+/// Formats an event. Each line starts with the event's ordinal, the milliseconds since t = 0, and the process.
 pub(super) fn format(event: &Event, lab: &Lab) -> String {
     let first = match &event.what {
         EventKind::Fault(fault) => Some(format!("fault {fault:?}")),
@@ -16,6 +16,7 @@ pub(super) fn format(event: &Event, lab: &Lab) -> String {
         EffectKind::Reply(call, reply) => Some(format!("reply {} {}", call.0, summarize(reply))),
         _ => None,
     });
+
     let process = event
         .process()
         .and_then(|process| lab.world().spec(process))
@@ -28,13 +29,15 @@ pub(super) fn format(event: &Event, lab: &Lab) -> String {
         .collect()
 }
 
-/// Leaves out record data.
+/// Formats a reply without its record data.
 fn summarize(reply: &Reply) -> String {
     match reply {
         Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
-            records.iter().fold("Polled".to_owned(), |text, record| {
-                text + &format!(" {}-{}@{}", record.partition.topic, record.partition.partition, record.offset)
-            })
+            let mut text = "Polled".to_owned();
+            for record in records {
+                text += &format!(" {}-{}@{}", record.partition.topic, record.partition.partition, record.offset);
+            }
+            text
         }
         Reply::Replica(read) => format!("Replica with high watermark {}", read.high_watermark),
         other => format!("{other:?}"),

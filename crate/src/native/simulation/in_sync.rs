@@ -27,9 +27,11 @@ struct PartitionState {
     leaders: BTreeMap<ProcessId, LeaderView>,
 }
 
-/// A pending change may already be in effect: the leader applies it on the AlterPartition response, without a note.
+/// The ISR as its leader sees it. A pending change may already be in effect: the leader applies it on the
+/// AlterPartition response, without a note.
 #[derive(Debug, Clone, Default)]
 struct LeaderView {
+    /// The size of the ISR in the leader's metadata.
     in_sync: usize,
     /// The requested ISRs that no metadata record has confirmed yet, oldest first.
     pending: Vec<Vec<i32>>,
@@ -81,6 +83,7 @@ impl InSync {
             }
             _ => return None,
         };
+
         let mut found = None;
         for note in event.notes() {
             let violation = self.on_note(*process, note, logs);
@@ -100,9 +103,11 @@ impl InSync {
                 if let Some(view) = state.leaders.get_mut(&process) {
                     view.on_metadata(in_sync_replicas);
                 }
+
                 if *partition_epoch <= state.partition_epoch && !state.isr.is_empty() {
                     return None;
                 }
+
                 state.partition_epoch = *partition_epoch;
                 state.leader = *leader;
                 state.isr.clone_from(in_sync_replicas);
@@ -145,7 +150,7 @@ impl InSync {
         self.partitions.entry(partition.clone()).or_default()
     }
 
-    /// Checks only the last committed batch: logs that agree on it agree on all earlier ones.
+    /// Checks that each ISR member has the last committed batch. Logs that agree on it agree on all earlier ones.
     fn check_isr(&self, partition: &TopicPartition, logs: &Invariants) -> Option<Unsafe> {
         let state = self.partitions.get(partition)?;
         let (offset, leader_epoch) = logs.last_committed(partition)?;
@@ -153,16 +158,18 @@ impl InSync {
             .nodes
             .get(&state.leader)
             .and_then(|process| state.leaders.get(process));
-        let stays = |id: &&i32| leader.is_none_or(|leader| !leader.may_have_left(**id));
-        let lacks = |id: &&i32| {
-            let process = self
-                .nodes
-                .get(id)
-                .filter(|process| !self.recovering.contains(process));
-            process.is_some_and(|process| !logs.has(*process, partition, offset, leader_epoch))
-        };
-        let node = state.isr.iter().filter(stays).find(lacks)?;
-        Some(Unsafe::InSyncWithout { node: *node, offset })
+
+        for id in &state.isr {
+            let Some(process) = self.nodes.get(id) else { continue };
+            let may_have_left = leader.is_some_and(|leader| leader.may_have_left(*id));
+            if may_have_left || self.recovering.contains(process) {
+                continue;
+            }
+            if !logs.has(*process, partition, offset, leader_epoch) {
+                return Some(Unsafe::InSyncWithout { node: *id, offset });
+            }
+        }
+        None
     }
 
     fn check_append(&self, leader: ProcessId, partition: &TopicPartition, offset: i64) -> Option<Unsafe> {

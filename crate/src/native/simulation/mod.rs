@@ -27,7 +27,7 @@ pub use scenario::write;
 #[doc(hidden)]
 pub use self::run_scripted as retell;
 
-/// Far beyond the last fault. A program that is still running by then is stuck.
+/// The time limit, far beyond the last fault. A program that is still running by then is stuck.
 const RUN_MAX: Duration = Duration::from_ms(400_000);
 
 /// About a hundred times the events of a typical seed. More indicates a livelock.
@@ -116,16 +116,16 @@ struct Checker {
 
 impl Checker {
     fn new(lab: &Lab, log: Option<EventLog>) -> Checker {
-        let topics = lab
-            .experiment()
-            .topics
-            .iter()
-            .filter(|topic| topic.name == scenario::TOPIC);
-        let min_isr = |config: &BTreeMap<String, String>| config.get("min.insync.replicas")?.parse().ok();
-        let min_isr = topics
-            .filter_map(|topic| Some((topic.name.clone(), min_isr(&topic.config)?)))
-            .collect();
+        let mut min_isr = BTreeMap::new();
+        for topic in &lab.experiment().topics {
+            if topic.name == scenario::TOPIC
+                && let Some(Ok(count)) = topic.config.get("min.insync.replicas").map(|value| value.parse())
+            {
+                min_isr.insert(topic.name.clone(), count);
+            }
+        }
         let in_sync = InSync::new(lab.servers().clone(), min_isr);
+
         let disabled = Rule::ALL
             .iter()
             .filter(|text| lab.experiment().cluster.rules_off.contains(&text.rule));
@@ -142,6 +142,7 @@ impl Checker {
         if let Some(log) = self.log {
             log(&event_log::format(event, lab));
         }
+
         self.invariants.observe(event);
         let broken = self
             .invariants
@@ -149,10 +150,13 @@ impl Checker {
             .into_iter()
             .filter(is_guaranteed)
             .map(Failure::Broken);
+
         let found = self.in_sync.observe(event, &self.invariants);
         let found = found.map(|(partition, what)| Failure::Unsafe(event.id.ordinal, partition, what));
+
         let violations = self.history.observe(event, lab, &self.invariants).into_iter();
         let violations = violations.map(|violation| Failure::Violated(event.id.ordinal, violation));
+
         self.first_wanted(broken.chain(found).chain(violations))
     }
 
@@ -169,10 +173,10 @@ impl Checker {
     }
 }
 
-/// Losing an acknowledged record is not a violation with acks=1.
+/// Whether the violated invariant is one that Kafka guarantees. With acks=1, an acknowledged record may be lost.
 fn is_guaranteed(broken: &InvariantViolation) -> bool {
-    !(broken.partition.topic == scenario::ACKS_ONE_TOPIC
-        && matches!(broken.how, sim::Violation::AcknowledgedLost { .. }))
+    let is_loss = matches!(broken.how, sim::Violation::AcknowledgedLost { .. });
+    !is_loss || broken.partition.topic != scenario::ACKS_ONE_TOPIC
 }
 
 /// Runs a seed to its end or to the first violation.
@@ -180,7 +184,7 @@ pub fn run(seed: u64, without: Option<Rule>) -> Result<(), Failure> {
     watch(read(seed, &write(seed, without))?, None)
 }
 
-/// As [`run`], for the scripted scenario with this name in `stories/`.
+/// Runs the scripted scenario with this name in `stories/`, to its end or to the first violation.
 pub fn run_scripted(story: &str, seed: u64, without: Option<Rule>) -> Result<(), Failure> {
     watch(read(seed, &scenario::write_scripted(story, seed, without))?, None)
 }
@@ -193,7 +197,7 @@ pub(crate) fn read(seed: u64, text: &str) -> Result<Arc<Experiment>, Failure> {
         .map_err(|error| Failure::Stuck(error.to_string()))
 }
 
-/// As [`run`], for any experiment. `seed` overrides the experiment's own.
+/// Runs any experiment to its end or to the first violation. `seed` overrides the experiment's own.
 pub fn watch(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<(), Failure> {
     watch_and_log(experiment, seed, None)
 }
@@ -206,20 +210,25 @@ pub(crate) fn watch_and_log(
     let stuck = |error: &dyn std::fmt::Display| Failure::Stuck(error.to_string());
     let mut lab = Lab::new(experiment, seed).map_err(|error| stuck(&error))?;
     let mut checker = Checker::new(&lab, log);
+
     let mut events: Vec<Event> = Vec::new();
     lab.warm_up(&mut events).map_err(|error| stuck(&error))?;
     while lab.elapsed() < RUN_MAX && lab.step(&mut events) {
-        events.drain(..).try_for_each(|event| checker.observe(&event, &lab))?;
+        for event in events.drain(..) {
+            checker.observe(&event, &lab)?;
+        }
         if lab.next_ordinal() > EVENTS_MAX {
             return Err(Failure::Stuck(format!("exceeded {EVENTS_MAX} events at {} ms", lab.elapsed().as_ms())));
         }
     }
+
     if let Some(failure) = lab.programs().measures().failures.first() {
         return Err(Failure::Stuck(format!("{}: {}", failure.client, failure.what)));
     }
     if !lab.programs().ended() {
         return Err(Failure::Stuck(format!("not done after {} s: {}", RUN_MAX.as_ms() / 1000, unfinished(&lab))));
     }
+
     checker.finish(&lab)?;
     let report = lab.report(RunMode::Run, true);
     match report.facts.iter().find(|fact| fact.holds == Some(false)) {
@@ -240,7 +249,7 @@ fn unfinished(lab: &Lab) -> String {
 mod tests {
     use super::*;
 
-    /// In this seed a KIP-848 heartbeat reaches the coordinator after its sender has timed out and reconnected.
+    /// The seed makes a KIP-848 heartbeat reach the coordinator after its sender has timed out and reconnected.
     #[test]
     fn a_member_gets_an_assignment_that_was_sent_on_an_abandoned_connection() {
         assert_eq!(run(4584, None), Ok(()));

@@ -50,6 +50,22 @@ enum Workload {
     Pipeline,
 }
 
+/// Where the controllers run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Controllers {
+    /// Every broker is also a controller.
+    Combined,
+    /// One more node is the only controller.
+    Dedicated,
+}
+
+/// The size of a workload on [`TOPIC`].
+struct WorkloadSize {
+    partitions: u64,
+    /// The number of acks=all producers.
+    producers: u64,
+}
+
 /// The kinds of faults. A seed uses a few kinds repeatedly, because many different faults would mask each other.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Kind {
@@ -77,11 +93,12 @@ pub fn write(seed: u64, off: Option<Rule>) -> String {
         let rule = Rule::ALL.iter().find(|text| Some(text.rule) == off);
         return scenario.scripted(rule.map_or(story, |rule| rule.name));
     }
+
     let producers = scenario.randomize();
     scenario.end(producers)
 }
 
-/// As [`write`], for the scripted scenario with this name.
+/// Generates the experiment file for the scripted scenario with this name.
 pub fn write_scripted(story: &str, seed: u64, off: Option<Rule>) -> String {
     Scenario::begin(seed, off).scripted(story)
 }
@@ -156,16 +173,20 @@ impl Scenario {
     }
 
     fn scripted(mut self, story: &str) -> String {
-        self.nodes(false);
+        self.nodes(Controllers::Dedicated);
         self.settled_at_ms = 2 * FAULTS_END_MS;
         self.text += &stories::render(story, &mut self.rng);
         self.end(1)
     }
 
+    /// Adds the start of the file: the run modes, the texts and the disabled rule.
     fn head(&mut self, seed: u64, off: Option<Rule>) {
         // Rules cannot be disabled on real processes.
-        let (places, left_out) =
-            if off.is_some() { (r#""page", "run""#, "real") } else { (r#""page", "run", "real""#, "") };
+        let (places, left_out) = if off.is_some() {
+            (r#""page", "run""#, LEFT_OUT.replace("bootstrap", "real"))
+        } else {
+            (r#""page", "run", "real""#, String::new())
+        };
         let (rules_off, en, zh) = match Rule::ALL.iter().find(|text| Some(text.rule) == off) {
             Some(RuleText { name, source, breaks, .. }) => (
                 format!("\"{name}\""),
@@ -176,7 +197,7 @@ impl Scenario {
                 (String::new(), "No acknowledged record may be lost.".to_owned(), "已确认的消息不能丢失。".to_owned())
             }
         };
-        let left_out = if left_out.is_empty() { String::new() } else { LEFT_OUT.replace("bootstrap", left_out) };
+
         self.add(format_args!(
             r#"seed = {seed}
 places = [{places}]
@@ -212,13 +233,17 @@ rules_off = [{rules_off}]
         ));
     }
 
-    /// Three brokers, which are also the controllers if `combined`. Otherwise there is one dedicated controller.
-    fn nodes(&mut self, combined: bool) {
-        let roles = if combined { r#""broker", "controller""# } else { r#""broker""# };
+    /// Adds three brokers and their controllers.
+    fn nodes(&mut self, controllers: Controllers) {
+        let roles = match controllers {
+            Controllers::Combined => r#""broker", "controller""#,
+            Controllers::Dedicated => r#""broker""#,
+        };
         for node in 1..=BROKERS {
             self.add(format_args!("[[cluster.node]]\nid = {node}\nroles = [{roles}]\n\n"));
         }
-        if !combined {
+
+        if controllers == Controllers::Dedicated {
             self.controller = Some(100);
             self.add(format_args!("[[cluster.node]]\nid = 100\nroles = [\"controller\"]\n\n"));
         }
@@ -233,11 +258,13 @@ rules_off = [{rules_off}]
         let restarts = [Kind::Kill, Kind::Shutdown, Kind::PowerCut, Kind::LogDir];
         let in_flight = self.one_of(&[1, 5]);
         self.is_exact = in_flight == 1 || !kinds.iter().any(|kind| restarts.contains(kind));
+
         let workload = self.one_of(&[Workload::ProducersOnly, Workload::Group, Workload::Pipeline, Workload::Pipeline]);
         // A consumer group's supervisor reads `polled`, which must count only that group's records.
         self.has_share_group &= workload != Workload::Group;
+
         self.cluster(workload);
-        let (partitions, producers) = self.workload(workload, in_flight);
+        let WorkloadSize { partitions, producers } = self.workload(workload, in_flight);
         if kinds.contains(&Kind::Elections) {
             let topic = match workload {
                 Workload::ProducersOnly if self.has_share_group => self.one_of(&[TOPIC, "__share_group_state"]),
@@ -251,9 +278,11 @@ rules_off = [{rules_off}]
             }
             self.elections(topic);
         }
+
         // Groups and transactions have faults of their own, and need some healthy time to make progress.
         let count_min = if workload == Workload::ProducersOnly { 3 } else { 1 };
         self.faults(&kinds, count_min);
+
         if self.cleanup_config.is_some() {
             self.cleanup(workload);
         }
@@ -270,14 +299,16 @@ rules_off = [{rules_off}]
             Workload::Group | Workload::Pipeline => self.coordinator_config(),
         };
         let cleanup = self.cleanup_config.clone().unwrap_or_default();
-        let combined = self.rng.below(2) == 0;
-        self.nodes(combined);
+        let controllers = if self.rng.below(2) == 0 { Controllers::Combined } else { Controllers::Dedicated };
+        self.nodes(controllers);
+
         // The stable broker must never lag long enough to be removed from the ISR.
         let lag = if self.stable_broker.is_some() { 30_000 } else { self.one_of(&[500, 500, 2000, 10_000]) };
         let (session, heartbeat) = self.one_of(&[(1500, 200), (1500, 200), (3000, 500), (9000, 2000)]);
         // With one batch per fetch, followers catch up slowly.
         let fetched = self.one_of(&[1, 1_048_576, 1_048_576]);
         let (delay, jitter) = self.one_of(&[("200 us", "50 us"), ("2 ms", "2 ms"), ("10 ms", "15 ms")]);
+
         self.add(format_args!(
             r#"[cluster.config]
 "replica.lag.time.max.ms" = {lag}
@@ -296,8 +327,8 @@ jitter = "{jitter}"
         ));
     }
 
-    /// Adds topics and clients. Returns the numbers of partitions and of acks=all producers.
-    fn workload(&mut self, workload: Workload, in_flight: u64) -> (u64, u64) {
+    /// Adds topics and clients.
+    fn workload(&mut self, workload: Workload, in_flight: u64) -> WorkloadSize {
         let (partitions, producers, intervals): (_, _, &[u64]) = match workload {
             Workload::ProducersOnly => (self.one_of(&[1, 1, 1, 2]), self.one_of(&[1, 2]), &[20, 50, 100, 300]),
             Workload::Group | Workload::Pipeline => (self.one_of(&[2, 3]), 1, &[150, 300]),
@@ -307,11 +338,13 @@ jitter = "{jitter}"
         for producer in 0..producers {
             self.producer(producer_name(producer), TOPIC, partitions, "all", in_flight, intervals);
         }
+
         self.recovery(partitions);
         self.has_scratch_topic = self.rng.below(4) == 0;
         if self.has_scratch_topic {
             self.administration();
         }
+
         match workload {
             Workload::Group => self.consumer_group(partitions),
             Workload::Pipeline => self.pipeline(partitions, min_isr),
@@ -326,13 +359,13 @@ jitter = "{jitter}"
                 }
             }
         }
-        (partitions, producers)
+        WorkloadSize { partitions, producers }
     }
 
     fn faults(&mut self, kinds: &[Kind], count_min: u64) {
         let mut at = 200;
         for _ in 0..count_min + self.rng.below(6) {
-            // Some follow each other closely.
+            // Half of the faults follow the previous one closely.
             at = if self.rng.below(2) == 0 {
                 at + self.rng.below(1000)
             } else {
@@ -376,6 +409,7 @@ config = {{ {config} }}
         let every = self.one_of(intervals);
         let count = (FAULTS_END_MS + 1000) / every;
         let linger = self.one_of(&[0, 0, 5, 50]);
+
         let first = |partition: u64| format!("await send({topic}, first-{name}-{partition}, partition {partition})\n");
         let first: String = (0..partitions).map(first).collect();
         let send = format!("send({topic}, \"{name}{{i % 7}}\", {name}{{i}})");
@@ -402,7 +436,7 @@ config = {{ {config} }}
         self.client("recovery", "admin", &format!("wait for reader\n{waits}close\n"), "");
     }
 
-    /// Reads while others write and nodes fail.
+    /// Adds a consumer that reads while others write and nodes fail.
     fn early_reader(&mut self) {
         let times = 10 + self.rng.below(100);
         let program = format!("assign({TOPIC}-0, earliest)\nrepeat {times}:\n  poll 200 ms\nclose\n");
@@ -414,16 +448,18 @@ config = {{ {config} }}
         let times = 2 + self.rng.below(8);
         let every = 300 + self.rng.below(900);
         let wait = self.rng.below(every);
+
         let mut turn = String::new();
         // The stable broker must keep its replica.
-        let orders =
-            &["[2, 1, 3]", "[3, 1, 2]", "[2, 3]", "[3, 1]"][..if self.stable_broker.is_some() { 2 } else { 4 }];
+        let all_orders = ["[2, 1, 3]", "[3, 1, 2]", "[2, 3]", "[3, 1]"];
+        let orders = if self.stable_broker.is_some() { &all_orders[..2] } else { &all_orders[..] };
         for order in [self.one_of(orders), "[1, 2, 3]"] {
             for call in [format!("reassign({topic}-0, {order})"), format!("elect({topic}-0, preferred)")] {
                 turn += &format!("  {call}\n    on error: print \"{{class}}\"\n");
             }
             turn += &format!("  wait {wait} ms\n");
         }
+
         self.client("elections", "admin", &format!("repeat {times} every {every} ms:\n{turn}close\n"), "");
     }
 
@@ -441,11 +477,15 @@ config = {{ {config} }}
         // After an outage, the next retry comes at most the outage's length later.
         self.settled_at_ms = self.settled_at_ms.max(at + 2 * lasts);
         let boot = self.one_of(&[0, 0, 300, 1000]);
-        let node = match (self.broker_except(None), kind) {
+
+        let any_broker = self.broker_except(None);
+        let node = if kind == Kind::PowerCut {
             // Always the same broker, so that only one loses data. The third may crash meanwhile, but keeps its data.
-            (_, Kind::PowerCut) => (1..=BROKERS).find(|id| Some(*id) != self.stable_broker).unwrap_or(1),
-            (any, _) => any,
+            (1..=BROKERS).find(|id| Some(*id) != self.stable_broker).unwrap_or(1)
+        } else {
+            any_broker
         };
+
         let down = format!("node = {node}\nat = \"{at} ms\"\nstart_after = \"{lasts} ms\"\nboot_ms = {boot}");
         let what = match kind {
             Kind::Kill => format!("kind = \"kill\"\n{down}\ndying_ms = {}", self.one_of(&[0, 0, 30])),
@@ -473,7 +513,7 @@ config = {{ {config} }}
                 let other = self.broker_except(Some(node));
                 let direction = self.one_of(&["request", "response"]);
                 let (to, api, lasts) = match self.controller {
-                    // Heartbeats wait behind it.
+                    // The broker's heartbeats wait behind the delayed request.
                     Some(controller) if self.rng.below(3) == 0 => {
                         (format!("{controller}\nlistener = \"controller\""), "AlterPartition", lasts.min(2500))
                     }
@@ -496,6 +536,7 @@ config = {{ {config} }}
             // An admin client performs these; see `elections`.
             Kind::Elections => return,
         };
+
         self.add(format_args!("[[fault]]\n{what}\n\n"));
     }
 
@@ -508,16 +549,19 @@ config = {{ {config} }}
         let lost = count("lost");
         let twice = count("landed_twice");
         let is_exact = self.is_exact;
+
         let mut fact = |name: &str, en: &str, zh: &str, is: &str, expected: &str| {
             self.add(format_args!(
                 "[[fact]]\nname = \"{name}\"\ntext = {{ en = \"{en}\", zh = \"{zh}\" }}\nis = '{is}'\nkind = \
                  \"structural\"\nexpected = {expected}\nsource = \"crate/src/native/simulation/scenario.rs#/\"\n\n"
             ));
         };
+
         fact("lost", "acknowledged but in no log", "已确认但不在日志中", &lost, "0");
         if !is_exact {
             return;
         }
+
         fact("landed_twice", "records written twice", "重复写入日志的消息", &twice, "0");
         for producer in 0..producers {
             let name = producer_name(producer);

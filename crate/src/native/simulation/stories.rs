@@ -41,15 +41,20 @@ pub fn render(name: &str, rng: &mut Rng) -> String {
         .iter()
         .find(|(known, _)| *known == name)
         .map_or("", |(_, story)| story);
+
     let mut text = String::new();
-    while let Some((before, (range, after))) = rest.split_once('<').and_then(|(a, b)| Some((a, b.split_once('>')?))) {
-        let number = range
-            .split_once("..")
-            .and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
-        let (from, to): (u64, u64) = number.unwrap_or_default();
+    while let Some((before, placeholder)) = rest.split_once('<')
+        && let Some((range, after)) = placeholder.split_once('>')
+    {
+        let (from, to) = parse_range(range).unwrap_or_default();
         text += before;
         text += &(from + rng.below(to - from + 1)).to_string();
         rest = after;
     }
     text + rest
+}
+
+fn parse_range(range: &str) -> Option<(u64, u64)> {
+    let (from, to) = range.split_once("..")?;
+    Some((from.parse().ok()?, to.parse().ok()?))
 }

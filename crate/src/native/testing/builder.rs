@@ -13,10 +13,10 @@ use crate::native::proxy::ClientProxy;
 use crate::native::server_settings::{self, SettingsError};
 use crate::node::NewTopic;
 
-/// Dedicated controllers have the ids from 100.
+/// The most nodes of one role, because dedicated controllers have the ids from 100.
 const NODES_MAX: u16 = 99;
 
-/// The module's documentation explains each.
+/// The keys that differ from Kafka's defaults. The module's documentation explains each.
 const DEFAULTS: [(&str, u32); 8] = [
     ("group.min.session.timeout.ms", 1000),
     ("group.consumer.heartbeat.interval.ms", 500),
@@ -105,26 +105,32 @@ impl ClusterBuilder {
             .addresses
             .check(self.brokers, ["port", "bind", "advertise"])
             .map_err(Error)?;
+
         os::raise_open_file_limit();
         let directory = TemporaryDirectory::create("test")
             .map_err(|error| Error(format!("cannot create a temporary directory: {error}")))?;
+
         let roles = topology::roles(self.brokers, self.controllers);
         let ports = Ports::reserve_for_clients(&topology::listeners(&roles), addresses, true)
             .map_err(|(address, error)| Error(format!("cannot listen on {address}: {error}")))?;
         let proxy = ClientProxy::start(topology::with_role(&roles, Role::Broker).collect())
             .map_err(|error| Error(format!("cannot start the proxy: {error}")))?;
-        let nodes = roles.iter().map(|(id, own_roles)| {
-            let config = self.configure(topology::keys(&roles, &ports, *id, directory.path()))?;
+
+        let mut nodes = BTreeMap::new();
+        for (&id, node_roles) in &roles {
+            let config = self.configure(topology::keys(&roles, &ports, id, directory.path()))?;
             let port = proxy.port(&config, &ports);
-            Ok((*id, TestNode::new(config, own_roles.clone(), port, ports.direct_routes())))
-        });
-        let nodes = nodes.collect::<Result<_, Error>>()?;
+            nodes.insert(id, TestNode::new(config, node_roles.clone(), port, ports.direct_routes()));
+        }
+
         let mut cluster = Cluster { nodes, proxy, ports, _directory: directory };
-        cluster.nodes.values_mut().try_for_each(TestNode::start)?;
+        for node in cluster.nodes.values_mut() {
+            node.start()?;
+        }
         cluster.wait_until_ready()?;
-        self.topics
-            .into_iter()
-            .try_for_each(|topic| cluster.create_topic(topic))?;
+        for topic in self.topics {
+            cluster.create_topic(topic)?;
+        }
         Ok(cluster)
     }
 
@@ -134,11 +140,12 @@ impl ClusterBuilder {
                 return Err(Error(format!("the number of {role} must be from 1 to {NODES_MAX}, not {count}")));
             }
         }
-        match self
+
+        let managed = self
             .keys
             .keys()
-            .find(|key| topology::MANAGED_KEYS.contains(&key.as_str()))
-        {
+            .find(|key| topology::MANAGED_KEYS.contains(&key.as_str()));
+        match managed {
             Some(key) => Err(Error(format!("cannot set {key}: the cluster chooses it for each node"))),
             None => Ok(()),
         }
@@ -149,9 +156,10 @@ impl ClusterBuilder {
         keys.extend(defaults.map(|(key, value)| (key.to_owned(), value.to_string())));
         keys.insert("default.replication.factor".to_owned(), self.brokers.min(3).to_string());
         keys.extend(self.keys.clone());
+
         let set: Vec<String> = keys.iter().map(|(key, value)| format!("{key}={value}")).collect();
         server_settings::load(None, &set).map_err(|error| match error {
-            // The origin is a command-line option.
+            // The origin would name `--set`, which a test does not use.
             SettingsError::Refused { error, .. } => Error(SettingsError::Refused { origin: None, error }.to_string()),
             error => Error(error.to_string()),
         })

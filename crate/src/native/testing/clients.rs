@@ -117,6 +117,7 @@ impl Cluster {
         for (topic, partition) in &targets {
             self.leader(topic, partition.unwrap_or(0))?;
         }
+
         let names = targets
             .into_iter()
             .map(|(topic, index)| index.map_or(topic.to_owned(), |index| format!("{topic}-{index}")));
@@ -124,6 +125,7 @@ impl Cluster {
         let mut producer = self.connect(format!("produce to {}", list(names)), &keys, |keys| {
             Ok(Client::producer(CLIENT_ID, ProducerConfig::parse(keys)?, random_seed()))
         })?;
+
         let count = records.len();
         let mut unsent = records.into_iter();
         let mut acknowledged = BTreeMap::new();
@@ -146,11 +148,13 @@ impl Cluster {
     pub fn consume(&self, topic: &str, partition: i32) -> Result<Vec<ConsumerRecord>, Error> {
         self.leader(topic, partition)?;
         let mut consumer = self.connect_consumer(format!("consume {topic}-{partition}"))?;
+
         let partition = TopicPartition { topic: topic.to_owned(), partition };
         let partitions = vec![partition.clone()];
         call!(consumer, Command::Assign { partitions: partitions.clone() }, Reply::Done => ());
         let ends = call!(consumer, Command::EndOffsets { partitions }, Reply::Offsets(ends) => ends);
         let end = ends.first().map_or(0, |(_, offset)| *offset);
+
         let deadline = Instant::now() + TIMEOUT;
         let mut all = Vec::new();
         while call!(consumer, Command::Position { partition: partition.clone() }, Reply::Offset(at) => at) < end {
@@ -180,6 +184,7 @@ impl Cluster {
         let partitions = poll(timeout, || self.partitions(topic))
             .ok_or_else(|| consumer.error(format!("the topic does not exist after {timeout:?}")))?;
         call!(consumer, Command::Assign { partitions }, Reply::Done => ());
+
         let mut all = Vec::new();
         while all.len() < count {
             if started.elapsed() > timeout {
@@ -189,6 +194,7 @@ impl Cluster {
             }
             all.extend(consumer.poll()?);
         }
+
         all.truncate(count);
         all.sort_by_key(|record| (record.partition.partition, record.offset));
         Ok(all)
@@ -198,11 +204,8 @@ impl Cluster {
         let topic = topic.to_owned();
         self.serving_brokers().next()?.metadata(move |image| {
             let indexes = image.topic(&topic)?.partitions.keys();
-            Some(
-                indexes
-                    .map(|index| TopicPartition { topic: topic.clone(), partition: *index })
-                    .collect(),
-            )
+            let partitions = indexes.map(|index| TopicPartition { topic: topic.clone(), partition: *index });
+            Some(partitions.collect())
         })?
     }
 
@@ -228,6 +231,7 @@ impl Cluster {
         if bootstrap.is_empty() {
             return Err(failed(&"no broker is running"));
         }
+
         // The timeouts limit the wait for a paused broker.
         let common = [
             ("bootstrap.servers", bootstrap.as_str()),
@@ -239,6 +243,7 @@ impl Cluster {
             .chain(keys)
             .map(|(key, value)| ((*key).to_owned(), (*value).to_owned()))
             .collect();
+
         let client = build(&keys).map_err(|error| failed(&error))?;
         let client = NativeClient::with_routes(client, self.ports.direct_routes()).map_err(|error| failed(&error))?;
         Ok(Operation { client, action })

@@ -15,9 +15,9 @@ pub struct Group {
     pub coordinator: i32,
     /// `classic`, `consumer` or `share`.
     pub protocol: String,
-    /// For example `Stable`, `Empty`, `PreparingRebalance` or `Reconciling`.
+    /// The group's state, such as `Stable`, `Empty`, `PreparingRebalance` or `Reconciling`.
     pub state: String,
-    /// Each with its client id and assignment.
+    /// The members, each with its client id and assignment.
     pub members: Vec<MemberDescription>,
     /// Every partition that is assigned to a member or has a committed offset, sorted.
     pub offsets: Vec<GroupOffset>,
@@ -30,7 +30,8 @@ pub struct Group {
 #[non_exhaustive]
 pub struct GroupOffset {
     pub partition: TopicPartition,
-    /// `None` before the first commit. For a share group, its stored start offset, which trails as in Kafka.
+    /// The committed offset, or `None` before the first commit. For a share group, it is the stored start offset, which
+    /// trails as in Kafka.
     pub committed: Option<i64>,
     /// The high watermark.
     pub end_offset: i64,
@@ -49,12 +50,14 @@ impl Cluster {
         let stored = description
             .offsets(group, |list| Ok(call!(admin, Command::Admin(list), Reply::Offsets(offsets) => offsets)))?;
         let GroupDescription { coordinator, protocol, state, members, .. } = description;
+
         let assigned = members.iter().flat_map(|member| &member.assignment);
-        // The offset, and the lag if the broker reports it.
+        // Each partition has its committed offset, and its lag if the broker reports it.
         let mut partitions: BTreeMap<_, _> = assigned.map(|partition| (partition.clone(), (None, None))).collect();
         for (partition, offset, lag) in stored {
             partitions.insert(partition, ((offset >= 0).then_some(offset), lag.filter(|lag| *lag >= 0)));
         }
+
         let mut offsets = Vec::new();
         for (partition, (committed, reported_lag)) in partitions {
             let list = AdminCommand::ListOffset { partition: partition.clone(), timestamp: LATEST, of: None };
@@ -62,11 +65,14 @@ impl Cluster {
             let lag = reported_lag.or(committed.map(|committed| end_offset - committed));
             offsets.push(GroupOffset { partition, committed, end_offset, lag });
         }
-        let lag = offsets
-            .iter()
-            .map(|offset| offset.lag)
-            .reduce(|sum, lag| Some(sum?.saturating_add(lag?)))
-            .flatten();
+
+        let lag = if offsets.is_empty() {
+            None
+        } else {
+            offsets
+                .iter()
+                .try_fold(0, |sum: i64, offset| Some(sum.saturating_add(offset.lag?)))
+        };
         Ok(Group { coordinator, protocol, state, members, offsets, lag })
     }
 }

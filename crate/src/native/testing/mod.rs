@@ -81,7 +81,7 @@ impl fmt::Display for Error {
     }
 }
 
-/// The same as `Display`, because a failed test prints this form.
+/// Prints the same text as `Display`, because a failed test prints this form.
 impl fmt::Debug for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)
@@ -103,7 +103,7 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// One broker and no topics, until the builder says otherwise.
+    /// A builder that starts with one broker and no topics.
     pub fn builder() -> ClusterBuilder {
         ClusterBuilder::default()
     }
@@ -149,7 +149,9 @@ impl Cluster {
         let has_quorum = self.has_quorum();
         self.node_in(node, &[State::Running], "shut down")?
             .request_shutdown(has_quorum);
-        self.wait(&format!("node {node} to shut down"), || self.nodes.get(&node)?.has_exited().then_some(()))?;
+        self.wait_until(&format!("node {node} to shut down"), || {
+            self.nodes.get(&node).is_some_and(TestNode::has_exited)
+        })?;
         self.node_in(node, &[State::Running], "shut down")?.join()
     }
 
@@ -207,26 +209,27 @@ impl Cluster {
 
     fn wait_until_ready(&mut self) -> Result<(), Error> {
         let running = || self.nodes.values().filter(|node| node.state() == State::Running);
-        let exited = self.wait("the nodes to start", || match running().find(|node| node.has_exited()) {
-            Some(node) => Some(Some(node.id())),
-            None => running().all(TestNode::is_serving).then_some(None),
+        let mut exited = None;
+        self.wait_until("the nodes to start", || {
+            exited = running().find(|node| node.has_exited()).map(TestNode::id);
+            exited.is_some() || running().all(TestNode::is_serving)
         })?;
         if let Some(node) = exited.and_then(|id| self.nodes.get_mut(&id)) {
             return node.join();
         }
         self.nodes.values().try_for_each(TestNode::check_port)?;
+
         let brokers: Vec<i32> = self.serving_brokers().map(TestNode::id).collect();
-        self.wait("the replicas to catch up", || {
-            let is_ready = |node: &TestNode| {
-                let brokers = brokers.clone();
-                node.metadata(move |image| are_in_sync(&brokers, image)) == Some(true)
-            };
-            self.serving_brokers().all(is_ready).then_some(())
-        })
+        let is_ready = |node: &TestNode| {
+            let brokers = brokers.clone();
+            node.metadata(move |image| are_in_sync(&brokers, image)) == Some(true)
+        };
+        self.wait_until("the replicas to catch up", || self.serving_brokers().all(is_ready))
     }
 
-    fn wait<T>(&self, what: &str, attempt: impl FnMut() -> Option<T>) -> Result<T, Error> {
-        poll(TIMEOUT, attempt).ok_or_else(|| Error(self.timeout_message(what)))
+    fn wait_until(&self, what: &str, mut condition: impl FnMut() -> bool) -> Result<(), Error> {
+        let met = poll(TIMEOUT, || if condition() { Some(()) } else { None });
+        met.ok_or_else(|| Error(self.timeout_message(what)))
     }
 }
 
@@ -264,17 +267,18 @@ impl Brokers for Cluster {
 
 /// Whether these brokers are unfenced, and in the ISR of each of their partitions that has a leader.
 fn are_in_sync(brokers: &[i32], image: &MetadataImage) -> bool {
+    if !brokers.iter().all(|id| image.is_active(*id)) {
+        return false;
+    }
+
     let partitions = image.topics.values().flat_map(|topic| topic.partitions.values());
-    brokers.iter().all(|id| image.is_active(*id))
-        && partitions
-            .filter(|partition| partition.leader != NO_LEADER)
-            .all(|partition| {
-                partition
-                    .replicas
-                    .iter()
-                    .filter(|id| brokers.contains(id))
-                    .all(|id| partition.isr.contains(id))
-            })
+    for partition in partitions.filter(|partition| partition.leader != NO_LEADER) {
+        let is_lagging = |id: &i32| brokers.contains(id) && !partition.isr.contains(id);
+        if partition.replicas.iter().any(is_lagging) {
+            return false;
+        }
+    }
+    true
 }
 
 fn list(items: impl Iterator<Item = impl ToString>) -> String {

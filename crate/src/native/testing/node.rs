@@ -42,7 +42,7 @@ impl fmt::Display for State {
 pub struct TestNode {
     config: ServerConfig,
     pub roles: Vec<Role>,
-    /// Of a broker.
+    /// The port for clients, if the node is a broker.
     port: Option<BrokerPort>,
     routes: Routes,
     run: Option<Run>,
@@ -50,8 +50,8 @@ pub struct TestNode {
 
 #[derive(Debug)]
 struct Run {
-    /// Present while the node is paused. Dropping it kills the node, and must precede dropping `handle`, which joins the
-    /// thread.
+    /// Resumes the node, and is present while it is paused. Dropping it kills the node, and must precede dropping
+    /// `handle`, which joins the thread.
     resume: Option<Sender<()>>,
     jobs: Sender<Job>,
     handle: Handle,
@@ -77,6 +77,7 @@ impl TestNode {
     pub fn start(&mut self) -> Result<(), Error> {
         let id = self.id();
         let failed = |cause: &dyn fmt::Display| Error(format!("cannot start node {id}: {cause}"));
+
         // A process that another test is spawning shares the previous run's lock and listener until its exec.
         let disk = poll(TIMEOUT, || match open_disk(&self.config) {
             Err(DiskError::Locked { .. }) => None,
@@ -85,6 +86,7 @@ impl TestNode {
         let disk = disk
             .ok_or_else(|| failed(&"its directory is locked"))?
             .map_err(|error| failed(&error))?;
+
         let config = self.config.clone();
         let port = self.port.clone();
         let routes = self.routes.clone();
@@ -97,6 +99,7 @@ impl TestNode {
                     dynamic.update(node.inner.server.configs(), limits)
                 }),
             );
+
             let parts = Parts {
                 node: ControlledServer {
                     _span: logging::enter_node(id),
@@ -114,6 +117,7 @@ impl TestNode {
             };
             (Some(limits), parts)
         });
+
         self.run = Some(Run { resume: None, jobs, handle: handle.map_err(|error| failed(&error))? });
         Ok(())
     }
@@ -122,7 +126,7 @@ impl TestNode {
         self.run = None;
     }
 
-    /// A second request ends the wait for the controller.
+    /// Starts a controlled shutdown. A second `Shutdown` command ends the wait for the controller.
     pub fn request_shutdown(&self, wait_for_controller: bool) {
         let Some(run) = &self.run else { return };
         run.handle.command(CallId(0), Command::Shutdown);
@@ -131,7 +135,7 @@ impl TestNode {
         }
     }
 
-    /// For a node that has exited. Fails unless that was a shutdown.
+    /// Waits for the thread of a node that has exited. Fails unless the exit was a shutdown.
     pub fn join(&mut self) -> Result<(), Error> {
         let cause = match self.run.take().map(|run| run.handle.join()) {
             None | Some(Ok(End::Exited { why: ExitReason::Shutdown, .. } | End::Stopped)) => return Ok(()),
@@ -150,6 +154,7 @@ impl TestNode {
             drop::<Sender<()>>(acknowledge);
             server.is_killed = resumed.recv().is_err();
         }));
+
         // Returns once the job has started, or was dropped by a node that has exited.
         let _ = paused.recv();
         run.resume = Some(resume);
@@ -167,10 +172,14 @@ impl TestNode {
 
     /// Fails if the node serves, but the proxy could not listen on its port.
     pub fn check_port(&self) -> Result<(), Error> {
-        let cause = self
-            .inspect(|server| server.listening.as_ref()?.as_ref().err().cloned())
-            .flatten();
-        cause.map_or(Ok(()), |cause| Err(Error(format!("node {} failed: {cause}", self.id()))))
+        let listen_error = |server: &ControlledServer| match &server.listening {
+            Some(Err(cause)) => Some(cause.clone()),
+            _ => None,
+        };
+        match self.inspect(listen_error).flatten() {
+            Some(cause) => Err(Error(format!("node {} failed: {cause}", self.id()))),
+            None => Ok(()),
+        }
     }
 
     /// Whether the node has stopped by itself.
@@ -187,13 +196,13 @@ impl TestNode {
     fn inspect<T: Send + 'static>(&self, read: impl FnOnce(&ControlledServer) -> T + Send + 'static) -> Option<T> {
         let run = self.run.as_ref().filter(|run| run.resume.is_none())?;
         let (sender, result) = channel();
-        run.submit(Box::new(move |server| drop(sender.send(read(server)))));
+        run.submit(Box::new(move |server| _ = sender.send(read(server))));
         result.recv().ok()
     }
 }
 
 impl Run {
-    /// A node that has exited drops the job.
+    /// Runs a job on the node's thread. A node that has exited drops the job.
     fn submit(&self, job: Job) {
         let _ = self.jobs.send(job);
         self.handle.command(RUN_JOBS, Command::Flush);
@@ -204,14 +213,14 @@ type Job = Box<dyn FnOnce(&mut ControlledServer) + Send>;
 
 /// A server that runs the test's jobs between its inputs. A job that blocks pauses the whole node, which has one thread.
 struct ControlledServer {
-    /// Until the broker serves.
+    /// The port for clients, until the broker serves.
     port: Option<BrokerPort>,
-    /// From then on. Dropped before `inner`, whose directory lock the next run waits for.
+    /// The result of opening that port. It is dropped before `inner`, whose directory lock the next run waits for.
     listening: Option<Result<Listening, String>>,
     inner: LoggedServer<FileDisk>,
     jobs: Receiver<Job>,
     is_serving: bool,
-    /// Killed while paused: the inputs that arrived meanwhile must have no effect.
+    /// Whether the node was killed while paused. The inputs that arrived meanwhile must then have no effect.
     is_killed: bool,
     _span: tracing::span::EnteredSpan,
 }
@@ -227,13 +236,15 @@ impl Node for ControlledServer {
             self.is_serving |= out
                 .iter()
                 .any(|effect| matches!(effect.kind, EffectKind::Note(Note::Serving { .. })));
-            if let Some(port) = self.port.take_if(|_| self.is_serving) {
+            if self.is_serving
+                && let Some(port) = self.port.take()
+            {
                 self.listening = Some(port.listen());
             }
         }
     }
 
     fn next_timeout(&self) -> Option<Instant> {
-        self.inner.next_timeout().filter(|_| !self.is_killed)
+        if self.is_killed { None } else { self.inner.next_timeout() }
     }
 }

@@ -41,13 +41,8 @@ impl InjectedFault {
 /// Warns of each fault that has affected no request, unless it was cancelled.
 impl Drop for Cluster {
     fn drop(&mut self) {
-        for fault in self
-            .proxy
-            .interception
-            .faults()
-            .iter()
-            .filter(|fault| fault.active && fault.hits == 0)
-        {
+        let faults = self.proxy.interception.faults();
+        for fault in faults.iter().filter(|fault| fault.active && fault.hits == 0) {
             // The test harness would hide the output of `eprintln!` in a test that passes.
             let _ = writeln!(stderr(), "steplog: warning: The injected fault `{}` never happened.", fault.text);
         }

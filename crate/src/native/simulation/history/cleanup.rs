@@ -23,22 +23,26 @@ struct Write {
 pub(super) struct Table {
     /// The acknowledged writes of the writer's transaction, if it uses transactions.
     pending: Option<Vec<Write>>,
+    /// The latest committed write of each key.
     latest: BTreeMap<Bytes, Write>,
-    /// By key, the latest tombstone whose transaction may have committed.
+    /// The offset of each key's latest tombstone whose transaction may have committed.
     possibly_deleted: BTreeMap<Bytes, i64>,
-    /// By key, the last offset that the final reader saw.
+    /// The last offset of each key that the final reader saw.
     read: BTreeMap<Bytes, i64>,
 }
 
 impl Table {
     pub fn on_call(&mut self, call: Call<'_>) {
-        if let Some(Reply::Polled { records, .. }) = call.reply.filter(|_| call.client.name == TABLE_READER) {
-            self.read.extend(
-                records
-                    .iter()
-                    .filter_map(|record| Some((record.key.clone()?, record.offset))),
-            );
+        if call.client.name == TABLE_READER
+            && let Some(Reply::Polled { records, .. }) = call.reply
+        {
+            for record in records {
+                if let Some(key) = &record.key {
+                    self.read.insert(key.clone(), record.offset);
+                }
+            }
         }
+
         if call.client.name != TABLE_WRITER {
             return;
         }
@@ -58,22 +62,20 @@ impl Table {
                     .extend(tombstones.map(|write| (write.key.clone(), write.offset)));
             }
             (Command::Transaction(TransactionCommand::Commit), Some(Reply::Done)) => {
-                self.pending
-                    .replace(Vec::new())
-                    .into_iter()
-                    .flatten()
-                    .for_each(|write| self.commit(write));
+                for write in self.pending.replace(Vec::new()).unwrap_or_default() {
+                    self.commit(write);
+                }
             }
             _ => {}
         }
     }
 
     fn commit(&mut self, write: Write) {
-        if self
+        let is_newest = self
             .latest
             .get(&write.key)
-            .is_none_or(|latest| latest.offset < write.offset)
-        {
+            .is_none_or(|latest| latest.offset < write.offset);
+        if is_newest {
             self.latest.insert(write.key.clone(), write);
         }
     }
@@ -86,22 +88,28 @@ impl Table {
         let files = log_dirs
             .iter()
             .flat_map(|dir| disk.lengths_in(&format!("{dir}/{TABLE_TOPIC}-0"), LOG_SUFFIX));
+
         let mut stored = BTreeMap::new();
         for batch in files.flat_map(|(path, len)| Batches::new(disk.peek(path, 0, len)).flatten()) {
             for record in batch.records().into_iter().flatten().flatten() {
                 stored.insert(Bytes::copy_from_slice(record.key.unwrap_or_default()), record.offset);
             }
         }
+
         self.check(&format!("broker {node_id}"), &stored)
     }
 
-    /// `seen` has the last offset of each key.
+    /// Checks that an observer has the latest write of every key. `seen` has the last offset of each of its keys.
     fn check(&self, observer: &str, seen: &BTreeMap<Bytes, i64>) -> Check {
         for Write { key, offset, is_tombstone } in self.latest.values() {
             let may_be_absent = *is_tombstone || self.possibly_deleted.get(key).is_some_and(|at| at > offset);
-            if !seen.get(key).map_or(may_be_absent, |seen| seen >= offset) {
+            let seen = seen.get(key);
+            let is_kept = match seen {
+                Some(seen) => seen >= offset,
+                None => may_be_absent,
+            };
+            if !is_kept {
                 let name = key.escape_ascii();
-                let seen = seen.get(key);
                 let description =
                     format!("the latest write of key {name} is at offset {offset}, but {observer} has {seen:?}");
                 return violation(Invariant::AcknowledgedIsKept, &partition(TABLE_TOPIC), description);

@@ -9,13 +9,14 @@ use crate::ordered::BTreeMap;
 /// The commits of one group for one partition.
 #[derive(Default)]
 struct Appends {
-    /// Event ordinals and offsets, in order.
+    /// The event ordinal and the offset of each append, in order.
     all: Vec<(u64, i64)>,
-    /// The index of the last one that was acknowledged.
+    /// The index in `all` of the last append that was acknowledged.
     acknowledged: Option<usize>,
 }
 
 struct Commit {
+    /// The ordinal of the event in which the client began the call.
     started: u64,
     group: String,
     offsets: Vec<(TopicPartition, i64)>,
@@ -54,9 +55,9 @@ impl Commits {
             (Command::Transaction(command), Some(Reply::Done)) => {
                 let commits = self.transactional.remove(&client.name).unwrap_or_default();
                 if *command == TransactionCommand::Commit {
-                    commits
-                        .iter()
-                        .try_for_each(|commit| self.acknowledge(commit, scope))?;
+                    for commit in &commits {
+                        self.acknowledge(commit, scope)?;
+                    }
                 }
             }
             _ => {}
@@ -67,10 +68,14 @@ impl Commits {
     /// Checks the offsets of the group's current coordinator.
     pub fn check_stored(&self, group: &str, stored: &[(TopicPartition, i64)], scope: Scope<'_>) -> Check {
         for (partition, appends) in self.groups.get(group).into_iter().flatten() {
-            let Some(index) = appends.acknowledged.filter(|_| scope(partition)) else { continue };
+            let Some(index) = appends.acknowledged else { continue };
+            if !scope(partition) {
+                continue;
+            }
+
             let found: Vec<i64> = stored
                 .iter()
-                .filter(|(of, _)| of == partition)
+                .filter(|(stored_partition, _)| stored_partition == partition)
                 .map(|(_, offset)| *offset)
                 .collect();
             if !appends.all[index..].iter().any(|(_, offset)| found.contains(offset)) {

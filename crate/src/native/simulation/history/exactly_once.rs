@@ -7,7 +7,7 @@ use crate::ordered::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
 pub(super) struct ExactlyOnce {
-    /// Partitions and offsets.
+    /// The partition and offset of each input record that was polled.
     inputs: BTreeSet<(i32, i64)>,
     /// The partition and offset of each value.
     outputs: BTreeMap<String, (i32, i64)>,
@@ -22,7 +22,8 @@ impl ExactlyOnce {
                 self.inputs.insert(position);
             } else if partition.topic == OUTPUT_TOPIC && call.client.is_read_committed {
                 let input = String::from_utf8_lossy(value.as_deref().unwrap_or_default());
-                if *self.outputs.entry(input.to_string()).or_insert(position) != position {
+                let first_position = *self.outputs.entry(input.to_string()).or_insert(position);
+                if first_position != position {
                     let description = format!("duplicate: offset {offset} is a second output for {TOPIC}-{input}");
                     return violation(Invariant::ExactlyOnce, partition, description);
                 }

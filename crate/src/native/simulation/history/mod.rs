@@ -78,15 +78,17 @@ impl Checkers {
     fn on_start(&mut self, client: &Client) {
         self.ownership.on_start(client);
         self.polls.on_start(client);
-        client
-            .group
-            .iter()
-            .for_each(|id| self.share.group(id).on_start(client));
+        if let Some(id) = &client.group {
+            self.share.group(id).on_start(client);
+        }
     }
 
     fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> impl Iterator<Item = Violation> + use<> {
         self.table.on_call(call);
-        self.expiry.iter_mut().for_each(|expiry| expiry.on_call(call));
+        if let Some(expiry) = &mut self.expiry {
+            expiry.on_call(call);
+        }
+
         let results = [
             self.polls.on_call(call, scope),
             self.ownership.on_call(call, scope),
@@ -112,6 +114,7 @@ pub(super) struct History {
     checkers: Checkers,
     has_auditor: bool,
     clients: BTreeMap<ProcessId, Client>,
+    /// Each call's command, with the ordinal of the event in which it started.
     calls: BTreeMap<(ProcessId, CallId), (u64, Command)>,
 }
 
@@ -120,10 +123,12 @@ impl History {
         let experiment = lab.experiment();
         let has_auditor = experiment.clients.iter().any(|client| client.name == AUDITOR);
         let has_pipeline = has_auditor && experiment.topics.iter().any(|topic| topic.name == OUTPUT_TOPIC);
+
         let expiring = experiment.topics.iter().find(|topic| topic.name == EXPIRING_TOPIC);
         let expiry = expiring
             .and_then(|topic| topic.config.get("retention.ms")?.parse().ok())
             .map(cleanup::Expiry::new);
+
         let checkers = Checkers { expiry, exactly_once: has_pipeline.then(Default::default), ..Checkers::default() };
         History { checkers, has_auditor, ..History::default() }
     }
@@ -153,16 +158,16 @@ impl History {
             found.extend(self.check_groups(*process, lab, logs).err());
             if let Some(server) = server(*process, lab).filter(|server| server.config().process_roles.broker) {
                 let config = server.config();
-                found.extend(
-                    self.checkers
-                        .table
-                        .check_replica(config.node_id, server.disk(), &config.log_dirs)
-                        .err(),
-                );
+                let replica = self
+                    .checkers
+                    .table
+                    .check_replica(config.node_id, server.disk(), &config.log_dirs);
+                found.extend(replica.err());
                 let delivery_limit = config.get(broker_key!("group.share.delivery.count.limit" as i32));
                 found.extend(self.checkers.share.audit(delivery_limit).err());
             }
         }
+
         found.extend(self.checkers.table.check_reader().err());
         if self.has_auditor {
             found.extend(self.checkers.audit(&|partition| logs.covers(partition)));
@@ -173,6 +178,7 @@ impl History {
     fn start_client(&mut self, process: ProcessId, lab: &Lab) {
         let mut clients = lab.clients().iter().zip(&lab.experiment().clients);
         let Some((_, client)) = clients.find(|(id, _)| **id == process) else { return };
+
         let config = lab.config_of(client);
         let client = Client {
             name: client.name.clone(),
@@ -191,14 +197,14 @@ impl History {
     fn observe_client(&mut self, process: ProcessId, input: &Input, event: &Event, scope: Scope<'_>) -> Vec<Violation> {
         let mut found = Vec::new();
         let Some(client) = self.clients.get(&process) else { return found };
+
         if let Input::Command(id, command) = input {
             let started = event.id.ordinal;
             self.calls.insert((process, *id), (started, command.clone()));
-            found.extend(
-                self.checkers
-                    .on_call(Call { client, started, command, reply: None }, scope),
-            );
+            let call = Call { client, started, command, reply: None };
+            found.extend(self.checkers.on_call(call, scope));
         }
+
         for effect in event.effects() {
             if let EffectKind::Reply(id, reply) = &effect.kind
                 && let Some((started, command)) = self.calls.get(&(process, *id))
@@ -207,6 +213,7 @@ impl History {
                 found.extend(self.checkers.on_call(call, scope));
             }
         }
+
         found
     }
 
@@ -236,24 +243,17 @@ impl History {
             }
             Note::LogStart { partition, offset } if partition.topic == EXPIRING_TOPIC => {
                 let now_ms = EPOCH_MS + event.at.since(Instant::ZERO).as_ms() as i64;
-                return self
-                    .checkers
-                    .expiry
-                    .as_mut()
-                    .map_or(Ok(()), |expiry| expiry.on_log_start(*offset, now_ms));
+                if let Some(expiry) = &mut self.checkers.expiry {
+                    expiry.on_log_start(*offset, now_ms)?;
+                }
             }
             Note::SharePartitionLoaded { group, partition, leader_epoch, .. } => {
-                self.checkers
-                    .share
-                    .group(group)
-                    .on_load(process, partition, *leader_epoch);
+                let group = self.checkers.share.group(group);
+                group.on_load(process, partition, *leader_epoch);
             }
             Note::ShareTransition(change) if logs.covers(&change.partition) => {
-                return self
-                    .checkers
-                    .share
-                    .group(&change.group)
-                    .on_transition(process, event.at, change);
+                let group = self.checkers.share.group(&change.group);
+                return group.on_transition(process, event.at, change);
             }
             Note::MemberAssigned { .. } => return self.check_groups(process, lab, logs),
             _ => {}
@@ -261,11 +261,13 @@ impl History {
         Ok(())
     }
 
+    /// Checks the assignments and the stored offsets of the groups that a server coordinates.
     fn check_groups(&self, process: ProcessId, lab: &Lab, logs: &Invariants) -> Check {
         let Some(server) = server(process, lab) else { return Ok(()) };
         let partitions = server
             .config()
             .get(broker_key!("offsets.topic.num.partitions" as i32));
+
         for group in server
             .groups()
             .into_iter()
@@ -276,6 +278,7 @@ impl History {
                 .iter()
                 .map(|member| (member.member_id.as_str(), member.assignment.as_slice()));
             ownership::check_assignment(members)?;
+
             let partition = partition_for(&group.group_id, partitions);
             // A deposed coordinator does not have the commits that its successor acknowledged.
             if logs.latest_leader(&TopicPartition { topic: "__consumer_offsets".into(), partition }) == Some(process) {

@@ -6,7 +6,7 @@ use crate::ordered::BTreeMap;
 
 #[derive(Default)]
 pub(super) struct Ownership {
-    /// For each client with a listener: its partitions, and the last generation in which it reported each.
+    /// The partitions of each client with a listener, and the last generation in which it reported each.
     owned: BTreeMap<String, BTreeMap<TopicPartition, Option<i32>>>,
     /// The client by group, generation and partition.
     owners: BTreeMap<(String, i32, TopicPartition), String>,
@@ -49,12 +49,15 @@ impl Ownership {
         Ok(())
     }
 
+    /// Records a client as the owner of its partitions in this generation. Fails if one has another owner.
     fn claim(&mut self, name: &str, group: &GroupMetadata, scope: Scope<'_>) -> Check {
         let generation = group.generation_id;
         for (partition, reported) in self.owned.get_mut(name).into_iter().flatten() {
-            if reported.replace(generation) == Some(generation) || !scope(partition) {
+            let is_already_claimed = reported.replace(generation) == Some(generation);
+            if is_already_claimed || !scope(partition) {
                 continue;
             }
+
             let key = (group.group_id.clone(), generation, partition.clone());
             if let Some(other) = self.owners.insert(key, name.to_owned()).filter(|other| other != name) {
                 let description = format!("{other} and {name} both own the partition in generation {generation}");

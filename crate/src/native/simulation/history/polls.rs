@@ -7,7 +7,7 @@ use crate::ordered::BTreeMap;
 #[derive(Default)]
 struct Consumer {
     last_offsets: BTreeMap<TopicPartition, i64>,
-    /// Without a listener, any poll may have included a rebalance.
+    /// Whether the consumer has subscribed without a listener, so that any poll may have included a rebalance.
     has_hidden_rebalances: bool,
 }
 
@@ -26,6 +26,7 @@ impl Polls {
         let Some(Consumer { last_offsets, has_hidden_rebalances }) = self.consumers.get_mut(name) else {
             return Ok(());
         };
+
         match (call.command, call.reply) {
             (Command::Subscribe { listener, .. }, None) => *has_hidden_rebalances = !listener,
             (Command::Poll { .. }, None) if *has_hidden_rebalances => last_offsets.clear(),

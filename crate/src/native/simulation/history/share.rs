@@ -16,11 +16,13 @@ type RecordId = (TopicPartition, i64);
 
 #[derive(Default)]
 struct Record {
-    /// How often a leader acquired it for a member, and how often a poll returned it.
+    /// How often a leader acquired the record for a member.
     acquisitions: i32,
+    /// How often a poll returned the record.
     receipts: i32,
-    /// The highest leader epoch of an acquisition, and the lowest of a stored acceptance.
+    /// The highest leader epoch of an acquisition.
     acquired_in: Option<i32>,
+    /// The lowest leader epoch of a stored acceptance.
     accepted_in: Option<i32>,
     /// Whether an application has accepted or rejected it, even if that did not reach the leader.
     is_processed: bool,
@@ -37,7 +39,7 @@ struct Leader {
 struct Member {
     /// The acceptances that the next poll or commit sends.
     accepted: Vec<RecordId>,
-    /// A poll returns these again without an acquisition.
+    /// The records with renewed locks, which a poll returns again without an acquisition.
     renewed: BTreeSet<RecordId>,
 }
 
@@ -62,6 +64,7 @@ impl ShareGroup {
         let Some(leader) = self.leaders.get_mut(&(process, change.partition.clone())) else { return Ok(()) };
         for offset in change.first_offset..=change.last_offset {
             leader.update_lock(offset, now, change)?;
+
             let record = self.records.entry((change.partition.clone(), offset)).or_default();
             let has_returned = if change.cause == TransitionCause::Fetched {
                 record.acquisitions += 1;
@@ -87,13 +90,17 @@ impl ShareGroup {
         match (call.command, call.reply) {
             (Command::Acknowledge { partition, offset, kind }, Some(Reply::Done)) => {
                 let id = (partition.clone(), *offset);
-                self.records.entry(id.clone()).or_default().is_processed |=
-                    matches!(kind, AcknowledgeType::Accept | AcknowledgeType::Reject);
+                let record = self.records.entry(id.clone()).or_default();
+                if matches!(kind, AcknowledgeType::Accept | AcknowledgeType::Reject) {
+                    record.is_processed = true;
+                }
+
                 member.accepted.retain(|other| *other != id);
-                member
-                    .accepted
-                    .extend((*kind == AcknowledgeType::Accept).then(|| id.clone()));
-                member.renewed.extend((*kind == AcknowledgeType::Renew).then_some(id));
+                if *kind == AcknowledgeType::Accept {
+                    member.accepted.push(id);
+                } else if *kind == AcknowledgeType::Renew {
+                    member.renewed.insert(id);
+                }
             }
             (Command::Poll { .. } | Command::CommitSync { .. } | Command::CommitAsync { .. }, None) => {
                 for id in &member.accepted {
@@ -111,14 +118,19 @@ impl ShareGroup {
                 for polled in records.iter().filter(|polled| scope(&polled.partition)) {
                     let id = (polled.partition.clone(), polled.offset);
                     let record = self.records.entry(id.clone()).or_default();
-                    record.receipts += i32::from(!member.renewed.remove(&id));
-                    if record.receipts > record.acquisitions {
-                        let description = format!("{} polled offset {} without a lock", call.client.name, id.1);
-                        return violation(Invariant::OneHolderPerRecord, &id.0, description);
+                    let was_renewed = member.renewed.remove(&id);
+                    if !was_renewed {
+                        record.receipts += 1;
                     }
-                    member
-                        .accepted
-                        .extend((!call.client.acknowledges_explicitly).then_some(id));
+
+                    if record.receipts > record.acquisitions {
+                        let description =
+                            format!("{} polled offset {} without a lock", call.client.name, polled.offset);
+                        return violation(Invariant::OneHolderPerRecord, &polled.partition, description);
+                    }
+                    if !call.client.acknowledges_explicitly {
+                        member.accepted.push(id);
+                    }
                 }
             }
             (Command::Poll { .. } | Command::CommitSync { .. } | Command::CommitAsync { .. }, Some(_)) => {
@@ -131,17 +143,18 @@ impl ShareGroup {
 
     fn audit(&self, committed: &BTreeSet<RecordId>, delivery_limit: i32) -> Check {
         let is_finished = |record: &Record| record.is_processed || record.acquisitions >= delivery_limit;
-        if let Some((partition, offset)) = committed
+        let unfinished = committed
             .iter()
-            .find(|id| !self.records.get(*id).is_some_and(is_finished))
-        {
+            .find(|id| !self.records.get(*id).is_some_and(is_finished));
+        if let Some((partition, offset)) = unfinished {
             let description = format!("offset {offset} was neither processed nor delivered {delivery_limit} times");
             return violation(Invariant::EveryRecordIsDelivered, partition, description);
         }
-        for (id, record) in &self.records {
-            if id.0.topic == OUTPUT_TOPIC && record.receipts > 0 && !committed.contains(id) {
-                let description = format!("aborted read: a share consumer polled offset {}", id.1);
-                return violation(Invariant::NoAbortedReads, &id.0, description);
+
+        for (id @ (partition, offset), record) in &self.records {
+            if partition.topic == OUTPUT_TOPIC && record.receipts > 0 && !committed.contains(id) {
+                let description = format!("aborted read: a share consumer polled offset {offset}");
+                return violation(Invariant::NoAbortedReads, partition, description);
             }
         }
         Ok(())
@@ -155,6 +168,7 @@ impl Leader {
             None => self.locks.remove(&offset),
         };
         let Some((holder, expiry)) = previous else { return Ok(()) };
+
         let is_allowed = match change.cause {
             TransitionCause::Fetched | TransitionCause::Loaded => false,
             TransitionCause::LockExpired => now >= expiry,
@@ -188,10 +202,11 @@ impl ShareGroups {
             self.committed
                 .extend(records.map(|record| (record.partition.clone(), record.offset)));
         }
-        call.client
-            .group
-            .as_ref()
-            .map_or(Ok(()), |id| self.group(id).on_call(call, scope))
+
+        match &call.client.group {
+            Some(id) => self.group(id).on_call(call, scope),
+            None => Ok(()),
+        }
     }
 
     /// The checks after every program has ended.

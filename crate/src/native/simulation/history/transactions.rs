@@ -21,6 +21,13 @@ enum State {
     Aborted,
 }
 
+/// How far a producer's call has got.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Phase {
+    Started,
+    Done,
+}
+
 struct Transaction {
     producer: String,
     state: State,
@@ -41,14 +48,14 @@ impl Transaction {
     }
 }
 
-/// The maps refer to transactions by their index in `all`.
+/// All transactions of a run. The maps refer to a transaction by its index in `all`.
 #[derive(Default)]
 pub(super) struct Transactions {
     all: Vec<Transaction>,
     by_producer: BTreeMap<String, usize>,
     by_send: BTreeMap<u64, usize>,
     by_position: BTreeMap<Position, usize>,
-    /// For each topic and value, whether it was sent in transactions only.
+    /// Whether a value was sent to a topic in transactions only.
     is_transactional: BTreeMap<(String, Option<Bytes>), bool>,
     /// The offsets that the auditor has read, for each partition that it was assigned.
     audited: BTreeMap<TopicPartition, BTreeSet<i64>>,
@@ -58,20 +65,20 @@ impl Transactions {
     pub fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
         let client = call.client;
         match (call.command, call.reply) {
-            (Command::Transaction(command), None) => self.transition(client, command, false)?,
-            (Command::Transaction(command), Some(Reply::Done)) => self.transition(client, command, true)?,
+            (Command::Transaction(command), None) => self.transition(client, command, Phase::Started)?,
+            (Command::Transaction(command), Some(Reply::Done)) => self.transition(client, command, Phase::Done)?,
             (Command::Assign { partitions }, None) if client.name == AUDITOR => {
-                self.audited.extend(
-                    partitions
-                        .iter()
-                        .map(|partition| (partition.clone(), BTreeSet::new())),
-                );
+                for partition in partitions {
+                    self.audited.insert(partition.clone(), BTreeSet::new());
+                }
             }
             (Command::Send(record), None) => {
-                let current = self.by_producer.get(&client.name);
-                self.by_send.extend(current.map(|index| (call.started, *index)));
                 let key = (record.topic.clone(), record.value.clone());
-                *self.is_transactional.entry(key).or_insert(true) &= current.is_some();
+                let is_transactional = self.is_transactional.entry(key).or_insert(true);
+                match self.by_producer.get(&client.name) {
+                    Some(index) => _ = self.by_send.insert(call.started, *index),
+                    None => *is_transactional = false,
+                }
             }
             (_, Some(Reply::Acked(metadata))) => {
                 if let Some(index) = self.by_send.remove(&call.started) {
@@ -97,6 +104,7 @@ impl Transactions {
                 scope(partition) && self.audited.get(partition).is_some_and(|read| !read.contains(offset))
             });
             let Some((partition, offset)) = missing else { continue };
+
             if let Some((TopicPartition { topic, partition: index }, visible)) = read {
                 let description = format!(
                     "torn transaction of {producer}: offset {offset} is missing, but offset {visible} of \
@@ -112,20 +120,21 @@ impl Transactions {
         Ok(())
     }
 
-    fn transition(&mut self, client: &Client, command: &TransactionCommand, is_done: bool) -> Check {
-        if is_done && *command == TransactionCommand::Begin {
+    fn transition(&mut self, client: &Client, command: &TransactionCommand, phase: Phase) -> Check {
+        if phase == Phase::Done && *command == TransactionCommand::Begin {
             let producer = client.name.clone();
             self.by_producer.insert(producer.clone(), self.all.len());
             self.all
                 .push(Transaction { producer, state: State::Open, acknowledged: Vec::new(), read: None });
         }
+
         let Some(transaction) = self.by_producer.get(&client.name).map(|index| &mut self.all[*index]) else {
             return Ok(());
         };
-        transaction.state = match (transaction.state, command, is_done) {
-            (State::Open, TransactionCommand::Commit, false) => State::Committing,
-            (State::Committing, TransactionCommand::Commit, true) => State::Committed,
-            (State::Open | State::Committing, TransactionCommand::Abort, true) => State::Aborted,
+        transaction.state = match (transaction.state, command, phase) {
+            (State::Open, TransactionCommand::Commit, Phase::Started) => State::Committing,
+            (State::Committing, TransactionCommand::Commit, Phase::Done) => State::Committed,
+            (State::Open | State::Committing, TransactionCommand::Abort, Phase::Done) => State::Aborted,
             _ => return Ok(()),
         };
         transaction.check_read()
@@ -139,10 +148,12 @@ impl Transactions {
                 .or_default()
                 .insert(record.offset);
         }
+
         if let Some(transaction) = self.by_position.get(&position).map(|index| &mut self.all[*index]) {
             transaction.read = Some(position);
             return transaction.check_read();
         }
+
         if self.is_transactional.get(&(position.0.topic, record.value.clone())) == Some(&true) {
             let description = format!("aborted read: offset {} is a failed, pending or duplicated send", record.offset);
             return violation(Invariant::NoAbortedReads, &record.partition, description);

@@ -39,6 +39,7 @@ impl Scenario {
                 program += &format!("wait {wait} ms\n{call}\n  on error: print \"{{class}}\"\n");
             }
         }
+
         // A delayed request may have deleted the topic again. No replica may keep records of a deleted topic.
         program += &format!(
             "wait for recovery\n{create}\n  on error: print \"{{class}}\"\nreach scratch_ready\nwait for scratch_writer\n\

@@ -45,13 +45,10 @@ impl Scenario {
         // A group's supervisor reads `polled`, which has no value once a repeated tombstone was polled.
         if workload != Workload::Group {
             let tail = format!("assign({TABLE_TOPIC}-0, earliest)\nrepeat 20 every 700 ms:\n  poll 100 ms\nclose\n");
-            self.client(
-                "table_tail",
-                "consumer",
-                &tail,
-                &format!("{read_committed}\"max.partition.fetch.bytes\" = 1\n"),
-            );
+            let config = format!("{read_committed}\"max.partition.fetch.bytes\" = 1\n");
+            self.client("table_tail", "consumer", &tail, &config);
         }
+
         let read = format!("wait for {TABLE_WRITER}\nwait for e\nwait 3 s\ndrain({TABLE_TOPIC})\nclose\n");
         self.client(TABLE_READER, "consumer", &read, read_committed);
     }
@@ -60,16 +57,21 @@ impl Scenario {
     /// that remove tombstones and markers.
     fn table_writer(&mut self, is_transactional: bool) {
         let send = |key: &str, value: &str| format!("send({TABLE_TOPIC}, \"{key}\", {value})\n");
-        let in_transaction = |sends: String, end: &str| match is_transactional {
-            true => try_catch(&format!("init_transactions\nbegin_transaction\n{sends}flush\n{end}\n"), "restart\n"),
-            false => sends + "flush\n",
+        let in_transaction = |sends: String, end: &str| {
+            if is_transactional {
+                try_catch(&format!("init_transactions\nbegin_transaction\n{sends}flush\n{end}\n"), "restart\n")
+            } else {
+                sends + "flush\n"
+            }
         };
+
         let writes = send("k{i % 11}", "v{i}") + &send("k{i % 3}", "w{i}") + &send("k{i % 7}", "null");
         let mut iteration = in_transaction(writes, "commit_transaction");
         if is_transactional {
             iteration +=
                 &in_transaction(send("k{i % 13}", "aborted{i}") + &send("k{i % 5}", "null"), "abort_transaction");
         }
+
         let filler = in_transaction(send("filler", "f{i}"), "commit_transaction");
         let program = format!(
             "repeat {} every 400 ms:\n{}wait for table_recovery\n\
@@ -78,6 +80,7 @@ impl Scenario {
             indent(&iteration),
             indent(&filler),
         );
+
         let id = if is_transactional { "\"transactional.id\" = \"table\"\n" } else { "" };
         self.client(TABLE_WRITER, "producer", &program, id);
     }

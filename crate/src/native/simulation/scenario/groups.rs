@@ -9,14 +9,14 @@ const MAX_POLL_INTERVAL_MS: u64 = 3000;
 const CLASSIC_APIS: &[&str] = &["JoinGroup", "SyncGroup", "Heartbeat", "OffsetCommit", "OffsetFetch", "Fetch"];
 const CONSUMER_APIS: &[&str] = &["ConsumerGroupHeartbeat", "OffsetCommit", "OffsetFetch", "Fetch"];
 
-/// The checker of ownership needs the listener's calls, and the generation after each poll.
+/// Program lines for the checker of ownership, which needs the listener's calls, and the generation after each poll.
 pub(super) const LISTENER: &str = "  on assigned: assignments += 1\n";
 pub(super) const POLL: &str = "poll 300 ms\nmembership = group_metadata()\n";
 
 /// The settings that a group's members share.
 #[derive(Clone, Copy)]
 pub(super) struct Group {
-    /// Each member picks one. With both, the group migrates between them while it runs.
+    /// The protocols from which each member picks one. With both, the group migrates between them while it runs.
     protocols: &'static [&'static str],
     classic_assignor: &'static str,
 }
@@ -76,7 +76,7 @@ impl Scenario {
         Group { protocols: self.one_of(&protocols), classic_assignor: self.one_of(&assignors) }
     }
 
-    /// Members that process every record at least once.
+    /// Adds a group whose members process every record at least once.
     pub(super) fn consumer_group(&mut self, partitions: u64) {
         let group = self.group();
         for index in 1..=self.one_of(&[2, 2, 3]) {
@@ -87,17 +87,21 @@ impl Scenario {
             };
             let on_revoked = self.one_of(&["", "  on revoked: commit_sync\n"]);
             let setup = format!("subscribe({topics})\n{LISTENER}{on_revoked}");
+
             let commit = self.one_of(&[Some("commit_sync"), Some("commit_sync"), Some("commit_async"), None]);
             let config = format!("\"enable.auto.commit\" = {}\n\"auto.commit.interval.ms\" = 500\n", commit.is_none());
             let commit = commit.map_or_else(String::new, |call| format!("{call}\n  on error: print \"{{class}}\"\n"));
             let iteration = format!("{POLL}{commit}");
+
             let stall = format!("{POLL}{}{commit}{}", self.stall(), iteration.repeat(3));
             let resubscribe = format!("unsubscribe\n{setup}{}", iteration.repeat(3));
             let endings = [POLL, "close\n", &stall, &resubscribe];
+
             let program =
                 self.service(&Service { until: "done", setup: &setup, iteration: &iteration, endings: &endings });
             self.member(&format!("member{index}"), group, &program, &config);
         }
+
         // The lag of a deleted topic is undefined.
         let committed = if self.has_scratch_topic { String::new() } else { wait_for_commits(partitions) };
         let polled = "repeat every 500 ms until count(minus(by(ok, a), polled)) == 0:\n  wait 1 ms\n";
@@ -109,17 +113,20 @@ impl Scenario {
         format!("wait {} ms\n", MAX_POLL_INTERVAL_MS - 1000 + self.rng.below(3000))
     }
 
+    /// Writes a service's program: up to two runs that end in a restart, and then a last run until the label.
     pub(super) fn service(&mut self, service: &Service<'_>) -> String {
         let setup = service.setup;
         let iteration = indent(service.iteration);
         let every = self.one_of(&[150, 300, 600]);
         let mut program = format!("wait {} ms\n", self.one_of(&[1, 1, 500, 3000]));
+
         for _ in 0..self.rng.below(3) {
             let times = 1 + self.rng.below(3000 / every);
             let ending = self.one_of(service.endings);
             program += &try_catch(&format!("{setup}repeat {times} every {every} ms:\n{iteration}{ending}"), "");
             program += &format!("restart after {} ms\n", self.one_of(&[1, 300, 2500]));
         }
+
         let until = format!("until reached({}):\n", service.until);
         let last_run = format!("{setup}repeat every {every} ms {until}{iteration}close\n");
         program + "repeat " + &until + &indent(&try_catch(&last_run, "restart after 300 ms\n"))
@@ -140,12 +147,14 @@ impl Scenario {
 "metadata.max.age.ms" = 3000
 "#
         );
+
         // A static member that restarts between the two rounds of a cooperative rebalance does not trigger the second,
         // in Kafka too. The partitions that it was to revoke then have no owner.
         let is_cooperative = protocol == "classic" && group.classic_assignor == "CooperativeSticky";
         if self.rng.below(4) == 0 && !is_cooperative {
             config += &format!("\"group.instance.id\" = \"{name}\"\n");
         }
+
         if protocol == "classic" {
             config += &format!(
                 r#""partition.assignment.strategy" = "org.apache.kafka.clients.consumer.{}Assignor"
@@ -157,6 +166,7 @@ impl Scenario {
         } else {
             config += &format!("\"group.remote.assignor\" = \"{}\"\n", self.one_of(&["uniform", "range"]));
         }
+
         self.client(name, "consumer", program, &config);
         self.client_faults(name, if protocol == "classic" { CLASSIC_APIS } else { CONSUMER_APIS });
     }

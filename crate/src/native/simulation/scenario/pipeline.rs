@@ -20,6 +20,7 @@ impl Scenario {
         for name in &programs {
             self.worker(name, group, version);
         }
+
         let mut topics = vec![OUTPUT_TOPIC];
         if self.rng.below(3) == 0 {
             self.ledger_writer("writer", version);
@@ -29,11 +30,13 @@ impl Scenario {
         for topic in &topics {
             self.topic(topic, PARTITIONS, min_isr);
         }
+
         let tailed = self.one_of(&topics);
         let tail = format!("assign({tailed}-0, earliest)\nrepeat until reached(done):\n  poll 1 s\nclose\n");
         let fetch_bytes = self.one_of(&[1, 1_048_576]);
         let config = format!("{READ_COMMITTED}\"max.partition.fetch.bytes\" = {fetch_bytes}\n");
         self.client("tail", "consumer", &tail, &config);
+
         self.audit(input_partitions, &programs, &topics);
         self.inter_broker_faults(&["WriteTxnMarkers", "AddPartitionsToTxn"]);
     }
@@ -46,6 +49,7 @@ impl Scenario {
         let transaction = |steps: &str| begin.clone() + &try_catch(&format!("{steps}commit_transaction\n"), abort);
         let iteration = transaction(&format!("{sends}send_offsets\n"));
         let stall = self.stall();
+
         let endings = [
             "close\n",
             &format!("{begin}{sends}flush\n"),
@@ -54,6 +58,7 @@ impl Scenario {
             &(transaction(&format!("{stall}{sends}send_offsets\n")) + &iteration),
             &(transaction(&format!("{sends}send_offsets\n{stall}")) + &iteration),
         ];
+
         let setup = format!("init_transactions\nsubscribe({TOPIC})\n{LISTENER}");
         let program = self.service(&Service { until: "done", setup: &setup, iteration: &iteration, endings: &endings });
         let producer = format!("{name}_output");
@@ -85,9 +90,10 @@ impl Scenario {
 
     fn transactional_producer(&mut self, name: &str, program: &str, version: u64) {
         // Below version 2, Kafka applies a request that arrives after its timeout to the next transaction (KIP-890).
-        // These producers therefore wait for longer than any fault lasts.
+        // The producers of those versions therefore wait for longer than any fault lasts.
         let (request, delivery) =
             if version < 2 { (30_000, 31_000) } else { self.one_of(&[(500, 1000), (500, 8000), (3000, 8000)]) };
+
         let timeout = self.one_of(&[2500, 8000]);
         let block = self.one_of(&[2000, 10_000]);
         let linger = self.one_of(&[0, 5]);
@@ -103,6 +109,7 @@ impl Scenario {
 "#
         );
         self.client(name, "producer", program, &config);
+
         let mut apis = vec!["InitProducerId", "Produce", "Produce", "TxnOffsetCommit", "EndTxn", "EndTxn"];
         if version < 2 {
             apis.extend(["AddPartitionsToTxn", "AddOffsetsToTxn"]);
@@ -121,6 +128,7 @@ impl Scenario {
             }));
             auditor += &format!("drain({topic})\n");
         }
+
         self.client("supervisor", "admin", &(supervisor + "close\n"), "");
         self.client(AUDITOR, "consumer", &(auditor + "close\n"), READ_COMMITTED);
     }

@@ -46,6 +46,7 @@ impl Scenario {
         if self.cleanup_config.is_some() {
             topics.extend([(TABLE_TOPIC, 1), (EXPIRING_TOPIC, 1)]);
         }
+
         let (names, partitions): (Vec<_>, Vec<_>) = topics.into_iter().unzip();
         for index in 1..=self.one_of(&[2, 3]) {
             self.share_member(&format!("sharer{index}"), &names.join(", "));
@@ -60,6 +61,7 @@ impl Scenario {
             "explicit" => (self.acknowledgements(), "for each record:\n  acknowledge(renew)\n"),
             _ => (String::new(), ""),
         };
+
         let setup = format!("wait until reached(share_configured)\nsubscribe({topics})\n");
         let iteration = format!("{POLL}{acknowledge}{}", self.one_of(&[COMMIT, COMMIT, "commit_async\n", ""]));
         let stall = format!("{POLL}{}{acknowledge}{COMMIT}{iteration}", self.stall());
@@ -67,6 +69,7 @@ impl Scenario {
         let endings = [POLL, &format!("{POLL}close\n"), &stall, &renewals];
         let program =
             self.service(&Service { until: "share_done", setup: &setup, iteration: &iteration, endings: &endings });
+
         let acquire_mode = self.one_of(&["batch_optimized", "record_limit"]);
         let records = self.one_of(&[20, 500]);
         let config = format!(
@@ -81,6 +84,7 @@ impl Scenario {
 "#,
             self.one_of(&[1500, 30_000])
         );
+
         self.client(name, "share-consumer", &program, &config);
         self.client_faults(name, &["ShareGroupHeartbeat", "ShareFetch", "ShareFetch", "ShareAcknowledge"]);
     }

@@ -43,14 +43,10 @@ impl Script {
             member_id: member.into(),
             lock: (cause == Fetched).then_some(Duration::from_ms(LOCK_MS)),
         };
+
         let now = Instant::ZERO + Duration::from_ms(at_ms);
-        self.found.extend(
-            self.checkers
-                .share
-                .group(SHARE_GROUP)
-                .on_transition(leader.0, now, &change)
-                .err(),
-        );
+        let group = self.checkers.share.group(SHARE_GROUP);
+        self.found.extend(group.on_transition(leader.0, now, &change).err());
         self
     }
 
