@@ -124,7 +124,7 @@ fn request_key(frame: &Bytes) -> i16 {
 
 /// Describes a decoding error, with its position and a hint.
 fn explain(frame: &Bytes, kind: Kind, error: &WireError) -> String {
-    // A wrong length prefix is read as an API key and a version. It shows in the valid request that follows it.
+    // If a valid request starts at byte 4, the unsupported version was really part of a wrong length prefix.
     if let (Kind::Request(_), Some((size, rest))) = (kind, frame.split_first_chunk())
         && matches!(error.kind, WireErrorKind::UnsupportedVersion { .. })
         && u32::from_be_bytes(*size) as usize != rest.len()

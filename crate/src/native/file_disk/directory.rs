@@ -18,7 +18,7 @@ use crate::native::power_cut::FlushLog;
 
 /// A replacement is written under this suffix and then renamed, as in Kafka's CheckpointFile.
 const STAGED_SUFFIX: &str = ".tmp";
-/// With more directories than this, one sync of the file system costs less than an fsync of each file.
+/// The number of directories above which one sync of the file system costs less than an fsync of each file.
 const SYNC_TOGETHER_MIN: usize = 256;
 
 /// What all directories and threads of a disk share.
@@ -107,6 +107,14 @@ struct State {
     failure: Option<DiskError>,
 }
 
+/// Where the new content of a file is written.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum WriteMode {
+    InPlace,
+    /// The content goes into a `.tmp` file, which is renamed after its fsync.
+    Staged,
+}
+
 /// A file that is waiting for its fsync.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Deferred {
@@ -183,10 +191,17 @@ impl Directory {
         result
     }
 
-    pub fn open(&self, name: &str, create: bool) -> io::Result<File> {
+    pub fn open(&self, name: &str) -> io::Result<File> {
+        self.open_with(name, &mut OpenOptions::new())
+    }
+
+    pub fn open_or_create(&self, name: &str) -> io::Result<File> {
+        self.creating(|| self.open_with(name, OpenOptions::new().create(true)))
+    }
+
+    fn open_with(&self, name: &str, options: &mut OpenOptions) -> io::Result<File> {
         let state = locked(&self.state);
-        self.environment
-            .open(&state.path_of(name), OpenOptions::new().create(create))
+        self.environment.open(&state.path_of(name), options)
     }
 
     /// Runs a rename that moves all of `directories` from below `from` to below `to`.
@@ -204,7 +219,8 @@ impl Directory {
     }
 
     /// Writes a whole file, in place or staged, and defers its fsync.
-    pub fn write(&self, name: &str, bytes: &[u8], is_staged: bool) -> Result<(), DiskError> {
+    pub fn write(&self, name: &str, bytes: &[u8], mode: WriteMode) -> Result<(), DiskError> {
+        let is_staged = mode == WriteMode::Staged;
         let write = || {
             let mut state = locked(&self.state);
             state.deferred.remove(name);
@@ -279,7 +295,7 @@ impl Directory {
 
         let sync = || match file {
             Some(file) => self.environment.sync(file),
-            None => match if_found(self.open(name, false))? {
+            None => match if_found(self.open(name))? {
                 Some(file) => self.environment.sync(&file),
                 None => Ok(()),
             },

@@ -24,7 +24,7 @@ pub(crate) use self::write_buffer::WriteBuffer;
 
 use self::background::{Background, Job};
 use self::descriptors::{Descriptor, Descriptors};
-use self::directory::{Directory, Environment};
+use self::directory::{Directory, Environment, WriteMode};
 use self::open_file::{Location, OpenFile, Preallocated};
 use super::os::{self, FileExt};
 use super::power_cut::FlushLog;
@@ -295,8 +295,7 @@ impl Disk for FileDisk {
 
         let file = FileId(self.next_file);
         self.next_file += 1;
-        let open =
-            || if create { directory.creating(|| directory.open(name, true)) } else { directory.open(name, false) };
+        let open = || if create { directory.open_or_create(name) } else { directory.open(name) };
         let descriptor = self.environment.descriptors.insert(file, open);
         let len = descriptor.and_then(|descriptor| {
             let len = descriptor.file.metadata()?.len();
@@ -445,7 +444,7 @@ impl Disk for FileDisk {
     fn replace(&mut self, path: &str, bytes: &[u8]) -> Result<(), DiskError> {
         self.detach(path)?;
         let Location { directory, name } = self.locate(path);
-        directory.write(&name, bytes, true)?;
+        directory.write(&name, bytes, WriteMode::Staged)?;
         directory.finish(&name)?;
         directory.sync_names()
     }
@@ -489,7 +488,8 @@ impl Disk for FileDisk {
 
         self.detach(path)?;
         let Location { directory, name } = self.locate(path);
-        directory.write(&name, bytes, exists)?;
+        let mode = if exists { WriteMode::Staged } else { WriteMode::InPlace };
+        directory.write(&name, bytes, mode)?;
         self.background.submit(Job::Finish(directory));
         Ok(())
     }
@@ -538,7 +538,7 @@ fn descriptor(environment: &Environment, file: FileId, open: &OpenFile) -> Resul
     let Location { directory, name } = &open.location;
     environment
         .descriptors
-        .insert(file, || directory.open(name, false))
+        .insert(file, || directory.open(name))
         .map_err(|error| open.location.error(error))
 }
 

@@ -52,6 +52,7 @@ impl ProgressLog {
         }
     }
 
+    /// Logs an obstacle once it has lasted long enough.
     pub fn check(&mut self, config: &ServerConfig, image: &MetadataImage, state: Option<BrokerState>, now: Instant) {
         let node_id = config.node_id;
         let obstacle = match self.controller {

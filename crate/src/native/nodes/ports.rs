@@ -9,7 +9,7 @@ use crate::native::listener::BoundPort;
 use crate::native::shell::Routes;
 use crate::node::Address;
 
-/// Only Linux lets a node bind a port that is still reserved.
+/// Whether a node can bind a port that is still reserved, which only Linux allows.
 const CAN_BIND_RESERVED_PORT: bool = cfg!(target_os = "linux");
 
 /// One reserved port per listener.

@@ -194,7 +194,8 @@ impl<N> Core<N> {
         }
     }
 
-    /// At the socket limit, closes an idle connection or, for a socket with priority, a client's. False if there is none.
+    /// Returns whether there is room for another socket. At the limit, it closes an idle connection to make room or, if
+    /// the new socket has priority, a client's.
     pub(super) fn make_room_for_socket(&mut self, has_priority: bool) -> bool {
         let limit = self.admission.sockets_max;
         if self.usage.sockets.get() < limit {

@@ -37,6 +37,7 @@ impl<N: Node + 'static> Shell<N> {
     pub(super) fn release_held_sends(self: &Rc<Self>, core: &mut Core<N>) {
         if let Some(Err(error)) = core.write_buffer.as_ref().map(|buffer| buffer.write()) {
             core.end = Some(End::Exited { code: 1, why: ExitReason::StorageFailed(error.to_string()) });
+            #[expect(clippy::iter_over_hash_type, reason = "the order has no effect")]
             for (_, connection) in core.connections.drain() {
                 connection.abandon();
             }

@@ -498,46 +498,55 @@ config = {{ {config} }}
                 at + lasts
             ),
             Kind::Pause => format!("kind = \"pause\"\nnode = {node}\nat = \"{at} ms\"\nlasts = \"{lasts} ms\""),
-            Kind::CutLink => {
-                let other = match self.controller {
-                    Some(controller) if self.rng.below(4) == 0 => controller,
-                    _ => self.broker_except(Some(node)),
-                };
-                let between = self.one_of(&[[node, other], [other, node]]);
-                let one_way = self.rng.below(2) == 0;
-                format!(
-                    "kind = \"cut-link\"\nbetween = {between:?}\none_way = {one_way}\nat = \"{at} ms\"\nlasts = \"{lasts} ms\""
-                )
-            }
-            Kind::Hold => {
-                let other = self.broker_except(Some(node));
-                let direction = self.one_of(&["request", "response"]);
-                let (to, api, lasts) = match self.controller {
-                    // The broker's heartbeats wait behind the delayed request.
-                    Some(controller) if self.rng.below(3) == 0 => {
-                        (format!("{controller}\nlistener = \"controller\""), "AlterPartition", lasts.min(2500))
-                    }
-                    _ => (other.to_string(), "Fetch", lasts),
-                };
-                format!(
-                    "kind = \"frame\"\naction = \"hold\"\nclient = {node}\nnode = {to}\napi = \"{api}\"\ndirection = \
-                     \"{direction}\"\nnth = 1\nat = \"{at} ms\"\nfor = \"{lasts} ms\""
-                )
-            }
-            Kind::CutProducer => {
-                let action = self.one_of(&["cut-before", "cut-after"]);
-                let node = 1 + self.rng.below(BROKERS);
-                format!(
-                    "kind = \"frame\"\naction = \"{action}\"\nclient = \"a\"\nnode = {node}\napi = \"Produce\"\ndirection = \
-                     \"request\"\nnth = 1\nat = \"{at} ms\"\nfor = \"{} ms\"",
-                    lasts.min(500)
-                )
-            }
+            Kind::CutLink => self.cut_link_fault(node, at, lasts),
+            Kind::Hold => self.hold_fault(node, at, lasts),
+            Kind::CutProducer => self.cut_producer_fault(at, lasts),
             // An admin client performs these; see `elections`.
             Kind::Elections => return,
         };
 
         self.add(format_args!("[[fault]]\n{what}\n\n"));
+    }
+
+    /// The keys of a fault that cuts the link between `node` and another node.
+    fn cut_link_fault(&mut self, node: u64, at: u64, lasts: u64) -> String {
+        let other = match self.controller {
+            Some(controller) if self.rng.below(4) == 0 => controller,
+            _ => self.broker_except(Some(node)),
+        };
+        let between = self.one_of(&[[node, other], [other, node]]);
+        let one_way = self.rng.below(2) == 0;
+        format!(
+            "kind = \"cut-link\"\nbetween = {between:?}\none_way = {one_way}\nat = \"{at} ms\"\nlasts = \"{lasts} ms\""
+        )
+    }
+
+    /// The keys of a fault that delays a request of `node`, or its response.
+    fn hold_fault(&mut self, node: u64, at: u64, lasts: u64) -> String {
+        let other = self.broker_except(Some(node));
+        let direction = self.one_of(&["request", "response"]);
+        let (to, api, lasts) = match self.controller {
+            // The broker's heartbeats wait behind the delayed request.
+            Some(controller) if self.rng.below(3) == 0 => {
+                (format!("{controller}\nlistener = \"controller\""), "AlterPartition", lasts.min(2500))
+            }
+            _ => (other.to_string(), "Fetch", lasts),
+        };
+        format!(
+            "kind = \"frame\"\naction = \"hold\"\nclient = {node}\nnode = {to}\napi = \"{api}\"\ndirection = \
+             \"{direction}\"\nnth = 1\nat = \"{at} ms\"\nfor = \"{lasts} ms\""
+        )
+    }
+
+    /// The keys of a fault that cuts a connection of the first producer at a Produce request.
+    fn cut_producer_fault(&mut self, at: u64, lasts: u64) -> String {
+        let action = self.one_of(&["cut-before", "cut-after"]);
+        let node = 1 + self.rng.below(BROKERS);
+        format!(
+            "kind = \"frame\"\naction = \"{action}\"\nclient = \"a\"\nnode = {node}\napi = \"Produce\"\ndirection = \
+             \"request\"\nnth = 1\nat = \"{at} ms\"\nfor = \"{} ms\"",
+            lasts.min(500)
+        )
     }
 
     fn facts(&mut self, producers: u64) {

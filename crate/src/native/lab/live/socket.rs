@@ -17,7 +17,7 @@ use crate::node::CloseReason;
 /// The sender is not read while so many of its bytes wait for the receiver, which may be paused.
 const BACKLOG_BYTES_MAX: usize = 1 << 20;
 const READ_BYTES: usize = 64 << 10;
-/// Without free file descriptors, `accept` would fail in a busy loop.
+/// How long to wait when accepting fails, as it does while the process has no file descriptor left.
 const ACCEPT_BACKOFF: Duration = Duration::from_millis(100);
 
 type Events = mpsc::UnboundedReceiver<SocketEvent>;
