@@ -52,7 +52,9 @@ macro_rules! floating {
     };
 }
 
-/// Both operands have the same type, also for a shift. `None` for an integer division by zero.
+/// Applies a binary operator. Both operands have the same type, also for a shift.
+///
+/// Returns `None` for an integer division by zero.
 #[inline]
 pub(super) fn apply(operator: Operator, left: Value, right: Value) -> Option<Value> {
     Some(match (left, right) {
@@ -60,11 +62,13 @@ pub(super) fn apply(operator: Operator, left: Value, right: Value) -> Option<Val
         (Value::Long(a), Value::Long(b)) => integer!(Value::Long, u64, operator, a, b),
         (Value::Float(a), Value::Float(b)) => floating!(operator, f32::from_bits(a), f32::from_bits(b)),
         (Value::Double(a), Value::Double(b)) => floating!(operator, f64::from_bits(a), f64::from_bits(b)),
-        _ => Value::from((left == right) == (operator == Operator::Equal)),
+        // References support only `==` and `!=`.
+        _ if operator == Operator::Equal => Value::from(left == right),
+        _ => Value::from(left != right),
     })
 }
 
-/// Rust's `as` saturates and rounds as Java's casts do.
+/// Casts a primitive value. Rust's `as` saturates and rounds as Java's casts do.
 pub(super) fn convert(value: Value, to: Primitive) -> Value {
     macro_rules! cast {
         ($number:expr) => {
@@ -80,6 +84,7 @@ pub(super) fn convert(value: Value, to: Primitive) -> Value {
             }
         };
     }
+
     match value {
         Value::Int(number) => cast!(i64::from(number)),
         Value::Long(number) => cast!(number),

@@ -33,7 +33,7 @@ pub(super) struct Known {
     pub object_text: u32,
     pub float_text: u32,
     pub double_text: u32,
-    /// Each of the following throws an exception.
+    // Each of the following functions throws an exception.
     pub null_pointer: u32,
     pub division_by_zero: u32,
     pub index_out_of_bounds: u32,
@@ -49,15 +49,15 @@ pub(super) struct Class {
     pub name: String,
     pub simple_name: String,
     pub superclass: Option<u32>,
-    /// Sorted, and including itself.
+    /// All of its supertypes in sorted order, including the class itself.
     pub supertypes: Vec<u32>,
-    /// The initial values, with those of the superclasses first.
+    /// The initial values of the instance fields, with those of the superclasses first.
     pub fields: Vec<Value>,
-    /// The function for each selector, sorted.
+    /// Pairs of a selector and the function that implements it, sorted by selector.
     pub methods: Vec<(u32, u32)>,
     pub element: Option<Element>,
     pub initializer: Option<u32>,
-    /// For a class that can be created by its name: a function that does so, or returns null.
+    /// A function that creates an instance, or returns null. Only a class that can be created by its name has one.
     pub factory: Option<u32>,
     /// What a debugger calls its instances, if they have the `toString` of `Object`.
     pub label: Option<String>,
@@ -103,14 +103,14 @@ pub(super) enum Element {
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Function {
-    /// Absent for the library's code.
+    /// Where the function is in the program. The library's functions have no origin.
     pub origin: Option<Origin>,
     /// The simple names of its class and method, if a program can call it.
     pub name: Option<(String, String)>,
-    /// Including `this`. They are the first locals.
+    /// The number of parameters, including `this`. They are the first locals.
     pub parameters: u16,
     pub locals: u16,
-    /// The class whose static initializer it is.
+    /// The class that this function initializes, if it is a static initializer.
     pub initializes: Option<u32>,
     pub code: Vec<Op>,
     /// The message of a NullPointerException, by the index of the instruction that throws it.
@@ -129,7 +129,7 @@ pub(super) struct Origin {
     pub variables: Vec<DebugVariable>,
 }
 
-/// In the order of widening, apart from `Boolean` and `Char`.
+/// A primitive type. The variants are in the order of widening, apart from `Boolean` and `Char`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Primitive {
     Boolean,
@@ -153,10 +153,12 @@ impl Primitive {
     }
 }
 
+/// A value on the stack or in a variable.
+///
 /// `Int` also holds a boolean, byte, short or char. Floating-point numbers are kept as their bits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Value {
-    /// Of a local variable that has not been assigned.
+    /// The value of a local variable that has not been assigned.
     Unset,
     Null,
     Int(i32),
@@ -173,7 +175,7 @@ impl From<bool> for Value {
     }
 }
 
-/// Processors differ in the bits of a NaN, so each becomes the same one.
+// Processors differ in the bits of a NaN, so these conversions turn every NaN into one fixed value.
 impl From<f32> for Value {
     fn from(value: f32) -> Value {
         Value::Float(if value.is_nan() { 0x7fc0_0000 } else { value.to_bits() })
@@ -240,7 +242,7 @@ pub(super) enum Op {
     InstanceOf(u32),
     Cast(u32),
     Call(u32),
-    /// As `Call`, after checking that the first argument is not null.
+    /// Calls a function, after checking that the first argument is not null.
     CallOn(u32),
     /// Calls the receiver's function for a selector. `arguments` includes the receiver.
     Invoke {
@@ -248,19 +250,19 @@ pub(super) enum Op {
         arguments: u16,
     },
     Native(Native),
-    /// Primitive arguments and results are boxed.
+    /// Calls a native method of the host. Primitive arguments and results are boxed.
     Host {
         method: u32,
         arguments: u16,
     },
     Return,
     Throw,
-    /// Until `EndTry`, an exception jumps there, and is on the stack.
+    /// Sets the target that an exception jumps to, until `EndTry`. The exception is then on the stack.
     Try(i32),
     EndTry,
     Jump(i32),
     JumpIf(bool, i32),
-    /// As `JumpIf`, but the value stays on the stack if it jumps.
+    /// Jumps like `JumpIf`, but leaves the condition on the stack if it jumps.
     ShortCircuit(bool, i32),
     Line(Line),
     /// A debugger may stop on the current line again.
@@ -292,6 +294,7 @@ macro_rules! natives {
     };
 }
 
+// Each row has the variant, the method's name in Java, and its number of arguments.
 natives! {
     ClassOf "classOf" 1,
     ClassName "className" 1,

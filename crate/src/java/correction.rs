@@ -7,18 +7,18 @@ use super::syntax::tree::{Expression, ExpressionKind, Position};
 use super::syntax::{self, Argument};
 use crate::message::{Message, message};
 
-/// The text is parsed again for each.
+/// The limit for the calls that one correction rewrites. The text is parsed again for each.
 const CALLS_MAX: usize = 40;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Correction {
-    /// Of its button.
+    /// The label of the correction's button.
     pub label: Message,
     /// The whole corrected [`super::Source::text`].
     pub text: String,
-    /// It has values that the reader should choose before it runs.
+    /// Whether the text has values that the reader should choose before it runs.
     pub needs_edit: bool,
 }
 
@@ -26,15 +26,11 @@ pub(crate) struct Correction {
 pub(super) fn correct(listing: &Listing<'_>, replacement: &str, calls: &[Position]) -> (String, Vec<Option<String>>) {
     let mut text = listing.source.text.clone();
     let mut codes = Vec::new();
-    // From the last, so that the positions of the others stay valid.
+    // The last call comes first, so that the positions of the others stay valid.
     for at in calls.iter().take(CALLS_MAX).rev() {
-        let found =
-            syntax::call_at(&text, *at).and_then(|(bytes, arguments)| Some((bytes, fill(replacement, &arguments)?)));
-        codes.push(found.map(|(bytes, code)| {
-            text.replace_range(bytes, &code);
-            code
-        }));
+        codes.push(replace_call(&mut text, *at, replacement));
     }
+
     if !listing.outline.lacks_imports() {
         insert_imports(listing, words(replacement).collect(), &mut text);
     }
@@ -42,23 +38,30 @@ pub(super) fn correct(listing: &Listing<'_>, replacement: &str, calls: &[Positio
     (text, codes)
 }
 
-/// `None` unless the name at the position lacks its import. It adds all that are missing.
+/// Rewrites the call at `at`, and returns its new form.
+fn replace_call(text: &mut String, at: Position, replacement: &str) -> Option<String> {
+    let (bytes, arguments) = syntax::call_at(text, at)?;
+    let code = fill(replacement, &arguments)?;
+    text.replace_range(bytes, &code);
+    Some(code)
+}
+
+/// A correction that adds all missing imports, if the name at `at` is among those that lack one.
 pub(super) fn add_imports(listing: &Listing<'_>, at: Position) -> Option<Correction> {
     let line = listing
         .source
         .text
         .split('\n')
         .nth(at.line.checked_sub(1)? as usize)?;
-    let name = String::from_iter(
-        line.chars()
-            .skip(at.column as usize - 1)
-            .take_while(|c| syntax::is_word(*c)),
-    );
-    (!listing.outline.lacks_imports() && !listing.imports(vec![&name], &[]).is_empty()).then(|| {
-        let mut text = listing.source.text.clone();
-        insert_imports(listing, listing.outline.mentioned.clone(), &mut text);
-        Correction { label: message!("fragment-add-imports"), text, needs_edit: false }
-    })
+    let rest = line.chars().skip(at.column as usize - 1);
+    let name = String::from_iter(rest.take_while(|c| syntax::is_word(*c)));
+    if listing.outline.lacks_imports() || listing.imports(vec![&name], &[]).is_empty() {
+        return None;
+    }
+
+    let mut text = listing.source.text.clone();
+    insert_imports(listing, listing.outline.mentioned.clone(), &mut text);
+    Some(Correction { label: message!("fragment-add-imports"), text, needs_edit: false })
 }
 
 fn insert_imports(listing: &Listing<'_>, names: Vec<&str>, text: &mut String) {
@@ -68,18 +71,26 @@ fn insert_imports(listing: &Listing<'_>, names: Vec<&str>, text: &mut String) {
     }
 }
 
-/// `None` if an argument with an effect would be evaluated twice.
+/// Puts the arguments in place of `$1`, `$2` and so on in `replacement`.
+///
+/// Returns `None` if an argument with an effect would be evaluated twice.
 fn fill(replacement: &str, arguments: &[Argument<'_>]) -> Option<String> {
     let mut pieces = replacement.split('$');
     let mut code = pieces.next()?.to_string();
     for piece in pieces {
         let (number, rest) = piece.split_at_checked(1)?;
         let (argument, text) = arguments.get(number.parse::<usize>().ok()?.checked_sub(1)?)?;
-        let is_plain = argument.path().is_some();
         if replacement.matches(&format!("${number}")).count() > 1 && has_effect(argument) {
             return None;
         }
-        code.extend(if rest.starts_with('.') && !is_plain { ["(", text, ")", rest] } else { ["", text, "", rest] });
+
+        let needs_parentheses = rest.starts_with('.') && argument.path().is_none();
+        if needs_parentheses {
+            code.extend(["(", text, ")"]);
+        } else {
+            code.push_str(text);
+        }
+        code.push_str(rest);
     }
     Some(code)
 }

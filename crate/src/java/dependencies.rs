@@ -20,12 +20,12 @@ impl<'a> OtherListings<'a> {
         }
     }
 
-    /// The source, and those whose classes it needs.
-    pub fn with_dependencies(&self, own: &Source) -> Vec<Source> {
-        let needed = needed_sources(own, &self.outlines)
+    /// `source`, followed by the listings whose classes it needs.
+    pub fn with_dependencies(&self, source: &Source) -> Vec<Source> {
+        let needed = needed_sources(source, &self.outlines)
             .into_iter()
             .map(|index| &self.sources[index]);
-        std::iter::once(own).chain(needed).cloned().collect()
+        std::iter::once(source).chain(needed).cloned().collect()
     }
 }
 
@@ -43,6 +43,7 @@ fn needed_sources(first: &Source, others: &[Outline<'_>]) -> Vec<usize> {
             .filter_map(|token| token.trim_matches('"').rsplit('.').next())
             .collect();
         words.shared_sort();
+
         for (index, other) in others.iter().enumerate() {
             for class in other.classes() {
                 if words.binary_search(&class).is_ok() && !known.contains(&class) && !user.declares(class) {
@@ -55,11 +56,12 @@ fn needed_sources(first: &Source, others: &[Outline<'_>]) -> Vec<usize> {
             }
         }
     }
+
     needed.shared_sort();
     needed
 }
 
-/// Such a set-up is a file of its own, with its own imports.
+/// Whether a set-up has only classes. Such a set-up is a file of its own, with its own imports.
 pub(crate) fn is_only_classes(setup: &str) -> bool {
     let source = Source::new(String::new(), setup, "");
     Outline::of(&source).is_ok_and(|outline| !outline.is_fragment() && outline.classes().next().is_some())
@@ -73,19 +75,13 @@ pub(super) fn keep_classes(outlines: &mut [Outline<'_>], library: &Library) {
         let is_excerpt = outline.lacks_imports() && outline.package.is_none();
         // A text may quote Kafka's `Partitioner`, or have an example class that is called `Producer`.
         let hides = |name: &str, text: &str| {
-            earlier.iter().any(|other| other.classes().any(|class| class == name))
-                || library
-                    .packages_with(name)
-                    .any(|package| outline.package.as_deref() == Some(package))
-                || (first.has(&[name, "<"])
-                    && library
-                        .packages_with(name)
-                        .any(|package| first.imports.iter().any(|it| it.path.join(".").starts_with(package)))
-                    && is_excerpt)
-                || (first.lacks_imports()
-                    && library.packages_with(name).next().is_some()
-                    && (text.starts_with("interface") || first.has(&[name, "<"])))
+            let is_declared_earlier = earlier.iter().any(|other| other.classes().any(|class| class == name));
+            let is_in_library_package = library
+                .packages_with(name)
+                .any(|package| outline.package.as_deref() == Some(package));
+            is_declared_earlier || is_in_library_package || means_library_class(first, library, name, text, is_excerpt)
         };
+
         if outline.is_fragment() {
             outline.parts.iter_mut().for_each(|part| part.is_setup = true);
         }
@@ -94,6 +90,7 @@ pub(super) fn keep_classes(outlines: &mut [Outline<'_>], library: &Library) {
             kind => matches!(kind, PartKind::Package | PartKind::Import),
         });
         outline.items.retain(|item| item.depth > 1);
+
         if outline.package.is_none() {
             let expected = outline.classes().find_map(|class| expected_package(first, class));
             outline.package = expected.or_else(|| first.package.clone());
@@ -101,7 +98,29 @@ pub(super) fn keep_classes(outlines: &mut [Outline<'_>], library: &Library) {
     }
 }
 
-/// Listings often leave out the package that an import or a string names.
+/// Whether the listing `first` means the library's class by `name`, and not the one that another listing declares.
+///
+/// `text` is that declaration from its keyword on. The other listing `is_excerpt` if it has no imports and no package.
+fn means_library_class(first: &Outline<'_>, library: &Library, name: &str, text: &str, is_excerpt: bool) -> bool {
+    if library.packages_with(name).next().is_none() {
+        return false;
+    }
+
+    let is_used_as_generic = first.has(&[name, "<"]);
+    if first.lacks_imports() && (is_used_as_generic || text.starts_with("interface")) {
+        return true;
+    }
+
+    let is_imported = |package: &str| {
+        first
+            .imports
+            .iter()
+            .any(|import| import.path.join(".").starts_with(package))
+    };
+    is_excerpt && is_used_as_generic && library.packages_with(name).any(is_imported)
+}
+
+/// The package in which `user` expects `class`, by an import or a string. Listings often leave out their package.
 fn expected_package(user: &Outline<'_>, class: &str) -> Option<String> {
     let imported = user.imports.iter().map(|import| import.path.join("."));
     let quoted = user

@@ -15,7 +15,7 @@ use crate::message::{Message, message};
 use crate::sorting::SharedSort;
 
 const ERRORS_MAX: usize = 20;
-/// Of all sources, which is about 3,000 lines. Some work grows with its square.
+/// The limit for the tokens of all sources, which is about 3,000 lines. Some work grows with the square of their number.
 pub(super) const TOKENS_MAX: usize = 30_000;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -23,9 +23,9 @@ pub(super) const TOKENS_MAX: usize = 30_000;
 pub(crate) struct CompileError {
     /// An index into the sources.
     pub source: usize,
-    /// From 1.
+    /// The line, counted from 1.
     pub line: u32,
-    /// From 1, in characters.
+    /// The column, counted in characters from 1.
     pub column: u32,
     pub message: Message,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -48,7 +48,7 @@ impl CompileError {
 pub(crate) struct Library {
     names: Vec<String>,
     declarations: Rc<Declarations>,
-    /// It is shared only once it is complete.
+    /// The code that all programs need. It is shared only once it is complete.
     common: RefCell<Rc<CommonCode>>,
 }
 
@@ -113,13 +113,14 @@ impl Library {
             .map(|(package, _)| package)
     }
 
-    /// Fails with their syntax errors.
+    /// Outlines the sources, or fails with their syntax errors.
     pub fn read<'a>(&'a self, sources: &'a [Source]) -> Result<Listings<'a>, Vec<CompileError>> {
-        let mut outlines =
-            all(self.names.len(), sources.iter().map(Outline::of)).map_err(|errors| self.report(errors, &[]))?;
+        let mut outlines = collect_results(self.names.len(), sources.iter().map(Outline::of))
+            .map_err(|errors| self.report(errors, &[]))?;
         if outlines.iter().map(|outline| outline.tokens.len()).sum::<usize>() > TOKENS_MAX {
             return Err(CompileError::at_start(message!("java-too-complex")));
         }
+
         dependencies::keep_classes(&mut outlines, self);
         Ok(Listings { library: self, sources, outlines })
     }
@@ -142,40 +143,48 @@ impl Library {
             .take(ERRORS_MAX)
             .map(|error| self.locate(error))
             .collect();
-        for (first, error) in errors.iter().enumerate().take(ERRORS_MAX) {
-            let is_alike =
-                |index: &usize| (errors[*index].unit, &errors[*index].replacement) == (error.unit, &error.replacement);
-            let alike: Vec<usize> = (0..errors.len()).filter(is_alike).collect();
-            if let Some(replacement) = error.replacement.as_ref().filter(|_| alike[0] == first)
-                && let Some(listing) = listings.get(reported[first].source)
-            {
-                let calls: Vec<Position> = alike.iter().map(|index| errors[*index].at).collect();
-                let (text, codes) = correct(listing, replacement, &calls);
-                for (index, code) in alike.into_iter().zip(codes) {
-                    let Some(error) = reported.get_mut(index) else { continue };
-                    let label = code.as_ref().map(|code| message!("fragment-change-to", code));
-                    error.correction = label.map(|label| Correction { label, text: text.clone(), needs_edit: false });
-                    let code = code.unwrap_or_else(|| replacement.replace('$', "arg"));
-                    error.message = message!("java-write-instead", message = error.message, code);
-                }
-            }
+        for first in 0..reported.len() {
+            offer_replacement(&errors, first, listings, &mut reported);
         }
-        if let Some((listing, error)) = listings
-            .first()
-            .zip(reported.first_mut())
-            .filter(|(_, it)| it.source == 0)
+        if let Some(listing) = listings.first()
+            && let Some(error) = reported.first_mut()
+            && error.source == 0
+            && error.correction.is_none()
         {
-            error.correction = error.correction.take().or_else(|| add_imports(listing, error.at()));
+            error.correction = add_imports(listing, error.at());
         }
         reported
     }
 
+    /// Converts an error's unit to a source. An error in the library is reported at the start of the first source.
     fn locate(&self, Error { unit, at: Position { line, column }, message, unresolved, .. }: &Error) -> CompileError {
         let (source, line, column, message) = match self.names.get(*unit) {
             Some(file) => (0, 1, 1, message!("java-library-error", file, line, message)),
             None => (unit - self.names.len(), *line, *column.max(&1), message.clone()),
         };
         CompileError { source, line, column, message, correction: None, unresolved: unresolved.clone() }
+    }
+}
+
+/// If `errors[first]` is a source's first call of a removed method, gives all its calls one shared correction.
+fn offer_replacement(errors: &[Error], first: usize, listings: &[Listing<'_>], reported: &mut [CompileError]) {
+    let Error { unit, replacement: Some(replacement), .. } = &errors[first] else { return };
+    let Some(listing) = listings.get(reported[first].source) else { return };
+    let is_alike =
+        |index: &usize| errors[*index].unit == *unit && errors[*index].replacement.as_ref() == Some(replacement);
+    let alike: Vec<usize> = (0..errors.len()).filter(is_alike).collect();
+    if alike[0] != first {
+        return;
+    }
+
+    let calls: Vec<Position> = alike.iter().map(|index| errors[*index].at).collect();
+    let (text, codes) = correct(listing, replacement, &calls);
+    for (index, code) in alike.into_iter().zip(codes) {
+        let Some(error) = reported.get_mut(index) else { continue };
+        let label = code.as_ref().map(|code| message!("fragment-change-to", code));
+        error.correction = label.map(|label| Correction { label, text: text.clone(), needs_edit: false });
+        let code = code.unwrap_or_else(|| replacement.replace('$', "arg"));
+        error.message = message!("java-write-instead", message = error.message, code);
     }
 }
 
@@ -196,9 +205,9 @@ impl Listings<'_> {
     pub fn generate(&self, contexts: &[Context]) -> Result<Generation, Vec<CompileError>> {
         while self.library.generate_common() {}
         let common = self.library.common.borrow();
-        Ok(self
-            .translate(contexts, &mut |_, units| Generation::new(Rc::clone(&common), units, self.sources))?
-            .1)
+        let (_, generation) =
+            self.translate(contexts, &mut |_, units| Generation::new(Rc::clone(&common), units, self.sources))?;
+        Ok(generation)
     }
 
     /// Each source as a file that javac accepts, if it compiles.
@@ -219,24 +228,24 @@ impl Listings<'_> {
         let Listings { library, sources, outlines } = self;
         let listing = |(source, outline)| Listing { source, outline, outlines, library };
         let listings: Vec<Listing<'_>> = sources.iter().zip(outlines).map(listing).collect();
+
         let completed: Vec<Completed> = listings
             .iter()
             .zip(contexts)
-            .map(|(one, context)| one.complete(context))
+            .map(|(listing, context)| listing.complete(context))
             .collect();
-        let compiled = all(
-            library.names.len(),
-            completed
-                .iter()
-                .map(|one| syntax::parse(&one.file.text, &one.origins)),
-        )
-        .and_then(|units| compile(&library.declarations, units))
-        .map_err(|errors| library.report(errors, &listings))?;
-        Ok((completed.into_iter().map(|one| one.file).collect(), compiled))
+
+        let parsed = completed
+            .iter()
+            .map(|completed| syntax::parse(&completed.file.text, &completed.origins));
+        let compiled = collect_results(library.names.len(), parsed)
+            .and_then(|units| compile(&library.declarations, units))
+            .map_err(|errors| library.report(errors, &listings))?;
+        Ok((completed.into_iter().map(|completed| completed.file).collect(), compiled))
     }
 }
 
-/// Replaces the errors of a source that copying has damaged by one, with its repair.
+/// If copying has damaged a source, replaces its errors by one error that offers the repaired text.
 pub(crate) fn offer_repair(sources: &[Source], mut errors: Vec<CompileError>) -> Vec<CompileError> {
     if let Some(error) = errors.first_mut()
         && let Some(text) = sources
@@ -252,7 +261,10 @@ pub(crate) fn offer_repair(sources: &[Source], mut errors: Vec<CompileError>) ->
 }
 
 /// Every result, or every error. The first result is that of the unit `first`.
-fn all<T>(first: usize, results: impl Iterator<Item = Result<T, SyntaxError>>) -> Result<Vec<T>, Vec<Error>> {
+fn collect_results<T>(
+    first: usize,
+    results: impl Iterator<Item = Result<T, SyntaxError>>,
+) -> Result<Vec<T>, Vec<Error>> {
     let mut values = Vec::new();
     let mut errors = Vec::new();
     for (unit, result) in (first..).zip(results) {
@@ -271,10 +283,9 @@ mod tests {
 
     fn library() -> Library {
         let mut builder = LibraryBuilder::default();
-        crate::java_library::files()
-            .unwrap()
-            .into_iter()
-            .for_each(|(name, text)| builder.parse(name, &text).unwrap());
+        for (name, text) in crate::java_library::files().unwrap() {
+            builder.parse(name, &text).unwrap();
+        }
         builder.build().unwrap()
     }
 
@@ -285,7 +296,7 @@ mod tests {
         for (path, Unit { package, classes, .. }) in names
             .iter()
             .zip(declarations.units())
-            .filter(|(_, it)| it.absent.is_none())
+            .filter(|(_, unit)| unit.absent.is_none())
         {
             let [class] = &classes[..] else { panic!("{path} must declare one top-level class") };
             let full = format!("/{}/{}.java", package.replace('.', "/"), class.name);
@@ -334,8 +345,8 @@ mod tests {
         let listed: Vec<_> = code
             .classes
             .iter()
-            .filter(|one| one.factory.is_some())
-            .map(|one| &*one.simple_name)
+            .filter(|class| class.factory.is_some())
+            .map(|class| &*class.simple_name)
             .collect();
         assert!(listed.contains(&"Serializer"));
         for ClassDeclaration { name, superclass, interfaces, .. } in

@@ -12,15 +12,15 @@ const OVERRIDE: &str = "@Override";
 pub(crate) struct Context {
     /// Whether the listing goes into a supplied class.
     pub is_fragment: bool,
-    /// Static members of its class.
+    /// The static members of the supplied class.
     pub members: Vec<String>,
-    /// The fields among them that `main` closes at its end.
+    /// The fields among the members that `main` closes at its end.
     pub resources: Vec<String>,
     /// The indexes of the parts that the members replace.
     pub replaced: Vec<usize>,
-    /// Code to run before the part with an index, or with a greater one after the last statement.
+    /// Code to run before the part with this index. An index past the end means after the last statement.
     pub inserted: Vec<(usize, Inserted)>,
-    /// `main` stores its arguments in the member `args`.
+    /// Whether `main` stores its arguments in the member `args`.
     pub has_arguments: bool,
     /// The classes to import where the library has several of one name.
     pub preferred: Vec<&'static str>,
@@ -37,54 +37,46 @@ pub(crate) enum Inserted {
 #[derive(Default)]
 pub(super) struct Completed {
     pub file: Source,
-    /// Empty if the listing is the file.
+    /// The origin of each line. The list is empty if the listing is the whole file.
     pub origins: Vec<LineOrigin>,
 }
 
 pub(super) struct Listing<'a> {
     pub source: &'a Source,
     pub outline: &'a Outline<'a>,
-    /// Of all the listings that are compiled together.
+    /// The outlines of all the listings that are compiled together.
     pub outlines: &'a [Outline<'a>],
     pub library: &'a Library,
 }
 
 impl Listing<'_> {
-    /// The listing itself, if that is a whole file.
+    /// Completes the listing to a file. A listing that is a whole file stays as it is.
     pub fn complete(&self, context: &Context) -> Completed {
         let outline = self.outline;
+        let class = self.file_class(context);
         let mut file = Completed::default();
-        let length: usize = outline.parts.iter().map(|part| part.text.len()).sum();
-        let lacks_package = outline
-            .package
-            .as_ref()
-            .filter(|_| outline.parts.iter().all(|part| part.kind != PartKind::Package));
-        let is_whole = outline
-            .parts
-            .iter()
-            .all(|part| !part.is_setup && part.ending.is_empty())
-            && length == self.source.text.trim_ascii_end().len();
-        let public = outline.parts.iter().find_map(public_class);
-        let class = public
-            .or_else(|| outline.classes().next())
-            .filter(|_| !context.is_fragment);
-        let class = class.map_or_else(|| self.class_name(), String::from);
         file.file.name = format!("{class}.java");
+
+        let declares_package = outline.parts.iter().any(|part| part.kind == PartKind::Package);
+        let missing_package = if declares_package { None } else { outline.package.as_ref() };
         let lacks_imports = context.is_fragment || outline.lacks_imports();
-        if is_whole && !lacks_imports && lacks_package.is_none() {
+        if self.is_used_verbatim() && !lacks_imports && missing_package.is_none() {
             file.file.text.clone_from(&self.source.text);
             return file;
         }
-        lacks_package
-            .iter()
-            .for_each(|package| file.add(0, &format!("package {package};")));
+
+        if let Some(package) = missing_package {
+            file.add(0, &format!("package {package};"));
+        }
         self.copy(&mut file, 0, |part| part.kind == PartKind::Package);
         self.copy(&mut file, 0, |part| part.kind == PartKind::Import);
+
         if lacks_imports {
             let supplied = context.members.iter().flat_map(|member| words(member));
             let names = outline.mentioned.iter().copied().chain(supplied).collect();
             file.add(0, self.imports(names, &context.preferred).trim_end());
         }
+
         file.separate();
         if context.is_fragment {
             self.add_class(&mut file, &class, context);
@@ -94,39 +86,73 @@ impl Listing<'_> {
         file
     }
 
-    /// The import lines that it lacks for the classes among `names`.
+    /// The class after which the file is named.
+    fn file_class(&self, context: &Context) -> String {
+        if context.is_fragment {
+            return self.class_name();
+        }
+
+        let public = self.outline.parts.iter().find_map(public_class);
+        public
+            .or_else(|| self.outline.classes().next())
+            .map_or_else(|| self.class_name(), String::from)
+    }
+
+    /// Whether the parts are exactly the listing's text, with nothing left out or added.
+    fn is_used_verbatim(&self) -> bool {
+        let parts = &self.outline.parts;
+        let length: usize = parts.iter().map(|part| part.text.len()).sum();
+        parts.iter().all(|part| !part.is_setup && part.ending.is_empty())
+            && length == self.source.text.trim_ascii_end().len()
+    }
+
+    /// The import lines that the listing lacks for the classes among `names`.
     pub fn imports(&self, mut names: Vec<&str>, preferred: &[&str]) -> String {
         names.retain(|name| name.starts_with(char::is_uppercase));
         names.shared_sort();
         names.dedup();
-        let import = |name: &&str| {
-            let packages: Vec<&str> = match self
-                .outlines
-                .iter()
-                .find(|other| other.classes().any(|one| one == *name))
-            {
-                Some(other) => other.package.iter().map(String::as_str).collect(),
-                None => self.library.packages_with(name).collect(),
-            };
-            let is_imported = self.outline.imports.iter().any(|import| match import.is_wildcard {
-                true => packages.contains(&import.path.join(".").as_str()),
-                false => import.path.last().is_some_and(|last| &**last == *name),
-            });
-            let is_near = |package: &&str| *package == "java.lang" || self.outline.package.as_deref() == Some(package);
-            let mut classes = packages.iter().map(|package| format!("{package}.{name}"));
-            let class = classes
-                .clone()
-                .find(|class| preferred.contains(&class.as_str()))
-                .or_else(|| classes.next())?;
-            (!is_imported && !packages.iter().any(is_near) && !self.outline.declares_class(name))
-                .then(|| format!("import {class};\n"))
-        };
-        let mut imports: Vec<String> = names.iter().filter_map(import).collect();
+
+        let mut imports: Vec<String> = names
+            .iter()
+            .filter_map(|name| self.missing_import(name, preferred))
+            .collect();
         imports.shared_sort();
         imports.concat()
     }
 
-    /// After the file, if Java allows that and the name hides no other.
+    /// The import line for the class `name`, if that is a known class which the listing cannot see yet.
+    fn missing_import(&self, name: &str, preferred: &[&str]) -> Option<String> {
+        let declaring = self
+            .outlines
+            .iter()
+            .find(|other| other.classes().any(|class| class == name));
+        let packages: Vec<&str> = match declaring {
+            Some(other) => other.package.iter().map(String::as_str).collect(),
+            None => self.library.packages_with(name).collect(),
+        };
+
+        let is_imported = self.outline.imports.iter().any(|import| {
+            if import.is_wildcard {
+                packages.contains(&import.path.join(".").as_str())
+            } else {
+                import.path.last().is_some_and(|last| &**last == name)
+            }
+        });
+        let needs_no_import =
+            |package: &&str| *package == "java.lang" || self.outline.package.as_deref() == Some(package);
+        if is_imported || packages.iter().any(needs_no_import) || self.outline.declares_class(name) {
+            return None;
+        }
+
+        let mut classes = packages.iter().map(|package| format!("{package}.{name}"));
+        let class = classes
+            .clone()
+            .find(|class| preferred.contains(&class.as_str()))
+            .or_else(|| classes.next())?;
+        Some(format!("import {class};\n"))
+    }
+
+    /// The name of the supplied class. It follows the file's name, if Java allows that and it hides no other name.
     pub fn class_name(&self) -> String {
         let stem = self.source.name.trim_end_matches(".java");
         let mut name: String = stem
@@ -134,16 +160,18 @@ impl Listing<'_> {
             .skip_while(|c| !c.is_alphabetic())
             .filter(|c| c.is_alphanumeric())
             .collect();
+
         if let Some(first) = name.get_mut(..1) {
             first.make_ascii_uppercase();
         }
+
         let is_taken = self.library.packages_with(&name).next().is_some()
             || self.outline.has(&[&name])
             || self.outlines.iter().any(|other| other.declares(&name));
         if name.is_empty() || is_taken { name + "Main" } else { name }
     }
 
-    /// The statements are in an instance method, so that they can use members of both kinds.
+    /// Writes the supplied class. The statements are in an instance method, so that they can use members of both kinds.
     fn add_class(&self, file: &mut Completed, name: &str, context: &Context) {
         file.add(0, &format!("public class {name} {{"));
         for member in &context.members {
@@ -155,10 +183,9 @@ impl Listing<'_> {
                 file.copy(1, part);
             }
         }
-        if self.outline.main_class().is_some()
-            || self.outline.parts.iter().any(Part::is_statement)
-            || !context.inserted.is_empty()
-        {
+
+        let has_statements = self.outline.parts.iter().any(Part::is_statement) || !context.inserted.is_empty();
+        if has_statements || self.outline.main_class().is_some() {
             file.separate();
             file.add(1, "void runFragment() throws Exception {");
             self.add_statements(file, context);
@@ -175,7 +202,7 @@ impl Listing<'_> {
         file.add(0, "}");
     }
 
-    /// Statements that are only set-up precede the listing's own `main`.
+    /// Writes the statements, and then a call of the listing's own `main` if it has one, so that set-up precedes it.
     fn add_statements(&self, file: &mut Completed, context: &Context) {
         let parts = &self.outline.parts;
         let mut depth = 2;
@@ -193,51 +220,50 @@ impl Listing<'_> {
                     }
                 }
             }
-            parts
-                .get(index)
-                .filter(|part| part.is_statement())
-                .into_iter()
-                .for_each(|part| file.copy(depth, part));
+            if let Some(part) = parts.get(index)
+                && part.is_statement()
+            {
+                file.copy(depth, part);
+            }
         }
+
         if let Some(class) = self.outline.main_class() {
-            file.add(
-                depth,
-                &format!("{class}.main({});", if context.has_arguments { "args" } else { "new String[0]" }),
-            );
+            let arguments = if context.has_arguments { "args" } else { "new String[0]" };
+            file.add(depth, &format!("{class}.main({arguments});"));
         }
-        (2..depth).rev().for_each(|depth| file.add(depth, "}"));
+
+        // Each resource has opened a `try`.
+        for depth in (2..depth).rev() {
+            file.add(depth, "}");
+        }
     }
 
     fn copy(&self, file: &mut Completed, depth: usize, is_wanted: fn(&Part<'_>) -> bool) {
-        self.outline
-            .parts
-            .iter()
-            .filter(|part| is_wanted(part))
-            .for_each(|part| file.copy(depth, part));
+        for part in self.outline.parts.iter().filter(|part| is_wanted(part)) {
+            file.copy(depth, part);
+        }
     }
 }
 
 fn public_class<'a>(part: &Part<'a>) -> Option<&'a str> {
-    part.class()
-        .filter(|_| matches!(part.kind, PartKind::Class { head, .. } if head.contains("public ")))
+    match part.kind {
+        PartKind::Class { head, .. } if head.contains("public ") => part.class(),
+        _ => None,
+    }
 }
 
-/// javac needs a file for each. The first keeps the other classes.
+/// Gives each public class a file of its own, as javac requires. The first file keeps the other classes.
 pub(super) fn split_public_classes(name: String, text: &str) -> Vec<Source> {
     let outline = Outline::of_text(text);
     let mut files = vec![Source::new(name, text, "")];
-    for (class, part) in outline
+    let public_classes = outline
         .parts
         .iter()
-        .filter_map(|part| Some((public_class(part)?, part)))
-        .skip(1)
-    {
+        .filter_map(|part| Some((public_class(part)?, part)));
+    for (class, part) in public_classes.skip(1) {
         files[0].text = files[0].text.replacen(part.text, "", 1);
-        files.push(Source::new(
-            format!("{class}.java"),
-            &format!("{}{}\n", &text[..outline.head_length()], part.text),
-            "",
-        ));
+        let head = &text[..outline.head_length()];
+        files.push(Source::new(format!("{class}.java"), &format!("{head}{}\n", part.text), ""));
     }
     files
 }
@@ -246,7 +272,14 @@ pub(super) fn words(code: &str) -> impl Iterator<Item = &str> {
     code.split(|c: char| !c.is_ascii_alphanumeric())
 }
 
+/// Whether a member is a method with `@Override`, and not a field whose value has one.
+fn is_override(member: &str) -> bool {
+    let head = member.split('{').next().unwrap_or_default();
+    head.contains(OVERRIDE) && !head.contains('=')
+}
+
 impl Completed {
+    /// Appends a part of the listing, indented by `depth`, and records where its lines come from.
     fn copy(&mut self, depth: usize, Part { kind, text, at, ending, .. }: &Part<'_>) {
         let text = match *kind {
             // A class must be static for Kafka to create it by its name.
@@ -256,31 +289,28 @@ impl Completed {
             PartKind::Class { head, .. } if depth == 0 => {
                 head.replace("static ", "").replace("private ", "") + &text[head.len()..]
             }
-            // It has been taken out of its class.
-            PartKind::Member
-                if text
-                    .split('{')
-                    .next()
-                    .is_some_and(|head| head.contains(OVERRIDE) && !head.contains('=')) =>
-            {
-                text.replacen(OVERRIDE, &" ".repeat(OVERRIDE.len()), 1)
-            }
+            // The method has been taken out of its class, so it overrides nothing. Spaces keep the columns.
+            PartKind::Member if is_override(text) => text.replacen(OVERRIDE, &" ".repeat(OVERRIDE.len()), 1),
             _ => text.to_string(),
         };
-        for (index, text) in (0..)
-            .zip(text.split('\n'))
-            .filter(|(index, text)| *index > 0 || !text.trim().is_empty())
-        {
+
+        for (index, text) in (0..).zip(text.split('\n')) {
+            if index == 0 && text.trim().is_empty() {
+                continue;
+            }
+
             let indent = INDENT.repeat(if text.is_empty() { 0 } else { depth });
-            let shift = if index == 0 { at.column as i32 - 1 } else { 0 } - indent.len() as i32;
+            let start_column = if index == 0 { at.column as i32 - 1 } else { 0 };
+            let shift = start_column - indent.len() as i32;
             self.origins
                 .push(LineOrigin { line: at.line + index, shift: Some(shift) });
             self.file.text.extend([&indent, text, "\n"]);
         }
+
         self.add(depth, ending);
     }
 
-    /// A supplied line counts as the listing's line before it.
+    /// Appends supplied lines. Each counts as the listing's line before it.
     fn add(&mut self, depth: usize, lines: &str) {
         for text in lines.split_inclusive('\n').map(str::trim_end) {
             self.origins
@@ -291,6 +321,7 @@ impl Completed {
         }
     }
 
+    /// Appends a blank line, unless the file is empty, or ends with one or with an opening brace.
     fn separate(&mut self) {
         if !(self.file.text.is_empty() || self.file.text.ends_with("\n\n") || self.file.text.ends_with("{\n")) {
             self.add(0, "\n");

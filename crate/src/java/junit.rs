@@ -4,40 +4,49 @@ use super::compiler::DeclaredClass;
 use super::syntax::Outline;
 use crate::message::{Message, message};
 
+/// The annotations with which JUnit 4 and 5 skip a class or a method.
 const SKIPPED: &str = "Ignore Disabled";
 
-/// `None` if there is no test. Each gets an instance of its own, and the statements throw if any has failed.
+/// The statements that run every test, or `None` if there is no test. They throw if any test has failed.
 pub(crate) fn test_statements(classes: &[DeclaredClass]) -> Option<String> {
     let mut code = String::new();
     for class in classes.iter().filter(|class| !methods(class, "Test").is_empty()) {
-        let calls = |on: &str, annotations, is_reversed: bool| {
-            let mut calls = Vec::from_iter(
-                methods(class, annotations)
-                    .iter()
-                    .map(|name| format!("{on}.{name}();\n")),
-            );
-            if is_reversed {
-                calls.reverse();
-            }
-            calls.concat()
-        };
-        let name = &class.name;
-        if class
-            .annotations
-            .iter()
-            .any(|annotation| is_one_of(annotation, SKIPPED))
-        {
-            code += &format!("System.out.println(\"{name} skipped\");\n");
+        code += &class_statements(class);
+    }
+    if code.is_empty() {
+        return None;
+    }
+
+    Some(format!(
+        "int failedTests = 0;\n{code}if (failedTests > 0) throw new AssertionError(\"failed tests: \" + failedTests);"
+    ))
+}
+
+/// The statements that run the tests of one class. Each test gets an instance of its own.
+fn class_statements(class: &DeclaredClass) -> String {
+    let name = &class.name;
+    if class
+        .annotations
+        .iter()
+        .any(|annotation| is_one_of(annotation, SKIPPED))
+    {
+        return format!("System.out.println(\"{name} skipped\");\n");
+    }
+
+    // Set-up runs from the superclass down, and tear-down in the reverse order.
+    let reversed = |annotations| Vec::from_iter(methods(class, annotations).into_iter().rev());
+    let before = calls("        testInstance", &methods(class, "Before BeforeEach"));
+    let after = calls("        testInstance", &reversed("After AfterEach"));
+
+    let mut code = calls(name, &methods(class, "BeforeClass BeforeAll"));
+    for test in methods(class, "Test") {
+        if methods(class, SKIPPED).contains(&test) {
+            code += &format!("System.out.println(\"{test} skipped\");\n");
             continue;
         }
-        let before = calls("        testInstance", "Before BeforeEach", false);
-        let after = calls("        testInstance", "After AfterEach", true);
-        code += &calls(name, "BeforeClass BeforeAll", false);
-        for test in methods(class, "Test") {
-            code += &match methods(class, SKIPPED).contains(&test) {
-                true => format!("System.out.println(\"{test} skipped\");\n"),
-                false => format!(
-                    r#"try {{
+
+        code += &format!(
+            r#"try {{
     var testInstance = new {name}();
     try {{
 {before}        testInstance.{test}();
@@ -50,27 +59,30 @@ pub(crate) fn test_statements(classes: &[DeclaredClass]) -> Option<String> {
     testFailure.printStackTrace();
 }}
 "#
-                ),
-            };
-        }
-        code += &calls(name, "AfterClass AfterAll", true);
+        );
     }
-    (!code.is_empty()).then(|| {
-        format!("int failedTests = 0;\n{code}if (failedTests > 0) throw new AssertionError(\"failed tests: \" + failedTests);")
-    })
+    code + &calls(name, &reversed("AfterClass AfterAll"))
 }
 
-/// Why its tests could pass here and fail under JUnit, or cannot be started.
+/// A line for each method, which calls it on `receiver`.
+fn calls(receiver: &str, methods: &[&str]) -> String {
+    methods.iter().map(|name| format!("{receiver}.{name}();\n")).collect()
+}
+
+/// The reason why a listing's tests cannot be started, or could pass here and fail under JUnit.
 pub(crate) fn test_refusal(outline: &Outline<'_>) -> Option<Message> {
     if outline.has(&["@", "Test", "("]) || outline.has(&[".", "Test", "("]) {
         Some(message!("fragment-test-arguments"))
     } else if outline.has(&["assert"]) {
         Some(message!("fragment-test-assert"))
+    } else if outline.has_bare_main() || outline.main_class().is_some() {
+        Some(message!("fragment-test-and-main"))
     } else {
-        (outline.has_bare_main() || outline.main_class().is_some()).then(|| message!("fragment-test-and-main"))
+        None
     }
 }
 
+/// The methods of a class that have one of these annotations, which are separated by spaces.
 fn methods<'a>(class: &'a DeclaredClass, annotations: &str) -> Vec<&'a str> {
     class
         .annotated

@@ -50,11 +50,11 @@ pub struct Source {
     /// Its lines are numbered as in `text + "\n" + setup`.
     #[serde(default)]
     pub setup: String,
-    /// Set-up that was written for each name that it lacks. It is kept with the source, so that a link has the same
-    /// program in every release. Its lines are numbered after those of `setup`.
+    /// Set-up that was written for each name that the listing lacks. It is kept with the source, so that a link has the
+    /// same program in every release. Its lines are numbered after those of `setup`.
     #[serde(default)]
     pub(crate) supplied: Vec<String>,
-    /// Those of its `main`.
+    /// The arguments of the program's `main`.
     #[serde(default)]
     pub(crate) arguments: Vec<String>,
 }
@@ -64,7 +64,7 @@ impl Source {
         Source { name, text: text.into(), setup: setup.into(), ..Source::default() }
     }
 
-    /// The same line counted from 1 in `setup`, if it is there.
+    /// The number of `line` counted from 1 in `setup`, if it comes after `text`.
     pub(crate) fn line_in_setup(&self, line: u32) -> Option<u32> {
         line.checked_sub(self.last_line()).filter(|line| *line > 0)
     }
@@ -73,7 +73,7 @@ impl Source {
         self.last_line() + self.setup.split('\n').count() as u32 + 1
     }
 
-    /// All of its texts but the name.
+    /// All of the source's texts but its name.
     pub(crate) fn texts(&self) -> impl Iterator<Item = &String> {
         [&self.text, &self.setup]
             .into_iter()

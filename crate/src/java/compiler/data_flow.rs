@@ -1,7 +1,7 @@
-//! A graph of where a program's values come from, which tells the members that can decide a branch, and the
-//! constants that reach a call.
+//! A graph of where a program's values come from. It tells which members can decide a branch, and which constants
+//! reach a call.
 //!
-//! It ignores the order of statements and takes methods of one name for one, so it may find too many.
+//! The graph ignores the order of statements, and treats all methods of the same name as one, so it may find too many.
 
 use serde::Serialize;
 
@@ -9,26 +9,27 @@ use super::symbols::{FieldId, VariableId};
 use crate::java::syntax::tree::Name;
 use crate::ordered::BTreeMap;
 
-/// An index. Code without a graph gets 0.
+/// The index of a vertex. It is always 0 while no graph is recorded.
 pub type Node = usize;
 
+/// Something in the program that holds a value.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Holder {
     Variable(VariableId),
     Field(FieldId),
-    /// By the name of the method, or of a constructor's class.
+    /// A parameter, identified by the name of its method (or of its constructor's class) and by its index.
     Parameter(Name, usize),
     Result(Name),
 }
 
 #[derive(Debug, Default)]
 pub(super) enum Value {
-    /// That of one of its sources, or a collection of them.
+    /// The value of one of the vertex's sources, or a collection of those values.
     #[default]
     Passed,
     String(String),
     Int(i32),
-    /// It is known only when the program runs, or it is a constant of another type.
+    /// A value that is known only when the program runs, or a constant of another type.
     Computed,
 }
 
@@ -50,18 +51,27 @@ struct Vertex {
     is_immutable: bool,
     is_read: bool,
     value: Value,
-    /// That of a member of the first file.
+    /// The line of the member that this vertex defines, if the member is in the first file.
     line: Option<u32>,
 }
 
-/// The default records nothing.
+/// How a vertex is related to a condition.
+#[derive(Clone, Copy)]
+enum Relation {
+    /// The vertex's value can reach the condition.
+    Decides,
+    /// The vertex may refer to the same object as one that decides, so what is stored into it decides too.
+    Alias,
+}
+
+/// The graph. The default value records nothing; [`DataFlow::recording`] creates one that does.
 #[derive(Debug, Default)]
 pub(crate) struct DataFlow {
     vertices: Vec<Vertex>,
     holders: BTreeMap<Holder, Node>,
     /// What the expressions that are being compiled have read.
     operands: Vec<Node>,
-    /// Each with its line, if that is in the first file.
+    /// The values that select a branch, each with its line if that is in the first file.
     conditions: Vec<(Node, Option<u32>)>,
 }
 
@@ -76,7 +86,9 @@ impl DataFlow {
 
     pub(super) fn add_node(&mut self) -> Node {
         let node = self.vertices.len();
-        self.vertices.extend(self.is_recording().then(Vertex::default));
+        if self.is_recording() {
+            self.vertices.push(Vertex::default());
+        }
         node
     }
 
@@ -84,11 +96,13 @@ impl DataFlow {
         if !self.is_recording() {
             return 0;
         }
-        self.holders.get(&holder).copied().unwrap_or_else(|| {
-            let node = self.add_node();
-            self.holders.insert(holder, node);
-            node
-        })
+        if let Some(node) = self.holders.get(&holder) {
+            return *node;
+        }
+
+        let node = self.add_node();
+        self.holders.insert(holder, node);
+        node
     }
 
     pub(super) fn link(&mut self, source: Node, user: Node) {
@@ -98,12 +112,15 @@ impl DataFlow {
         }
     }
 
+    /// The current height of the operand stack. Pass it to another method to refer to the operands pushed since.
     pub(super) fn mark(&self) -> usize {
         self.operands.len()
     }
 
     pub(super) fn push(&mut self, node: Node) {
-        self.operands.extend(self.is_recording().then_some(node));
+        if self.is_recording() {
+            self.operands.push(node);
+        }
     }
 
     pub(super) fn take(&mut self, mark: usize) -> Vec<Node> {
@@ -118,7 +135,7 @@ impl DataFlow {
         node
     }
 
-    /// As [`DataFlow::merge`], for a value that is not just passed on.
+    /// Merges the operands since `mark` into a value that is not just passed on, such as a constant.
     pub(super) fn merge_as(&mut self, mark: usize, value: Value) {
         let node = self.merge(mark);
         if let Some(vertex) = self.vertices.get_mut(node) {
@@ -126,7 +143,7 @@ impl DataFlow {
         }
     }
 
-    /// The latest so many operands.
+    /// The last `count` operands.
     pub(super) fn latest(&self, count: usize) -> Vec<Node> {
         self.operands[self.operands.len().saturating_sub(count)..].to_vec()
     }
@@ -152,13 +169,17 @@ impl DataFlow {
         constants
     }
 
+    /// Removes the operands since `mark`, and makes them sources of `user`.
     pub(super) fn move_to(&mut self, mark: usize, user: Node) {
-        self.take(mark).into_iter().for_each(|source| self.link(source, user));
+        for source in self.take(mark) {
+            self.link(source, user);
+        }
     }
 
     pub(super) fn read(&mut self, holder: Holder, is_immutable: bool) {
         let node = self.node_of(holder);
         self.push(node);
+
         if let Some(vertex) = self.vertices.get_mut(node) {
             vertex.is_read = true;
             vertex.is_immutable = is_immutable;
@@ -176,11 +197,12 @@ impl DataFlow {
         self.link(value, node);
     }
 
-    /// It gets the operands since `mark`.
+    /// Assigns the operands since `mark` to `holder`, as its definition in `line`.
     pub(super) fn define(&mut self, holder: Holder, mark: usize, line: Option<u32>) {
         let node = self.add_node();
         self.move_to(mark, node);
         self.assign(holder, node);
+
         if let Some(vertex) = self.vertices.get_mut(node) {
             vertex.line = line;
         }
@@ -192,7 +214,7 @@ impl DataFlow {
         }
     }
 
-    /// The operands since `mark` select a branch.
+    /// Records that the operands since `mark` select a branch.
     pub(super) fn decide(&mut self, mark: usize, line: Option<u32>) {
         let operands = self.take(mark);
         self.conditions.extend(operands.into_iter().map(|node| (node, line)));
@@ -200,33 +222,35 @@ impl DataFlow {
 
     /// The lines of the first file's members whose values can reach a condition, other than one in an ignored line.
     pub fn deciding_lines(&self, is_ignored: &dyn Fn(u32) -> bool) -> Vec<u32> {
-        let conditions = self
-            .conditions
-            .iter()
-            .filter(|(_, line)| !line.is_some_and(is_ignored));
-        // An alias may refer to the same object as a variable that decides.
-        let mut pending = Vec::from_iter(conditions.map(|(node, _)| (*node, false)));
-        let mut seen = vec![[false; 2]; self.vertices.len()];
-        let mut lines = Vec::new();
-        while let Some((node, is_alias)) = pending.pop() {
-            let vertex = &self.vertices[node];
-            if std::mem::replace(&mut seen[node][usize::from(is_alias)], true) {
-                continue;
-            }
-            if !is_alias {
-                lines.extend(vertex.line);
-                pending.extend(
-                    vertex
-                        .sources
-                        .iter()
-                        .map(|source| (*source, false))
-                        .chain([(node, true)]),
-                );
-            } else if !vertex.is_immutable {
-                pending.extend(vertex.contents.iter().map(|value| (*value, false)));
-                pending.extend(vertex.users.iter().map(|user| (*user, true)));
+        let mut pending = Vec::new();
+        for (node, line) in &self.conditions {
+            if !line.is_some_and(is_ignored) {
+                pending.push((*node, Relation::Decides));
             }
         }
+
+        let mut seen = vec![[false; 2]; self.vertices.len()];
+        let mut lines = Vec::new();
+        while let Some((node, relation)) = pending.pop() {
+            if std::mem::replace(&mut seen[node][relation as usize], true) {
+                continue;
+            }
+
+            let vertex = &self.vertices[node];
+            match relation {
+                Relation::Decides => {
+                    lines.extend(vertex.line);
+                    pending.extend(vertex.sources.iter().map(|source| (*source, Relation::Decides)));
+                    pending.push((node, Relation::Alias));
+                }
+                Relation::Alias if vertex.is_immutable => {}
+                Relation::Alias => {
+                    pending.extend(vertex.contents.iter().map(|value| (*value, Relation::Decides)));
+                    pending.extend(vertex.users.iter().map(|user| (*user, Relation::Alias)));
+                }
+            }
+        }
+
         lines
     }
 }

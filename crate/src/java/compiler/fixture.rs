@@ -28,7 +28,7 @@ pub struct Fixture<'a> {
     place: Place,
 }
 
-/// The program is `interface Test` with these members.
+/// Runs `test` on a program that is `interface Test` with these members.
 pub fn with_members(members: &str, test: impl FnOnce(Fixture<'_>)) {
     let units = [LIBRARY, &format!("interface Test {{ {members} }}")].map(|text| parse(text, &[]).unwrap());
     let no_members = ClassDeclaration::default();

@@ -1,7 +1,7 @@
 //! Generates the code of a program and of the library's functions that it reaches, one function at a time.
 //!
-//! Each program starts from a copy of the code that `steplog.Common` reaches. That does not depend on the programs before
-//! it, so neither do its numbers of classes, on which a trace depends.
+//! Each program starts from a copy of the code that `steplog.Common` reaches. That copy does not depend on which
+//! programs were compiled before. So neither do the numbers of a program's classes, on which a trace depends.
 
 use std::rc::Rc;
 
@@ -28,13 +28,14 @@ impl CommonCode {
         })
     }
 
-    /// False once nothing is left.
+    /// Compiles one function. Returns false once nothing is left.
     pub fn advance(&mut self) -> bool {
         self.with_dependent_mut(|_, compiler| compiler.compile_next(Scope::WithLibrary))
     }
 }
 
 self_cell::self_cell!(
+    /// A compiler together with the library and the syntax trees that it borrows.
     struct OwningCompiler {
         owner: (Rc<CommonCode>, Vec<Unit>),
         #[covariant]
@@ -42,6 +43,7 @@ self_cell::self_cell!(
     }
 );
 
+/// A compilation in progress.
 pub(crate) struct Generation {
     compiler: OwningCompiler,
     known: Known,
@@ -50,11 +52,12 @@ pub(crate) struct Generation {
 }
 
 impl Generation {
-    /// `units` are those of `files`. The first file's `main` starts the program, if it has one.
+    /// `units` are the syntax trees of `files`. The first file's `main` starts the program, if it has one.
     pub(in crate::java) fn new(common: Rc<CommonCode>, units: Vec<Unit>, files: &[Source]) -> Result<Self, Vec<Error>> {
         let mut compiler = OwningCompiler::try_new((common, units), |(common, units)| {
             common.borrow_dependent().fork().with_program(units, files)
         })?;
+
         let arguments = files.first().map_or(&[][..], |file| &file.arguments);
         let (known, start) = compiler
             .with_dependent_mut(|_, compiler| translate::entry_points(&mut compiler.translator(), arguments))
@@ -62,15 +65,20 @@ impl Generation {
         Ok(Generation { compiler, known, start, is_complete: false })
     }
 
-    /// False once nothing is left.
+    /// Compiles one function. Returns false once nothing is left.
     pub fn advance(&mut self) -> bool {
-        self.is_complete = self.is_complete
-            || !self
-                .compiler
-                .with_dependent_mut(|_, compiler| compiler.compile_next(Scope::WithLibrary));
-        !self.is_complete
+        if self.is_complete {
+            return false;
+        }
+
+        let has_more = self
+            .compiler
+            .with_dependent_mut(|_, compiler| compiler.compile_next(Scope::WithLibrary));
+        self.is_complete = !has_more;
+        has_more
     }
 
+    /// Compiles what is left. A program without `main` has no bytecode.
     pub(in crate::java) fn finish(mut self) -> Result<Option<Bytecode>, Vec<Error>> {
         while self.advance() {}
         self.compiler.with_dependent_mut(|_, compiler| {

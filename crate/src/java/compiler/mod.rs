@@ -69,11 +69,13 @@ pub(super) fn check(
     let mut compiler = Compiler::new(library, units, files)?;
     compiler.findings.flow = DataFlow::recording();
     while compiler.compile_next(Scope::Program) {}
+
     let symbols = &compiler.symbols;
     let mut references = std::mem::take(&mut compiler.findings.references);
     // A lambda is compiled once for each overload that might take it.
     references.shared_sort_by_key(|reference| (reference.source, reference.at));
     references.dedup_by_key(|reference| (reference.source, reference.at, reference.kind));
+
     *usage = Usage {
         has_main: symbols.main_method().is_some(),
         reads_arguments: compiler.findings.reads_arguments,
@@ -101,7 +103,7 @@ pub(super) struct Error {
     pub unit: usize,
     pub at: Position,
     pub message: Message,
-    /// For a call of a removed method: the call that replaces it, with `$1` for the first argument.
+    /// The call that replaces a call of a removed method, with `$1` for the first argument.
     pub replacement: Option<Name>,
     pub unresolved: Option<Box<Unresolved>>,
 }
@@ -139,11 +141,16 @@ impl<'a> Compiler<'a> {
     }
 
     fn with_symbols(symbols: Symbols<'a>) -> Self {
-        let (inference, variables, emitter, findings) = Default::default();
-        Compiler { symbols, inference, variables, emitter, findings }
+        Compiler {
+            symbols,
+            inference: Inference::default(),
+            variables: Variables::default(),
+            emitter: Emitter::default(),
+            findings: Findings::default(),
+        }
     }
 
-    /// A copy that goes on from the functions compiled so far.
+    /// A copy that continues from the functions compiled so far.
     fn fork(&self) -> Self {
         Compiler {
             symbols: self.symbols.clone(),
@@ -156,6 +163,7 @@ impl<'a> Compiler<'a> {
 
     fn with_program(mut self, units: &'a [Unit], files: &[Source]) -> Result<Self, Vec<Error>> {
         self.symbols.add_program(units).map_err(|error| vec![error])?;
+
         // Without a program it checks the whole library.
         let is_checked = |class: &ClassId| {
             !self.symbols.class(*class).is_local && (files.is_empty() || !self.symbols.is_library_class(*class))
@@ -173,26 +181,30 @@ impl<'a> Compiler<'a> {
     fn report(&mut self) -> Result<(), Vec<Error>> {
         let mut errors = std::mem::take(&mut self.findings.errors);
         errors.extend(self.variables.capture_errors());
+
         // A function with an error has not been read to its end, so it may yet assign a field.
         if errors.is_empty() {
             errors.extend(self.variables.check_final_fields(&self.symbols).err());
         }
+
         if errors.is_empty() { Ok(()) } else { Err(errors) }
     }
 
-    /// Compiles one reachable function. Returns whether to go on.
+    /// Compiles one reachable function. Returns whether to continue.
     fn compile_next(&mut self, scope: Scope) -> bool {
         while let Some(class) = self.findings.unchecked.pop() {
             self.findings.errors.extend(typing::check_class(&self.symbols, class));
             translate::include_class(&mut self.translator(), class);
         }
+
         let Some((body, number)) = self.emitter.next_pending(&self.symbols) else { return false };
         if scope == Scope::Program && self.symbols.is_library_class(body.class(&self.symbols)) {
             return true;
         }
+
         match translate::function(&mut self.translator(), body) {
             Ok(function) => self.emitter.define(number, function),
-            // Finding a suggestion takes long.
+            // An error counts against the limit of work, because finding a suggestion for it takes long.
             Err(error) if !self.inference.spend(CLASS_STEPS) => self.findings.errors.push(error),
             Err(Error { unit, at, .. }) => {
                 let (unit, at) = if self.symbols.is_library(unit) {
@@ -206,6 +218,8 @@ impl<'a> Compiler<'a> {
                 return false;
             }
         }
+
+        // The search for completions ends as soon as it has found some.
         self.findings.completions.as_ref().is_none_or(Vec::is_empty)
     }
 }

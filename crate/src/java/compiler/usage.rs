@@ -4,16 +4,16 @@ use super::data_flow::{DataFlow, Node};
 use super::symbols::{ClassId, Symbols, Type};
 use crate::java::syntax::tree::{CONSTRUCTOR, Modifiers, Position};
 
-/// A function with an error counts only up to that.
+/// What a program declares and uses. A function with an error counts only up to that error.
 #[derive(Debug, Default)]
 pub(crate) struct Usage {
     pub has_main: bool,
-    /// A `main` of the first file reads its parameter.
+    /// Whether a `main` of the first file reads its parameter.
     pub reads_arguments: bool,
     pub flow: DataFlow,
-    /// In the order of the text, and without those of supplied lines.
+    /// The uses of members in the order of the text, without those in supplied lines.
     pub references: Vec<Reference>,
-    /// Those of the first file that can have instances.
+    /// The classes of the first file that can have instances.
     pub classes: Vec<DeclaredClass>,
 }
 
@@ -22,22 +22,22 @@ pub(crate) struct Usage {
 pub(crate) struct Reference {
     pub source: usize,
     pub at: Position,
-    /// The full name of the class that declares it.
+    /// The full name of the class that declares the member.
     pub owner: String,
     pub name: String,
-    /// `None` if that is in another file.
+    /// Where the member is declared, or `None` if that is in another file.
     pub declared_at: Option<Position>,
     pub is_to_library: bool,
     pub kind: ReferenceKind,
-    /// Of a call: the variable before its dot.
+    /// The variable before the dot of a call.
     pub receiver: Option<String>,
-    /// Of a call: each argument's text, if it is a constant.
+    /// The text of each argument of a call, if the argument is a constant.
     pub arguments: Vec<Option<String>>,
-    /// Of a call: each argument in the data flow.
+    /// The node of each argument of a call in the data flow.
     pub inputs: Vec<Node>,
-    /// It is in a loop that runs until something happens, and not a given number of times.
+    /// Whether the use is in a loop that runs until something happens, and not a given number of times.
     pub is_in_open_loop: bool,
-    /// That loop has neither a comparison nor a `break`, as `while (true)` and `while (running)`.
+    /// Whether the use is in a loop with neither a comparison nor a `break`, such as `while (running)`.
     pub is_in_endless_loop: bool,
 }
 
@@ -49,7 +49,7 @@ pub(crate) enum ReferenceKind {
 }
 
 impl Reference {
-    /// `names` are separated by spaces.
+    /// Whether this is a call of a method with one of these `names`, which are separated by spaces.
     pub fn calls(&self, names: &str) -> bool {
         self.kind == ReferenceKind::Call && names.split(' ').any(|name| name == self.name)
     }
@@ -66,11 +66,11 @@ impl Reference {
 
 #[derive(Debug, Clone)]
 pub(crate) struct DeclaredClass {
-    /// As code writes it.
+    /// The class's name as code writes it.
     pub name: String,
     /// The full name of each supertype that is raw, or whose type arguments all accept a string.
     pub string_supertypes: Vec<String>,
-    /// By their full names.
+    /// The full names of the class's annotations.
     pub annotations: Vec<String>,
     /// Each annotation of its methods with the method's name, the inherited ones first.
     pub annotated: Vec<(String, String)>,
@@ -101,25 +101,28 @@ impl DeclaredClass {
                     .map(|class| symbols.class(class).name.clone()),
             )
         };
+
         let class = symbols.class(id);
         let mut string_supertypes = Vec::new();
         let mut annotated = Vec::new();
         for &ancestor in class.ancestors.iter().rev() {
             let accepts_string = |argument: &Type| symbols.is_erased_subtype(&symbols.string(), argument);
-            if symbols
-                .as_ancestor(&symbols.own_type(id), ancestor)
-                .is_some_and(|it| it.parts().iter().all(accepts_string))
-            {
+            let supertype = symbols.as_ancestor(&symbols.own_type(id), ancestor);
+            if supertype.is_some_and(|supertype| supertype.parts().iter().all(accepts_string)) {
                 string_supertypes.push(symbols.class(ancestor).name.clone());
             }
+
             for method in &symbols.class(ancestor).methods {
                 let declaration = symbols.method(*method).declaration;
                 for annotation in annotations(&declaration.modifiers, ancestor) {
                     let entry = (annotation, declaration.name.to_string());
-                    annotated.extend((!annotated.contains(&entry)).then_some(entry));
+                    if !annotated.contains(&entry) {
+                        annotated.push(entry);
+                    }
                 }
             }
         }
+
         let name = class.name.replace('$', ".");
         let annotations = annotations(&class.declaration.modifiers, id);
         DeclaredClass { name, string_supertypes, annotations, annotated }
@@ -140,13 +143,14 @@ pub(crate) struct Unresolved {
     pub key: Option<String>,
 }
 
+/// How the code uses an unresolved name.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) enum Role {
-    /// Its function has an earlier error.
+    /// The use is not known, because the function has an earlier error.
     Unreached,
     #[default]
     Value,
-    /// It is a class before a dot.
+    /// A class before a dot.
     Class,
     /// A call whose result is not used.
     Statement,
@@ -154,8 +158,8 @@ pub(crate) enum Role {
     Assigned,
     /// The target of `++` or `+=`.
     Updated,
-    /// With the names of the parameters that could take it.
+    /// An argument, with the names of the parameters that could take it.
     Argument(Vec<String>),
-    /// With the boxed types of the arguments, if they compile.
+    /// The receiver of a call, with the boxed types of the arguments if they compile.
     Receiver { method: String, arguments: Vec<String> },
 }

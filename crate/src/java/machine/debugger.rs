@@ -7,9 +7,11 @@ use super::{Caller, Clock, Data, Host, Location, Machine, STOPS_MAX, Stream, Thr
 use crate::java::bytecode::{Address, DebugVariable, Element, Primitive, Value};
 
 const VALUE_CHARS_MAX: usize = 200;
-/// How deep it shows arrays and fields within each other.
+/// How deeply nested arrays and fields are shown.
 const DEPTH_MAX: usize = 3;
+/// The limit for one call of a `toString`.
 const CALL_INSTRUCTIONS_MAX: u64 = 150_000;
+/// The limit for all calls of `toString` together.
 const INSTRUCTIONS_MAX: u64 = 1_500_000;
 const ELLIPSIS: &str = "…";
 
@@ -17,19 +19,19 @@ const ELLIPSIS: &str = "…";
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct ThreadState {
-    /// As [`Caller::thread`].
+    /// The thread's number, as in [`Caller::thread`].
     pub number: u32,
     pub name: String,
     /// The innermost visible line.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub line: Option<Location>,
-    /// Whether it made the last stop.
+    /// Whether the thread made the last stop.
     pub is_current: bool,
-    /// Whether it has used up its stops, until it next waits.
+    /// Whether the thread has used up its stops, until it next waits.
     pub skips_lines: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wait: Option<BlockedCall>,
-    /// Of the frame of `line`: the locals in the order of their declaration, and then the fields.
+    /// The variables in the frame of `line`: the locals, newest first, and then the fields.
     pub variables: Vec<Variable>,
 }
 
@@ -51,6 +53,7 @@ pub(crate) struct Variable {
     pub value: String,
 }
 
+/// A host that ignores output and calls, so that inspecting a program has no effect.
 struct NoHost;
 
 impl Host for NoHost {
@@ -63,28 +66,43 @@ impl Host for NoHost {
 
 struct Inspector<'a> {
     machine: &'a Machine,
-    /// Where calls run.
+    /// The clone on which Java code runs.
     clone: Machine,
-    /// The thread on whose behalf they do, so that they can enter its monitors.
+    /// The thread on whose behalf that code runs, so that it can enter the thread's monitors.
     number: usize,
     instructions: u64,
+}
+
+/// An element of an array, or a field of an object, that is to be shown.
+struct Item {
+    /// The text before the value, such as `name=`.
+    label: String,
+    /// The index in the object's content.
+    index: usize,
+    primitive: Option<Primitive>,
 }
 
 impl Machine {
     /// The live threads, `main` first.
     pub fn threads(&self) -> Vec<ThreadState> {
+        if self.exit.is_some() {
+            return Vec::new();
+        }
+
         let clone = Machine { stops_at_lines: false, ..self.clone() };
         let mut inspector = Inspector { machine: self, clone, number: 0, instructions: 0 };
+
         let live = self
             .threads
             .iter()
             .enumerate()
-            .filter(|(_, thread)| self.exit.is_none() && !thread.frames.is_empty());
+            .filter(|(_, thread)| !thread.frames.is_empty());
         let state = |(number, thread): (usize, &Thread)| {
             inspector.number = number;
             let name = match thread.object {
                 Some(object) => inspector.call(self.code.known.thread_name, object)?,
-                None => (number == 0).then(|| "main".to_string())?,
+                None if number == 0 => "main".to_string(),
+                None => return None,
             };
             Some(ThreadState {
                 number: number as u32,
@@ -99,6 +117,7 @@ impl Machine {
         live.filter_map(state).collect()
     }
 
+    /// The call in which a parked thread waits: the outermost named library function above the program's own code.
     fn wait(&self, thread: &Thread) -> BlockedCall {
         let functions = thread
             .frames
@@ -107,7 +126,7 @@ impl Machine {
             .filter_map(|frame| self.code.functions.get(frame.function as usize));
         let called = functions
             .take_while(|function| function.origin.is_none())
-            .filter_map(|one| one.name.as_ref())
+            .filter_map(|function| function.name.as_ref())
             .last();
         let (class, method) = called
             .cloned()
@@ -122,31 +141,42 @@ impl Inspector<'_> {
         let Machine { code, heap, statics, .. } = self.machine;
         let (frame, function) = thread.visible_frame(code)?;
         let origin = function.origin.as_ref()?;
+
         let mut declared = Vec::new();
         let mut next = frame.line.variable;
         while let Some(local) = next.and_then(|index| origin.variables.get(usize::from(index))) {
             next = if let Address::Local { previous, .. } = local.address { previous } else { None };
             declared.push(local);
         }
+
         let locals = declared.len();
         declared.extend(&code.classes.get(origin.class as usize)?.variables);
-        let local = |slot: u16| thread.stack.get(frame.base as usize + usize::from(slot)).copied();
-        let variable = |(index, DebugVariable { name, primitive, address }): (usize, &&DebugVariable)| {
-            let value = match *address {
-                Address::Local { slot, .. } => local(slot)?,
-                Address::Field(slot) => heap.get(local(origin.this?)?).ok()?.content.get(slot.into())?,
+        let slot_value = |slot: u16| thread.stack.get(frame.base as usize + usize::from(slot)).copied();
+        let value_at = |address: Address| match address {
+            Address::Local { slot, .. } => slot_value(slot),
+            Address::Field(slot) => heap.get(slot_value(origin.this?)?).ok()?.content.get(slot.into()),
+            Address::Static(index) => {
                 // A static initializer has probably not reached a field that still has its initial value.
-                Address::Static(index) => *statics.get(index as usize).filter(|value| {
-                    function.initializes.is_none() || code.statics.get(index as usize) != Some(value)
-                })?,
-            };
+                let value = statics.get(index as usize)?;
+                let is_unreached = function.initializes.is_some() && code.statics.get(index as usize) == Some(value);
+                if is_unreached { None } else { Some(*value) }
+            }
+        };
+
+        let mut variables = Vec::new();
+        for (index, DebugVariable { name, primitive, address }) in declared.iter().enumerate() {
+            let Some(value) = value_at(*address) else { continue };
+            if value == Value::Unset || name.is_empty() {
+                continue;
+            }
+
             let is_hidden = index >= locals && declared[..locals].iter().any(|local| local.name == *name);
-            (value != Value::Unset && !name.is_empty()).then(|| Variable {
+            variables.push(Variable {
                 name: if is_hidden { format!("this.{name}") } else { name.clone() },
                 value: shortened(self.show(value, *primitive, 0)),
-            })
-        };
-        Some(declared.iter().enumerate().filter_map(variable).collect())
+            });
+        }
+        Some(variables)
     }
 
     fn show(&mut self, value: Value, primitive: Option<Primitive>, depth: usize) -> String {
@@ -160,6 +190,7 @@ impl Inspector<'_> {
         }
     }
 
+    /// The text of an object or a floating-point number, which may need a call into the library.
     fn show_in_java(&mut self, value: Value, depth: usize) -> Option<String> {
         let Machine { code, heap, .. } = self.machine;
         let object = match value {
@@ -167,30 +198,40 @@ impl Inspector<'_> {
             Value::Double(_) => return self.call(code.known.double_text, value),
             _ => heap.get(value).ok()?,
         };
+
         let class = code.classes.get(object.class as usize)?;
-        let mut items: Vec<(String, usize, Option<Primitive>)> = Vec::new();
+        let mut items = Vec::new();
         let (open, close) = match (class.element, &class.label) {
             _ if object.class == code.known.string => return Some(quoted('"', heap.chars(value).ok()?)),
             (None, None) => return self.call(code.known.object_text, value),
             (Some(element), _) => {
                 let primitive = if let Element::Primitive(primitive) = element { Some(primitive) } else { None };
-                items.extend(
-                    (0..object.content.len().min(VALUE_CHARS_MAX)).map(|index| (String::new(), index, primitive)),
-                );
+                items.extend((0..object.content.len().min(VALUE_CHARS_MAX)).map(|index| Item {
+                    label: String::new(),
+                    index,
+                    primitive,
+                }));
                 ("[".to_string(), "]")
             }
             (None, Some(label)) => {
                 for DebugVariable { name, primitive, address } in &class.variables {
                     if let Address::Field(slot) = address {
-                        items.push((format!("{name}="), usize::from(*slot), *primitive));
+                        items.push(Item {
+                            label: format!("{name}="),
+                            index: usize::from(*slot),
+                            primitive: *primitive,
+                        });
                     }
                 }
                 if items.is_empty() { (label.clone(), "") } else { (format!("{label}{{"), "}") }
             }
         };
+
         let mut text = open;
-        for (position, (label, index, primitive)) in items.into_iter().enumerate() {
-            text += if position > 0 { ", " } else { "" };
+        for (position, Item { label, index, primitive }) in items.into_iter().enumerate() {
+            if position > 0 {
+                text += ", ";
+            }
             if depth == DEPTH_MAX || text.len() > VALUE_CHARS_MAX {
                 text += ELLIPSIS;
                 break;
@@ -206,16 +247,17 @@ impl Inspector<'_> {
         let object = self.machine.threads.get(self.number)?.object;
         let mut thread = Thread { stack: vec![argument], object, ..Thread::default() };
         thread.enter(code, function).ok()?;
+
         let limit = INSTRUCTIONS_MAX.min(self.instructions + CALL_INSTRUCTIONS_MAX);
         // An earlier call may have dropped the last reference to an object that is still to be shown.
         self.clone.heap.keep_garbage();
+
         while !thread.frames.is_empty() {
-            if thread.is_parked
-                || self.clone.exit.take().is_some()
-                || (self.instructions >= limit && function == code.known.object_text)
-            {
+            let is_over_limit = self.instructions >= limit && function == code.known.object_text;
+            if thread.is_parked || self.clone.exit.take().is_some() || is_over_limit {
                 return None;
             }
+
             let now = Clock { us: self.machine.busy_until_us, epoch_ms: 0 };
             let mut host = NoHost;
             let mut slice = Slice::new(&mut self.clone, code, &mut thread, self.number as u32, now, &mut host);
@@ -223,6 +265,7 @@ impl Inspector<'_> {
             self.instructions += slice.instructions;
             outcome.ok()?;
         }
+
         self.clone.heap.text(thread.stack.pop()?).ok()
     }
 }

@@ -5,14 +5,15 @@ use std::ops::Range;
 use super::{Fault, OrInvalid, Outcome};
 use crate::java::bytecode::{Element, Primitive, Value};
 
-/// Keyframes clone the heap, so it is far smaller than a JVM's.
+/// The limit for live objects. Keyframes clone the heap, so it is far smaller than a JVM's.
 pub(super) const HEAP_BYTES_MAX: usize = 64 << 20;
+/// The least that is allocated between two collections.
 const COLLECTION_BYTES_MIN: usize = 256 << 10;
 
 #[derive(Debug, Clone)]
 pub(super) struct Object {
     pub class: u32,
-    /// 0 until it is first asked for.
+    /// The identity hash code, which is 0 until it is first asked for.
     pub hash: i32,
     pub content: Content,
 }
@@ -28,10 +29,8 @@ pub(super) enum Content {
 
 impl Content {
     pub fn array(element: Element, length: usize) -> Outcome<Content> {
-        let fitting = |size: usize| {
-            (length <= HEAP_BYTES_MAX / size)
-                .then_some(length)
-                .ok_or(Fault::OutOfMemory)
+        let fitting = |element_bytes: usize| {
+            if length <= HEAP_BYTES_MAX / element_bytes { Ok(length) } else { Err(Fault::OutOfMemory) }
         };
         Ok(match element {
             Element::Primitive(Primitive::Byte) => Content::Bytes(vec![0; fitting(1)?]),
@@ -86,7 +85,7 @@ impl Content {
         Some(())
     }
 
-    /// The same in every build, because collections and limits depend on it.
+    /// The size that the object counts as. It is the same in every build, because collections and limits depend on it.
     pub fn bytes(&self) -> usize {
         const OVERHEAD: usize = 48;
         OVERHEAD
@@ -102,8 +101,9 @@ impl Content {
 pub(super) struct Heap {
     objects: Vec<Option<Object>>,
     free: Vec<u32>,
-    /// Including garbage.
+    /// The size of all objects, including garbage.
     bytes: usize,
+    /// The size of the objects that survived the last collection.
     live_bytes: usize,
 }
 
@@ -111,6 +111,7 @@ impl Heap {
     pub fn allocate(&mut self, class: u32, content: Content) -> Value {
         self.bytes += content.bytes();
         let object = Some(Object { class, hash: 0, content });
+
         let Some(index) = self.free.pop() else {
             self.objects.push(object);
             return Value::Object(self.objects.len() as u32 - 1);
@@ -140,7 +141,7 @@ impl Heap {
         Ok(chars)
     }
 
-    /// A lone surrogate becomes a question mark, as in Java's encoders.
+    /// The text of a string. A lone surrogate becomes a question mark, as in Java's encoders.
     pub fn text(&self, value: Value) -> Outcome<String> {
         Ok(char::decode_utf16(self.chars(value)?.iter().copied())
             .map(|found| found.unwrap_or('?'))
@@ -160,6 +161,7 @@ impl Heap {
         self.bytes > self.live_bytes + self.live_bytes.max(COLLECTION_BYTES_MIN)
     }
 
+    /// Frees every object that the roots in `pending` do not reach. It fails if the others exceed the limit.
     pub fn collect(&mut self, mut pending: Vec<Value>) -> Outcome<()> {
         let mut marked = vec![false; self.objects.len()];
         let allocated = std::mem::take(&mut self.bytes);
@@ -168,26 +170,26 @@ impl Heap {
             if std::mem::replace(marked.get_mut(index as usize).or_invalid()?, true) {
                 continue;
             }
+
             let content = &self.get(value)?.content;
             if let Content::Values(values) = content {
                 pending.extend(values.iter().filter(|value| matches!(value, Value::Object(_))));
             }
             self.bytes += content.bytes();
         }
+
         debug_assert!(self.bytes <= allocated, "an object has grown since its allocation");
-        self.objects
-            .truncate(marked.iter().rposition(|is_live| *is_live).map_or(0, |last| last + 1));
+        let live_length = marked.iter().rposition(|is_live| *is_live).map_or(0, |last| last + 1);
+        self.objects.truncate(live_length);
         self.free.clear();
-        for (index, object) in self
-            .objects
-            .iter_mut()
-            .enumerate()
-            .rev()
-            .filter(|(index, _)| !marked[*index])
-        {
-            *object = None;
-            self.free.push(index as u32);
+        // In reverse, so that the lowest free slot is used first.
+        for (index, object) in self.objects.iter_mut().enumerate().rev() {
+            if !marked[index] {
+                *object = None;
+                self.free.push(index as u32);
+            }
         }
+
         self.live_bytes = self.bytes;
         if self.bytes > HEAP_BYTES_MAX { Err(Fault::OutOfMemory) } else { Ok(()) }
     }

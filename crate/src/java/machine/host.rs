@@ -7,14 +7,14 @@ use super::interpreter::Slice;
 use super::{OrInvalid, Outcome};
 use crate::java::bytecode::{Element, Value};
 
-/// Arrays can contain themselves.
+/// The limit for nested arrays in an argument, since an array can contain itself.
 const DATA_DEPTH_MAX: usize = 16;
 
 pub(crate) trait Host {
-    /// Exactly what was printed, which need not be whole lines.
+    /// Receives exactly what was printed, which need not be whole lines.
     fn print(&mut self, stream: Stream, text: &str);
 
-    /// A `static native` method of the library outside `Vm`. It must not block.
+    /// Runs a `static native` method of the library outside `Vm`. It must not block.
     fn call(&mut self, method: &str, arguments: Vec<Data>, caller: Caller) -> Data;
 }
 
@@ -49,13 +49,13 @@ pub(crate) struct Caller {
 pub struct Location {
     /// An index into the program's sources.
     pub source: usize,
-    /// From 1.
+    /// The line, counted from 1.
     pub line: u32,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Clock {
-    /// Monotonic.
+    /// The monotonic time in microseconds.
     pub us: u64,
     pub epoch_ms: i64,
 }
@@ -67,12 +67,14 @@ impl Slice<'_> {
             .into_iter()
             .map(|value| self.export(value, 0))
             .collect::<Outcome<_>>()?;
+
         let caller = Caller { thread: self.number, line: self.thread.location(self.code) };
         let method = self.code.host_methods.get(method as usize).or_invalid()?;
         let result = self.host.call(method, arguments, caller);
         Ok(self.import(result))
     }
 
+    /// Copies a value out of the heap, for the host.
     fn export(&mut self, value: Value, depth: usize) -> Outcome<Data> {
         let object = match value {
             Value::Int(number) => return Ok(Data::Int(number)),
@@ -80,6 +82,7 @@ impl Slice<'_> {
             Value::Object(_) if depth < DATA_DEPTH_MAX => self.machine.heap.get(value)?,
             _ => return Ok(Data::Null),
         };
+
         let known = &self.code.known;
         let class = object.class;
         let bytes = object.content.bytes();
@@ -97,10 +100,12 @@ impl Slice<'_> {
             ),
             _ => Data::Null,
         };
+
         self.charge(bytes);
         Ok(data)
     }
 
+    /// Copies the host's data into the heap.
     fn import(&mut self, data: Data) -> Value {
         let known = &self.code.known;
         let (class, value) = match data {

@@ -6,18 +6,20 @@ use crate::java::arithmetic;
 use crate::java::bytecode::{Bytecode, Class, Element, Line, Op, Value};
 use crate::message::message;
 
+/// The virtual time that one instruction takes.
 const INSTRUCTION_NS: u64 = 20;
 /// How much faster a hot thread is.
 const HOT_SPEEDUP: u64 = 40;
-/// One millisecond.
+/// The length of a time slice, which is one millisecond.
 const SLICE_INSTRUCTIONS: u64 = 50_000;
 /// Work on an array or string counts as one instruction for this many bytes.
 const BYTES_PER_INSTRUCTION: usize = 32;
 /// How often a thread checks whether another has finished a static initializer.
 const INITIALIZER_POLL_US: u64 = 1_000;
-/// About as deep as a JVM's default stack.
+/// The limit for nested calls, which is about as deep as a JVM's default stack.
 const FRAMES_MAX: usize = 20_000;
 
+/// One thread's time slice, with the state that its instructions use.
 pub(super) struct Slice<'a> {
     pub machine: &'a mut Machine,
     pub code: &'a Bytecode,
@@ -33,7 +35,7 @@ pub(super) struct Slice<'a> {
     speed_changed_at: (u64, u64),
     /// The count of instructions at which [`Slice::may_continue`] is next asked.
     pub checks_at: u64,
-    /// Whether it has reached a line at which it ends.
+    /// Whether the thread has reached a line at which the slice ends.
     pub is_at_stop: bool,
 }
 
@@ -68,16 +70,17 @@ impl<'a> Slice<'a> {
 
     pub fn elapsed_ns(&self) -> u64 {
         let (work_ns, elapsed_ns) = self.speed_changed_at;
-        elapsed_ns + (self.work_ns() - work_ns) / if self.thread.is_hot { HOT_SPEEDUP } else { 1 }
+        let speedup = if self.thread.is_hot { HOT_SPEEDUP } else { 1 };
+        elapsed_ns + (self.work_ns() - work_ns) / speedup
     }
 
-    /// Returns the previous value.
+    /// Changes the thread's speed, and returns whether it was hot before.
     pub fn set_hot(&mut self, is_hot: bool) -> bool {
         self.speed_changed_at = (self.work_ns(), self.elapsed_ns());
         std::mem::replace(&mut self.thread.is_hot, is_hot)
     }
 
-    /// Takes that long at any speed.
+    /// Lets `ns` pass, whatever the thread's speed.
     pub fn spend(&mut self, ns: u64) {
         let was_hot = self.set_hot(false);
         self.add_work(ns);
@@ -100,8 +103,8 @@ impl<'a> Slice<'a> {
             .frames
             .iter()
             .filter_map(|frame| self.code.functions.get(frame.function as usize));
-        functions.clone().next_back().is_some_and(|top| top.origin.is_none())
-            || functions.any(|one| one.initializes.is_some())
+        let is_in_library = functions.clone().next_back().is_some_and(|top| top.origin.is_none());
+        is_in_library || functions.any(|function| function.initializes.is_some())
     }
 
     pub fn run(&mut self) -> Outcome<()> {
@@ -122,17 +125,22 @@ impl<'a> Slice<'a> {
         Ok(())
     }
 
+    /// Whether the slice continues.
+    ///
     /// Between two instructions every reference is in a root, so this is also where garbage is collected.
     fn may_continue(&mut self) -> Outcome<bool> {
         if self.machine.heap.needs_collection() {
             self.machine.collect_garbage(self.thread)?;
         }
+
         if self.is_at_stop || self.thread.is_parked || self.thread.frames.is_empty() || self.machine.exit.is_some() {
             return Ok(false);
         }
+
         let used = self.work_ns() / INSTRUCTION_NS;
         self.checks_at = self.instructions + SLICE_INSTRUCTIONS.saturating_sub(used);
-        // It may overrun to get out of the library, or a loop that is mostly in there would starve other threads.
+
+        // A slice may overrun to get out of the library, or a loop that is mostly in there would starve other threads.
         let function = self
             .code
             .functions
@@ -150,11 +158,13 @@ impl<'a> Slice<'a> {
             .map(|(_, message)| message.as_str())
     }
 
+    /// Calls a function of the library that throws an exception.
     fn raise(&mut self, function: u32, arguments: &[Value]) -> Outcome<()> {
         self.thread.stack.extend(arguments);
         self.thread.enter(self.code, function)
     }
 
+    /// Executes one instruction. An arm either gives the value to push, or returns.
     #[inline(always)]
     fn step(&mut self) -> Outcome<()> {
         let code = self.code;
@@ -164,10 +174,12 @@ impl<'a> Slice<'a> {
         let index = frame.next;
         let base = frame.base as usize;
         frame.next += 1;
+
         let op = code
             .functions
             .get(function as usize)
             .and_then(|function| function.code.get(index as usize));
+
         let result = match *op.or_invalid()? {
             Op::Push(value) => value,
             Op::String(index) => self.literal(index as usize)?,
@@ -274,6 +286,7 @@ impl<'a> Slice<'a> {
                 return Ok(());
             }
         };
+
         self.thread.stack.push(result);
         Ok(())
     }
@@ -282,7 +295,8 @@ impl<'a> Slice<'a> {
         let may_stop = self.machine.stops_at_lines && self.thread.stops < STOPS_MAX && line.is_visible;
         let frame = self.frame()?;
         frame.line = line;
-        if line.is_statement && std::mem::replace(&mut frame.stopped_on, line.number) != line.number && may_stop {
+        let is_new_line = line.is_statement && std::mem::replace(&mut frame.stopped_on, line.number) != line.number;
+        if is_new_line && may_stop {
             self.thread.stops += 1;
             self.is_at_stop = true;
             self.checks_at = 0;
@@ -307,7 +321,7 @@ impl<'a> Slice<'a> {
         self.thread.stack.len().checked_sub(count).or_invalid()
     }
 
-    /// The top has depth 1.
+    /// The value at `depth` in the stack, where the top has depth 1.
     fn peek(&self, depth: usize) -> Outcome<Value> {
         self.thread.stack.get(self.base_of(depth)?).copied().or_invalid()
     }
@@ -318,12 +332,16 @@ impl<'a> Slice<'a> {
         Ok(())
     }
 
-    /// The code that creates the StackOverflowError runs above the limit.
+    /// Enters a function whose arguments are on the stack.
     pub fn call(&mut self, function: u32) -> Outcome<()> {
-        if self.thread.frames.len() == FRAMES_MAX || self.thread.stack.len() > HEAP_BYTES_MAX / size_of::<Value>() {
-            let overflow = Fault::Raise(self.code.known.stack_overflow, Vec::new());
-            return Err(if self.thread.frames.len() == FRAMES_MAX { overflow } else { Fault::OutOfMemory });
+        // This tests for equality, because the code that creates the StackOverflowError runs above the limit.
+        if self.thread.frames.len() == FRAMES_MAX {
+            return Err(Fault::Raise(self.code.known.stack_overflow, Vec::new()));
         }
+        if self.thread.stack.len() > HEAP_BYTES_MAX / size_of::<Value>() {
+            return Err(Fault::OutOfMemory);
+        }
+
         self.thread.enter(self.code, function)
     }
 
@@ -342,6 +360,7 @@ impl<'a> Slice<'a> {
                 .is_none_or(|handler| handler.frames as usize <= self.thread.frames.len()),
             "a handler outlasts its frame"
         );
+
         self.thread.stack.truncate(frame.base as usize);
         if !self.end_initializer(frame, Initialization::Done) {
             self.thread.stack.push(result);
@@ -352,18 +371,18 @@ impl<'a> Slice<'a> {
         Ok(())
     }
 
-    /// The library catches whatever a thread does not.
+    /// Unwinds to the innermost handler. There always is one, since the library catches whatever a thread does not.
     fn throw(&mut self) -> Outcome<()> {
         let exception = self.pop()?;
+        // Throwing null throws a NullPointerException.
         self.machine.heap.get(exception)?;
+
         let Handler { frames, stack, target } = self.thread.handlers.pop().or_invalid()?;
-        for frame in self
-            .thread
-            .frames
-            .split_off(self.thread.frames.len().min(frames as usize))
-        {
+        let kept = self.thread.frames.len().min(frames as usize);
+        for frame in self.thread.frames.split_off(kept) {
             self.end_initializer(frame, Initialization::Failed);
         }
+
         debug_assert!(stack as usize <= self.thread.stack.len(), "operands from before a `try` are gone");
         self.thread.stack.truncate(stack as usize);
         self.thread.stack.push(exception);
@@ -373,6 +392,8 @@ impl<'a> Slice<'a> {
 
     // --- classes and objects ---
 
+    /// Starts a class's static initializer, the first time.
+    ///
     /// Other threads wait for the initializer, but its own thread sees the class as it is so far (JLS 12.4.2).
     fn initialize(&mut self, class: u32) -> Outcome<()> {
         match *self.machine.initializations.get(class as usize).or_invalid()? {
@@ -381,6 +402,7 @@ impl<'a> Slice<'a> {
                 self.machine.initializations[class as usize] = Initialization::Running(self.number);
             }
             Initialization::Running(thread) if thread != self.number => {
+                // The thread repeats this instruction when it wakes.
                 self.frame()?.next -= 1;
                 self.thread.runs_at_us = Some(self.end_us() + INITIALIZER_POLL_US);
                 self.thread.is_parked = true;
@@ -394,7 +416,7 @@ impl<'a> Slice<'a> {
         Ok(())
     }
 
-    /// Returns whether the frame is that of a static initializer.
+    /// Records the outcome of a static initializer, and returns whether the frame is that of one.
     fn end_initializer(&mut self, frame: Frame, outcome: Initialization) -> bool {
         let class = self
             .code
@@ -404,6 +426,7 @@ impl<'a> Slice<'a> {
         let Some(state) = class.and_then(|class| self.machine.initializations.get_mut(class as usize)) else {
             return false;
         };
+
         debug_assert!(
             matches!(*state, Initialization::Running(thread) if thread == self.number),
             "a class is initialized once"
@@ -427,6 +450,7 @@ impl<'a> Slice<'a> {
         Ok((!self.is_subtype(class, to)?).then_some(Value::Int(class as i32)))
     }
 
+    /// Counts work on this many bytes as instructions.
     pub fn charge(&mut self, bytes: usize) {
         self.instructions += (bytes / BYTES_PER_INSTRUCTION) as u64;
     }
@@ -440,7 +464,7 @@ impl<'a> Slice<'a> {
         object
     }
 
-    /// Equal literals are one object, which is the one that `intern` returns (JLS 3.10.5).
+    /// The object of a string literal. Equal literals are one object, which is the one that `intern` returns (JLS 3.10.5).
     fn literal(&mut self, index: usize) -> Outcome<Value> {
         if self.machine.literals.get(index) == Some(&Value::Null) {
             let string = self.string_of(self.code.strings.get(index).or_invalid()?.clone());
@@ -454,6 +478,7 @@ impl<'a> Slice<'a> {
         if let Some(negative) = lengths.iter().find(|length| matches!(length, Value::Int(..0))) {
             return Err(Fault::Raise(self.code.known.negative_size, vec![*negative]));
         }
+
         let (Some(element), [Value::Int(length), inner @ ..]) = (self.class(class)?.element, lengths) else {
             return Err(Fault::Invalid);
         };
@@ -471,9 +496,8 @@ impl<'a> Slice<'a> {
     }
 
     fn checked_index(&self, array: Value, index: Value) -> Outcome<usize> {
-        let (length, Value::Int(at)) = (self.machine.heap.get(array)?.content.len(), index) else {
-            return Err(Fault::Invalid);
-        };
+        let length = self.machine.heap.get(array)?.content.len();
+        let Value::Int(at) = index else { return Err(Fault::Invalid) };
         let outside = || Fault::Raise(self.code.known.index_out_of_bounds, vec![index, Value::Int(length as i32)]);
         usize::try_from(at).ok().filter(|at| *at < length).ok_or_else(outside)
     }
@@ -483,12 +507,14 @@ impl<'a> Slice<'a> {
         let index = self.pop()?;
         let array = self.pop()?;
         let index = self.checked_index(array, index)?;
+
         // An `Object[]` may be a `String[]`, so a store is checked when it runs (JLS 10.5).
         if let Some(Element::Class(element)) = self.class(self.machine.heap.get(array)?.class)?.element
             && let Some(actual) = self.class_unless_assignable(value, element)?
         {
             return Err(Fault::Raise(self.code.known.array_store, vec![actual]));
         }
+
         self.machine
             .heap
             .get_mut(array)?

@@ -23,13 +23,14 @@ use crate::ordered::BTreeMap;
 
 /// What a program may execute without ever waiting. It takes a few seconds.
 const BUSY_INSTRUCTIONS_MAX: u64 = 200_000_000;
-/// The limit takes the page many seconds to reach, so it says from here on what the program is doing.
+/// From this count on, a notice says that the program is busy, since the page takes many seconds to reach the limit.
 const BUSY_INSTRUCTIONS_NOTICED: u64 = 10_000_000;
 const THREADS_MAX: usize = 1_000;
 /// How often a thread stops at a line without waiting in between. Each stop is an event in the trace.
 const STOPS_MAX: u32 = 1_000;
-/// The longest delay of a thread that has just started or waited, and of any other.
+/// The longest random delay of a thread that has just started or waited.
 const WAKE_DELAY_US_MAX: u64 = 20_000;
+/// The longest random delay of any other thread.
 const LINE_DELAY_US_MAX: u64 = 2_000;
 
 #[derive(Debug, Clone)]
@@ -37,21 +38,21 @@ pub(crate) struct Machine {
     code: Arc<Bytecode>,
     heap: Heap,
     statics: Vec<Value>,
-    /// Parallel to the literals. Null until the first use.
+    /// The object of each string literal, which is null until its first use.
     literals: Vec<Value>,
     interned: BTreeMap<Vec<u16>, Value>,
     /// The last search for a regular expression.
     search: Option<search::Search>,
-    /// By class.
+    /// The state of each class's static initializer.
     initializations: Vec<Initialization>,
-    /// The slot of a thread that has ended is used again.
+    /// The threads by number. The slot of a thread that has ended is used again.
     threads: Vec<Thread>,
     /// A thread whose slice ended inside the library, whose code must stay atomic.
     pinned: Option<usize>,
     rng: Rng,
     /// The end of the last slice.
     busy_until_us: u64,
-    /// Since every thread was last waiting.
+    /// The instructions since every thread was last waiting.
     busy_instructions: u64,
     exit: Option<Exit>,
     stops_at_lines: bool,
@@ -64,7 +65,7 @@ pub(crate) struct Machine {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Exit {
     Code(i32),
-    /// It has reached a limit, or something that is not supported.
+    /// The program has reached a limit, or something that is not supported.
     Stopped {
         why: Message,
         at: Option<Location>,
@@ -74,7 +75,7 @@ pub(crate) enum Exit {
 #[derive(Debug, Clone, Copy)]
 enum Initialization {
     Pending,
-    /// In this thread.
+    /// The initializer is running in the thread with this number.
     Running(u32),
     Done,
     Failed,
@@ -82,19 +83,19 @@ enum Initialization {
 
 #[derive(Debug, Clone, Default)]
 struct Thread {
-    /// Empty once it has ended.
+    /// The call stack, which is empty once the thread has ended.
     frames: Vec<Frame>,
     /// The locals and operands of every frame.
     stack: Vec<Value>,
     handlers: Vec<Handler>,
-    /// `None` while it is parked without a timeout.
+    /// When the thread is next due, or `None` while it is parked without a timeout.
     runs_at_us: Option<u64>,
     /// Whether its next `park` returns at once.
     has_permit: bool,
     is_parked: bool,
-    /// It runs at the speed of code that a JVM has compiled.
+    /// Whether the thread runs at the speed of code that a JVM has compiled.
     is_hot: bool,
-    /// At lines, since it last waited.
+    /// How often the thread has stopped at a line since it last waited.
     stops: u32,
     /// Its `java.lang.Thread`.
     object: Option<Value>,
@@ -112,10 +113,14 @@ struct Frame {
     stopped_on: u32,
 }
 
+/// An open `try`.
 #[derive(Debug, Clone, Copy)]
 struct Handler {
+    /// The number of frames when the `try` began.
     frames: u32,
+    /// The height of the stack when the `try` began.
     stack: u32,
+    /// The instruction to which an exception jumps.
     target: u32,
 }
 
@@ -148,7 +153,7 @@ impl<T> OrInvalid<T> for Option<T> {
 }
 
 impl Thread {
-    /// The innermost one that is on a visible line.
+    /// The innermost frame that is on a visible line, and its function.
     fn visible_frame<'a>(&self, code: &'a Bytecode) -> Option<(&Frame, &'a Function)> {
         let frame = self.frames.iter().rfind(|frame| frame.line.is_visible)?;
         Some((frame, code.functions.get(frame.function as usize)?))
@@ -167,7 +172,7 @@ impl Thread {
         }
     }
 
-    /// The function's arguments are on the stack.
+    /// Pushes a frame for a function whose arguments are on the stack.
     fn enter(&mut self, code: &Bytecode, function: u32) -> Outcome<()> {
         let entered = code.functions.get(function as usize).or_invalid()?;
         let base = self.stack.len().checked_sub(entered.parameters.into()).or_invalid()?;
@@ -205,10 +210,12 @@ impl Machine {
 
     /// When [`Machine::run`] has something to do. `None` if every thread waits for the host, or it has exited.
     pub fn next_run_us(&self) -> Option<u64> {
-        let first = self.threads.iter().filter_map(|thread| thread.runs_at_us).min();
-        first
-            .filter(|_| self.exit.is_none())
-            .map(|us| us.max(self.busy_until_us))
+        if self.exit.is_some() {
+            return None;
+        }
+
+        let first = self.threads.iter().filter_map(|thread| thread.runs_at_us).min()?;
+        Some(first.max(self.busy_until_us))
     }
 
     /// Runs one thread, chosen by the seed, until it waits or its time slice ends.
@@ -222,31 +229,34 @@ impl Machine {
         debug_assert!(!thread.frames.is_empty(), "a thread that has ended is scheduled");
         debug_assert!(thread.runs_at_us.is_some_and(|us| us <= now.us), "a thread runs before it is due");
         thread.is_parked = false;
+
         let mut slice = Slice::new(self, &code, &mut thread, number as u32, now, host);
         let mut outcome = slice.run();
         let instructions = slice.instructions;
         let end_us = slice.end_us();
         let is_atomic = slice.is_atomic();
-        let stop = slice.is_at_stop.then(|| thread.location(&code)).flatten();
-        if stop.is_some() || (thread.frames.is_empty() && self.current == Some(number)) {
-            self.current = stop.map(|_| number);
+        let stop = if slice.is_at_stop { thread.location(&code) } else { None };
+
+        if stop.is_some() {
+            self.current = Some(number);
+        } else if thread.frames.is_empty() && self.current == Some(number) {
+            self.current = None;
         }
         self.is_threaded |= number > 0 && thread.location(&code).is_some();
         self.pinned = (!thread.is_parked && is_atomic).then_some(number);
         self.busy_until_us = end_us;
         self.busy_instructions += instructions;
+
         if self.busy_instructions > BUSY_INSTRUCTIONS_MAX {
             outcome = Err(Fault::Stop(message!("java-busy-loop", millions = BUSY_INSTRUCTIONS_MAX / 1_000_000)));
         }
         if let Err(fault) = outcome {
             self.stop(fault, thread.location(&code));
         }
+
         self.threads[number] = if thread.frames.is_empty() { Thread::default() } else { thread };
-        if self
-            .threads
-            .iter()
-            .all(|thread| thread.runs_at_us.is_none_or(|us| us > end_us))
-        {
+        let is_waiting = |thread: &Thread| thread.runs_at_us.is_none_or(|us| us > end_us);
+        if self.threads.iter().all(is_waiting) {
             self.busy_instructions = 0;
         }
         stop
@@ -269,19 +279,23 @@ impl Machine {
         self.has_read_clock
     }
 
-    /// `Some` while it has computed for long without waiting.
+    /// A notice for the reader, while the program has computed for long without waiting.
     pub fn busy_notice(&self) -> Option<Message> {
         let millions = BUSY_INSTRUCTIONS_MAX / 1_000_000;
         (self.busy_instructions > BUSY_INSTRUCTIONS_NOTICED).then(|| message!("java-busy", millions))
     }
 
     fn next_thread(&mut self, now_us: u64) -> Option<usize> {
-        self.next_run_us().filter(|us| *us <= now_us)?;
-        self.pinned.or_else(|| {
-            let is_due = |number: &usize| self.threads[*number].runs_at_us.is_some_and(|us| us <= now_us);
-            let due: Vec<usize> = (0..self.threads.len()).filter(is_due).collect();
-            due.get(self.rng.below(due.len() as u64) as usize).copied()
-        })
+        if self.next_run_us()? > now_us {
+            return None;
+        }
+        if self.pinned.is_some() {
+            return self.pinned;
+        }
+
+        let is_due = |number: &usize| self.threads[*number].runs_at_us.is_some_and(|us| us <= now_us);
+        let due: Vec<usize> = (0..self.threads.len()).filter(is_due).collect();
+        due.get(self.rng.below(due.len() as u64) as usize).copied()
     }
 
     pub fn wake(&mut self, thread: u32) {
@@ -315,16 +329,18 @@ impl Machine {
         }
     }
 
-    /// The slot of the `running` thread is empty during its slice.
+    /// Starts a thread, and returns its number. The slot of the `running` thread only looks free, during its slice.
     fn spawn(&mut self, function: u32, object: Option<Value>, running: Option<usize>) -> Outcome<usize> {
         let mut thread =
             Thread { runs_at_us: Some(0), stack: object.into_iter().collect(), object, ..Thread::default() };
         thread.enter(&self.code, function)?;
+
         let is_free = |number: &usize| self.threads[*number].frames.is_empty() && Some(*number) != running;
         let number = (0..self.threads.len()).find(is_free).unwrap_or(self.threads.len());
         if number >= THREADS_MAX {
             return Err(Fault::Stop(message!("java-too-many-threads", limit = THREADS_MAX)));
         }
+
         self.threads
             .resize_with(self.threads.len().max(number + 1), Thread::default);
         self.threads[number] = thread;

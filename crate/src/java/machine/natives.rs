@@ -8,19 +8,25 @@ use crate::message::message;
 
 /// What a call to the operating system takes. A loop that waits for the clock then needs few iterations.
 const SYSTEM_CALL_NS: u64 = 10_000;
-/// As in a JVM.
+/// The limit for the frames in a stack trace, as in a JVM.
 const TRACE_FRAMES_MAX: usize = 1_024;
+/// The most arguments that any native method has.
 const ARGUMENTS_MAX: usize = 5;
+/// The number by which the library names standard output.
+const STANDARD_OUT: i32 = 1;
 
 impl Slice<'_> {
+    /// Runs a native method whose arguments are on the stack.
     pub(super) fn native(&mut self, native: Native) -> Outcome<()> {
         let base = self.base_of(native.arguments())?;
         let mut arguments = [Value::Null; ARGUMENTS_MAX];
         arguments[..native.arguments()].copy_from_slice(&self.thread.stack[base..]);
         self.thread.stack.truncate(base);
+
         if let (Native::Instantiate, [Value::Int(class), ..]) = (native, arguments) {
             return self.call(self.class(class as u32)?.factory.or_invalid()?);
         }
+
         let result = self.evaluate(native, arguments)?;
         self.thread.stack.push(result);
         Ok(())
@@ -28,7 +34,7 @@ impl Slice<'_> {
 
     fn evaluate(&mut self, native: Native, arguments: [Value; ARGUMENTS_MAX]) -> Outcome<Value> {
         use Value::{Double, Float, Int, Long};
-        let number = |found: Option<u32>| Int(found.map_or(-1, |class| class as i32));
+        let number = |found: Option<u32>| Int(found.map_or(-1, |number| number as i32));
         Ok(match (native, arguments) {
             (Native::ClassOf, [object, ..]) => number(Some(self.machine.heap.get(object)?.class)),
             (Native::ClassName, [Int(class), ..]) => self.string(&self.class(class as u32)?.name),
@@ -47,7 +53,8 @@ impl Slice<'_> {
             (Native::IdentityHash, [object, ..]) => {
                 let hash = &mut self.machine.heap.get_mut(object)?.hash;
                 if *hash == 0 {
-                    *hash = (self.machine.rng.next_u64() >> 33) as i32 | 1 << 28;
+                    // The hash has 31 random bits, of which one is set so that it is never 0.
+                    *hash = (self.machine.rng.next_u64() >> 33) as i32 | (1 << 28);
                 }
                 Int(*hash)
             }
@@ -76,8 +83,8 @@ impl Slice<'_> {
             }
             (Native::Print, [Int(stream), text, ..]) => {
                 let text = self.machine.heap.text(text)?;
-                self.host
-                    .print(if stream == 1 { Stream::Out } else { Stream::Error }, &text);
+                let stream = if stream == STANDARD_OUT { Stream::Out } else { Stream::Error };
+                self.host.print(stream, &text);
                 self.charge(text.len());
                 self.spend(SYSTEM_CALL_NS);
                 Value::Null
@@ -86,10 +93,10 @@ impl Slice<'_> {
             (Native::CurrentTimeMillis, _) => Long(self.start.epoch_ms + (self.read_clock() / 1_000_000).cast_signed()),
             (Native::Random, _) => Long(self.machine.rng.next_u64().cast_signed()),
             (Native::Spawn, [thread, ..]) => {
+                let running = Some(self.number as usize);
                 Int(self
                     .machine
-                    .spawn(self.code.known.run_thread, Some(thread), Some(self.number as usize))?
-                    as i32)
+                    .spawn(self.code.known.run_thread, Some(thread), running)? as i32)
             }
             (Native::CurrentThread, _) => self.thread.object.unwrap_or(Value::Null),
             (Native::SetCurrentThread, [thread, ..]) => *self.thread.object.insert(thread),
@@ -131,52 +138,55 @@ impl Slice<'_> {
             .frames
             .iter()
             .nth_back(1)
-            .and_then(|it| self.code.functions.get(it.function as usize));
+            .and_then(|frame| self.code.functions.get(frame.function as usize));
         self.machine.has_read_clock |= caller.is_some_and(|function| function.origin.is_some());
         self.spend(SYSTEM_CALL_NS);
         self.elapsed_ns()
     }
 
+    /// Parks the thread for `nanos`, or without a timeout if that is negative. With 0 it only lets other threads run.
     fn park(&mut self, nanos: i64) -> Value {
-        if nanos == 0 || !std::mem::take(&mut self.thread.has_permit) {
-            self.add_work(SYSTEM_CALL_NS);
-            let timeout_us = u64::try_from(nanos).ok().map(|nanos| nanos.div_ceil(1_000));
-            self.thread.runs_at_us = timeout_us.map(|us| self.end_us() + us);
-            self.thread.is_parked = true;
-            if nanos != 0 {
-                self.thread.stops = 0;
-            }
+        let waits = nanos != 0;
+        if waits && std::mem::take(&mut self.thread.has_permit) {
+            return Value::Null;
+        }
+
+        self.add_work(SYSTEM_CALL_NS);
+        let timeout_us = u64::try_from(nanos).ok().map(|nanos| nanos.div_ceil(1_000));
+        self.thread.runs_at_us = timeout_us.map(|us| self.end_us() + us);
+        self.thread.is_parked = true;
+        if waits {
+            self.thread.stops = 0;
         }
         Value::Null
     }
 
+    /// Copies elements between arrays. Returns false, and copies nothing, if a range or a type does not fit.
     fn copy_elements(&mut self, from: Value, start: i32, to: Value, at: i32, length: i32) -> Outcome<bool> {
         let source = self.machine.heap.get(from)?;
         let target = self.machine.heap.get(to)?;
         let elements = (self.class(source.class)?.element, self.class(target.class)?.element);
         let [Ok(start), Ok(at), Ok(length)] = [start, at, length].map(usize::try_from) else { return Ok(false) };
         let Some(part) = source.content.slice(start..start + length) else { return Ok(false) };
+
         let is_assignable = match (elements, &part) {
             ((Some(Element::Class(_)), Some(Element::Class(class))), Content::Values(values)) => values
                 .iter()
                 .all(|value| matches!(self.class_unless_assignable(*value, class), Ok(None))),
             ((from, to), _) => from.is_some() && from == to,
         };
+
         self.charge(part.bytes());
         Ok(is_assignable && self.machine.heap.get_mut(to)?.content.overwrite(at, &part).is_some())
     }
 
+    /// An array with the class, method, file and line of each of the program's frames, the innermost first.
     fn stack_trace(&mut self) -> Outcome<Value> {
         let code = self.code;
         let mut parts = Vec::new();
         for frame in self.thread.frames.clone().iter().rev().take(TRACE_FRAMES_MAX) {
-            let Some(origin) = code
-                .functions
-                .get(frame.function as usize)
-                .and_then(|one| one.origin.as_ref())
-            else {
-                continue;
-            };
+            let function = code.functions.get(frame.function as usize);
+            let Some(origin) = function.and_then(|function| function.origin.as_ref()) else { continue };
             let texts = [&self.class(origin.class)?.name, &origin.method, &origin.file, &frame.line.number.to_string()];
             parts.extend(texts.map(|text| self.string(text)));
         }
@@ -184,7 +194,9 @@ impl Slice<'_> {
     }
 }
 
-/// Not the standard library's, whose results depend on the platform.
+/// Computes the function of `Math` with this number.
+///
+/// It uses `libm`, because the results of the standard library depend on the platform.
 fn math(function: i32, x: f64, y: f64) -> Option<f64> {
     Some(match function {
         0 => libm::sqrt(x),

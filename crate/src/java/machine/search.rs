@@ -20,14 +20,17 @@ impl Search {
         Search { string, text: text.into(), start_byte: 0, start_unit: 0 }
     }
 
-    /// The bounds of each group in UTF-16 units, or none without a match, and the number of bytes that were read.
-    /// `None` if the pattern is invalid.
+    /// Finds the first match from the UTF-16 index `from` on, or returns `None` if the pattern is invalid.
+    ///
+    /// The result is the start and end of each group in UTF-16 units, which is empty without a match, and the number
+    /// of bytes that were read.
     pub fn find(&mut self, pattern: &str, from: usize) -> Option<(Vec<Value>, usize)> {
         let regex = Regex::new(pattern).ok()?;
         if from < self.start_unit {
             self.start_byte = 0;
             self.start_unit = 0;
         }
+
         let text = &*self.text;
         let previous = self.start_byte;
         let mut rest = text[previous..].chars();
@@ -37,17 +40,17 @@ impl Search {
             self.start_byte += c.len_utf8();
             self.start_unit += c.len_utf16();
         }
-        let Some(groups) = regex
-            .captures_at(text, self.start_byte)
-            .filter(|_| self.start_unit >= from)
-        else {
+
+        let is_past_end = self.start_unit < from;
+        let groups = if is_past_end { None } else { regex.captures_at(text, self.start_byte) };
+        let Some(groups) = groups else {
             return Some((Vec::new(), text.len() - previous));
         };
-        let index = |byte: usize| self.start_unit + text[self.start_byte..byte].encode_utf16().count();
-        let bounds = groups.iter().flat_map(|group| {
-            group
-                .map_or([-1; 2], |one| [one.start(), one.end()].map(|byte| index(byte) as i32))
-                .map(Value::Int)
+
+        let index = |byte: usize| (self.start_unit + text[self.start_byte..byte].encode_utf16().count()) as i32;
+        let bounds = groups.iter().flat_map(|group| match group {
+            Some(group) => [Value::Int(index(group.start())), Value::Int(index(group.end()))],
+            None => [Value::Int(-1); 2],
         });
         Some((bounds.collect(), groups.get(0)?.end() - previous))
     }

@@ -8,6 +8,11 @@ use super::search::Search;
 use super::{Fault, OrInvalid, Outcome};
 use crate::java::bytecode::{Native, Value};
 
+/// What a regular expression costs for each byte that it reads, in UTF-16 units of copying.
+const MATCH_COST: usize = 16;
+/// How many bytes of matching each byte of a pattern costs to compile.
+const PATTERN_COST: usize = 64;
+
 impl Slice<'_> {
     pub(super) fn string(&mut self, text: &str) -> Value {
         self.string_of(text.encode_utf16().collect())
@@ -31,6 +36,7 @@ impl Slice<'_> {
             .or_invalid()
     }
 
+    /// Runs a native method on strings. Each arm gives its result, and how many UTF-16 units of work to charge.
     pub(super) fn evaluate_on_text<const N: usize>(&mut self, native: Native, arguments: [Value; N]) -> Outcome<Value> {
         use Value::Int;
         let heap = &self.machine.heap;
@@ -80,12 +86,10 @@ impl Slice<'_> {
             }
             (Native::Hash, &[text, ..]) => {
                 let chars = heap.chars(text)?;
-                (
-                    Int(chars
-                        .iter()
-                        .fold(0, |hash: i32, unit| hash.wrapping_mul(31).wrapping_add((*unit).into()))),
-                    chars.len(),
-                )
+                let hash = chars
+                    .iter()
+                    .fold(0, |hash: i32, unit| hash.wrapping_mul(31).wrapping_add((*unit).into()));
+                (Int(hash), chars.len())
             }
             (Native::Intern, &[text, ..]) => (self.intern(text)?, 0),
             (Native::ChangeCase, &[text, Int(upper), ..]) => {
@@ -112,7 +116,7 @@ impl Slice<'_> {
                 let (groups, bytes_read) = search.find(&pattern, from as usize).unzip();
                 self.machine.search = Some(search);
                 // Compiling and matching cost far more than copying.
-                let cost = converted + 16 * (bytes_read.unwrap_or(0) + 64 * pattern.len());
+                let cost = converted + MATCH_COST * (bytes_read.unwrap_or(0) + PATTERN_COST * pattern.len());
                 (groups.map_or(Value::Null, |groups| self.allocate(known.int_array, Content::Values(groups))), cost)
             }
             (Native::ParseDouble, &[text, ..]) => {
@@ -123,11 +127,13 @@ impl Slice<'_> {
             }
             _ => return Err(Fault::Invalid),
         };
+
         self.charge(2 * units_read);
         Ok(result)
     }
 }
 
+/// A character's properties as bits, from the lowest: alphabetic, numeric, upper case and lower case.
 fn properties(c: char) -> i32 {
     let bits = [c.is_alphabetic(), c.is_numeric(), c.is_uppercase(), c.is_lowercase()];
     bits.into_iter()
@@ -136,18 +142,16 @@ fn properties(c: char) -> i32 {
         .sum()
 }
 
-/// Lone surrogates stay as they are.
+/// Changes a string to upper or lower case. Lone surrogates stay as they are.
 fn change_case(chars: &[u16], upper: bool) -> Vec<u16> {
     let mut changed = Vec::new();
     let mut run = String::new();
     let mut flush = |run: &mut String, surrogate: Option<u16>| {
-        changed.extend(
-            if upper { run.to_uppercase() } else { run.to_lowercase() }
-                .encode_utf16()
-                .chain(surrogate),
-        );
+        let text = if upper { run.to_uppercase() } else { run.to_lowercase() };
+        changed.extend(text.encode_utf16().chain(surrogate));
         run.clear();
     };
+
     for decoded in char::decode_utf16(chars.iter().copied()) {
         match decoded {
             Ok(c) => run.push(c),
@@ -158,7 +162,7 @@ fn change_case(chars: &[u16], upper: bool) -> Vec<u16> {
     changed
 }
 
-/// Unlike Rust, Java replaces an encoded surrogate with one U+FFFD.
+/// Decodes UTF-8, and replaces what is malformed. Unlike Rust, Java replaces an encoded surrogate with one U+FFFD.
 fn decode_utf8(mut bytes: &[u8]) -> String {
     let mut text = String::new();
     while let Some(chunk) = bytes.utf8_chunks().next() {
@@ -169,7 +173,9 @@ fn decode_utf8(mut bytes: &[u8]) -> String {
             [0xed, 0xa0..=0xbf, ..] => 2,
             _ => chunk.invalid().len(),
         };
-        text.extend((invalid > 0).then_some(char::REPLACEMENT_CHARACTER));
+        if invalid > 0 {
+            text.push(char::REPLACEMENT_CHARACTER);
+        }
         bytes = &bytes[invalid..];
     }
     text

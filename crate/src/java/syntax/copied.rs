@@ -3,7 +3,7 @@
 use super::lexer::{Ignored, closing, split};
 use crate::pasted::{ENTITIES, half_width, is_dash};
 
-/// What sites put beside a listing.
+/// The labels of the copy buttons that sites put beside a listing.
 const LABELS: [&str; 6] = ["复制代码", "代码解读", "一键复制", "复制", "Copy code", "Copy"];
 /// Each opening quote, with those that can close it.
 const QUOTES: [(&str, &[&str]); 7] = [
@@ -16,7 +16,7 @@ const QUOTES: [(&str, &[&str]); 7] = [
     ("'", &["'"]),
 ];
 
-/// The text without what only our lexer ignores.
+/// The text without what our lexer ignores and javac would not.
 pub(in crate::java) fn for_javac(text: &str) -> String {
     let mut plain = text.to_owned();
     let mut ignored = Vec::new();
@@ -28,11 +28,12 @@ pub(in crate::java) fn for_javac(text: &str) -> String {
     plain
 }
 
-/// `None` if it has no line numbers, fences, labels, entities or lookalike characters.
+/// The repaired listing, or `None` if it has no line numbers, fences, labels, entities or lookalike characters.
 pub(in crate::java) fn repaired(text: &str) -> Option<String> {
     let mut lines: Vec<&str> = text.split('\n').collect();
     let first = lines.iter().position(|line| !is_frame(line))?;
     lines.truncate(lines.iter().rposition(|line| !is_frame(line))? + 1);
+
     let lines = &mut lines[first..];
     lines[0] = without_label(lines[0]).unwrap_or(lines[0]);
     let code = without_line_numbers(lines).unwrap_or_else(|| lines.join("\n"));
@@ -43,20 +44,19 @@ pub(in crate::java) fn repaired(text: &str) -> Option<String> {
 /// Whether a line before or after the code is a fence, a label, or from a column of line numbers.
 fn is_frame(line: &str) -> bool {
     let line = line.trim();
-    line.starts_with("```")
-        || line.starts_with("~~~")
-        || line.eq_ignore_ascii_case("java")
-        || LABELS.contains(&line.trim_start_matches("java").trim())
-        || line.trim_end_matches('.').chars().all(|c| c.is_ascii_digit()) && !line.starts_with('.')
+    let is_fence = line.starts_with("```") || line.starts_with("~~~");
+    let is_label = line.eq_ignore_ascii_case("java") || LABELS.contains(&line.trim_start_matches("java").trim());
+    let is_number_or_blank = line.trim_end_matches('.').chars().all(|c| c.is_ascii_digit()) && !line.starts_with('.');
+    is_fence || is_label || is_number_or_blank
 }
 
-/// Some sites join the language and the label to the first line.
+/// The first line without the language and the label, which some sites join to it.
 fn without_label(code: &str) -> Option<&str> {
     code.trim_start_matches(|c: char| c.is_ascii_alphabetic() || c == ' ')
         .strip_prefix(LABELS[0])
 }
 
-/// `None` unless each line that is not blank begins with a number, and these increase.
+/// The code without its line numbers, if each line that is not blank begins with a number and these increase.
 fn without_line_numbers(lines: &[&str]) -> Option<String> {
     let mut code = Vec::new();
     let mut last = None;
@@ -66,8 +66,12 @@ fn without_line_numbers(lines: &[&str]) -> Option<String> {
         .filter(|line| !line.is_empty())
     {
         let rest = line.trim_start_matches(|c: char| c.is_ascii_digit());
-        let number = line[..line.len() - rest.len()].parse::<u16>().ok();
-        (number > std::mem::replace(&mut last, number)).then_some(())?;
+        let number = line[..line.len() - rest.len()].parse::<u16>().ok()?;
+        if last.is_some_and(|last| number <= last) {
+            return None;
+        }
+        last = Some(number);
+
         let rest = rest
             .strip_prefix(" |")
             .or_else(|| rest.strip_prefix(['.', ':', '|', '、']))
@@ -77,6 +81,7 @@ fn without_line_numbers(lines: &[&str]) -> Option<String> {
     Some(code.join("\n"))
 }
 
+/// Replaces entities and lookalike characters by ASCII, outside comments and the contents of literals.
 fn with_ascii(mut rest: &str) -> String {
     let mut fixed = String::new();
     while let Some(first) = rest.chars().next() {
@@ -103,7 +108,9 @@ fn with_ascii(mut rest: &str) -> String {
     fixed
 }
 
-/// The literal with which the text begins in Java's quotes, and the text after it. An unclosed one ends with its line.
+/// The literal with which `text` begins, and the text after it.
+///
+/// The literal is its opening quote, content and closing quote, with Java's quotes. An unclosed one ends with its line.
 fn literal(text: &str) -> Option<([&str; 3], &str)> {
     let (open, closers) = QUOTES.into_iter().find(|(open, _)| text.starts_with(open))?;
     let rest = &text[open.len()..];

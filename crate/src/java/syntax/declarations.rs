@@ -6,7 +6,7 @@ use super::tree::*;
 use super::{DEPTH_MAX, ItemKind, Parsed, Parser, implied};
 use crate::message::message;
 
-/// A member is found by a linear search.
+/// The limit for the members of a class, since a member is found by a linear search.
 const MEMBERS_MAX: usize = 2_000;
 
 impl Parser<'_> {
@@ -47,7 +47,7 @@ impl Parser<'_> {
             || (self.peek(0) == "record" && self.is_name_at(self.next + 1) && matches!(self.peek(2), "(" | "<"))
     }
 
-    /// An annotation type is read as an interface.
+    /// Parses a class, interface, enum or record. An annotation type is read as an interface.
     pub(super) fn class(&mut self, modifiers: Modifiers) -> Parsed<ClassDeclaration> {
         self.eat("@");
         let kind = match self.peek(0) {
@@ -56,6 +56,7 @@ impl Parser<'_> {
             "record" => ClassKind::Record,
             _ => ClassKind::Class,
         };
+
         self.next += 1;
         let mut class = ClassDeclaration { at: self.at(), name: self.name()?, kind, modifiers, ..Default::default() };
         class.type_parameters = self.type_parameters()?;
@@ -64,6 +65,7 @@ impl Parser<'_> {
         if components.len() > DEPTH_MAX {
             return Err(self.error(message!("java-too-complex")));
         }
+
         if kind == ClassKind::Class && self.eat("extends") {
             class.superclass = Some(self.type_name()?);
         }
@@ -73,20 +75,23 @@ impl Parser<'_> {
         if self.eat("permits") {
             self.separated(",", Self::type_name)?;
         }
+
         self.class_body(&mut class, &components)?;
         implied::add_members(&mut class, &components, is_variadic);
         Ok(class)
     }
 
     pub(super) fn anonymous_class(&mut self) -> Parsed<Option<ClassDeclaration>> {
-        let mut class = ClassDeclaration { at: self.at(), ..Default::default() };
-        if self.peek(0) == "{" {
-            self.class_body(&mut class, &[]).map(|()| Some(self.numbered(class)))
-        } else {
-            Ok(None)
+        if self.peek(0) != "{" {
+            return Ok(None);
         }
+
+        let mut class = ClassDeclaration { at: self.at(), ..Default::default() };
+        self.class_body(&mut class, &[])?;
+        Ok(Some(self.numbered(class)))
     }
 
+    /// Gives a local or anonymous class its number among those of the same name, as in `Outer$1`.
     pub(super) fn numbered(&mut self, class: ClassDeclaration) -> ClassDeclaration {
         self.local_classes.push(class.name.clone());
         ClassDeclaration { number: self.local_classes.iter().filter(|name| **name == class.name).count(), ..class }
@@ -94,11 +99,14 @@ impl Parser<'_> {
 
     fn class_body(&mut self, class: &mut ClassDeclaration, components: &[Variable]) -> Parsed<()> {
         let start = self.next;
-        let outer = (take(&mut self.returns), take(&mut self.local_classes));
+        let outer_returns = take(&mut self.returns);
+        let outer_local_classes = take(&mut self.local_classes);
+
         self.expect("{")?;
         if class.kind == ClassKind::Enum {
             self.nested(|parser| parser.enum_constants(class))?;
         }
+
         while !self.eat("}") {
             if self.peek(0).is_empty() {
                 return self.expect("}");
@@ -106,6 +114,7 @@ impl Parser<'_> {
                 self.nested(|parser| parser.member(class, components))?;
             }
         }
+
         if class.members.len() > MEMBERS_MAX {
             return Err(self.error(message!("java-too-complex")));
         }
@@ -113,7 +122,9 @@ impl Parser<'_> {
         if self.depth > 1 {
             class.mentioned = self.names_since(start);
         }
-        (self.returns, self.local_classes) = outer;
+
+        self.returns = outer_returns;
+        self.local_classes = outer_local_classes;
         Ok(())
     }
 
@@ -138,12 +149,13 @@ impl Parser<'_> {
         if in_interface && modifiers.access != Access::Private {
             modifiers.access = Access::Public;
         }
+
         if self.peek(0) == "{" {
             class
                 .members
                 .push(Member::Initializer { is_static: modifiers.is_static, body: self.block()? });
         } else if self.begins_class() {
-            // An interface's classes are implicitly static, and its fields static and final (JLS 9.5, 9.3).
+            // An interface's classes are implicitly static (JLS 9.5).
             modifiers.is_static |= in_interface;
             class.members.push(Member::Class(self.class(modifiers)?));
         } else if self.peek(0) == &*class.name && self.peek(1) == "{" && class.kind == ClassKind::Record {
@@ -152,44 +164,52 @@ impl Parser<'_> {
             let constructor = implied::canonical_constructor(at, modifiers, components, self.statements()?);
             class.members.push(Member::Method(constructor));
         } else {
-            let first = self.next;
-            let type_parameters = self.type_parameters()?;
-            let is_constructor = self.peek(0) == &*class.name && self.peek(1) == "(";
-            let result = if is_constructor { None } else { Some(self.type_name()?) };
-            if self.peek(1) == "(" {
-                let method =
-                    MethodDeclaration { at: self.at(), modifiers, type_parameters, result, ..Default::default() };
-                let name = self.next;
-                class.members.push(Member::Method(self.method(method, in_interface)?));
-                self.add_item(first, name, ItemKind::Method, self.depth + 1);
-            } else {
-                modifiers.is_static |= in_interface;
-                modifiers.is_final |= in_interface;
-                class.members.extend(
-                    self.declarators(&modifiers, result, first, Some(self.depth + 1))?
-                        .into_iter()
-                        .map(Member::Field),
-                );
-                self.expect(";")?;
-            }
+            self.method_or_fields(class, modifiers)?;
         }
         Ok(())
     }
 
-    /// From its name on.
+    /// Parses a method, a constructor, or a declaration of fields, after its modifiers.
+    fn method_or_fields(&mut self, class: &mut ClassDeclaration, mut modifiers: Modifiers) -> Parsed<()> {
+        let in_interface = class.kind == ClassKind::Interface;
+        let first = self.next;
+        let type_parameters = self.type_parameters()?;
+        let is_constructor = self.peek(0) == &*class.name && self.peek(1) == "(";
+        let result = if is_constructor { None } else { Some(self.type_name()?) };
+
+        if self.peek(1) == "(" {
+            let method = MethodDeclaration { at: self.at(), modifiers, type_parameters, result, ..Default::default() };
+            let name = self.next;
+            class.members.push(Member::Method(self.method(method, in_interface)?));
+            self.add_item(first, name, ItemKind::Method, self.depth + 1);
+            return Ok(());
+        }
+
+        // An interface's fields are implicitly static and final (JLS 9.3).
+        modifiers.is_static |= in_interface;
+        modifiers.is_final |= in_interface;
+        let fields = self.declarators(&modifiers, result, first, Some(self.depth + 1))?;
+        class.members.extend(fields.into_iter().map(Member::Field));
+        self.expect(";")
+    }
+
+    /// Parses the rest of a method, from its name on.
     fn method(&mut self, mut method: MethodDeclaration, in_interface: bool) -> Parsed<MethodDeclaration> {
         let name = self.name()?;
         method.name = if method.result.is_some() { name } else { CONSTRUCTOR.into() };
         (method.parameters, method.is_variadic) = self.parameters()?;
+
         if self.eat("throws") {
             method.throws = self.separated(",", Self::type_name)?;
         }
         if in_interface && self.eat("default") {
             self.variable_value()?;
         }
+
         method.modifiers.is_abstract |= in_interface && self.peek(0) != "{";
-        // Nothing could override these, so they need a body.
+        // Nothing could override a static method or a constructor, so they need a body.
         method.modifiers.is_abstract &= !method.modifiers.is_static && method.result.is_some();
+
         if method.modifiers.is_abstract || method.modifiers.is_native {
             self.expect(";")?;
         } else {
@@ -199,10 +219,12 @@ impl Parser<'_> {
         Ok(method)
     }
 
-    /// And whether the last one is variadic.
+    /// Parses a list of parameters, and also returns whether the last one is variadic.
     fn parameters(&mut self) -> Parsed<(Vec<Variable>, bool)> {
         let parameters = self.enclosed("(", ")", Self::parameter)?;
-        Ok((parameters, self.token(self.next.max(3) - 3).text == "..."))
+        // A variadic list ends with the three tokens `...`, a name and `)`.
+        let is_variadic = self.token(self.next.saturating_sub(3)).text == "...";
+        Ok((parameters, is_variadic))
     }
 
     pub(super) fn parameter(&mut self) -> Parsed<Variable> {
@@ -225,7 +247,9 @@ impl Parser<'_> {
         Ok(Variable { at, modifiers: modifiers.clone(), declared, name, value: None })
     }
 
-    /// Their type began at the token `of`. `depth` is that of their items, or `None` in the parentheses of a `for`.
+    /// Parses the variables of one declaration, whose type began at the token `of`.
+    ///
+    /// `depth` is that of their items, or `None` in the parentheses of a `for`.
     pub(super) fn declarators(
         &mut self,
         modifiers: &Modifiers,
@@ -235,6 +259,7 @@ impl Parser<'_> {
     ) -> Parsed<Vec<Variable>> {
         let mut variables = Vec::new();
         let of = self.source.get(self.token(of).start..self.end()).unwrap_or_default();
+
         while variables.is_empty() || self.eat(",") {
             let name = self.next;
             let variable = self.variable(modifiers, declared.clone())?;
@@ -266,7 +291,7 @@ mod tests {
             let members = &parse(source, &[]).unwrap().classes[0].members;
             let names = members
                 .iter()
-                .filter_map(|one| if let Member::Method(it) = one { Some(&*it.name) } else { None });
+                .filter_map(|member| if let Member::Method(method) = member { Some(&*method.name) } else { None });
             assert_eq!(names.collect::<Vec<_>>().join(" "), expected, "{source}");
         }
     }

@@ -7,8 +7,10 @@ use crate::java::Source;
 /// Replaces each field, method and class of `members` in `text` by spaces, so that the rest keeps its positions.
 pub(crate) fn erase_members(text: &str, members: &str) -> String {
     let source = Source::new(String::new(), members, "");
+    let Ok(all) = tokens(text, 1) else { return text.to_owned() };
+    let Ok(outline) = Outline::of(&source) else { return text.to_owned() };
+
     let mut erased = Vec::new();
-    let (Ok(all), Ok(outline)) = (tokens(text, 1), Outline::of(&source)) else { return text.to_owned() };
     for part in outline
         .parts
         .iter()
@@ -18,16 +20,17 @@ pub(crate) fn erase_members(text: &str, members: &str) -> String {
         let found = all
             .windows(wanted.len())
             .position(|window| window.iter().map(|token| &token.text).eq(wanted));
-        erased.extend(found.map(|first| {
-            // A nested class is made static, and a user makes a member public for another package.
-            let added = all[..first]
-                .iter()
-                .rev()
-                .take_while(|token| matches!(token.text, "static" | "public"));
-            let start = added.last().unwrap_or(&all[first]).start;
-            start..=all[first + wanted.len() - 1].start
-        }));
+        let Some(first) = found else { continue };
+
+        // A nested class is made static, and a user makes a member public for another package.
+        let added = all[..first]
+            .iter()
+            .rev()
+            .take_while(|token| matches!(token.text, "static" | "public"));
+        let start = added.last().unwrap_or(&all[first]).start;
+        erased.push(start..=all[first + wanted.len() - 1].start);
     }
+
     let is_erased = |byte| erased.iter().any(|range| range.contains(&byte));
     text.char_indices()
         .map(|(byte, c)| if c != '\n' && is_erased(byte) { ' ' } else { c })
@@ -43,12 +46,12 @@ pub(crate) fn redirect_references(
 ) -> String {
     let all = tokens(text, 1).unwrap_or_default();
     let mut text = text.to_owned();
-    for (index, token) in all
-        .iter()
-        .enumerate()
-        .rev()
-        .filter(|(_, it)| program.classes().any(|class| class == it.text))
-    {
+    // The last token comes first, so that the offsets of the others stay valid.
+    for (index, token) in all.iter().enumerate().rev() {
+        if !program.classes().any(|class| class == token.text) {
+            continue;
+        }
+
         let names_erased =
             matches!(&all[index + 1..], [dot, member, ..] if matches!(dot.text, "." | "::") && is_erased(member.text));
         let replacement = if names_erased { outer.to_owned() } else { format!("{outer}.{}", token.text) };

@@ -1,11 +1,15 @@
 //! Parses expressions.
 
 use super::lexer::TokenKind;
+use super::statements::SwitchKind;
 use super::tree::{ExpressionKind as Kind, *};
 use super::{Parsed, Parser};
 use crate::java::bytecode::{Operator, Primitive, Value};
 use crate::message::message;
 
+// The precedences of the operators that are not in `OPERATORS`.
+const OR_PRECEDENCE: u8 = 1;
+const AND_PRECEDENCE: u8 = 2;
 const INSTANCEOF_PRECEDENCE: u8 = 7;
 
 impl Parser<'_> {
@@ -56,7 +60,7 @@ impl Parser<'_> {
         self.link().map(|()| Expression { at, kind })
     }
 
-    /// With operators whose precedence is above `lowest`.
+    /// Parses an expression whose operators have a precedence above `lowest`.
     pub(super) fn binary(&mut self, lowest: u8) -> Parsed<Expression> {
         self.chain(|parser| {
             let mut left = parser.unary()?;
@@ -65,33 +69,23 @@ impl Parser<'_> {
                 let (text, length) = parser.operator();
                 let found = OPERATORS.iter().find(|(_, known, _)| *known == text);
                 let precedence = match text {
-                    "||" => 1,
-                    "&&" => 2,
+                    "||" => OR_PRECEDENCE,
+                    "&&" => AND_PRECEDENCE,
                     "instanceof" => INSTANCEOF_PRECEDENCE,
                     _ => found.map_or(0, |(.., precedence)| *precedence),
                 };
                 if precedence <= lowest {
                     return Ok(left);
                 }
+
                 parser.next += length;
                 let kind = match (found, precedence) {
                     (Some((operator, ..)), _) => {
                         Kind::Binary(*operator, left.into(), parser.binary(precedence)?.into())
                     }
-                    (None, INSTANCEOF_PRECEDENCE) => {
-                        parser.eat("final");
-                        let tested = parser.type_name()?;
-                        if parser.peek(0) == "(" {
-                            return Err(parser.error(message!(
-                                "java-newer",
-                                what = "instanceof Type(…)",
-                                release = 21
-                            )));
-                        }
-                        Kind::InstanceOf(left.into(), tested, parser.name().ok())
-                    }
+                    (None, INSTANCEOF_PRECEDENCE) => parser.instance_of(left)?,
                     (None, _) => Kind::ShortCircuit {
-                        ends_with: precedence == 1,
+                        ends_with: precedence == OR_PRECEDENCE,
                         left: left.into(),
                         right: parser.binary(precedence)?.into(),
                     },
@@ -102,39 +96,52 @@ impl Parser<'_> {
         })
     }
 
+    /// Parses what follows `instanceof`.
+    fn instance_of(&mut self, operand: Expression) -> Parsed<Kind> {
+        self.eat("final");
+        let tested = self.type_name()?;
+        if self.peek(0) == "(" {
+            return Err(self.error(message!("java-newer", what = "instanceof Type(…)", release = 21)));
+        }
+        Ok(Kind::InstanceOf(operand.into(), tested, self.name().ok()))
+    }
+
     fn unary(&mut self) -> Parsed<Expression> {
         let at = self.at();
         let text = self.peek(0);
-        let operator = [Unary::Plus, Unary::Minus, Unary::Not, Unary::Complement]
-            .into_iter()
-            .zip(["+", "-", "!", "~"]);
-        let kind = if let Some((operator, _)) = operator.into_iter().find(|(_, symbol)| self.eat(symbol)) {
+        let operator = match text {
+            "+" => Some(Unary::Plus),
+            "-" => Some(Unary::Minus),
+            "!" => Some(Unary::Not),
+            "~" => Some(Unary::Complement),
+            _ => None,
+        };
+
+        let kind = if let Some(operator) = operator {
+            self.next += 1;
             Kind::Unary(operator, self.nested(Self::unary)?.into())
         } else if self.eat("++") || self.eat("--") {
-            increment(self.nested(Self::unary)?, text, false)
+            increment(self.nested(Self::unary)?, text, Fixity::Prefix)
         } else if self.begins_cast() {
             self.next += 1;
             let to = self.type_name()?;
             self.expect(")")?;
-            Kind::Cast(
-                to,
-                self.nested(|parser| if parser.begins_lambda() { parser.lambda() } else { parser.unary() })?
-                    .into(),
-            )
+            let operand =
+                self.nested(|parser| if parser.begins_lambda() { parser.lambda() } else { parser.unary() })?;
+            Kind::Cast(to, operand.into())
         } else {
             return self.chain(Self::postfix);
         };
         Ok(Expression { at, kind })
     }
 
-    /// `(a) - b` is a subtraction, unless `a` is a primitive type (JLS 15.16).
+    /// Whether a cast follows. `(a) - b` is a subtraction, unless `a` is a primitive type (JLS 15.16).
     fn begins_cast(&self) -> bool {
-        let Some(end) = (self.peek(0) == "(")
-            .then(|| self.after_type(self.next + 1))
-            .flatten()
-        else {
+        if self.peek(0) != "(" {
             return false;
-        };
+        }
+        let Some(end) = self.after_type(self.next + 1) else { return false };
+
         let operand = self.token(end + 1);
         let is_operand = matches!(operand.text, "(" | "!" | "~")
             || (operand.kind != TokenKind::Symbol && operand.text != "instanceof");
@@ -155,7 +162,7 @@ impl Parser<'_> {
             } else if self.eat("::") {
                 Kind::Reference(inner.into(), if self.eat("new") { CONSTRUCTOR.into() } else { self.name()? })
             } else if self.eat("++") || self.eat("--") {
-                increment(inner, text, true)
+                increment(inner, text, Fixity::Postfix)
             } else {
                 return Ok(inner);
             };
@@ -164,7 +171,7 @@ impl Parser<'_> {
         }
     }
 
-    /// After a dot.
+    /// Parses what follows the dot after `inner`.
     fn selection(&mut self, inner: Expression) -> Parsed<Kind> {
         if self.eat("new") {
             return self.creation(Some(inner));
@@ -178,12 +185,21 @@ impl Parser<'_> {
                 _ => Kind::Super(Some(class)),
             });
         }
+
         let type_arguments = if self.peek(0) == "<" { self.type_arguments()? } else { Vec::new() };
         let name = self.name()?;
         if self.peek(0) != "(" {
             return Ok(Kind::Field(inner.into(), name));
         }
         Ok(Kind::Call { receiver: Some(inner.into()), type_arguments, name, arguments: self.arguments()? })
+    }
+
+    /// Whether a type follows that cannot be read as a name, as in `int[].class` or `List<String>::size`.
+    fn begins_selected_type(&self) -> bool {
+        let Some(end) = self.after_type(self.next) else { return false };
+        let is_only_type = matches!(self.token(end - 1).text, "]" | ">") || self.is_keyword_type(self.next);
+        let is_selected = self.token(end).text == "::" || self.token(end + 1).text == "class";
+        is_only_type && is_selected
     }
 
     fn primary(&mut self) -> Parsed<Expression> {
@@ -193,27 +209,22 @@ impl Parser<'_> {
         if text == "(" {
             return self.parenthesized();
         }
-        let is_only_type =
-            |end: usize| matches!(self.token(end - 1).text, "]" | ">") || self.is_keyword_type(self.next);
-        let is_selected = |end: usize| self.token(end).text == "::" || self.token(end + 1).text == "class";
-        if self
-            .after_type(self.next)
-            .is_some_and(|end| is_only_type(end) && is_selected(end))
-        {
+        if self.begins_selected_type() {
             let named = self.type_name()?;
-            return Ok(Expression {
-                at,
-                kind: if self.eat(".") && self.eat("class") { Kind::ClassLiteral(named) } else { Kind::Type(named) },
-            });
+            let kind = if self.eat(".") && self.eat("class") { Kind::ClassLiteral(named) } else { Kind::Type(named) };
+            return Ok(Expression { at, kind });
         }
+
         self.next += 1;
         let kind = match (text, &self.token(self.next - 1).kind) {
             (_, TokenKind::Constant(constant)) => Kind::Constant(constant.clone()),
             ("true" | "false", _) => Kind::Constant(Constant::Number(Primitive::Boolean, (text == "true").into())),
             ("null", _) => Kind::Null,
             ("new", _) => self.creation(None)?,
-            // Compiling it takes as much stack as several levels of other code.
-            ("switch", _) => Kind::Switch(self.nested(|parser| parser.nested(|parser| parser.switch(true)))?),
+            // A `switch` counts as two levels, since compiling it takes as much stack as several levels of other code.
+            ("switch", _) => {
+                Kind::Switch(self.nested(|parser| parser.nested(|parser| parser.switch(SwitchKind::Expression)))?)
+            }
             _ if self.peek(0) == "(" && (is_name || matches!(text, "this" | "super")) => Kind::Call {
                 receiver: None,
                 type_arguments: Vec::new(),
@@ -231,7 +242,7 @@ impl Parser<'_> {
         Ok(Expression { at, kind })
     }
 
-    /// After `new`.
+    /// Parses what follows `new`.
     fn creation(&mut self, outer: Option<Expression>) -> Parsed<Kind> {
         let mut class = self.element_type()?;
         let mut lengths = Vec::new();
@@ -240,12 +251,14 @@ impl Parser<'_> {
             let body = self.anonymous_class()?;
             return Ok(Kind::New(Creation { outer, class, arguments, body, constant: None }.into()));
         }
+
         while self.peek(1) != "]" && self.eat("[") {
             lengths.push(self.expression()?);
             self.expect("]")?;
             self.link()?;
             class = TypeName::Array(class.into());
         }
+
         let of = self.dimensions(class)?;
         Ok(if lengths.is_empty() { self.elements(Some(of))?.kind } else { Kind::NewArray { of, lengths } })
     }
@@ -274,6 +287,7 @@ impl Parser<'_> {
         };
         let parameters = if self.peek(0) == "(" { self.enclosed("(", ")", parameter)? } else { vec![parameter(self)?] };
         self.expect("->")?;
+
         let start = self.next;
         let body = if self.peek(0) == "{" {
             let outer = std::mem::take(&mut self.returns);
@@ -289,6 +303,7 @@ impl Parser<'_> {
         } else {
             LambdaBody::Expression(self.expression()?)
         };
+
         Ok(Expression {
             at,
             kind: Kind::Lambda(Lambda { parameters, body, mentioned: self.names_since(start) }.into()),
@@ -312,8 +327,16 @@ fn never_ends(statement: &Statement, has_break: bool) -> bool {
     }
 }
 
-/// `symbol` is `++` or `--`.
-fn increment(target: Expression, symbol: &str, yields_old: bool) -> Kind {
+/// Where `++` or `--` stands.
+#[derive(PartialEq, Eq)]
+enum Fixity {
+    Prefix,
+    Postfix,
+}
+
+/// The assignment that `++` or `--` stands for.
+fn increment(target: Expression, symbol: &str, fixity: Fixity) -> Kind {
+    let yields_old = fixity == Fixity::Postfix;
     let operator = Some(if symbol == "++" { Operator::Add } else { Operator::Subtract });
     let one = Expression { at: target.at, kind: Kind::Constant(Constant::Number(Primitive::Int, Value::Int(1))) };
     Kind::Assign { operator, target: target.into(), value: one.into(), yields_old }

@@ -15,14 +15,18 @@ fn leaves_loop(branch: &Statement) -> bool {
 }
 
 impl Parser<'_> {
+    /// Adds an item for each variable that the condition of an `if` or a loop tests.
     pub(super) fn add_flags(&mut self, statement: &StatementKind) {
+        if self.items.is_none() {
+            return;
+        }
+
         match statement {
-            _ if self.items.is_none() => {}
             StatementKind::If { condition, .. } => self.add_flags_of(condition, None),
             StatementKind::Loop { condition, body, .. } => {
-                condition
-                    .iter()
-                    .for_each(|condition| self.add_flags_of(condition, Some(true)));
+                if let Some(condition) = condition {
+                    self.add_flags_of(condition, Some(true));
+                }
                 for inner in statements_of(body) {
                     if let StatementKind::If { condition, then, .. } = &inner.kind
                         && leaves_loop(then)
@@ -44,7 +48,9 @@ impl Parser<'_> {
                     .text;
                 let kind = ItemKind::Flag { continues_with };
                 let item = Item { name, at: condition.at, kind, code: name, depth: self.depth + 1 };
-                self.items.iter_mut().for_each(|items| items.push(item));
+                if let Some(items) = &mut self.items {
+                    items.push(item);
+                }
             }
             ExpressionKind::Call { receiver: Some(receiver), name, arguments, .. }
                 if &**name == "get" && arguments.is_empty() =>
@@ -58,6 +64,7 @@ impl Parser<'_> {
             }
             ExpressionKind::Binary(operator @ (Operator::Equal | Operator::NotEqual), left, right) => {
                 if let ExpressionKind::Constant(Constant::Number(Primitive::Boolean, constant)) = &right.kind {
+                    // `x == false` and `x != true` both mean `!x`.
                     let negates = *constant != (*operator == Operator::Equal).into();
                     self.add_flags_of(left, continues_with.map(|value| value != negates));
                 }

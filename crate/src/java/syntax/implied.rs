@@ -5,23 +5,23 @@ use crate::java::bytecode::{Operator, Primitive, Value};
 
 pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable], is_variadic: bool) {
     let build = Builder(class.at);
-    let own = TypeName::simple(class.at, &[&class.name]);
+    let this_type = TypeName::simple(class.at, &[&class.name]);
     let mut methods = Vec::new();
     match class.kind {
         ClassKind::Interface => return,
         ClassKind::Class => {}
         ClassKind::Enum => {
-            let arguments = Some(vec![own.clone()]);
+            let arguments = Some(vec![this_type.clone()]);
             class.superclass = Some(TypeName::Named {
                 at: class.at,
                 path: ["java", "lang", "Enum"].map(Name::from).into(),
                 arguments,
             });
-            methods = build.enum_methods(class, own);
+            methods = build.enum_methods(class, this_type);
         }
         ClassKind::Record => {
             class.superclass = Some(build.lang("Record"));
-            methods = build.record_methods(&class.name, components, own);
+            methods = build.record_methods(&class.name, components, this_type);
             let modifiers = Modifiers { access: Access::Private, is_final: true, ..Modifiers::default() };
             let fields = components
                 .iter()
@@ -29,6 +29,7 @@ pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable],
             class.members.splice(..0, fields.map(Member::Field));
         }
     }
+
     let is_record = class.kind == ClassKind::Record;
     let is_canonical = |method: &MethodDeclaration| have_same_types(&method.parameters, components);
     for member in &mut class.members {
@@ -40,13 +41,15 @@ pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable],
             method.is_variadic = is_variadic;
         }
     }
+
     // Any constructor replaces a class's default one (JLS 8.8.9), but a record keeps its canonical one (JLS 8.10.4).
     if !declared(class, CONSTRUCTOR).any(|method| !is_record || is_canonical(method)) {
-        let constructor = canonical_constructor(class.at, implied(false), components, Vec::new());
+        let constructor = canonical_constructor(class.at, implied(), components, Vec::new());
         class
             .members
             .push(Member::Method(MethodDeclaration { is_variadic, ..constructor }));
     }
+
     for method in methods {
         if !declared(class, &method.name).any(|other| have_same_types(&method.parameters, &other.parameters)) {
             class.members.push(Member::Method(method));
@@ -54,6 +57,7 @@ pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable],
     }
 }
 
+/// Adds an enum's constant as a static field.
 pub(super) fn add_constant(
     class: &mut ClassDeclaration,
     at: Position,
@@ -61,17 +65,18 @@ pub(super) fn add_constant(
     arguments: Vec<Expression>,
     body: Option<ClassDeclaration>,
 ) {
-    let own = TypeName::simple(at, &[&class.name]);
+    let this_type = TypeName::simple(at, &[&class.name]);
     let constant = Some((name.clone(), class.members.len() as i32));
-    let creation = Creation { outer: None, class: own.clone(), arguments, body, constant };
+    let creation = Creation { outer: None, class: this_type.clone(), arguments, body, constant };
     let value = Some(Expression { at, kind: ExpressionKind::New(creation.into()) });
-    let modifiers = Modifiers { is_final: true, ..implied(true) };
+    let modifiers = Modifiers { is_static: true, is_final: true, ..implied() };
     class
         .members
-        .push(Member::Field(Variable { at, modifiers, declared: Some(own), name, value }));
+        .push(Member::Field(Variable { at, modifiers, declared: Some(this_type), name, value }));
 }
 
-/// It runs `body`, and then assigns each component, so a compact constructor can change them (JLS 8.10.4.2).
+/// A constructor that runs `body`, and then assigns each component, so a compact constructor can change them
+/// (JLS 8.10.4.2).
 pub(super) fn canonical_constructor(
     at: Position,
     modifiers: Modifiers,
@@ -96,7 +101,7 @@ fn declared<'a>(class: &'a ClassDeclaration, name: &'a str) -> impl Iterator<Ite
     })
 }
 
-/// By their simple names.
+/// Whether two lists of variables have the same erased types, by their simple names.
 fn have_same_types(first: &[Variable], second: &[Variable]) -> bool {
     fn erased(of: &TypeName) -> String {
         match of {
@@ -109,8 +114,8 @@ fn have_same_types(first: &[Variable], second: &[Variable]) -> bool {
     first.iter().map(erase).eq(second.iter().map(erase))
 }
 
-fn implied(is_static: bool) -> Modifiers {
-    Modifiers { access: Access::Public, is_static, is_implied: true, ..Modifiers::default() }
+fn implied() -> Modifiers {
+    Modifiers { access: Access::Public, is_implied: true, ..Modifiers::default() }
 }
 
 fn copy(Variable { at, declared, name, .. }: &Variable) -> Variable {
@@ -122,59 +127,67 @@ fn copy(Variable { at, declared, name, .. }: &Variable) -> Variable {
 struct Builder(Position);
 
 impl Builder {
-    fn enum_methods(self, class: &ClassDeclaration, own: TypeName) -> Vec<MethodDeclaration> {
+    /// The static methods `values` and `valueOf`.
+    fn enum_methods(self, class: &ClassDeclaration, this_type: TypeName) -> Vec<MethodDeclaration> {
         let constants = class.members.iter().filter_map(|member| match member {
             Member::Field(field) if field.modifiers.is_implied => Some(self.name(&field.name)),
             _ => None,
         });
-        let array = TypeName::Array(own.clone().into());
+        let array = TypeName::Array(this_type.clone().into());
         let values = self.of(ExpressionKind::Elements { of: Some(array.clone()), items: constants.collect() });
-        let binary_name = self.call(Some(self.of(ExpressionKind::ClassLiteral(own.clone()))), "getName", Vec::new());
+
+        // `find(values(), $, E.class.getName().replace("$", "."))`
+        let binary_name =
+            self.call(Some(self.of(ExpressionKind::ClassLiteral(this_type.clone()))), "getName", Vec::new());
         let dotted = self.call(Some(binary_name), "replace", vec![self.text("$"), self.text(".")]);
         let found = self.call(None, "find", vec![self.call(None, "values", Vec::new()), self.name("$"), dotted]);
-        vec![self.method(true, array, "values", None, values), self.method(true, own, "valueOf", Some("String"), found)]
+
+        let mut methods =
+            vec![self.method(array, "values", None, values), self.method(this_type, "valueOf", Some("String"), found)];
+        for method in &mut methods {
+            method.modifiers.is_static = true;
+        }
+        methods
     }
 
-    fn record_methods(self, name: &str, components: &[Variable], own: TypeName) -> Vec<MethodDeclaration> {
+    /// An accessor for each component, and `toString`, `hashCode` and `equals`.
+    fn record_methods(self, name: &str, components: &[Variable], this_type: TypeName) -> Vec<MethodDeclaration> {
         let objects = || Some(self.of(ExpressionKind::Type(TypeName::simple(self.0, &["java", "util", "Objects"]))));
         let add = |left: Expression, right: Expression| {
             self.of(ExpressionKind::Binary(Operator::Add, left.into(), right.into()))
         };
         let number = |number| self.of(ExpressionKind::Constant(Constant::Number(Primitive::Int, Value::Int(number))));
+
         let mut text = self.text(&format!("{name}["));
         let mut hash = number(0);
-        let mut is_equal = self.of(ExpressionKind::InstanceOf(self.name("$").into(), own, Some("$other".into())));
+        let mut is_equal = self.of(ExpressionKind::InstanceOf(self.name("$").into(), this_type, Some("$other".into())));
         let mut methods = Vec::new();
         for (index, Variable { name, declared, .. }) in components.iter().enumerate() {
-            methods.extend(
-                declared
-                    .clone()
-                    .map(|declared| self.method(false, declared, name, None, self.name(name))),
-            );
-            text = add(text, add(self.text(&format!("{}{name}=", if index > 0 { ", " } else { "" })), self.name(name)));
+            if let Some(declared) = declared {
+                methods.push(self.method(declared.clone(), name, None, self.name(name)));
+            }
+
+            let separator = if index > 0 { ", " } else { "" };
+            text = add(text, add(self.text(&format!("{separator}{name}=")), self.name(name)));
+
             // Java leaves a record's hash unspecified. This is OpenJDK's, on which the order of a `HashMap` depends.
             let scaled = self.of(ExpressionKind::Binary(Operator::Multiply, hash.into(), number(31).into()));
             hash = add(scaled, self.call(objects(), "hashCode", vec![self.name(name)]));
+
             let right = self
                 .call(objects(), "equals", vec![self.name(name), self.field(self.name("$other"), name)])
                 .into();
             is_equal = self.of(ExpressionKind::ShortCircuit { ends_with: false, left: is_equal.into(), right });
         }
-        methods.push(self.method(false, self.lang("String"), "toString", None, add(text, self.text("]"))));
-        methods.push(self.method(false, TypeName::simple(self.0, &["int"]), "hashCode", None, hash));
-        methods.push(self.method(false, TypeName::simple(self.0, &["boolean"]), "equals", Some("Object"), is_equal));
+
+        methods.push(self.method(self.lang("String"), "toString", None, add(text, self.text("]"))));
+        methods.push(self.method(TypeName::simple(self.0, &["int"]), "hashCode", None, hash));
+        methods.push(self.method(TypeName::simple(self.0, &["boolean"]), "equals", Some("Object"), is_equal));
         methods
     }
 
-    /// Its parameter is called `$`.
-    fn method(
-        self,
-        is_static: bool,
-        result: TypeName,
-        name: &str,
-        parameter: Option<&str>,
-        value: Expression,
-    ) -> MethodDeclaration {
+    /// An instance method that returns `value`. It may have one parameter, `$`, of this class of `java.lang`.
+    fn method(self, result: TypeName, name: &str, parameter: Option<&str>, value: Expression) -> MethodDeclaration {
         let at = self.0;
         let variable = |class| Variable {
             at,
@@ -185,7 +198,7 @@ impl Builder {
         };
         MethodDeclaration {
             at,
-            modifiers: implied(is_static),
+            modifiers: implied(),
             result: Some(result),
             name: name.into(),
             parameters: parameter.map(variable).into_iter().collect(),

@@ -21,7 +21,7 @@ pub(crate) enum ItemKind<'a> {
         of: &'a str,
         has_value: bool,
     },
-    /// In the parentheses of a `for` or a `try`.
+    /// A variable in the parentheses of a `for` or a `try`.
     HeaderVariable,
     Method,
     /// The statement `name.method(…)`.
@@ -48,15 +48,17 @@ impl Item<'_> {
 }
 
 impl<'a> Parser<'a> {
-    /// Its code is from the token `first` to the last one that was read. `name` is a token too.
+    /// Records an item whose code runs from the token `first` to the last one that was read. `name` is a token's index.
     pub(super) fn add_item(&mut self, first: usize, name: usize, kind: ItemKind<'a>, depth: usize) {
         let code = &self.source[self.token(first).start..self.end()];
         let name = self.token(name);
         let item = Item { name: name.text, at: name.at, kind, code, depth };
-        self.items.iter_mut().for_each(|items| items.push(item));
+        if let Some(items) = &mut self.items {
+            items.push(item);
+        }
     }
 
-    /// The expression, which began at the token `first`, is a statement.
+    /// Records an expression statement that began at the token `first`, if it calls or assigns a variable.
     pub(super) fn add_effect(&mut self, first: usize, expression: &Expression) {
         let (variable, kind) = match &expression.kind {
             ExpressionKind::Call { receiver: Some(receiver), .. } => {

@@ -8,16 +8,18 @@ use crate::java::bytecode::{Primitive, Value};
 use crate::message::{Message, message};
 use crate::pasted::is_invisible;
 
-/// Longest first. `>` is always a token of its own, because it also closes type arguments.
+/// The symbols of several characters, the longest first.
+///
+/// `>` is always a token of its own, because it also closes type arguments.
 const SYMBOLS: &str = "... <<= -> :: ++ -- && || == != <= << += -= *= /= %= &= |= ^=";
 const SINGLE_SYMBOLS: &str = "(){}[];,.@=><!~?:+-*/&|^%";
 
 #[derive(Debug)]
 pub struct Token<'a> {
     pub at: Position,
-    /// Its first byte in the source.
+    /// The offset of the token's first byte in the source.
     pub start: usize,
-    /// Empty at the end of the source.
+    /// The token's text, which is empty for the end of the source.
     pub text: &'a str,
     pub kind: TokenKind,
 }
@@ -40,22 +42,12 @@ pub struct Ignored {
     pub is_ellipsis: bool,
 }
 
+/// Splits a source that begins on `line` into tokens, and adds to `ignored` what it skips although javac would not.
 pub fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Parsed<Vec<Token<'a>>> {
     let mut lexer = Lexer { rest: source, at: Position { line, column: 1 } };
+    check_unicode_escapes(source, lexer.at)?;
+
     let mut tokens: Vec<Token<'_>> = Vec::new();
-    // Java decodes these before it splits the source, so they end a comment or begin an escape sequence.
-    for (start, _) in source
-        .match_indices("\\u00")
-        .filter(|(start, _)| !source[..*start].ends_with('\\'))
-    {
-        if let Some(escape) = source
-            .get(start..start + 6)
-            .filter(|one| matches!(&*one[4..].to_lowercase(), "0a" | "0d" | "5c"))
-        {
-            let message = message!("java-unsupported", what = format!("`{escape}`"));
-            return Err(SyntaxError { at: lexer.at.after(&source[..start]), message });
-        }
-    }
     loop {
         lexer.skip_blanks()?;
         let at = lexer.at;
@@ -65,17 +57,19 @@ pub fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Pars
             tokens.push(Token { at, start, text: "", kind: TokenKind::Symbol });
             return Ok(tokens);
         }
+
         let ends_statement = |token: &Token<'_>| matches!(token.text, ";" | "{" | "}");
         if rest.starts_with("...;") && tokens.last().is_some_and(|last| last.text == "=") {
             // The whole declaration is left out, so that its variable can be supplied.
             let first = tokens.iter().rposition(ends_statement).map_or(0, |end| end + 1);
             let Token { at, start: from, .. } = tokens[first];
             tokens.truncate(first);
-            ignored.truncate(ignored.partition_point(|it| it.bytes.start < from));
+            ignored.truncate(ignored.partition_point(|earlier| earlier.bytes.start < from));
             ignored.push(Ignored { at, bytes: from..start + "...;".len(), is_ellipsis: true });
             lexer.advance("...;".len());
             continue;
         }
+
         let is_ellipsis = begins_ellipsis(rest) && tokens.last().is_none_or(ends_statement);
         let is_ignored = |c: char| {
             if is_ellipsis {
@@ -84,16 +78,33 @@ pub fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Pars
                 !c.is_ascii() && (c.is_whitespace() || is_invisible(c))
             }
         };
-        if let length @ 1.. = rest.len() - rest.trim_start_matches(is_ignored).len() {
+        let length = rest.len() - rest.trim_start_matches(is_ignored).len();
+        if length > 0 {
             ignored.push(Ignored { at, bytes: start..start + length, is_ellipsis });
             lexer.advance(length);
             continue;
         }
+
         let is_negated = tokens.last().is_some_and(|last| last.text == "-");
         let (length, kind) = next_token(rest, is_negated).map_err(|message| SyntaxError { at, message })?;
         lexer.advance(length);
         tokens.push(Token { at, start, text: &rest[..length], kind });
     }
+}
+
+/// Refuses the Unicode escapes of a line break and a backslash.
+///
+/// Java decodes these before it splits the source, so they end a comment or begin an escape sequence.
+fn check_unicode_escapes(source: &str, begins_at: Position) -> Parsed<()> {
+    for (start, _) in source.match_indices("\\u00") {
+        let Some(escape) = source.get(start..start + 6) else { continue };
+        let is_escaped = source[..start].ends_with('\\');
+        if !is_escaped && matches!(&*escape[4..].to_lowercase(), "0a" | "0d" | "5c") {
+            let message = message!("java-unsupported", what = format!("`{escape}`"));
+            return Err(SyntaxError { at: begins_at.after(&source[..start]), message });
+        }
+    }
+    Ok(())
 }
 
 struct Lexer<'a> {
@@ -139,6 +150,7 @@ fn next_token(rest: &str, is_negated: bool) -> Result<(usize, TokenKind), Messag
         [b'"', b'"', b'"', ..] => text_block(rest)?,
         [b'"' | b'\'', ..] => quoted(rest, first)?,
         _ if is_word(first) => return Ok((rest.find(|c| !is_word(c)).unwrap_or(rest.len()), TokenKind::Word)),
+        // These are the second characters of `SYMBOLS`.
         [_, second, ..] if SINGLE_SYMBOLS.contains(first) && b".<>:+-&|=".contains(second) => {
             let symbol = SYMBOLS.split(' ').find(|symbol| rest.starts_with(symbol));
             return Ok((symbol.map_or(1, str::len), TokenKind::Symbol));
@@ -150,6 +162,8 @@ fn next_token(rest: &str, is_negated: bool) -> Result<(usize, TokenKind), Messag
     Ok((length, TokenKind::Constant(constant)))
 }
 
+/// The length and value of the number with which `rest` begins.
+///
 /// Only after a minus sign may a decimal number be the magnitude of the smallest value.
 fn number(rest: &str, is_negated: bool) -> Result<(usize, Constant), Message> {
     let is_hex = rest.starts_with("0x") || rest.starts_with("0X");
@@ -158,29 +172,27 @@ fn number(rest: &str, is_negated: bool) -> Result<(usize, Constant), Message> {
         .char_indices()
         .find(|&(at, c)| !(c.is_ascii_alphanumeric() || "_.".contains(c) || is_sign(at, c)));
     let written = &rest[..end.map_or(rest.len(), |(at, _)| at)];
+
     let text = written.replace('_', "").to_ascii_lowercase();
-    let constant = if !is_hex && text.contains(['.', 'e', 'f', 'd']) {
-        match text.strip_suffix('f') {
-            Some(digits) => digits
-                .parse()
-                .ok()
-                .filter(|number: &f32| number.is_finite())
-                .map(|number| Constant::Number(Primitive::Float, number.into())),
-            None => text
-                .strip_suffix('d')
-                .unwrap_or(&text)
-                .parse()
-                .ok()
-                .filter(|number: &f64| number.is_finite())
-                .map(|number| Constant::Number(Primitive::Double, number.into())),
-        }
-    } else {
-        integer(&text, is_negated)
-    };
-    Ok((
-        written.len(),
-        constant.ok_or_else(|| message!("java-invalid-number", number = crate::spelling::excerpt(written)))?,
-    ))
+    let is_floating = !is_hex && text.contains(['.', 'e', 'f', 'd']);
+    let constant = if is_floating { floating(&text) } else { integer(&text, is_negated) };
+    let constant =
+        constant.ok_or_else(|| message!("java-invalid-number", number = crate::spelling::excerpt(written)))?;
+    Ok((written.len(), constant))
+}
+
+fn floating(text: &str) -> Option<Constant> {
+    if let Some(digits) = text.strip_suffix('f') {
+        let number: f32 = digits.parse().ok()?;
+        return number
+            .is_finite()
+            .then(|| Constant::Number(Primitive::Float, number.into()));
+    }
+
+    let number: f64 = text.strip_suffix('d').unwrap_or(text).parse().ok()?;
+    number
+        .is_finite()
+        .then(|| Constant::Number(Primitive::Double, number.into()))
 }
 
 fn integer(text: &str, is_negated: bool) -> Option<Constant> {
@@ -191,8 +203,14 @@ fn integer(text: &str, is_negated: bool) -> Option<Constant> {
         [b'0', _, ..] => (&text[1..], 8),
         _ => (text, 10),
     };
-    // In the other radixes a literal may set the sign bit: `0xFFFFFFFF` is -1.
-    let limit = if radix == 10 { (1 << (bits - 1)) + u128::from(is_negated) } else { 1 << bits };
+
+    let sign_bit: u128 = 1 << (bits - 1);
+    let limit = match radix {
+        10 if is_negated => sign_bit + 1,
+        10 => sign_bit,
+        // In the other radixes a literal may set the sign bit: `0xFFFFFFFF` is -1.
+        _ => 2 * sign_bit,
+    };
     let number = u128::from_str_radix(digits, radix)
         .ok()
         .filter(|number| *number < limit)?;
@@ -205,13 +223,16 @@ fn integer(text: &str, is_negated: bool) -> Option<Constant> {
 /// Where a delimiter first stands in `text` without a backslash before it.
 pub fn closing(text: &str, delimiters: &[&str]) -> Option<usize> {
     let mut is_escaped = false;
-    text.char_indices().map(|(at, _)| at).find(|at| {
-        let is_end = !is_escaped && delimiters.iter().any(|it| text[*at..].starts_with(it));
-        is_escaped = !is_escaped && text[*at..].starts_with('\\');
-        is_end
-    })
+    for (at, c) in text.char_indices() {
+        if !is_escaped && delimiters.iter().any(|delimiter| text[at..].starts_with(delimiter)) {
+            return Some(at);
+        }
+        is_escaped = !is_escaped && c == '\\';
+    }
+    None
 }
 
+/// The length and value of the string or character literal with which `rest` begins.
 fn quoted(rest: &str, quote: char) -> Result<(usize, Constant), Message> {
     let end = closing(&rest[1..], &[&rest[..1]]).filter(|end| !rest[..=*end].contains(['\n', '\r']));
     let end = end.ok_or_else(|| message!("java-unclosed", what = quote))?;
@@ -223,6 +244,7 @@ fn quoted(rest: &str, quote: char) -> Result<(usize, Constant), Message> {
     Ok((end + 2, constant))
 }
 
+/// The length and value of the text block with which `rest` begins.
 fn text_block(rest: &str) -> Result<(usize, Constant), Message> {
     let unclosed = || message!("java-unclosed", what = "\"\"\"");
     let end = closing(&rest[3..], &["\"\"\""]).ok_or_else(unclosed)?;
@@ -230,6 +252,7 @@ fn text_block(rest: &str) -> Result<(usize, Constant), Message> {
         .split_once('\n')
         .filter(|(first, _)| first.trim().is_empty())
         .ok_or_else(unclosed)?;
+
     let lines: Vec<&str> = content.split('\n').collect();
     // The line of the closing quotes counts for the indentation even if it is blank (JLS 3.10.6).
     let significant = lines
@@ -240,6 +263,7 @@ fn text_block(rest: &str) -> Result<(usize, Constant), Message> {
         .map(|(_, line)| line.len() - line.trim_ascii_start().len())
         .min()
         .unwrap_or(0);
+
     let lines: Vec<&str> = lines
         .iter()
         .map(|line| line.get(indent..).unwrap_or("").trim_ascii_end())
@@ -259,16 +283,12 @@ fn unescape(mut text: &str) -> Result<Vec<u16>, Message> {
             'u' => {
                 let start = escape.len() - escape.trim_start_matches('u').len();
                 let digits = escape.get(start..start + 4).filter(|digits| !digits.starts_with('+'));
-                (
-                    start + 4,
-                    Some(
-                        digits
-                            .and_then(|digits| u16::from_str_radix(digits, 16).ok())
-                            .ok_or_else(invalid)?,
-                    ),
-                )
+                let unit = digits
+                    .and_then(|digits| u16::from_str_radix(digits, 16).ok())
+                    .ok_or_else(invalid)?;
+                (start + 4, Some(unit))
             }
-            // The largest is `\377`, so `\477` is two characters.
+            // The largest octal escape is `\377`, so `\477` is two characters.
             '0'..='7' => {
                 let length = escape
                     .bytes()
@@ -277,7 +297,14 @@ fn unescape(mut text: &str) -> Result<Vec<u16>, Message> {
                     .count();
                 (length, u16::from_str_radix(&escape[..length], 8).ok())
             }
-            _ => (1, Some(b"\n\t\r\x08\x0c \"'\\"["ntrbfs\"'\\".find(first).ok_or_else(invalid)?].into())),
+            'n' => (1, Some(b'\n'.into())),
+            't' => (1, Some(b'\t'.into())),
+            'r' => (1, Some(b'\r'.into())),
+            'b' => (1, Some(0x08)),
+            'f' => (1, Some(0x0c)),
+            's' => (1, Some(b' '.into())),
+            '"' | '\'' | '\\' => (1, Some(first as u16)),
+            _ => return Err(invalid()),
         };
         units.extend(unit);
         text = &escape[length..];

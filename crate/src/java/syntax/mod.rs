@@ -27,9 +27,10 @@ use crate::message::{Message, message};
 use crate::sorting::SharedSort;
 use crate::spelling::excerpt;
 
-/// The compiler recurses over the tree, also on the 1 MiB stack of a wasm module.
+/// The limit for the depth of the tree. The compiler recurses over it, also on the 1 MiB stack of a wasm module.
 const DEPTH_MAX: usize = 150;
 
+/// The keywords apart from the primitive types, sorted for a binary search.
 const KEYWORDS: &str = "abstract assert break case catch class const continue default do else enum extends false final \
     finally for goto if implements import instanceof interface native new null package private protected public return \
     static strictfp super switch synchronized this throw throws transient true try void volatile while";
@@ -50,7 +51,7 @@ pub(super) struct LineOrigin {
     pub shift: Option<i32>,
 }
 
-/// With `origins`, every position is that in the listing.
+/// Parses a file. With `origins`, every position is that in the listing.
 pub(super) fn parse(source: &str, origins: &[LineOrigin]) -> Parsed<Unit> {
     let mut parser = Parser::new(source, 1)?;
     for Token { at, .. } in &mut parser.tokens {
@@ -74,28 +75,32 @@ pub(super) fn call_at(source: &str, at: Position) -> Option<(Range<usize>, Vec<A
     parser.eat(".");
     let start = parser.token(parser.next).start;
     parser.name().ok()?;
+
     let argument = |parser: &mut Parser<'_>| {
         let start = parser.token(parser.next).start;
         Ok((parser.expression()?, start..parser.end()))
     };
     let arguments = parser.enclosed("(", ")", argument).ok()?;
-    Some((
-        start..parser.end(),
-        arguments
-            .into_iter()
-            .map(|(value, bytes)| (value, &source[bytes]))
-            .collect(),
-    ))
+    let arguments = arguments.into_iter().map(|(value, bytes)| (value, &source[bytes]));
+    Some((start..parser.end(), arguments.collect()))
 }
 
 /// The text of the last argument of the call at a position.
 pub(crate) fn last_argument(source: &str, at: Position) -> Option<&str> {
-    Some(call_at(source, at)?.1.pop()?.1)
+    let (_, mut arguments) = call_at(source, at)?;
+    let (_, text) = arguments.pop()?;
+    Some(text)
 }
 
-/// What closes the open brackets of an unfinished text. `None` unless it has that token outside comments and strings.
-pub(super) fn closers(source: &str, token: &str) -> Option<String> {
+/// The text that closes the open brackets of an unfinished source.
+///
+/// Returns `None` unless the source has `required` as a token, which means outside comments and strings.
+pub(super) fn closers(source: &str, required: &str) -> Option<String> {
     let tokens = lexer::tokens(source, 1).ok()?;
+    if !tokens.iter().any(|token| token.text == required) {
+        return None;
+    }
+
     let mut open = Vec::new();
     let mut before = "";
     for Token { text, .. } in &tokens {
@@ -103,28 +108,28 @@ pub(super) fn closers(source: &str, token: &str) -> Option<String> {
             "(" => open.push(")"),
             "[" => open.push("]"),
             "{" => open.push(if before == "try" { ";} finally {}" } else { ";}" }),
-            ")" | "]" | "}" => drop(open.pop()),
+            ")" | "]" | "}" => {
+                open.pop();
+            }
             _ => {}
         }
         before = text;
     }
-    tokens
-        .iter()
-        .any(|one| one.text == token)
-        .then(|| open.into_iter().rev().collect())
+    Some(open.into_iter().rev().collect())
 }
 
 struct Parser<'a> {
     source: &'a str,
     ignored: Vec<Ignored>,
-    /// Present while it reads an outline.
+    /// The items so far, which are recorded only for an outline.
     items: Option<Vec<Item<'a>>>,
-    /// What it has supplied at the end of an outline.
+    /// The semicolon and braces that have been supplied at the end of an outline.
     ending: String,
-    /// The last one is the end of the source.
+    /// All tokens, of which the last one is the end of the source.
     tokens: Vec<Token<'a>>,
-    /// Parallel to `tokens`.
+    /// For each token, whether it is an identifier.
     is_name: Vec<bool>,
+    /// The index of the next token.
     next: usize,
     depth: usize,
     /// The depth of the deepest node in the expression that is being parsed.
@@ -189,24 +194,26 @@ impl<'a> Parser<'a> {
         self.is_name.get(index) == Some(&true)
     }
 
+    /// Consumes the next token if it is `text`, and returns whether it was.
     fn eat(&mut self, text: &str) -> bool {
         let is_next = self.peek(0) == text;
-        self.next += usize::from(is_next);
+        if is_next {
+            self.next += 1;
+        }
         is_next
     }
 
-    /// Like javac, it reports a missing token at the end of the one before.
+    /// Consumes `text`, or fails. Like javac, it reports a missing token at the end of the one before.
     fn expect(&mut self, text: &str) -> Parsed<()> {
         if self.eat(text) || self.supply_at_end(text) {
             return Ok(());
         }
+
         let error = self.expected(Message::verbatim(format!("`{text}`")));
         let before = self.token(self.next.max(1) - 1);
         let end = Position { column: before.at.column + before.text.chars().count() as u32, ..before.at };
-        Err(SyntaxError {
-            at: if before.text.contains('\n') || self.is_at_ellipsis() { error.at } else { end },
-            ..error
-        })
+        let at = if before.text.contains('\n') || self.is_at_ellipsis() { error.at } else { end };
+        Err(SyntaxError { at, ..error })
     }
 
     fn expected(&self, what: Message) -> SyntaxError {
@@ -233,7 +240,7 @@ impl<'a> Parser<'a> {
         Ok(self.token(self.next - 1).text.into())
     }
 
-    /// One or more.
+    /// Parses one or more items with `separator` between them.
     fn separated<T>(&mut self, separator: &str, item: fn(&mut Self) -> Parsed<T>) -> Parsed<Vec<T>> {
         let mut items = vec![item(self)?];
         while self.eat(separator) {
@@ -242,7 +249,7 @@ impl<'a> Parser<'a> {
         Ok(items)
     }
 
-    /// A list with commas, which may be empty.
+    /// Parses a list with commas between `open` and `close`. It may be empty.
     fn enclosed<T>(&mut self, open: &str, close: &str, item: fn(&mut Self) -> Parsed<T>) -> Parsed<Vec<T>> {
         self.expect(open)?;
         let items = if self.peek(0) == close { Vec::new() } else { self.separated(",", item)? };
@@ -252,17 +259,20 @@ impl<'a> Parser<'a> {
     /// The index after the parenthesis that closes the one at `open`.
     fn after_parentheses(&self, open: usize) -> usize {
         let mut depth = 0;
-        let is_closing = |token: &Token<'_>| {
-            depth += i32::from(token.text == "(") - i32::from(token.text == ")");
-            depth == 0
-        };
-        self.tokens
-            .iter()
-            .skip(open)
-            .position(is_closing)
-            .map_or(self.tokens.len(), |length| open + length + 1)
+        for (index, token) in self.tokens.iter().enumerate().skip(open) {
+            match token.text {
+                "(" => depth += 1,
+                ")" => depth -= 1,
+                _ => {}
+            }
+            if depth == 0 {
+                return index + 1;
+            }
+        }
+        self.tokens.len()
     }
 
+    /// Runs `parse` one level deeper in the tree.
     fn nested<T>(&mut self, parse: impl FnOnce(&mut Self) -> Parsed<T>) -> Parsed<T> {
         self.depth += 1;
         self.reach(self.depth)?;
@@ -271,7 +281,9 @@ impl<'a> Parser<'a> {
         parsed
     }
 
-    /// For a chain such as `a + b + c`, in which each link pushes the earlier ones deeper. Each calls [`Parser::link`].
+    /// Parses a chain such as `a + b + c`, in which each link pushes the earlier ones deeper into the tree.
+    ///
+    /// `parse` must call [`Parser::link`] for each link.
     fn chain<T>(&mut self, parse: impl FnOnce(&mut Self) -> Parsed<T>) -> Parsed<T> {
         let outer = std::mem::replace(&mut self.deepest, self.depth);
         let parsed = parse(self);
@@ -279,6 +291,7 @@ impl<'a> Parser<'a> {
         parsed
     }
 
+    /// Records that the current chain has become one level deeper.
     fn link(&mut self) -> Parsed<()> {
         self.reach(self.deepest + 1)
     }

@@ -11,7 +11,7 @@ use crate::java::driver::TOKENS_MAX;
 /// What a listing and its set-up consist of, and the words that they use.
 #[derive(Default)]
 pub(crate) struct Outline<'a> {
-    /// The supplied ones come first, and then those of the set-up.
+    /// The supplied parts come first, then those of the set-up, and then the listing's.
     pub parts: Vec<Part<'a>>,
     pub items: Vec<Item<'a>>,
     /// The lines on which dots stand for statements or members.
@@ -19,22 +19,22 @@ pub(crate) struct Outline<'a> {
     pub package: Option<String>,
     pub(in crate::java) imports: Vec<Import>,
     pub tokens: Vec<&'a str>,
-    /// The names that it declares, in any scope.
+    /// The names that the listing declares, in any scope.
     declared: Vec<&'a str>,
-    /// The names that it uses without a dot before them.
+    /// The names that the listing uses without a dot before them.
     pub mentioned: Vec<&'a str>,
 }
 
 pub(crate) struct Part<'a> {
     pub kind: PartKind<'a>,
-    /// Including the comments before it.
+    /// The part's text, including the comments before it.
     pub text: &'a str,
     pub at: Position,
-    /// Also if it is supplied.
+    /// Whether the part is set-up or supplied.
     pub is_setup: bool,
-    /// The semicolon and braces that it lacks.
+    /// The semicolon and braces that the part lacks.
     pub ending: String,
-    /// Into [`Outline::tokens`].
+    /// The part's range in [`Outline::tokens`].
     tokens: Range<usize>,
 }
 
@@ -75,6 +75,7 @@ impl<'a> Outline<'a> {
             outline.read(code, line)?;
             line += code.split('\n').count() as u32;
         }
+
         let supplied = outline.parts.len();
         outline.read(&source.setup, source.last_line() + 1)?;
         outline.read(&source.text, 1)?;
@@ -84,7 +85,7 @@ impl<'a> Outline<'a> {
         Ok(outline)
     }
 
-    /// After a syntax error, it has only the parts and items before that.
+    /// The outline of a text. After a syntax error, it has only the parts and items before that.
     pub fn of_text(text: &'a str) -> Outline<'a> {
         let mut outline = Outline::default();
         outline.read(text, 1).ok();
@@ -95,34 +96,34 @@ impl<'a> Outline<'a> {
         let mut parser = Parser { items: Some(Vec::new()), ..Parser::new(text, line)? };
         let result = parser.outline(Position { line, column: 1 }, self);
         self.items.extend(parser.items.into_iter().flatten());
-        self.ellipses.extend(
-            parser
-                .ignored
-                .iter()
-                .filter(|it| it.is_ellipsis && line == 1)
-                .map(|it| it.at.line),
-        );
+
+        // Only the listing itself begins on line 1.
+        if line == 1 {
+            let ellipses = parser.ignored.iter().filter(|ignored| ignored.is_ellipsis);
+            self.ellipses.extend(ellipses.map(|ignored| ignored.at.line));
+        }
         result
     }
 
+    /// Decides which classes and variables, from the part `first` on, become instance members of a fragment's class.
+    ///
     /// A class that uses an instance member stays an inner class. Variables are fields if such a class or a member
     /// follows them before any other statement.
     fn choose_members(&mut self, first: usize) {
-        let is_instance = |part: &Part<'_>| !self.tokens_of(part).contains(&"static");
-        let names = Vec::from_iter(
-            self.top_level()
-                .filter(|it| is_instance(&self.parts[self.part_at(it.at)]))
-                .map(|it| it.name),
-        );
+        let is_instance = |item: &&Item<'_>| !self.tokens_of(&self.parts[self.part_at(item.at)]).contains(&"static");
+        let instance_names = Vec::from_iter(self.top_level().filter(is_instance).map(|item| item.name));
+
         let mut last_member = first;
         let mut has_statement = false;
         for index in first..self.parts.len() {
+            let part = &self.parts[index];
             let is_declared_once = |name| self.declared.iter().filter(|other| *other == name).count() == 1;
-            let is_inner =
-                matches!(self.parts[index].kind, PartKind::Class { lacks_static: true, has_main: false, .. })
-                    && names
-                        .iter()
-                        .any(|name| self.uses(&self.parts[index], name) && is_declared_once(name));
+            let may_be_inner = matches!(part.kind, PartKind::Class { lacks_static: true, has_main: false, .. });
+            let is_inner = may_be_inner
+                && instance_names
+                    .iter()
+                    .any(|name| self.uses(part, name) && is_declared_once(name));
+
             let kind = &mut self.parts[index].kind;
             has_statement |= *kind == PartKind::Statement;
             if let PartKind::Class { lacks_static, .. } = kind {
@@ -132,6 +133,7 @@ impl<'a> Outline<'a> {
                 last_member = index;
             }
         }
+
         for part in self.parts[first..last_member]
             .iter_mut()
             .filter(|part| part.kind == PartKind::Variables)
@@ -140,9 +142,10 @@ impl<'a> Outline<'a> {
         }
     }
 
-    /// The index of the part that has a position.
+    /// The index of the part that contains a position.
     pub fn part_at(&self, at: Position) -> usize {
-        // The supplied parts, those of the set-up and the listing's are each in order, and each kind has lower lines.
+        // The parts form up to three sorted runs: supplied, set-up and the listing's. Each run has lower line numbers
+        // than the run before it.
         let mut start = 0;
         while let rest @ [first, ..] = &self.parts[start..] {
             if first.at <= at {
@@ -163,7 +166,7 @@ impl<'a> Outline<'a> {
         (self.part_at(last.at) == self.part_at(at)).then_some(last.name)
     }
 
-    /// The variables and methods that stand directly in it.
+    /// The variables and methods that stand directly in the listing.
     pub fn top_level(&self) -> impl Iterator<Item = &Item<'a>> {
         self.items
             .iter()
@@ -173,24 +176,28 @@ impl<'a> Outline<'a> {
     /// Whether a use at `at` means a variable that the listing declares, even if that is not in scope there.
     pub fn means_own_variable(&self, name: &str, at: Position) -> bool {
         let user = self.part_at(at);
+        let is_meant = |item: &Item<'_>| {
+            let owner = self.part_at(item.at);
+            if owner == user {
+                return true;
+            }
+
+            let is_top_level = item.depth == 1 && item.kind != ItemKind::HeaderVariable;
+            let are_statements = self.parts[user].is_statement() && self.parts[owner].is_statement();
+            !self.parts[user].is_setup && (is_top_level || are_statements)
+        };
         self.items
             .iter()
             .filter(|item| item.name == name && item.is_variable())
-            .any(|item| {
-                let owner = self.part_at(item.at);
-                let is_top_level = item.depth == 1 && item.kind != ItemKind::HeaderVariable;
-                let [used_in, declared_in] = [user, owner].map(|index| &self.parts[index]);
-                owner == user
-                    || (!used_in.is_setup && (is_top_level || (used_in.is_statement() && declared_in.is_statement())))
-            })
+            .any(is_meant)
     }
 
-    /// Not counting those of the set-up.
+    /// Whether the listing has statements outside a class, not counting those of the set-up.
     pub fn has_statements(&self) -> bool {
         self.parts.iter().any(|part| part.is_statement() && !part.is_setup)
     }
 
-    /// Whether `main` stands directly in it, so that no other can be supplied.
+    /// Whether `main` stands directly in the listing, so that no other can be supplied.
     pub fn has_bare_main(&self) -> bool {
         self.top_level()
             .any(|item| (item.name, item.kind) == ("main", ItemKind::Method))
@@ -198,23 +205,24 @@ impl<'a> Outline<'a> {
 
     /// The class whose `main` a fragment without statements of its own runs.
     pub fn main_class(&self) -> Option<&'a str> {
+        if self.has_statements() {
+            return None;
+        }
+
         let is_main = |part: &&Part<'_>| !part.is_setup && matches!(part.kind, PartKind::Class { has_main: true, .. });
-        self.parts
-            .iter()
-            .find(is_main)
-            .filter(|_| !self.has_statements())?
-            .class()
+        self.parts.iter().find(is_main)?.class()
     }
 
-    /// The length of its package and imports in the listing's text.
+    /// The length of the package declaration and the imports in the listing's text.
     pub fn head_length(&self) -> usize {
-        let own = self.parts.iter().filter(|part| !part.is_setup);
-        own.take_while(|part| matches!(part.kind, PartKind::Package | PartKind::Import))
+        let visible = self.parts.iter().filter(|part| !part.is_setup);
+        visible
+            .take_while(|part| matches!(part.kind, PartKind::Package | PartKind::Import))
             .map(|part| part.text.len())
             .sum()
     }
 
-    /// Whether these tokens stand in it, one after the other.
+    /// Whether these tokens stand in the listing, one after the other.
     pub fn has(&self, tokens: &[&str]) -> bool {
         self.tokens.windows(tokens.len()).any(|window| window == tokens)
     }
@@ -230,7 +238,7 @@ impl<'a> Outline<'a> {
                 .any(|keyword| self.has(&[keyword, name]))
     }
 
-    /// Whether it imports a class of this package, or all of them.
+    /// Whether the listing imports a class of this package, or all of them.
     pub fn imports_from(&self, package: &str) -> bool {
         self.imports.iter().any(|import| {
             let parts = import.path.iter().map(|part| &**part);
@@ -240,7 +248,7 @@ impl<'a> Outline<'a> {
         })
     }
 
-    /// Whether it uses a name that it does not declare.
+    /// Whether the listing uses a name that it does not declare.
     pub fn needs(&self, name: &str) -> bool {
         self.mentioned.contains(&name) && !self.declares(name)
     }
@@ -255,36 +263,36 @@ impl<'a> Outline<'a> {
             .any(|pair| pair[0] != "." && pair[1] == name)
     }
 
-    /// Its top-level classes.
+    /// The names of the top-level classes.
     pub fn classes(&self) -> impl Iterator<Item = &'a str> {
         self.parts.iter().filter_map(Part::class)
     }
 
-    /// Whether it has statements or members outside a class.
+    /// Whether the listing has statements or members outside a class.
     pub fn is_fragment(&self) -> bool {
         self.parts
             .iter()
             .any(|part| part.is_statement() || part.kind == PartKind::Member)
     }
 
-    /// Whether it ends inside a block.
+    /// Whether the listing ends inside a block.
     pub fn is_cut_off(&self) -> bool {
         self.parts.iter().any(|part| part.ending.contains('}'))
     }
 
-    /// A whole file with imports of its own is given no others.
+    /// Whether imports should be supplied. A whole file with imports of its own is given no others.
     pub fn lacks_imports(&self) -> bool {
-        self.is_fragment()
-            || self.is_cut_off()
-            || !self.ellipses.is_empty()
-            || !self
-                .parts
-                .iter()
-                .any(|part| part.kind == PartKind::Import && !part.is_setup)
+        let is_whole_file = !self.is_fragment() && !self.is_cut_off() && self.ellipses.is_empty();
+        let has_imports = self
+            .parts
+            .iter()
+            .any(|part| part.kind == PartKind::Import && !part.is_setup);
+        !(is_whole_file && has_imports)
     }
 }
 
 impl<'a> Parser<'a> {
+    /// Adds the parts and words of the source, which begins at `at`, to `outline`.
     fn outline(&mut self, mut at: Position, outline: &mut Outline<'a>) -> Parsed<()> {
         let text = self.source;
         let mut start = 0;
@@ -303,6 +311,7 @@ impl<'a> Parser<'a> {
                 _ => self.part(text, start)?,
             };
             while self.eat(";") {}
+
             // A comment at the end of the line belongs to this part.
             let between = &text[self.end()..self.token(self.next).start];
             let line = between
@@ -311,6 +320,7 @@ impl<'a> Parser<'a> {
                 .filter(|line| !line.contains("/*"))
                 .unwrap_or_default();
             let end = if self.peek(0).is_empty() { text.trim_ascii_end().len() } else { self.end() + line.len() };
+
             let tokens = outline.tokens.len() + first..outline.tokens.len() + self.next;
             let ending = std::mem::take(&mut self.ending);
             outline
@@ -319,32 +329,51 @@ impl<'a> Parser<'a> {
             at = at.after(&text[start..end]);
             start = end;
         }
-        for (index, token) in self.tokens.iter().enumerate() {
-            outline.tokens.push(token.text);
-            if self.is_name_at(index) && (index == 0 || self.token(index - 1).text != ".") {
-                if self.is_declared_at(index) { &mut outline.declared } else { &mut outline.mentioned }
-                    .push(token.text);
-            }
-        }
+
+        self.add_words(outline);
         Ok(())
     }
 
+    /// Adds every token to `outline`, and each name without a dot before it as declared or mentioned.
+    fn add_words(&self, outline: &mut Outline<'a>) {
+        for (index, token) in self.tokens.iter().enumerate() {
+            outline.tokens.push(token.text);
+            let follows_dot = index > 0 && self.token(index - 1).text == ".";
+            if !self.is_name_at(index) || follows_dot {
+                continue;
+            }
+
+            if self.is_declared_at(index) {
+                outline.declared.push(token.text);
+            } else {
+                outline.mentioned.push(token.text);
+            }
+        }
+    }
+
+    /// Supplies a missing `;` or `}` at the end of an outline, and returns whether it has.
+    ///
     /// A listing often lacks its last semicolon, or is continued in the next one.
     pub(super) fn supply_at_end(&mut self, token: &str) -> bool {
-        let is_lacking =
-            self.items.is_some() && self.peek(0).is_empty() && (token == ";" || (token == "}" && self.ends_indented()));
-        self.ending.extend(is_lacking.then_some(token));
-        is_lacking
+        if self.items.is_none() || !self.peek(0).is_empty() {
+            return false;
+        }
+
+        let can_supply = token == ";" || (token == "}" && self.ends_indented());
+        if can_supply {
+            self.ending.push_str(token);
+        }
+        can_supply
     }
 
     /// Whether all lines after each unclosed brace are indented, so that no brace is missing before the end.
     fn ends_indented(&self) -> bool {
+        // The lines are read from the last one. `closed` counts the closing braces that are not matched yet, and `least`
+        // is the least indentation so far.
         let mut closed = 0_usize;
         let mut least = u32::MAX;
-        for line in self.tokens[..self.tokens.len() - 1]
-            .chunk_by(|one, next| one.at.line == next.at.line)
-            .rev()
-        {
+        let lines = self.tokens[..self.tokens.len() - 1].chunk_by(|token, next| token.at.line == next.at.line);
+        for line in lines.rev() {
             for token in line.iter().rev() {
                 match token.text {
                     "}" => closed += 1,
@@ -358,7 +387,7 @@ impl<'a> Parser<'a> {
         true
     }
 
-    /// It begins at the byte `first` of the text.
+    /// Parses a class, a member or a statement, which begins at the byte `first` of the text.
     fn part(&mut self, text: &'a str, first: usize) -> Parsed<PartKind<'a>> {
         let start = self.next;
         let is_block = self.peek(0) == "synchronized" && self.peek(1) == "(";
@@ -366,15 +395,12 @@ impl<'a> Parser<'a> {
         if self.begins_class() {
             let head = &text[first..self.token(self.next).start];
             let lacks_static = !modifiers.is_static;
-            let name = self.peek(1 + usize::from(self.peek(0) == "@"));
+            let name = if self.peek(0) == "@" { self.peek(2) } else { self.peek(1) };
             let is_main = |member: &Member| matches!(member, Member::Method(method) if &*method.name == "main");
-            return Ok(PartKind::Class {
-                name,
-                head,
-                lacks_static,
-                has_main: self.class(modifiers)?.members.iter().any(is_main),
-            });
+            let has_main = self.class(modifiers)?.members.iter().any(is_main);
+            return Ok(PartKind::Class { name, head, lacks_static, has_main });
         }
+
         let is_method = self
             .after_type(self.next)
             .is_some_and(|end| self.is_name_at(end) && self.token(end + 1).text == "(");
@@ -382,19 +408,23 @@ impl<'a> Parser<'a> {
         let has_field_modifier = self.tokens[start..self.next]
             .iter()
             .any(|token| token.text == "volatile");
+
+        // The modifiers were read only to tell what follows.
         self.next = start;
         if (is_member || has_field_modifier) && !is_block {
             self.member(&mut ClassDeclaration::default(), &[])
                 .map(|()| PartKind::Member)
         } else {
             self.statement().map(|statement| match statement.kind {
-                StatementKind::Variables(all) if all.iter().all(|one| one.declared.is_some()) => PartKind::Variables,
+                StatementKind::Variables(all) if all.iter().all(|variable| variable.declared.is_some()) => {
+                    PartKind::Variables
+                }
                 _ => PartKind::Statement,
             })
         }
     }
 
-    /// After a type or a word such as `class`, or before the arrow of a lambda.
+    /// Whether the name at `index` is declared there: after a type or a word such as `class`, or before a lambda's arrow.
     fn is_declared_at(&self, index: usize) -> bool {
         let Some(before) = index.checked_sub(1) else { return false };
         let after_type = self.is_name_at(before)
@@ -402,11 +432,10 @@ impl<'a> Parser<'a> {
             || matches!(self.token(before).text, ">" | "]" | "...");
         let is_annotated = before > 0 && self.token(before - 1).text == "@";
         let next = self.token(index + 1);
-        (after_type
-            && !is_annotated
-            && next.kind == TokenKind::Symbol
-            && matches!(next.text, "=" | ";" | "," | ")" | ":" | "("))
-            || matches!(self.token(before).text, "class" | "interface" | "enum" | "record")
-            || next.text == "->"
+        let ends_declarator = next.kind == TokenKind::Symbol && matches!(next.text, "=" | ";" | "," | ")" | ":" | "(");
+
+        let is_variable_or_method = after_type && !is_annotated && ends_declarator;
+        let is_class = matches!(self.token(before).text, "class" | "interface" | "enum" | "record");
+        is_variable_or_method || is_class || next.text == "->"
     }
 }

@@ -4,12 +4,18 @@ use super::tree::{StatementKind as Kind, *};
 use super::{ItemKind, Parsed, Parser, SyntaxError};
 use crate::message::message;
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum SwitchKind {
+    Statement,
+    Expression,
+}
+
 impl Parser<'_> {
     pub(super) fn block(&mut self) -> Parsed<Statement> {
         Ok(Statement { at: self.at(), kind: Kind::Block(self.statements()?) })
     }
 
-    /// In braces.
+    /// Parses statements in braces.
     pub(super) fn statements(&mut self) -> Parsed<Vec<Statement>> {
         self.expect("{")?;
         let statements = self.statements_until(&["}"])?;
@@ -44,24 +50,27 @@ impl Parser<'_> {
         if self.peek(0) == "{" {
             return self.statements().map(Kind::Block);
         }
+
         let word = self.peek(0);
         let next = self.peek(1);
         self.next += 1;
+        // An arm returns if its statement has no semicolon of its own.
         let kind = match word {
             ";" => return Ok(Kind::Block(Vec::new())),
             "if" => {
                 let condition = self.parenthesized()?;
                 let then = self.body()?;
-                return Ok(Kind::If {
-                    condition,
-                    then,
-                    otherwise: if self.eat("else") { Some(self.body()?) } else { None },
-                });
+                let otherwise = if self.eat("else") { Some(self.body()?) } else { None };
+                return Ok(Kind::If { condition, then, otherwise });
             }
-            "while" => return Ok(simple_loop(self.parenthesized()?, self.body()?, true)),
+            "while" => {
+                let condition = Some(self.parenthesized()?);
+                let body = self.body()?;
+                return Ok(Kind::Loop { start: Vec::new(), condition, steps: Vec::new(), body, tests_first: true });
+            }
             "for" => return self.for_loop(),
             "try" => return self.try_statement(),
-            "switch" => return self.switch(false).map(Kind::Switch),
+            "switch" => return self.switch(SwitchKind::Statement).map(Kind::Switch),
             "synchronized" => return Ok(Kind::Synchronized(self.parenthesized()?, self.block()?.into())),
             _ if next == ":" && self.is_name_at(self.next - 1) => {
                 self.next += 1;
@@ -70,13 +79,18 @@ impl Parser<'_> {
             "do" => {
                 let body = self.body()?;
                 self.expect("while")?;
-                simple_loop(self.parenthesized()?, body, false)
+                let condition = Some(self.parenthesized()?);
+                Kind::Loop { start: Vec::new(), condition, steps: Vec::new(), body, tests_first: false }
             }
             "break" => Kind::Break(self.name().ok()),
             "continue" => Kind::Continue(self.name().ok()),
+            "return" if next == ";" => {
+                self.returns.without_value = true;
+                Kind::Return(None)
+            }
             "return" => {
-                *if next == ";" { &mut self.returns.without_value } else { &mut self.returns.with_value } = true;
-                Kind::Return(if next == ";" { None } else { Some(self.expression()?) })
+                self.returns.with_value = true;
+                Kind::Return(Some(self.expression()?))
             }
             "throw" => Kind::Throw(self.expression()?),
             "assert" => Kind::Assert(self.separated(":", Self::expression)?),
@@ -114,10 +128,13 @@ impl Parser<'_> {
         } else if has_modifiers || self.begins_variable() {
             let of = self.next;
             let declared = self.type_name()?;
-            let depth = (first == 0 || self.token(first - 1).text != "(").then_some(self.depth);
+            let is_in_header = first > 0 && self.token(first - 1).text == "(";
+            let depth = if is_in_header { None } else { Some(self.depth) };
             Kind::Variables(self.declarators(&modifiers, Some(declared), of, depth)?)
         } else {
-            Kind::Expression(self.effect().inspect(|effect| self.add_effect(first, effect))?)
+            let effect = self.effect()?;
+            self.add_effect(first, &effect);
+            Kind::Expression(effect)
         };
         Ok(Statement { at, kind })
     }
@@ -143,6 +160,7 @@ impl Parser<'_> {
             self.expect(")")?;
             return Ok(Kind::ForEach { variable: variables.remove(0).into(), of, body: self.body()? });
         }
+
         self.expect(";")?;
         let condition = if self.peek(0) == ";" { None } else { Some(self.expression()?) };
         let steps = self
@@ -160,6 +178,7 @@ impl Parser<'_> {
             }
             self.expect(")")?;
         }
+
         let body = self.block()?.into();
         while self.eat("catch") {
             self.expect("(")?;
@@ -170,6 +189,7 @@ impl Parser<'_> {
             self.expect(")")?;
             catches.push(Catch { at, types, name, body: self.block()? });
         }
+
         if resources.is_empty() && catches.is_empty() && self.peek(0) != "finally" {
             self.expect("catch")?;
         }
@@ -177,7 +197,7 @@ impl Parser<'_> {
         Ok(Kind::Try { resources, body, catches, finally })
     }
 
-    /// An existing variable becomes the value of a new one without a name.
+    /// Parses a resource of a `try`. An existing variable becomes the value of a new one without a name.
     fn resource(&mut self) -> Parsed<Variable> {
         let mut variable =
             Variable { at: self.at(), modifiers: Modifiers::default(), declared: None, name: "".into(), value: None };
@@ -190,19 +210,19 @@ impl Parser<'_> {
         Ok(Variable { value: Some(self.expression()?), ..variable })
     }
 
-    /// After the keyword.
-    /// A label that is `null`, or a type with a variable or with a record's components.
+    /// Whether a pattern follows as a label: `null`, or a type with a variable or with a record's components.
     fn is_at_pattern(&self) -> bool {
         let mut last = 0;
         while self.peek(last + 1) == "." {
             last += 2;
         }
         let is_type = self.peek(last).starts_with(char::is_uppercase);
-        self.peek(0) == "null"
-            || is_type && (self.is_name_at(self.next + last + 1) || matches!(self.peek(last + 1), "(" | "<" | "_"))
+        let has_binding = self.is_name_at(self.next + last + 1) || matches!(self.peek(last + 1), "(" | "<" | "_");
+        self.peek(0) == "null" || (is_type && has_binding)
     }
 
-    pub(super) fn switch(&mut self, has_value: bool) -> Parsed<Switch> {
+    /// Parses what follows the keyword `switch`.
+    pub(super) fn switch(&mut self, kind: SwitchKind) -> Parsed<Switch> {
         let on = self.parenthesized()?.into();
         let mut cases = Vec::new();
         self.expect("{")?;
@@ -212,20 +232,18 @@ impl Parser<'_> {
             } else {
                 self.expect("case")?;
                 if self.is_at_pattern() {
-                    return Err(self.error(message!(
-                        "java-newer",
-                        what = format!("case {} …", self.peek(0)),
-                        release = 21
-                    )));
+                    let what = format!("case {} …", self.peek(0));
+                    return Err(self.error(message!("java-newer", what, release = 21)));
                 }
                 self.separated(",", |parser| parser.nested(|parser| parser.binary(0)))?
             };
+
             let falls_through = !self.eat("->");
             let at = self.at();
             let body = if falls_through {
                 self.expect(":")?;
                 self.statements_until(&["case", "default", "}"])?
-            } else if has_value && !matches!(self.peek(0), "{" | "throw") {
+            } else if kind == SwitchKind::Expression && !matches!(self.peek(0), "{" | "throw") {
                 let value = self.expression()?;
                 self.expect(";")?;
                 vec![Statement { at, kind: Kind::Yield(value) }]
@@ -236,8 +254,4 @@ impl Parser<'_> {
         }
         Ok(Switch { on, cases })
     }
-}
-
-fn simple_loop(condition: Expression, body: Box<Statement>, tests_first: bool) -> Kind {
-    Kind::Loop { start: Vec::new(), condition: Some(condition), steps: Vec::new(), body, tests_first }
 }

@@ -6,13 +6,14 @@ use crate::java::bytecode::{Operator, Primitive, Value};
 
 pub type Name = Rc<str>;
 
-/// Both count from 1. The column is 0 in code that was supplied to a fragment.
+/// A line and a column, both counted from 1. The column is 0 in code that was supplied to a fragment.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Position {
     pub line: u32,
     pub column: u32,
 }
 
+/// A file.
 #[derive(Debug, Default)]
 pub struct Unit {
     pub package: String,
@@ -24,7 +25,7 @@ pub struct Unit {
 
 #[derive(Debug)]
 pub struct Import {
-    /// Without the `*` of a wildcard.
+    /// The parts of the name, without the `*` of a wildcard.
     pub path: Vec<Name>,
     pub is_static: bool,
     pub is_wildcard: bool,
@@ -38,7 +39,7 @@ pub struct Modifiers {
     pub is_abstract: bool,
     pub is_native: bool,
     pub is_synchronized: bool,
-    /// The member is implied, and has no source lines.
+    /// Whether the member is implied, and so has no source lines.
     pub is_implied: bool,
     pub annotations: Vec<TypeName>,
     /// The value of `@steplog.Removed`.
@@ -66,9 +67,9 @@ pub enum ClassKind {
 #[derive(Debug, Default)]
 pub struct ClassDeclaration {
     pub at: Position,
-    /// Empty for an anonymous class.
+    /// The simple name, which is empty for an anonymous class.
     pub name: Name,
-    /// For a class in code: its number among those of its name in the class around it.
+    /// The number of a local or anonymous class among those of its name in the class around it.
     pub number: usize,
     pub kind: ClassKind,
     pub modifiers: Modifiers,
@@ -99,7 +100,7 @@ pub enum Member {
 pub struct Variable {
     pub at: Position,
     pub modifiers: Modifiers,
-    /// Absent for `var`, and for a lambda's parameter without a type.
+    /// The declared type, which `var` and a lambda's untyped parameter lack.
     pub declared: Option<TypeName>,
     pub name: Name,
     pub value: Option<Expression>,
@@ -112,7 +113,7 @@ pub struct MethodDeclaration {
     pub at: Position,
     pub modifiers: Modifiers,
     pub type_parameters: Vec<TypeParameter>,
-    /// Absent for a constructor.
+    /// The result type, which a constructor lacks.
     pub result: Option<TypeName>,
     pub name: Name,
     pub parameters: Vec<Variable>,
@@ -124,7 +125,7 @@ pub struct MethodDeclaration {
 
 #[derive(Debug, Clone)]
 pub enum TypeName {
-    /// Also a primitive type or `void`. Empty `arguments` are the diamond.
+    /// A class, a type variable, a primitive type or `void`. Empty `arguments` are the diamond.
     Named {
         at: Position,
         path: Vec<Name>,
@@ -181,7 +182,7 @@ pub enum StatementKind {
         finally: Option<Box<Statement>>,
     },
     Synchronized(Expression, Box<Statement>),
-    /// Its condition and message, which are checked and never run, as without `-ea`.
+    /// An assertion's condition and message, which are checked and never run, as without `-ea`.
     Assert(Vec<Expression>),
 }
 
@@ -201,7 +202,7 @@ pub struct Switch {
 
 #[derive(Debug)]
 pub struct Case {
-    /// Empty for `default`.
+    /// The labels, of which `default` has none.
     pub labels: Vec<Expression>,
     pub body: Vec<Statement>,
     pub falls_through: bool,
@@ -210,7 +211,7 @@ pub struct Case {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Constant {
     Number(Primitive, Value),
-    /// In UTF-16.
+    /// A string, in UTF-16.
     Text(Vec<u16>),
 }
 
@@ -233,16 +234,16 @@ pub enum ExpressionKind {
     Constant(Constant),
     Null,
     Name(Name),
-    /// With the class of `Outer.this`.
+    /// `this`, or `Outer.this` with that class.
     This(Option<TypeName>),
-    /// Only before a dot or `::`.
+    /// `super` or `Outer.super`, which stands only before a dot or `::`.
     Super(Option<TypeName>),
-    /// Only before `::`, where it cannot be read as names.
+    /// A type before `::` that cannot be read as names, such as `int[]`.
     Type(TypeName),
     ClassLiteral(TypeName),
     Field(Box<Expression>, Name),
     Index(Box<Expression>, Box<Expression>),
-    /// The name is `this` or `super` for a constructor's call of another.
+    /// A call of a method. The name is `this` or `super` for a constructor's call of another.
     Call {
         receiver: Option<Box<Expression>>,
         type_arguments: Vec<TypeName>,
@@ -261,13 +262,13 @@ pub enum ExpressionKind {
     },
     Unary(Unary, Box<Expression>),
     Binary(Operator, Box<Expression>, Box<Expression>),
-    /// `||` ends with true, and `&&` with false.
+    /// `||` or `&&`. `ends_with` is the value of the left side that decides the result: true for `||`.
     ShortCircuit {
         ends_with: bool,
         left: Box<Expression>,
         right: Box<Expression>,
     },
-    /// Also `++` and `--`.
+    /// An assignment, or `++` or `--`. `yields_old` is set for the postfix forms.
     Assign {
         operator: Option<Operator>,
         target: Box<Expression>,
@@ -284,7 +285,7 @@ pub enum ExpressionKind {
 
 #[derive(Debug)]
 pub struct Creation {
-    /// Of `outer.new Inner()`.
+    /// The `outer` of `outer.new Inner()`.
     pub outer: Option<Expression>,
     pub class: TypeName,
     pub arguments: Vec<Expression>,
@@ -304,10 +305,11 @@ pub struct Lambda {
 #[derive(Debug)]
 pub enum LambdaBody {
     Expression(Expression),
-    /// `has_result` unless it can only end without a value, and `is_void` unless it has a `return` with one.
     Block {
         statements: Vec<Statement>,
+        /// Whether the block fits a function with a result: it returns a value, or never ends.
         has_result: bool,
+        /// Whether the block fits a `void` function: it has no `return` with a value.
         is_void: bool,
     },
 }
@@ -374,7 +376,7 @@ pub fn primitive_named(name: &str) -> Option<Primitive> {
         .map(|(primitive, _)| *primitive)
 }
 
-/// With their precedence. The highest binds tightest.
+/// The binary operators, with their symbol and precedence. The highest precedence binds tightest.
 pub const OPERATORS: [(Operator, &str, u8); 17] = [
     (Operator::Or, "|", 3),
     (Operator::Xor, "^", 4),

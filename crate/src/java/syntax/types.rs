@@ -10,7 +10,7 @@ impl Parser<'_> {
         self.dimensions(element)
     }
 
-    /// Only the arguments of the last part of a qualified name are kept.
+    /// Parses a type without its brackets. Only the arguments of the last part of a qualified name are kept.
     pub(super) fn element_type(&mut self) -> Parsed<TypeName> {
         let at = self.at();
         if self.is_keyword_type(self.next) {
@@ -20,11 +20,13 @@ impl Parser<'_> {
         if !self.is_name_at(self.next) {
             return Err(self.expected(message!("java-a-type")));
         }
+
         let mut path = Vec::new();
         loop {
             path.push(self.name()?);
             let arguments = if self.peek(0) == "<" { Some(self.type_arguments()?) } else { None };
-            if !(self.is_name_at(self.next + 1) && self.eat(".")) {
+            let has_next_part = self.is_name_at(self.next + 1) && self.eat(".");
+            if !has_next_part {
                 return Ok(TypeName::Named { at, path, arguments });
             }
         }
@@ -70,23 +72,33 @@ impl Parser<'_> {
     pub(super) fn after_type(&self, mut index: usize) -> Option<usize> {
         let is_part = |index: usize| self.is_name_at(index) || self.is_keyword_type(index);
         loop {
-            index = is_part(index).then_some(index + 1)?;
+            if !is_part(index) {
+                return None;
+            }
+            index += 1;
+
+            // Skip the type arguments.
             let mut open = 0;
             while open > 0 || self.token(index).text == "<" {
-                (open <= DEPTH_MAX).then_some(())?;
+                if open > DEPTH_MAX {
+                    return None;
+                }
                 match self.token(index).text {
                     "<" => open += 1,
                     ">" => open -= 1,
                     "," | "." | "?" | "[" | "]" | "extends" | "super" => {}
-                    _ => is_part(index).then_some(())?,
+                    _ if is_part(index) => {}
+                    _ => return None,
                 }
                 index += 1;
             }
+
             if self.token(index).text != "." || !self.is_name_at(index + 1) {
                 break;
             }
             index += 1;
         }
+
         while self.token(index).text == "[" && self.token(index + 1).text == "]" {
             index += 2;
         }

@@ -36,7 +36,7 @@ impl Step {
     }
 }
 
-/// Jumps are relative, so a piece can be moved and copied.
+/// A sequence of steps. Jumps are relative, so a piece of code can be moved and copied.
 #[derive(Debug, Clone, Default)]
 pub struct Code(Vec<Step>);
 
@@ -85,10 +85,13 @@ impl Code {
             .fold(self, |code, field| code.then(Op::GetField(symbols.slot(*field))))
     }
 
-    /// After the code of a condition.
+    /// The two branches of an `if`, which follow the code of its condition.
     pub fn branch(then: Code, otherwise: Code) -> Code {
-        let skip = (otherwise.len() > 0).then_some(Op::Jump(otherwise.len()));
-        code![Op::JumpIf(false, then.len() + i32::from(skip.is_some())), then, skip, otherwise]
+        if otherwise.len() == 0 {
+            return code![Op::JumpIf(false, then.len()), then];
+        }
+
+        code![Op::JumpIf(false, then.len() + 1), then, Op::Jump(otherwise.len()), otherwise]
     }
 
     /// Makes the exits to `target` jump to its current end. Returns whether there are any.
@@ -105,32 +108,37 @@ impl Code {
     }
 
     /// Runs `on_exit` when the code ends or is left, and `handler` with an exception on the stack. `slot` is a spare local.
+    ///
+    /// Each `return` and exit becomes a jump to a stub, which runs `on_exit` before it leaves.
     pub fn guarded(mut self, on_exit: &Code, handler: Code, slot: u16) -> Code {
         let mut stubs = Code::default();
+        // Where the stub for each exit starts in `stubs`. `None` stands for `return`.
         let mut starts = Vec::<(Option<Exit>, i32)>::new();
+        // The stubs follow the code, `EndTry`, `on_exit` and the jump over them.
         let stubs_start = self.len() + on_exit.len() + 2;
+
         for (index, step) in self.0.iter_mut().enumerate() {
             let exit = match step {
                 Step::Exit(exit) => Some(*exit),
                 Step::Op(Op::Return) => None,
                 _ => continue,
             };
-            let start = starts
-                .iter()
-                .find(|(known, _)| *known == exit)
-                .map(|(_, start)| *start)
-                .unwrap_or_else(|| {
-                    let start = stubs.len();
-                    let has_value = exit.is_none_or(|exit| exit.has_value);
-                    // The result is computed before `finally` runs, which may leave with another (JLS 14.20.2).
-                    let save = has_value.then_some(Op::Store(slot));
-                    let restore = has_value.then_some(Op::Load(slot));
-                    stubs.push(code![Op::EndTry, save, on_exit.clone(), restore, step.clone()]);
-                    starts.push((exit, start));
-                    start
-                });
+
+            let start = if let Some((_, start)) = starts.iter().find(|(known, _)| *known == exit) {
+                *start
+            } else {
+                let start = stubs.len();
+                let has_value = exit.is_none_or(|exit| exit.has_value);
+                // The result is computed before `finally` runs, which may leave with another (JLS 14.20.2).
+                let save = has_value.then_some(Op::Store(slot));
+                let restore = has_value.then_some(Op::Load(slot));
+                stubs.push(code![Op::EndTry, save, on_exit.clone(), restore, step.clone()]);
+                starts.push((exit, start));
+                start
+            };
             *step = Step::Op(Op::Jump(stubs_start + start - index as i32 - 1));
         }
+
         let skip = Op::Jump(stubs.len() + handler.len());
         code![Op::Try(stubs_start + stubs.len()), self, Op::EndTry, on_exit.clone(), skip, stubs, handler]
     }
@@ -157,16 +165,21 @@ impl Code {
             .min()
     }
 
+    /// The first use of `slot` that a path from the step `start` reaches without passing a store to it.
+    ///
     /// A path also carries the boolean on top of the stack, if that is known, so `a && b` is followed as Java does.
     fn use_before_store(&self, start: usize, slot: u16) -> Option<(Position, Name)> {
+        // A step is visited once for each state of that boolean: false, true and unknown.
         let mut seen = vec![[false; 3]; self.0.len()];
         let mut pending = vec![(start, None::<bool>)];
         let mut first = None;
+
         while let Some((index, known)) = pending.pop() {
             let Some(seen) = seen.get_mut(index) else { continue };
             if std::mem::replace(&mut seen[known.map_or(2, usize::from)], true) {
                 continue;
             }
+
             let after = |offset: i32| (index + 1).wrapping_add_signed(offset as isize);
             match &self.0[index] {
                 Step::Op(Op::Store(stored)) if *stored == slot => {}
@@ -178,8 +191,14 @@ impl Code {
                 Step::Op(Op::Try(offset)) => pending.extend([(after(*offset), None), (after(0), None)]),
                 Step::Op(op @ (Op::JumpIf(when, offset) | Op::ShortCircuit(when, offset))) => {
                     let kept = matches!(op, Op::ShortCircuit(..)).then_some(*when);
-                    pending.extend((known != Some(!when)).then_some((after(*offset), kept)));
-                    pending.extend((known != Some(*when)).then_some((after(0), None)));
+                    let may_jump = known != Some(!when);
+                    let may_fall_through = known != Some(*when);
+                    if may_jump {
+                        pending.push((after(*offset), kept));
+                    }
+                    if may_fall_through {
+                        pending.push((after(0), None));
+                    }
                 }
                 Step::Op(Op::Not) => pending.push((after(0), known.map(|value| !value))),
                 Step::Op(Op::Push(Value::Int(value))) => pending.push((after(0), Some(*value != 0))),
@@ -189,13 +208,20 @@ impl Code {
         first
     }
 
-    /// Leaves out the steps that are no instructions.
+    /// Appends the instructions to `function`. Other steps are left out, so the distances of jumps are recomputed.
     pub(super) fn assemble(self, function: &mut Function) {
         debug_assert!(!self.0.iter().any(|step| matches!(step, Step::Exit(_))), "a jump was never linked");
+
+        // For each step, the number of instructions before it.
         let mut indexes = vec![0];
+        let mut instructions = 0;
         for step in &self.0 {
-            indexes.push(indexes[indexes.len() - 1] + i32::from(matches!(step, Step::Op(_))));
+            if let Step::Op(_) = step {
+                instructions += 1;
+            }
+            indexes.push(instructions);
         }
+
         for (index, step) in self.0.into_iter().enumerate() {
             match step {
                 Step::Op(mut op) => {

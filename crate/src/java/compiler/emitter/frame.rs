@@ -8,14 +8,15 @@ use crate::java::syntax::tree::{CONSTRUCTOR, Name, Position};
 
 #[derive(Default)]
 pub struct Frame {
-    /// For stack traces.
+    /// The method's name in stack traces.
     method: Name,
     this: Option<u16>,
-    /// Present if it has the user's lines. Later ones are set-up.
+    /// The last line that the user wrote; later lines are set-up. `None` means that the function has no lines.
     last_line: Option<u32>,
-    /// No slot is used twice.
+    /// The number of slots so far. No slot is used twice.
     slots: usize,
     labels: usize,
+    /// The variables that a debugger shows.
     shown: Vec<DebugVariable>,
 }
 
@@ -30,7 +31,7 @@ impl Frame {
         }
     }
 
-    /// For a lambda in this function. Its slots begin with its own object, its parameters and a copy of `this`.
+    /// The frame of a lambda in this function. Its slots begin with its own object, its parameters and a copy of `this`.
     pub fn lambda(&self, parameters: usize, has_this: bool) -> Frame {
         let method = format!("lambda${}", self.method.trim_start_matches("lambda$").replace(CONSTRUCTOR, "new"));
         let mut frame = Frame { slots: 1 + parameters, ..Frame::new(&method, false, self.last_line) };
@@ -53,7 +54,7 @@ impl Frame {
         self.last_line.is_some()
     }
 
-    /// The function is refused later if there are too many.
+    /// Allocates a slot. If there are too many, [`Frame::finish`] refuses the function.
     pub fn slot(&mut self) -> u16 {
         self.slots += 1;
         (self.slots - 1) as u16
@@ -64,7 +65,9 @@ impl Frame {
         Label(self.labels)
     }
 
-    /// Returns its slot, and its index for a debugger. `previous` is that index of the last variable in scope.
+    /// Adds a local variable, and returns its slot and its index for a debugger.
+    ///
+    /// `previous` is the debugger's index of the last variable in scope.
     pub fn add_variable(&mut self, name: &str, of: &Type, previous: Option<u16>) -> (u16, u16) {
         let slot = self.slot();
         let shown = self.shown.len() as u16;
@@ -81,12 +84,15 @@ impl Frame {
 
     /// `Cannot ACTION because "x" is null`, as a JVM says it for code with the names of its variables (JEP 358).
     pub fn because_null(&self, described: &Option<String>, action: impl FnOnce() -> String) -> Option<Step> {
-        self.has_lines().then(|| {
-            let because = described
-                .as_ref()
-                .map(|described| format!(" because {described} is null"));
-            Step::NullMessage(format!("Cannot {}{}", action(), because.unwrap_or_default()))
-        })
+        if !self.has_lines() {
+            return None;
+        }
+
+        let because = match described {
+            Some(described) => format!(" because {described} is null"),
+            None => String::new(),
+        };
+        Some(Step::NullMessage(format!("Cannot {}{because}", action())))
     }
 
     /// The function of `class` with this code. `None` if it has too many slots.
@@ -101,6 +107,7 @@ impl Frame {
         let locals = u16::try_from(self.slots).ok()?;
         let mut function = Function { parameters: parameters as u16, locals, ..Function::default() };
         code.assemble(&mut function);
+
         let Some(class) = class else { return Some(function) };
         match emitter.file_of(symbols, class) {
             Some(file) if self.has_lines() => {

@@ -41,10 +41,20 @@ impl Body {
 #[derive(Clone)]
 pub struct File {
     source: usize,
-    /// Without its directory, as in a stack trace.
+    /// The file's name without its directory, as in a stack trace.
     name: String,
     /// Later lines are set-up.
     pub last_line: u32,
+}
+
+/// A class that has instances, and so needs a method table.
+#[derive(Clone, Copy)]
+struct Instantiated {
+    class: ClassId,
+    /// The function that implements the abstract method, if this is the class of a lambda.
+    lambda: Option<u32>,
+    /// How many of the selectors have been considered for the method table.
+    selectors_done: usize,
 }
 
 #[derive(Clone, Default)]
@@ -54,26 +64,41 @@ pub struct Emitter {
     /// The functions that have a number and no code yet.
     pending: Vec<(Body, u32)>,
     bodies: BTreeMap<Body, u32>,
-    /// Each with its erased type.
+    /// The classes by number, each with its erased type.
     classes: Vec<(Type, Class)>,
     class_numbers: BTreeMap<Type, u32>,
     strings: BTreeMap<Vec<u16>, u32>,
     statics: Vec<FieldId>,
     host_methods: Vec<String>,
-    /// The classes that have instances, each with the function of a lambda and how many selectors it has been given.
-    instantiated: Vec<(ClassId, Option<u32>, usize)>,
+    instantiated: Vec<Instantiated>,
+    /// The methods that are called virtually. A selector is an index into this list.
     selectors: Vec<MethodId>,
 }
 
+/// The index of `item`, which is appended if it is new.
 fn index_of<T: PartialEq>(items: &mut Vec<T>, item: T) -> u32 {
-    items.iter().position(|known| *known == item).unwrap_or_else(|| {
-        items.push(item);
-        items.len() - 1
-    }) as u32
+    if let Some(index) = items.iter().position(|known| *known == item) {
+        return index as u32;
+    }
+
+    items.push(item);
+    items.len() as u32 - 1
 }
 
 fn initial_value(of: &Type) -> Value {
     of.primitive().map_or(Value::Null, |primitive| primitive.zero())
+}
+
+/// Whether a class declares or inherits a `toString` other than that of `Object`.
+fn overrides_to_string(symbols: &Symbols<'_>, class: ClassId) -> bool {
+    let ancestors = &symbols.class(class).ancestors;
+    let methods = ancestors
+        .iter()
+        .flat_map(|ancestor| &symbols.class(*ancestor).methods);
+    methods.map(|method| symbols.method(*method)).any(|method| {
+        let is_to_string = &*method.declaration.name == "toString" && method.signature.parameters.is_empty();
+        is_to_string && !method.is_abstract() && method.owner != symbols.object_class()
+    })
 }
 
 impl Emitter {
@@ -86,19 +111,22 @@ impl Emitter {
         self.files = sources.iter().enumerate().map(file).collect();
     }
 
-    /// `None` for a class of the library.
+    /// The program's file that declares `class`, or `None` for a class of the library.
     pub fn file_of(&self, symbols: &Symbols<'_>, class: ClassId) -> Option<&File> {
         self.files
             .get(symbols.class(class).place.unit.checked_sub(symbols.main_unit())?)
     }
 
+    /// The number of the function for `body`. A new function is queued for compilation.
     pub fn function(&mut self, body: Body) -> u32 {
-        self.bodies.get(&body).copied().unwrap_or_else(|| {
-            let number = self.add_function(Function::default());
-            self.bodies.insert(body, number);
-            self.pending.push((body, number));
-            number
-        })
+        if let Some(number) = self.bodies.get(&body) {
+            return *number;
+        }
+
+        let number = self.add_function(Function::default());
+        self.bodies.insert(body, number);
+        self.pending.push((body, number));
+        number
     }
 
     /// A function that the code so far can reach, and its number for [`Emitter::define`].
@@ -119,7 +147,7 @@ impl Emitter {
         self.functions.len() as u32 - 1
     }
 
-    /// A function without locals of its own.
+    /// Adds a function whose only locals are its parameters.
     pub fn add_glue(&mut self, parameters: u16, code: Code) -> u32 {
         let mut function = Function { parameters, locals: parameters, ..Function::default() };
         code.then(Op::Return).assemble(&mut function);
@@ -145,26 +173,21 @@ impl Emitter {
         if let Some(number) = self.class_numbers.get(&erased) {
             return *number;
         }
+
         let mut class = Class { name: symbols.text(&erased), simple_name: symbols.text(&erased), ..Class::default() };
         match &erased {
             Type::Class(id, _) => {
                 let declared = symbols.class(*id);
                 class.name = declared.name.clone();
                 class.simple_name = declared.declaration.name.to_string();
-                class.superclass = declared
-                    .supertypes
-                    .first()
-                    .filter(|_| !declared.is_interface())
-                    .map(|of| self.class(symbols, of));
-                let methods = declared
-                    .ancestors
-                    .iter()
-                    .flat_map(|ancestor| &symbols.class(*ancestor).methods);
-                let has_text = methods.map(|method| symbols.method(*method)).any(|method| {
-                    (&*method.declaration.name, method.signature.parameters.len()) == ("toString", 0)
-                        && !(method.is_abstract() || method.owner == symbols.object_class())
-                });
-                class.label = (!has_text).then(|| symbols.text(&erased));
+                if let Some(superclass) = declared.supertypes.first()
+                    && !declared.is_interface()
+                {
+                    class.superclass = Some(self.class(symbols, superclass));
+                }
+                if !overrides_to_string(symbols, *id) {
+                    class.label = Some(symbols.text(&erased));
+                }
                 class.fields = symbols
                     .instance_fields(*id)
                     .map(|field| initial_value(&symbols.field(field).declared))
@@ -173,23 +196,26 @@ impl Emitter {
             Type::Array(element) => {
                 class.name = descriptor(symbols, &erased);
                 class.superclass = Some(self.class(symbols, &symbols.object()));
-                class.element = Some(
-                    element
-                        .primitive()
-                        .map_or_else(|| Element::Class(self.class(symbols, element)), Element::Primitive),
-                );
+                class.element = Some(match element.primitive() {
+                    Some(primitive) => Element::Primitive(primitive),
+                    None => Element::Class(self.class(symbols, element)),
+                });
             }
             _ => {}
         }
+
         self.class_numbers.insert(erased.clone(), self.classes.len() as u32);
         self.classes.push((erased, class));
         self.classes.len() as u32 - 1
     }
 
-    /// `lambda` implements the abstract method of a lambda's class.
+    /// Records that `class` has instances, and returns its number.
+    ///
+    /// For the class of a lambda, `lambda` is the function that implements the abstract method.
     pub fn instantiate(&mut self, symbols: &Symbols<'_>, class: ClassId, lambda: Option<u32>) -> u32 {
-        if self.instantiated.iter().all(|(known, ..)| *known != class) {
-            self.instantiated.push((class, lambda, 0));
+        if self.instantiated.iter().all(|known| known.class != class) {
+            self.instantiated
+                .push(Instantiated { class, lambda, selectors_done: 0 });
         }
         self.class(symbols, &Type::raw(class))
     }
@@ -197,13 +223,15 @@ impl Emitter {
     /// Gives each class that has instances a function for each method that is called on one of its types.
     fn fill_method_tables(&mut self, symbols: &Symbols<'_>) {
         for index in 0..self.instantiated.len() {
-            let (class, lambda, done) = self.instantiated[index];
-            self.instantiated[index].2 = self.selectors.len();
-            for selector in done..self.selectors.len() {
+            let Instantiated { class, lambda, selectors_done } = self.instantiated[index];
+            self.instantiated[index].selectors_done = self.selectors.len();
+
+            for selector in selectors_done..self.selectors.len() {
                 let declared = self.selectors[selector];
                 if !symbols.inherits(class, symbols.method(declared).owner) {
                     continue;
                 }
+
                 let function = symbols
                     .implementation(class, declared)
                     .map(|method| self.bridged(symbols, method, declared));
@@ -216,18 +244,25 @@ impl Emitter {
         }
     }
 
+    /// The function to run when `method` is called as the method `declared`, which it overrides.
+    ///
     /// A method that overrides a generic one first checks the types of its arguments (JLS 15.12.4.5).
     fn bridged(&mut self, symbols: &Symbols<'_>, method: MethodId, declared: MethodId) -> u32 {
         let function = self.function(Body::Method(method));
-        let [own, others] = [method, declared].map(|one| symbols.erased_parameters(&symbols.method(one).signature));
-        if own == others {
+        let parameters = symbols.erased_parameters(&symbols.method(method).signature);
+        let declared_parameters = symbols.erased_parameters(&symbols.method(declared).signature);
+        if parameters == declared_parameters {
             return function;
         }
+
         let mut code = code![Op::Load(0)];
-        for (slot, (own, other)) in (1..).zip(own.iter().zip(&others)) {
-            code.push(code![Op::Load(slot), (own != other).then(|| Op::Cast(self.class(symbols, own)))]);
+        for (slot, (parameter, declared_parameter)) in (1..).zip(parameters.iter().zip(&declared_parameters)) {
+            code.push(Op::Load(slot));
+            if parameter != declared_parameter {
+                code.push(Op::Cast(self.class(symbols, parameter)));
+            }
         }
-        self.add_glue(own.len() as u16 + 1, code.then(Op::Call(function)))
+        self.add_glue(parameters.len() as u16 + 1, code.then(Op::Call(function)))
     }
 
     fn class_mut(&mut self, symbols: &Symbols<'_>, class: ClassId) -> &mut Class {
@@ -245,14 +280,15 @@ impl Emitter {
             debug_assert_eq!(native.arguments(), parameters.len(), "the parameters of Vm.{name}");
             return Ok(Op::Native(native));
         }
+
         let is_final = modifiers.is_final || class.modifiers.is_final || modifiers.access == Access::Private;
-        Ok(match (modifiers.is_static, is_virtual && !is_final) {
-            (true, _) => Op::Call(self.function(Body::Method(id))),
-            (false, true) => {
-                Op::Invoke { selector: index_of(&mut self.selectors, id), arguments: parameters.len() as u16 + 1 }
-            }
-            (false, false) => Op::CallOn(self.function(Body::Method(id))),
-        })
+        if modifiers.is_static {
+            Ok(Op::Call(self.function(Body::Method(id))))
+        } else if is_virtual && !is_final {
+            Ok(Op::Invoke { selector: index_of(&mut self.selectors, id), arguments: parameters.len() as u16 + 1 })
+        } else {
+            Ok(Op::CallOn(self.function(Body::Method(id))))
+        }
     }
 
     /// Kafka creates serializers and other plugins from class names in its configuration, so any may be needed.
@@ -284,6 +320,7 @@ impl Emitter {
             .instance_fields(class)
             .enumerate()
             .map(|(slot, id)| (id, Address::Field(slot as u16)));
+
         let shown = &mut self.class_mut(symbols, class).variables;
         for (id, address) in fields.chain(statics.iter().copied()) {
             let Field { owner, name, declared, .. } = symbols.field(id);
@@ -293,40 +330,49 @@ impl Emitter {
         }
     }
 
+    /// The sorted numbers of the supertypes of an erased type, including the type itself.
+    fn supertypes(&self, symbols: &Symbols<'_>, erased: &Type) -> Vec<u32> {
+        let mut numbers = Vec::new();
+        if let Some(id) = erased.class() {
+            for ancestor in &symbols.class(id).ancestors {
+                numbers.extend(self.class_numbers.get(&Type::raw(*ancestor)).copied());
+            }
+        } else {
+            for (other, number) in self.class_numbers.iter() {
+                if other == erased || (erased.is_reference() && symbols.is_erased_subtype(erased, other)) {
+                    numbers.push(*number);
+                }
+            }
+        }
+
+        numbers.sort_unstable();
+        numbers
+    }
+
     pub fn finish(mut self, symbols: &Symbols<'_>, known: Known, start: u32) -> Bytecode {
         let object = self.class(symbols, &symbols.object());
+
         let mut classes = Vec::new();
-        for (own, class) in &self.classes {
-            let supertypes = match own.class() {
-                Some(id) => symbols
-                    .class(id)
-                    .ancestors
-                    .iter()
-                    .filter_map(|id| self.class_numbers.get(&Type::raw(*id)))
-                    .copied()
-                    .collect(),
-                None => self
-                    .class_numbers
-                    .iter()
-                    .filter(|(other, _)| *other == own || (own.is_reference() && symbols.is_erased_subtype(own, other)))
-                    .map(|(_, number)| *number)
-                    .collect(),
-            };
-            // An array has the methods of `Object` (JLS 10.7).
-            let methods = &if class.element.is_some() { &self.classes[object as usize].1 } else { class }.methods;
-            let mut class = Class { supertypes, methods: methods.clone(), ..class.clone() };
-            class.supertypes.sort_unstable();
+        for (erased, class) in &self.classes {
+            let mut class = Class { supertypes: self.supertypes(symbols, erased), ..class.clone() };
+            if class.element.is_some() {
+                // An array has the methods of `Object` (JLS 10.7).
+                class.methods = self.classes[object as usize].1.methods.clone();
+            }
             classes.push(class);
         }
+
         let mut strings = vec![Vec::new(); self.strings.len()];
-        self.strings
-            .into_iter()
-            .for_each(|(text, number)| strings[number as usize] = text);
+        for (text, number) in self.strings {
+            strings[number as usize] = text;
+        }
+
         let statics = self
             .statics
             .iter()
             .map(|field| initial_value(&symbols.field(*field).declared))
             .collect();
+
         let code = Bytecode {
             classes,
             functions: self.functions,
@@ -336,20 +382,22 @@ impl Emitter {
             known,
             start,
         };
+
         #[cfg(debug_assertions)]
         assert_eq!(crate::java::verifier::verify(&code), Ok(()));
         code
     }
 }
 
-/// `[Ljava.lang.String;`
+/// The JVM's descriptor of a type, such as `[Ljava.lang.String;`.
 fn descriptor(symbols: &Symbols<'_>, of: &Type) -> String {
     match of {
         Type::Array(element) => format!("[{}", descriptor(symbols, element)),
         Type::Class(class, _) => format!("L{};", symbols.class(*class).name),
-        other => other
-            .primitive()
-            .map_or('V', |primitive| b"ZBSCIJFD"[primitive as usize].into())
-            .into(),
+        other => match other.primitive() {
+            // The letters are in the order of the variants of `Primitive`.
+            Some(primitive) => char::from(b"ZBSCIJFD"[primitive as usize]).into(),
+            None => "V".into(),
+        },
     }
 }

@@ -5,25 +5,46 @@ use crate::java::compiler::symbols::{ClassId, Symbols, Type};
 use crate::java::completion::{Completion, CompletionKind as Kind};
 use crate::java::syntax::tree::{Access, CONSTRUCTOR};
 
+/// Which members of a class are offered.
+#[derive(Clone, Copy)]
+enum Members {
+    Static,
+    Instance,
+    All,
+}
+
+impl Members {
+    fn includes(self, is_static: bool) -> bool {
+        match self {
+            Members::Static => is_static,
+            Members::Instance => !is_static,
+            Members::All => true,
+        }
+    }
+}
+
 impl Resolver {
-    /// The members of a type, which are the static ones if it comes with true, or else the names in scope.
+    /// The members of the receiver, or the names in scope if there is no receiver.
+    ///
+    /// A receiver is a type, and whether its static members are wanted instead of those of an instance.
     pub fn names_at_cursor(&self, symbols: &Symbols<'_>, receiver: Option<(&Type, bool)>) -> Vec<Completion> {
         let mut names = Vec::new();
         let mut add = |label: &str, detail, kind| names.push(Completion { label: label.into(), detail, kind });
         match receiver {
-            Some((of, is_static)) => self.members(symbols, of, &[is_static], &mut add),
+            Some((of, is_static)) => {
+                let wanted = if is_static { Members::Static } else { Members::Instance };
+                self.add_members(symbols, of, wanted, &mut add);
+            }
             None => {
                 for local in self.locals.iter().filter(|local| !local.name.is_empty()) {
                     add(&local.name, symbols.text(&local.of), Kind::Variable);
                 }
+
                 for (class, instance) in self.enclosing(symbols) {
-                    self.members(
-                        symbols,
-                        &symbols.own_type(class),
-                        if instance.is_some() { &[true, false] } else { &[true] },
-                        &mut add,
-                    );
+                    let wanted = if instance.is_some() { Members::All } else { Members::Static };
+                    self.add_members(symbols, &symbols.own_type(class), wanted, &mut add);
                 }
+
                 let is_top_level = |class: &ClassId| symbols.class(*class).place.class.is_none();
                 for class in symbols
                     .class_ids()
@@ -37,8 +58,8 @@ impl Resolver {
         names
     }
 
-    /// `statics` has true for the static members, and false for the others.
-    fn members(&self, symbols: &Symbols<'_>, of: &Type, statics: &[bool], add: &mut dyn FnMut(&str, String, Kind)) {
+    /// Calls `add` with the label, detail and kind of each wanted member of `of` that the program may use.
+    fn add_members(&self, symbols: &Symbols<'_>, of: &Type, wanted: Members, add: &mut dyn FnMut(&str, String, Kind)) {
         let is_usable = |access: Access, owner: ClassId| {
             symbols.is_accessible(access, owner, &self.place)
                 && (access != Access::Protected || !symbols.is_library_class(owner))
@@ -46,24 +67,25 @@ impl Resolver {
         if let Type::Array(_) = of {
             add("length", "int".into(), Kind::Field);
         }
+
         let mut seen = vec![CONSTRUCTOR];
         for owner in symbols.owners(of) {
             let class = symbols.class(owner);
             for field in class.fields.iter().map(|field| symbols.field(*field)) {
-                if statics.contains(&field.is_static())
-                    && field
-                        .declaration
-                        .is_none_or(|one| is_usable(one.modifiers.access, owner))
-                    && &*field.name != "this"
-                {
+                let is_accessible = field
+                    .declaration
+                    .is_none_or(|declaration| is_usable(declaration.modifiers.access, owner));
+                if wanted.includes(field.is_static()) && is_accessible && &*field.name != "this" {
                     add(&field.name, symbols.text(&symbols.member_type(&field.declared, owner, of)), Kind::Field);
                 }
             }
+
             for nested in class.nested.iter().map(|nested| symbols.class(*nested).declaration) {
-                if statics.contains(&true) && is_usable(nested.modifiers.access, owner) {
+                if matches!(wanted, Members::Static | Members::All) && is_usable(nested.modifiers.access, owner) {
                     add(&nested.name, class.name.clone(), Kind::Class);
                 }
             }
+
             for name in class
                 .methods
                 .iter()
@@ -73,9 +95,10 @@ impl Resolver {
                     continue;
                 }
                 seen.push(name);
+
                 for id in symbols.find_methods(of, name, &is_usable) {
                     let method = symbols.method(id);
-                    if statics.contains(&method.is_static()) && !method.is_removed() {
+                    if wanted.includes(method.is_static()) && !method.is_removed() {
                         let result = symbols.text(&symbols.signature(id, of).result);
                         add(name, format!("{result} {}", symbols.method_text(id, of)), Kind::Method);
                     }

@@ -11,18 +11,24 @@ use crate::java::syntax::tree::{Access, ClassDeclaration, ClassKind, Member, Nam
 use crate::message::{Message, message};
 use crate::spelling::is_typo;
 
-/// Other names in capitals without an underscore count as classes, as `UUID` does.
+/// Names that count as constants. Other names in capitals without an underscore count as classes, as `UUID` does.
 const CONSTANTS: [&str; 3] = ["LOG", "LOGGER", "TOPIC"];
 
 /// The names in scope in one function.
 #[derive(Default)]
 pub struct Resolver {
     place: Place,
-    /// False in a static context.
-    has_instance: bool,
-    /// False in the library and in the members that Java implies, which may use the library's own methods.
-    is_user_code: bool,
+    context: FunctionContext,
     locals: Vec<Local>,
+}
+
+/// What a function's code may refer to, apart from its local variables.
+#[derive(Clone, Copy, Default)]
+pub struct FunctionContext {
+    /// Whether there is a `this`, which a static context lacks.
+    pub has_instance: bool,
+    /// Whether the user wrote the code. The library, and the members that Java implies, may use internal methods.
+    pub is_user_code: bool,
 }
 
 #[derive(Clone)]
@@ -31,9 +37,9 @@ pub struct Local {
     pub of: Type,
     pub slot: u16,
     pub variable: VariableId,
-    /// Whether it is a lambda's copy.
+    /// Whether this is a lambda's copy of the variable.
     pub is_captured: bool,
-    /// Its index among the variables that a debugger shows.
+    /// The index among the variables that a debugger shows.
     pub shown: u16,
 }
 
@@ -73,24 +79,41 @@ pub enum Receiver {
 
 /// A class and those around it, the innermost first, each with its instance if there is one.
 pub fn enclosing(symbols: &Symbols<'_>, class: ClassId, has_instance: bool) -> Vec<(ClassId, Option<Instance>)> {
-    let outer = |(inner, instance): &(ClassId, Option<Instance>)| {
-        let class = symbols.class(*inner).place.class?;
-        let field = symbols.class(*inner).outer_field;
-        Some((
-            class,
-            instance
-                .clone()
-                .zip(field)
-                .map(|(inner, field)| Instance { class, path: inner.path_to(field) }),
-        ))
-    };
-    std::iter::successors(Some((class, has_instance.then_some(Instance { class, path: Vec::new() }))), outer).collect()
+    let mut classes = Vec::new();
+    let mut inner = class;
+    let mut instance = has_instance.then_some(Instance { class, path: Vec::new() });
+    loop {
+        classes.push((inner, instance.clone()));
+        let Some(outer) = symbols.class(inner).place.class else { return classes };
+
+        instance = match (instance, symbols.class(inner).outer_field) {
+            (Some(instance), Some(field)) => Some(Instance { class: outer, path: instance.path_to(field) }),
+            _ => None,
+        };
+        inner = outer;
+    }
 }
 
-/// Marks the error of a name before a dot, if no library has a class of that or a similar name.
+/// Marks the name before a dot as an unresolved class of the program, if no library has that or a similar name.
 pub fn as_own_class(error: Error, name: &str) -> Error {
-    let unresolved = || Unresolved { name: name.into(), role: Role::Class, ..Unresolved::default() }.into();
-    Error { unresolved: (error.message == message!("java-unknown-class", name)).then(unresolved), ..error }
+    if error.message != message!("java-unknown-class", name) {
+        return Error { unresolved: None, ..error };
+    }
+
+    let unresolved = Unresolved { name: name.into(), role: Role::Class, ..Unresolved::default() };
+    Error { unresolved: Some(unresolved.into()), ..error }
+}
+
+/// Whether a name is that of a constant by convention, such as `MAX_POLLS`.
+fn is_constant_name(name: &str) -> bool {
+    !name.contains(char::is_lowercase) && (name.contains('_') || CONSTANTS.contains(&name))
+}
+
+/// What a name that has not resolved was used as.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum NameKind {
+    Variable,
+    Method,
 }
 
 impl Instance {
@@ -101,8 +124,8 @@ impl Instance {
 }
 
 impl Resolver {
-    pub fn new(place: Place, has_instance: bool, is_user_code: bool) -> Resolver {
-        Resolver { place, has_instance, is_user_code, locals: Vec::new() }
+    pub fn new(place: Place, context: FunctionContext) -> Resolver {
+        Resolver { place, context, locals: Vec::new() }
     }
 
     pub fn place(&self) -> &Place {
@@ -115,14 +138,14 @@ impl Resolver {
         Mark { locals: self.locals.len(), types: self.place.types.len() }
     }
 
-    /// Ends the scope of what was declared since.
+    /// Ends the scope of what was declared since `mark`.
     pub fn restore(&mut self, mark: Mark) {
         debug_assert!(mark.locals <= self.locals.len() && mark.types <= self.place.types.len(), "scopes nest");
         self.locals.truncate(mark.locals);
         self.place.types.truncate(mark.types);
     }
 
-    /// In the order of their declaration.
+    /// The local variables in scope, in the order of their declaration.
     pub fn locals(&self) -> &[Local] {
         &self.locals
     }
@@ -135,26 +158,28 @@ impl Resolver {
         self.locals.iter().rev().find(|local| &*local.name == name)
     }
 
-    /// Declares a class that stands in code, and returns it and its member classes. `base` is the supertype of an
-    /// anonymous one.
+    /// Declares a local or anonymous class, and returns it and its member classes. `base` is the supertype of an
+    /// anonymous class.
     pub fn add_class<'a>(
         &mut self,
         symbols: &mut Symbols<'a>,
         declaration: &'a ClassDeclaration,
         base: Option<Type>,
     ) -> Checked<Range<ClassId>> {
-        // Its scope includes its own declaration (JLS 6.3).
+        // The scope of a local class includes its own declaration (JLS 6.3).
         let id = symbols.class_ids().end;
-        self.place
-            .types
-            .extend(base.is_none().then(|| (declaration.name.clone(), Type::raw(id))));
-        let classes = symbols.add_local_class(declaration, base, self.place.clone(), self.has_instance)?;
+        if base.is_none() {
+            self.place.types.push((declaration.name.clone(), Type::raw(id)));
+        }
+        let classes = symbols.add_local_class(declaration, base, self.place.clone(), self.context.has_instance)?;
+
         // Local records, enums and interfaces are static, and capture nothing (JLS 14.3).
         if declaration.kind == ClassKind::Class {
             for Local { name, of, variable, .. } in self.captured_locals(symbols, &declaration.mentioned) {
                 symbols.add_capture(id, name, of, variable);
             }
         }
+
         Ok(classes)
     }
 
@@ -172,6 +197,7 @@ impl Resolver {
             .flat_map(|class| &symbols.class(*class).captures)
             .map(|(_, variable)| *variable)
             .collect();
+
         self.locals
             .iter()
             .filter(|local| has_cursor || mentioned.contains(&local.name) || needed.contains(&local.variable))
@@ -203,31 +229,31 @@ impl Resolver {
         if self.find_variable(symbols, at, &path[0])?.is_some() {
             return Ok(None);
         }
+
         let found = symbols.find_type(path, &self.place);
-        // Only the convention for names says whether it is a class or a variable that is missing.
-        let class = path
-            .iter()
-            .position(|part| part.starts_with(char::is_uppercase))
-            .map(|last| &path[..=last]);
-        match class.filter(|class| found.is_none() && symbols.find_type(class, &self.place).is_none()) {
-            Some([name])
-                if !name.contains(char::is_lowercase) && (name.contains('_') || CONSTANTS.contains(&&**name)) =>
-            {
-                Ok(None)
-            }
-            Some(class) => Err(as_own_class(symbols.unknown_class(at, class, &self.place), &class[0])),
-            None => Ok(found),
+        if found.is_some() {
+            return Ok(found);
         }
+
+        // Only the convention for names says whether it is a class or a variable that is missing.
+        let Some(last) = path.iter().position(|part| part.starts_with(char::is_uppercase)) else { return Ok(None) };
+        let class = &path[..=last];
+        let is_constant = matches!(class, [name] if is_constant_name(name));
+        if symbols.find_type(class, &self.place).is_some() || is_constant {
+            return Ok(None);
+        }
+
+        Err(as_own_class(symbols.unknown_class(at, class, &self.place), &class[0]))
     }
 
-    /// As [`enclosing`], from `this`.
+    /// The current class and those around it, the innermost first, each with its instance if there is one.
     pub fn enclosing(&self, symbols: &Symbols<'_>) -> Vec<(ClassId, Option<Instance>)> {
         self.place
             .class
-            .map_or_else(Vec::new, |class| enclosing(symbols, class, self.has_instance))
+            .map_or_else(Vec::new, |class| enclosing(symbols, class, self.context.has_instance))
     }
 
-    /// `this` or `Outer.this`.
+    /// The instance that `this` or `Outer.this` means.
     pub fn this(&self, symbols: &Symbols<'_>, at: Position, class: Option<&TypeName>) -> Checked<Instance> {
         let named = class.map(|class| self.resolve_type(symbols, class)).transpose()?;
         let mut enclosing = self.enclosing(symbols).into_iter();
@@ -249,7 +275,9 @@ impl Resolver {
         let interface = named
             .and_then(|named| named.class())
             .filter(|class| symbols.class(*class).is_interface());
-        let this = self.this(symbols, at, class.filter(|_| interface.is_none()))?;
+
+        let outer_class = if interface.is_some() { None } else { class };
+        let this = self.this(symbols, at, outer_class)?;
         let supertype = interface.or_else(|| symbols.class(this.class).superclass());
         let of = supertype.and_then(|class| symbols.as_ancestor(&symbols.own_type(this.class), class));
         Ok((this, of.ok_or_else(|| self.place.error(at, message!("java-not-a-value")))?))
@@ -260,18 +288,13 @@ impl Resolver {
     pub fn variable(&self, symbols: &Symbols<'_>, at: Position, name: &Name) -> Checked<Binding> {
         self.find_variable(symbols, at, name)?.ok_or_else(|| {
             let known = self.locals.iter().map(|local| &*local.name);
-            self.unresolved(
-                symbols,
-                at,
-                name,
-                false,
-                message!("java-unknown-variable", name = &**name).suggesting(name, known),
-            )
+            let message = message!("java-unknown-variable", name = &**name).suggesting(name, known);
+            self.unresolved(symbols, at, name, NameKind::Variable, message)
         })
     }
 
-    /// `message` applies unless the name is a missing library's.
-    fn unresolved(&self, symbols: &Symbols<'_>, at: Position, name: &str, is_method: bool, message: Message) -> Error {
+    /// The error for a name that has not resolved. It has `message`, unless the name belongs to an API that we lack.
+    fn unresolved(&self, symbols: &Symbols<'_>, at: Position, name: &str, kind: NameKind, message: Message) -> Error {
         let inherited = self
             .enclosing(symbols)
             .into_iter()
@@ -279,34 +302,41 @@ impl Resolver {
         if let Some(message) = inherited.or_else(|| symbols.missing_library(name, &self.place)) {
             return self.place.error(at, message);
         }
-        let mut known = Vec::from_iter(self.locals.iter().filter(|_| !is_method).map(|local| &local.name));
-        for (class, _) in self.enclosing(symbols) {
-            known.extend(
-                symbols
-                    .class(class)
-                    .declaration
-                    .members
-                    .iter()
-                    .filter_map(|member| match member {
-                        Member::Field(field) if !is_method && field.at.column > 0 => Some(&field.name),
-                        Member::Method(method) if is_method && method.at.column > 0 => Some(&method.name),
-                        _ => None,
-                    }),
-            );
+
+        let similar = self.similar_names(symbols, name, kind);
+        let is_method = kind == NameKind::Method;
+        let unresolved = Unresolved { name: name.into(), is_method, similar, ..Unresolved::default() };
+        Error { unresolved: Some(unresolved.into()), ..self.place.error(at, message) }
+    }
+
+    /// The variables or methods in scope of which `name` may be a typo.
+    fn similar_names(&self, symbols: &Symbols<'_>, name: &str, kind: NameKind) -> Vec<String> {
+        let mut known = Vec::new();
+        if kind == NameKind::Variable {
+            known.extend(self.locals.iter().map(|local| &local.name));
         }
-        let similar = known
+        for (class, _) in self.enclosing(symbols) {
+            for member in &symbols.class(class).declaration.members {
+                match (member, kind) {
+                    (Member::Field(field), NameKind::Variable) if field.at.column > 0 => known.push(&field.name),
+                    (Member::Method(method), NameKind::Method) if method.at.column > 0 => known.push(&method.name),
+                    _ => {}
+                }
+            }
+        }
+
+        known
             .into_iter()
             .filter(|known| is_typo(name, known))
             .map(Name::to_string)
-            .collect();
-        let unresolved = Unresolved { name: name.into(), is_method, similar, ..Unresolved::default() };
-        Error { unresolved: Some(unresolved.into()), ..self.place.error(at, message) }
+            .collect()
     }
 
     fn find_variable(&self, symbols: &Symbols<'_>, at: Position, name: &Name) -> Checked<Option<Binding>> {
         if let Some(local) = self.local(name) {
             return Ok(Some(Binding::Local(local.clone())));
         }
+
         let bind = |field, instance: Option<Instance>| match instance {
             Some(instance) if !symbols.field(field).is_static() => Ok(Binding::Field(instance, field)),
             _ => self.check_static(symbols, at, field).map(|()| Binding::Static(field)),
@@ -317,6 +347,7 @@ impl Resolver {
             if let Some(field) = symbols.find_field(&Type::raw(class), name, &is_member) {
                 return bind(field, instance).map(Some);
             }
+
             let captured = symbols
                 .class(class)
                 .captures
@@ -327,6 +358,7 @@ impl Resolver {
                 return Ok(Some(Binding::Captured { path: instance.path_to(field), of, variable }));
             }
         }
+
         let mut imported = symbols.static_imports(name, &self.place).into_iter();
         let accepts = |access, owner| symbols.is_accessible(access, owner, &self.place);
         let field = imported.find_map(|class| symbols.find_field(&Type::raw(class), name, &accepts));
@@ -355,31 +387,39 @@ impl Resolver {
 
     // --- methods ---
 
-    /// The innermost class with a method of this name, even if only an outer one's fits the arguments (JLS 15.12.1).
+    /// The receiver of a call without a qualifier.
+    ///
+    /// It is the innermost class with a method of this name, even if only an outer one's fits the arguments
+    /// (JLS 15.12.1).
     pub fn implicit_receiver(&self, symbols: &Symbols<'_>, at: Position, name: &Name) -> Checked<Receiver> {
-        let has = |class: ClassId, accepts: &dyn Fn(Access, ClassId) -> bool| {
+        let has_method = |class: ClassId, accepts: &dyn Fn(Access, ClassId) -> bool| {
             !symbols.find_methods(&Type::raw(class), name, accepts).is_empty()
         };
         for (class, instance) in self.enclosing(symbols) {
-            if has(class, &|access, owner| self.is_exempt(access) || symbols.is_inherited(access, owner, class)) {
+            if has_method(class, &|access, owner| self.is_exempt(access) || symbols.is_inherited(access, owner, class))
+            {
                 return Ok(instance.map_or_else(|| Receiver::Type(symbols.own_type(class)), Receiver::Instance));
             }
         }
+
         let place = &self.place;
         let is_accessible = |access, owner| symbols.is_accessible(access, owner, place);
         let imported = symbols
             .static_imports(name, place)
             .into_iter()
-            .find(|class| has(*class, &is_accessible));
-        imported.map(|class| Receiver::Type(Type::raw(class))).ok_or_else(|| {
-            let own = place.class.map_or_else(|| symbols.object(), Type::raw);
-            self.unresolved(symbols, at, name, true, symbols.unknown_member(&own, name, place))
-        })
+            .find(|class| has_method(*class, &is_accessible));
+        if let Some(class) = imported {
+            return Ok(Receiver::Type(Type::raw(class)));
+        }
+
+        let current_class = place.class.map_or_else(|| symbols.object(), Type::raw);
+        let message = symbols.unknown_member(&current_class, name, place);
+        Err(self.unresolved(symbols, at, name, NameKind::Method, message))
     }
 
-    /// Whether this code may call such a method, whichever class declares it.
+    /// Whether this code may call a method with this access, whichever class declares it.
     fn is_exempt(&self, access: Access) -> bool {
-        !self.is_user_code && access > Access::Private
+        !self.context.is_user_code && access > Access::Private
     }
 
     pub fn accessible_methods(&self, symbols: &Symbols<'_>, of: &Type, name: &str) -> Vec<MethodId> {
@@ -390,12 +430,13 @@ impl Resolver {
         })
     }
 
-    /// At least one.
+    /// The accessible methods of this name. It is an error if there are none.
     pub fn methods(&self, symbols: &Symbols<'_>, at: Position, of: &Type, name: &str) -> Checked<Vec<MethodId>> {
         let methods = self.accessible_methods(symbols, of, name);
         if !methods.is_empty() {
             return Ok(methods);
         }
+
         Err(self
             .place
             .error(at, symbols.unknown_member(of, &name.into(), &self.place)))
@@ -415,11 +456,12 @@ mod tests {
             static class Nested {}
         }";
     const AT: Position = Position { line: 1, column: 1 };
+    const CONTEXT: FunctionContext = FunctionContext { has_instance: true, is_user_code: true };
 
     #[test]
     fn an_inherited_member_shadows_an_outer_one_unless_it_is_private() {
         with_members(CLASSES, |it| {
-            let resolver = Resolver::new(it.inside("Outer.Inner"), true, true);
+            let resolver = Resolver::new(it.inside("Outer.Inner"), CONTEXT);
             for (name, owner, distance) in [("inherited", "Base", 0), ("hidden", "Outer", 1)] {
                 let Ok(Binding::Field(instance, field)) = resolver.variable(it.symbols, AT, &name.into()) else {
                     panic!("{name}")
@@ -437,7 +479,7 @@ mod tests {
     #[test]
     fn a_static_class_has_no_outer_instance() {
         with_members(CLASSES, |it| {
-            let found = Resolver::new(it.inside("Outer.Nested"), true, true).variable(it.symbols, AT, &"hidden".into());
+            let found = Resolver::new(it.inside("Outer.Nested"), CONTEXT).variable(it.symbols, AT, &"hidden".into());
             assert_eq!(found.err().unwrap().message, message!("java-needs-instance", name = "hidden"));
         });
     }
@@ -446,7 +488,7 @@ mod tests {
     fn a_variable_obscures_a_type() {
         with_members(CLASSES, |it| {
             let named =
-                |class| Resolver::new(it.inside(class), true, true).qualifying_type(it.symbols, AT, &["String".into()]);
+                |class| Resolver::new(it.inside(class), CONTEXT).qualifying_type(it.symbols, AT, &["String".into()]);
             assert_eq!(named("Base").unwrap(), Some(it.type_of("String")));
             assert_eq!(named("Outer").unwrap(), None);
         });

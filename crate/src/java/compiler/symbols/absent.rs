@@ -9,15 +9,15 @@ use crate::java::syntax::tree::{CONSTRUCTOR, Import, Name, primitive_named};
 use crate::message::{Message, message};
 use crate::spelling::is_typo;
 
-/// A listing without imports means a class of these by a name of one word, such as `Scanner`. Those of other packages,
-/// such as `Order`, are more often its own.
+/// In a listing without imports, a class name of one word, such as `Scanner`, is taken from these packages only.
+/// A name from another package, such as `Order`, more often means a class of the listing itself.
 const COMMON_PACKAGES: [&str; 5] =
     ["java.io", "java.time", "java.util", "java.util.concurrent", "org.apache.kafka.common"];
 
-/// More than any real name has. Each part costs a search.
+/// The limit for the parts of a qualified name. No real name has as many, and each part costs a search.
 const NAME_PARTS_MAX: usize = 16;
 
-/// Classes of a package, or members of a class.
+/// A line of `absent.txt`, which lists classes of a package, or members of a class.
 #[derive(Clone, Copy)]
 struct Row<'a> {
     owner: &'a str,
@@ -43,7 +43,7 @@ impl<'a> Row<'a> {
         self.entries().any(|entry| entry.split('(').next() == Some(name))
     }
 
-    /// `others` are the overloads that we have.
+    /// The error for a use of `name`, which this row lists. `others` are the overloads that our library has.
     fn refusal(self, name: &str, others: Option<Message>) -> Message {
         let instead = self
             .successor
@@ -59,6 +59,7 @@ impl<'a> Row<'a> {
 }
 
 impl<'a> Symbols<'a> {
+    /// The rows of the packages or classes for whose name `is_wanted` holds.
     fn rows(&self, is_wanted: &dyn Fn(&str) -> bool) -> Vec<Row<'a>> {
         let row = |line: &'a str| {
             let mut fields = line.split('|');
@@ -74,13 +75,17 @@ impl<'a> Symbols<'a> {
             .collect()
     }
 
-    /// Those that may have the member.
+    /// The rows that may list this member of a type.
     fn rows_of(&self, of: &Type, member: &str) -> Vec<Row<'a>> {
         let mut owners = self.owners(of);
         // A class in an `extends` clause is looked up before ancestors are listed.
         owners.extend(of.class());
-        owners.truncate(if member == CONSTRUCTOR { 1 } else { usize::MAX });
+        if member == CONSTRUCTOR {
+            // Constructors are not inherited.
+            owners.truncate(1);
+        }
         owners.retain(|class| self.is_library_class(*class));
+
         self.rows(&|owner| owners.iter().any(|class| self.classes[*class].name == owner))
     }
 
@@ -95,7 +100,9 @@ impl<'a> Symbols<'a> {
         Some(row.refusal(&self.member_text(of, name), None))
     }
 
-    /// The error for a call, if the real class has or had a method that takes these arguments. `others` are ours.
+    /// The error for a call, if the real class has or had a method that takes these arguments.
+    ///
+    /// `others` are the overloads that our library has.
     pub fn absent_call(
         &self,
         of: &Type,
@@ -109,6 +116,7 @@ impl<'a> Symbols<'a> {
         {
             return Some(newer(&format!("Thread.{name}(Duration)"), 19));
         }
+
         let (row, parameters) = self.absent_overload(of, name, passed)?;
         Some(row.refusal(&format!("{}({})", self.member_text(of, name), parameters.join(", ")), others))
     }
@@ -118,35 +126,52 @@ impl<'a> Symbols<'a> {
         self.absent_overload(of, name, passed)?.0.release
     }
 
+    /// The first listed overload that takes these arguments, as its row and the types of its parameters.
     fn absent_overload(&self, of: &Type, name: &str, passed: &[Passed<'_>]) -> Option<(Row<'a>, Vec<&'a str>)> {
-        let fitting = |entry: &'a str| {
-            let list = entry.strip_prefix(name)?.strip_prefix('(')?.strip_suffix(')')?;
-            let parameters: Vec<&str> = list.split_terminator(',').collect();
-            let rest = parameters.last().and_then(|last| last.strip_suffix("..."));
-            let fixed = &parameters[..parameters.len() - usize::from(rest.is_some())];
-            let fits = |(index, one): (usize, &Passed<'_>)| match fixed.get(index) {
-                Some(parameter) => self.fits(one, parameter),
-                None => rest.is_some_and(|rest| self.fits(one, rest) || self.fits(one, &format!("{rest}[]"))),
-            };
-            (passed.len() >= fixed.len() && passed.iter().enumerate().all(fits)).then(|| {
-                parameters
-                    .iter()
-                    .filter_map(|parameter| parameter.split('/').next())
-                    .collect()
-            })
-        };
-        self.rows_of(of, name)
-            .into_iter()
-            .find_map(|row| Some((row, row.entries().find_map(fitting)?)))
+        for row in self.rows_of(of, name) {
+            if let Some(parameters) = row
+                .entries()
+                .find_map(|entry| self.fitting_parameters(entry, name, passed))
+            {
+                return Some((row, parameters));
+            }
+        }
+        None
     }
 
-    /// By erased types, with boxing.
+    /// The parameter types of an entry, if it is a method called `name` that takes these arguments.
+    fn fitting_parameters(&self, entry: &'a str, name: &str, passed: &[Passed<'_>]) -> Option<Vec<&'a str>> {
+        let list = entry.strip_prefix(name)?.strip_prefix('(')?.strip_suffix(')')?;
+        let parameters: Vec<&str> = list.split_terminator(',').collect();
+        let varargs = parameters.last().and_then(|last| last.strip_suffix("..."));
+        let fixed = if varargs.is_some() { &parameters[..parameters.len() - 1] } else { &parameters[..] };
+
+        let fits = |(index, argument): (usize, &Passed<'_>)| match (fixed.get(index), varargs) {
+            (Some(parameter), _) => self.fits(argument, parameter),
+            (None, Some(element)) => self.fits(argument, element) || self.fits(argument, &format!("{element}[]")),
+            (None, None) => false,
+        };
+        if passed.len() < fixed.len() || !passed.iter().enumerate().all(fits) {
+            return None;
+        }
+
+        Some(
+            parameters
+                .iter()
+                .filter_map(|parameter| parameter.split('/').next())
+                .collect(),
+        )
+    }
+
+    /// Whether an argument fits a parameter, by erased types and with boxing.
+    ///
+    /// A functional interface is listed with its number of parameters, as in `Function/1`.
     fn fits(&self, passed: &Passed<'_>, parameter: &str) -> bool {
         let (name, arity) = parameter.split_once('/').unwrap_or((parameter, ""));
         match (passed, primitive_named(name)) {
             (Passed::Function(arities), _) => arity
                 .parse()
-                .is_ok_and(|it| arities.is_empty() || arities.contains(&it)),
+                .is_ok_and(|arity| arities.is_empty() || arities.contains(&arity)),
             (Passed::Value(Type::Unknown(_)), _) | (Passed::Value(Type::Null), None) => true,
             (Passed::Value(of), Some(wanted)) => self
                 .unboxed(of)
@@ -155,7 +180,7 @@ impl<'a> Symbols<'a> {
         }
     }
 
-    /// Whether it has a supertype of this simple name on a JVM.
+    /// Whether on a JVM, `of` has a supertype of this simple name.
     pub(super) fn is_real_subtype(&self, of: &Type, name: &str) -> bool {
         let is_named = |class: &ClassId| &*self.classes[*class].declaration.name == name;
         let entry = format!(":{name}");
@@ -185,6 +210,7 @@ impl<'a> Symbols<'a> {
             if let Some(of) = self.find_type(owner, place) {
                 return self.unknown_member(&of, member, place);
             }
+
             let package = owner.join(".");
             let rows = self.rows(&|owner| owner == package && member.starts_with(char::is_uppercase));
             if let Some(row) = rows.iter().find(|row| row.has(member)) {
@@ -202,6 +228,7 @@ impl<'a> Symbols<'a> {
                 };
             }
         }
+
         let namesake = path
             .last()
             .and_then(|last| self.importable(last, place))
@@ -217,7 +244,10 @@ impl<'a> Symbols<'a> {
         let name = format!("{package}.*");
         let has_class = self.units.iter().any(|unit| unit.package == package);
         let is_absent = !has_class && self.rows(&|owner| owner == package).iter().any(|row| row.has("*"));
-        foreign_name(&name).or_else(|| is_absent.then(|| message!("java-absent", name)))
+        match foreign_name(&name) {
+            None if is_absent => Some(message!("java-absent", name)),
+            foreign => foreign,
+        }
     }
 
     /// The error for the simple name of a real class.
@@ -225,12 +255,15 @@ impl<'a> Symbols<'a> {
         if !name.starts_with(char::is_uppercase) || name.contains('_') {
             return None;
         }
+
         let mut rows = self.rows(&|owner| !owner.contains(char::is_uppercase));
         rows.retain(|row| row.entries.contains(name) && row.has(name));
-        let is_imported =
-            |row: &&Row<'_>| row.owner == "java.lang" || imports.iter().any(|one| one.path.join(".") == row.owner);
+        let is_imported = |row: &&Row<'_>| {
+            row.owner == "java.lang" || imports.iter().any(|import| import.path.join(".") == row.owner)
+        };
         let is_likely =
             |row: &&Row<'_>| name.matches(char::is_uppercase).count() > 1 || COMMON_PACKAGES.contains(&row.owner);
+
         let row = rows
             .iter()
             .find(is_imported)

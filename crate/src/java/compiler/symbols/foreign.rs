@@ -6,6 +6,8 @@ use serde::Deserialize;
 
 use crate::message::{Message, message};
 
+/// The words by which a library is recognized.
+///
 /// A word with a dot begins a qualified name. The others are for listings without imports: an annotation, a class or a
 /// variable, where `*` stands for any beginning.
 #[derive(Deserialize)]
@@ -30,8 +32,12 @@ pub fn foreign_name(name: &str) -> Option<Message> {
         None if word.contains('.') => name.starts_with(word),
         None => first == word || (is_variable && first.eq_ignore_ascii_case(word)),
     };
+
     let has = |words: &str| words.split([' ', '@']).any(|word| !word.is_empty() && is_meant(word));
-    let library = match LIBRARIES.iter().find(|it| has(it.certain) || has(it.likely))?.library {
+    let names = LIBRARIES
+        .iter()
+        .find(|names| has(names.certain) || has(names.likely))?;
+    let library = match names.library {
         "reflection" => message!("java-reflection"),
         "serialization" => message!("java-serialization"),
         "I/O" => message!("java-files-and-sockets"),

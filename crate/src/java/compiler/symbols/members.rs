@@ -7,6 +7,13 @@ use crate::java::compiler::{Checked, Error};
 use crate::java::syntax::tree::{Access, CONSTRUCTOR, Name};
 use crate::message::{Message, message};
 
+/// A declared field or method, as far as an error message needs it.
+struct NamedMember<'s> {
+    name: &'s str,
+    access: Access,
+    owner: ClassId,
+}
+
 impl Symbols<'_> {
     fn outermost(&self, class: ClassId) -> ClassId {
         self.classes[class]
@@ -15,17 +22,19 @@ impl Symbols<'_> {
             .map_or(class, |outer| self.outermost(outer))
     }
 
+    /// Whether code at `place` may use a member of `owner`.
+    ///
     /// The library may use any member. To a program, those that are not the library's API do not exist.
     pub fn is_accessible(&self, access: Access, owner: ClassId, place: &Place) -> bool {
-        let is_own = || {
+        let is_in_same_top_level_class = || {
             place
                 .class
                 .is_some_and(|class| self.outermost(class) == self.outermost(owner))
         };
         match access {
             _ if self.is_library(place.unit) => true,
-            // It is private to the whole top-level class, so nested classes share it (JLS 6.6.1).
-            Access::Private => is_own(),
+            // A private member is private to the whole top-level class, so nested classes share it (JLS 6.6.1).
+            Access::Private => is_in_same_top_level_class(),
             Access::Package => !self.is_library_class(owner),
             Access::Protected | Access::Public => true,
         }
@@ -39,6 +48,7 @@ impl Symbols<'_> {
         }
     }
 
+    /// The classes that may declare a member of `of`, each before its supertypes.
     pub fn owners(&self, of: &Type) -> Vec<ClassId> {
         self.bounds(of)
             .iter()
@@ -47,22 +57,21 @@ impl Symbols<'_> {
             .collect()
     }
 
-    /// The nearest one that `accepts`, by its access and its class.
+    /// The nearest field of this name for whose access and class `accepts` holds.
     pub fn find_field(&self, of: &Type, name: &str, accepts: &dyn Fn(Access, ClassId) -> bool) -> Option<FieldId> {
-        self.owners(of)
-            .into_iter()
-            .flat_map(|owner| &self.classes[owner].fields)
-            .copied()
-            .find(|field| {
-                let field = &self.fields[*field];
-                &*field.name == name
-                    && field
-                        .declaration
-                        .is_some_and(|declared| accepts(declared.modifiers.access, field.owner))
-            })
+        for owner in self.owners(of) {
+            for id in &self.classes[owner].fields {
+                let field = &self.fields[*id];
+                let Some(declaration) = field.declaration else { continue };
+                if &*field.name == name && accepts(declaration.modifiers.access, field.owner) {
+                    return Some(*id);
+                }
+            }
+        }
+        None
     }
 
-    /// Without those that another one overrides or hides.
+    /// The methods of this name for which `accepts` holds, without those that another one overrides or hides.
     pub fn find_methods(&self, of: &Type, name: &str, accepts: &dyn Fn(Access, ClassId) -> bool) -> Vec<MethodId> {
         let mut found: Vec<MethodId> = Vec::new();
         for (index, owner) in self.owners(of).into_iter().enumerate() {
@@ -71,6 +80,7 @@ impl Symbols<'_> {
                 if &*method.declaration.name != name || !accepts(method.declaration.modifiers.access, owner) {
                     continue;
                 }
+
                 // Unlike a class's static methods, an interface's are not inherited (JLS 8.4.8).
                 let is_inherited = name != CONSTRUCTOR && !(method.is_static() && self.classes[owner].is_interface());
                 let is_overridden = |nearer: &MethodId| {
@@ -95,47 +105,53 @@ impl Symbols<'_> {
             .collect()
     }
 
-    /// As they are declared, or as members of `receiver`.
+    /// Whether two methods have the same erased parameters, either as declared or as members of `receiver`.
     pub fn have_same_parameters(&self, first: MethodId, second: MethodId, receiver: &Type) -> bool {
-        let one = &self.methods[first].signature;
-        let other = &self.methods[second].signature;
-        let seen = |method| self.erased_parameters(&self.signature(method, receiver));
-        one.parameters.len() == other.parameters.len()
-            && (self.erased_parameters(one) == self.erased_parameters(other) || seen(first) == seen(second))
+        let first_signature = &self.methods[first].signature;
+        let second_signature = &self.methods[second].signature;
+        if first_signature.parameters.len() != second_signature.parameters.len() {
+            return false;
+        }
+
+        let as_member = |method| self.erased_parameters(&self.signature(method, receiver));
+        self.erased_parameters(first_signature) == self.erased_parameters(second_signature)
+            || as_member(first) == as_member(second)
     }
 
     /// Whether in `class`, a call of `declared` may run `method`.
     pub fn overrides(&self, method: MethodId, declared: MethodId, class: ClassId) -> bool {
-        let own = &self.methods[method];
-        let other = &self.methods[declared];
-        method == declared
-            || (own.declaration.name == other.declaration.name
-                && own.owner != other.owner
-                && !own.is_static()
-                && own.declaration.modifiers.access > Access::Private
-                && self.is_inherited(other.declaration.modifiers.access, other.owner, own.owner)
-                && [class, own.owner]
-                    .iter()
-                    .any(|class| self.have_same_parameters(method, declared, &self.own_type(*class))))
+        if method == declared {
+            return true;
+        }
+
+        let candidate = &self.methods[method];
+        let base = &self.methods[declared];
+        if candidate.declaration.name != base.declaration.name || candidate.owner == base.owner {
+            return false;
+        }
+
+        let can_override = !candidate.is_static() && candidate.declaration.modifiers.access > Access::Private;
+        let has_same_parameters_in = |class| self.have_same_parameters(method, declared, &self.own_type(class));
+        can_override
+            && self.is_inherited(base.declaration.modifiers.access, base.owner, candidate.owner)
+            && (has_same_parameters_in(class) || has_same_parameters_in(candidate.owner))
     }
 
     /// What a call of `declared` runs on an instance of `class`. A class's method wins over an interface's, even if it
     /// is abstract (JLS 8.4.8).
     pub fn implementation(&self, class: ClassId, declared: MethodId) -> Option<MethodId> {
-        let find = |in_interface: bool| {
-            let owners = self.classes[class]
-                .ancestors
-                .iter()
-                .map(|owner| &self.classes[*owner]);
-            let mut methods = owners
-                .filter(|owner| owner.is_interface() == in_interface)
-                .flat_map(|owner| &owner.methods);
-            methods
-                .find(|method| self.overrides(**method, declared, class))
-                .copied()
-        };
-        find(false)
-            .or_else(|| find(true))
+        let ancestors = self.classes[class]
+            .ancestors
+            .iter()
+            .map(|owner| &self.classes[*owner]);
+        let classes = ancestors.clone().filter(|owner| !owner.is_interface());
+        let interfaces = ancestors.filter(|owner| owner.is_interface());
+
+        classes
+            .chain(interfaces)
+            .flat_map(|owner| &owner.methods)
+            .copied()
+            .find(|method| self.overrides(*method, declared, class))
             .filter(|method| !self.methods[*method].is_abstract())
     }
 
@@ -157,58 +173,65 @@ impl Symbols<'_> {
         // `Object` is among its ancestors, so the `equals` of `Comparator` does not count (JLS 9.8).
         let mut methods = self.unimplemented(class);
         let method = methods.next()?;
+
         // A lambda for `Consumer<? super String>` takes a `String` (JLS 9.9).
-        let plain = Type::Class(
-            class,
-            of.parts()
-                .iter()
-                .map(|argument| argument.without_wildcard().clone())
-                .collect(),
-        );
+        let arguments = of.parts().iter().map(|argument| argument.without_wildcard().clone());
+        let plain = Type::Class(class, arguments.collect());
+
         methods
             .all(|other| self.overrides(method, other, class))
             .then(|| self.signature(method, &plain))
     }
 
+    /// All declared fields and methods of a type and its supertypes.
+    fn named_members(&self, of: &Type) -> Vec<NamedMember<'_>> {
+        let mut members = Vec::new();
+        for owner in self.owners(of) {
+            let class = &self.classes[owner];
+            for field in class.fields.iter().map(|field| &self.fields[*field]) {
+                if let Some(declaration) = field.declaration {
+                    members.push(NamedMember { name: &field.name, access: declaration.modifiers.access, owner });
+                }
+            }
+            for method in class.methods.iter().map(|method| self.methods[*method].declaration) {
+                members.push(NamedMember { name: &method.name, access: method.modifiers.access, owner });
+            }
+        }
+        members
+    }
+
     /// The error for a field, method, constructor or nested class that `place` cannot find.
     pub fn unknown_member(&self, of: &Type, name: &Name, place: &Place) -> Message {
+        let name = &**name;
         let owner = self.text(&self.erasure(of));
-        let owners = self.owners(of).into_iter().map(|owner| &self.classes[owner]);
-        let members = owners.flat_map(|class| {
-            let fields = class.fields.iter().map(|field| &self.fields[*field]);
-            let fields =
-                fields.filter_map(|field| Some((&field.name, field.declaration?.modifiers.access, field.owner)));
-            let methods = class.methods.iter().map(|method| &self.methods[*method]);
-            fields.chain(
-                methods.map(|method| (&method.declaration.name, method.declaration.modifiers.access, method.owner)),
-            )
-        });
-        let (usable, hidden): (Vec<_>, Vec<_>) =
-            members.partition(|(_, access, owner)| self.is_accessible(*access, *owner, place));
+        let (usable, hidden): (Vec<_>, Vec<_>) = self
+            .named_members(of)
+            .into_iter()
+            .partition(|member| self.is_accessible(member.access, member.owner, place));
+
+        // The name exists, so a field was used as a method, or a method as a field.
+        let is_array_length = matches!(of, Type::Array(_)) && name == "length";
+        let is_other_kind = is_array_length || (name != CONSTRUCTOR && usable.iter().any(|member| member.name == name));
         let is_private = hidden
             .iter()
-            .any(|(known, _, owner)| *known == name && !self.is_library_class(*owner));
-        let name = &**name;
-        let is_other_kind = usable
-            .iter()
-            .any(|(known, ..)| &***known == name && name != CONSTRUCTOR)
-            || matches!((of, name), (Type::Array(_), "length"));
-        if let Some(message) = self
-            .absent_member(of, name)
-            .or_else(|| self.newer_member(of, name))
-            .filter(|_| !is_other_kind)
-        {
+            .any(|member| member.name == name && !self.is_library_class(member.owner));
+
+        if !is_other_kind && let Some(message) = self.absent_member(of, name).or_else(|| self.newer_member(of, name)) {
             return message;
-        } else if name == CONSTRUCTOR {
+        }
+        if name == CONSTRUCTOR {
             return message!("java-no-constructor", owner);
-        } else if is_private {
+        }
+        if is_private {
             return message!("java-private", name, owner);
-        } else if is_other_kind {
+        }
+        if is_other_kind {
             return match self.find_methods(of, name, &|access, owner| self.is_accessible(access, owner, place))[..] {
                 [] => message!("java-is-field", name, owner),
                 _ => message!("java-is-method", name, owner),
             };
         }
+
         let message = match of.class() {
             Some(class) if !self.is_library_class(class) => message!("java-undeclared-member", owner, name),
             Some(class) if self.package_of(class).starts_with("java.") => {
@@ -216,16 +239,14 @@ impl Symbols<'_> {
             }
             _ => message!("java-check-name", message = message!("java-unknown-member", owner, name)),
         };
-        message.suggesting(
-            name,
-            usable
-                .iter()
-                .map(|(known, ..)| &***known)
-                .filter(|known| *known != CONSTRUCTOR),
-        )
+        let known = usable
+            .iter()
+            .map(|member| member.name)
+            .filter(|known| *known != CONSTRUCTOR);
+        message.suggesting(name, known)
     }
 
-    /// `send(ProducerRecord<K, V>)`.
+    /// A method's name and parameters, such as `send(ProducerRecord<K, V>)`.
     pub fn method_text(&self, method: MethodId, receiver: &Type) -> String {
         let parameters = self.signature(method, receiver).parameters;
         let method = &self.methods[method];
@@ -237,7 +258,7 @@ impl Symbols<'_> {
         format!("{name}({})", self.list_text(&parameters))
     }
 
-    /// As the JVM writes it in the message of a NullPointerException.
+    /// A method as the JVM writes it in the message of a NullPointerException.
     pub fn jvm_method_text(&self, receiver: &Type, method: MethodId) -> String {
         let method = &self.methods[method];
         let parameters: Vec<String> = method
@@ -264,13 +285,15 @@ impl Symbols<'_> {
         self.required_method(&Type::raw(self.required(INTERNAL_PACKAGE, class)?), name, None)
     }
 
-    /// The first one in the program's first file.
+    /// The first `public static main(String[])` in the program's first file.
     pub fn main_method(&self) -> Option<MethodId> {
         let arguments = [Type::Array(self.string().into())];
         let is_main = |method: &Method<'_>| {
             let declaration = method.declaration;
             let unit = self.classes[method.owner].place.unit;
-            (&*declaration.name, declaration.modifiers.access, unit) == ("main", Access::Public, self.main_unit())
+            &*declaration.name == "main"
+                && declaration.modifiers.access == Access::Public
+                && unit == self.main_unit()
                 && method.is_static()
                 && method.signature.parameters == arguments
         };

@@ -27,20 +27,20 @@ pub type MethodId = usize;
 /// Identifies a local variable in its function, and in the lambdas and classes that capture it.
 pub type VariableId = usize;
 
-/// Also catches a class that extends itself.
+/// The limit for a chain of supertypes. It also catches a class that extends itself.
 const INHERITANCE_DEPTH_MAX: usize = 64;
 
 #[derive(Clone)]
 pub struct Symbols<'a> {
-    /// Those of the library come first.
+    /// The syntax trees of all files. Those of the library come first.
     units: Vec<&'a Unit>,
     library_units: usize,
     classes: Vec<Class<'a>>,
     fields: Vec<Field<'a>>,
-    /// Shared, because each program starts with a copy of the library's tables.
+    /// The methods are shared, because each program starts with a copy of the library's tables.
     methods: Vec<Rc<Method<'a>>>,
     variables: Vec<TypeVariable>,
-    /// By simple name.
+    /// The top-level classes by simple name.
     top_level: BTreeMap<Name, Vec<ClassId>>,
     known: KnownClasses,
     /// Stands for the declaration of a lambda's class.
@@ -51,23 +51,23 @@ pub struct Symbols<'a> {
 struct KnownClasses {
     object: ClassId,
     string: ClassId,
-    /// By primitive type.
+    /// The box classes, indexed by primitive type.
     boxes: [ClassId; 8],
 }
 
 #[derive(Clone)]
 pub struct Class<'a> {
     pub declaration: &'a ClassDeclaration,
-    /// As `Class.getName` returns it.
+    /// The name as `Class.getName` returns it.
     pub name: String,
-    /// Where it is declared.
+    /// Where the class is declared.
     pub place: Place,
     pub is_local: bool,
     pub nested: Vec<ClassId>,
     pub type_parameters: Vec<Type>,
-    /// The superclass first, which for an interface is `Object`.
+    /// The direct supertypes. The superclass comes first, which for an interface is `Object`.
     pub supertypes: Vec<Type>,
-    /// Itself first, and each class before its supertypes.
+    /// The class itself and all of its supertypes, each class before its own supertypes.
     pub ancestors: Vec<ClassId>,
     pub fields: Vec<FieldId>,
     pub methods: Vec<MethodId>,
@@ -91,7 +91,7 @@ pub struct Field<'a> {
     pub owner: ClassId,
     pub name: Name,
     pub declared: Type,
-    /// Absent for a hidden field.
+    /// A hidden field has no declaration.
     pub declaration: Option<&'a Variable>,
 }
 
@@ -105,7 +105,7 @@ pub struct Method<'a> {
 #[derive(Clone)]
 pub struct TypeVariable {
     pub name: Name,
-    /// Never empty.
+    /// The upper bounds, of which there is at least one.
     pub bounds: Vec<Type>,
 }
 
@@ -144,7 +144,7 @@ impl Method<'_> {
         self.declaration.modifiers.is_abstract
     }
 
-    /// It is declared only so that a call of it can be corrected.
+    /// Whether the method is declared only so that a call of it can be corrected.
     pub fn is_removed(&self) -> bool {
         self.declaration.modifiers.replacement.is_some()
     }
@@ -164,12 +164,14 @@ impl<'a> Symbols<'a> {
             no_members,
         };
         symbols.enter_units(units)?;
+
         let boxes = ["Boolean", "Byte", "Short", "Character", "Integer", "Long", "Float", "Double"];
         for (index, name) in boxes.into_iter().enumerate() {
             symbols.known.boxes[index] = symbols.required("java.lang", name)?;
         }
         symbols.known.object = symbols.required("java.lang", "Object")?;
         symbols.known.string = symbols.required("java.lang", "String")?;
+
         symbols.complete(0, true)?;
         Ok(symbols)
     }
@@ -194,6 +196,7 @@ impl<'a> Symbols<'a> {
                 if self.top_level_class(package, &declaration.name).is_some() {
                     return Err(place.error(declaration.at, message!("java-duplicate", name)));
                 }
+
                 let class = self.enter(declaration, name, place);
                 self.top_level
                     .entry(declaration.name.clone())
@@ -286,6 +289,7 @@ impl<'a> Symbols<'a> {
             captures: Vec::new(),
         });
         self.classes[class].type_parameters = self.add_variables(&declaration.type_parameters);
+
         for member in &declaration.members {
             let Member::Class(inner) = member else { continue };
             let nested = self.enter(inner, format!("{}${}", self.classes[class].name, inner.name), self.inside(class));
@@ -294,7 +298,9 @@ impl<'a> Symbols<'a> {
         class
     }
 
-    /// Resolves the declarations of the classes from `first` on. That one is inner only if it `has_instance` around it.
+    /// Resolves the declarations of the classes from `first` on.
+    ///
+    /// The class `first` gets an enclosing instance only if the code around it `has_instance`.
     fn complete(&mut self, first: ClassId, has_instance: bool) -> Checked<()> {
         let classes = first..self.classes.len();
         // A supertype may be named through a class whose own supertypes are not resolved yet.
@@ -303,9 +309,11 @@ impl<'a> Symbols<'a> {
             let count = waiting.len();
             waiting.retain(|class| self.resolve_supertypes(*class).is_err());
             if waiting.len() == count {
+                // No class made progress, so the error of the first one is real.
                 return self.resolve_supertypes(first);
             }
         }
+
         classes.clone().try_for_each(|class| self.list_ancestors(class, 0))?;
         for class in classes {
             self.add_members(class)?;
@@ -314,7 +322,7 @@ impl<'a> Symbols<'a> {
             let is_inner = declaration.kind == ClassKind::Class
                 && !declaration.modifiers.is_static
                 && (has_instance || class > first);
-            if let Some(outer) = place.class.filter(|_| is_inner) {
+            if is_inner && let Some(outer) = place.class {
                 self.classes[class].outer_field =
                     Some(self.add_field(class, "this".into(), self.own_type(outer), None));
             }
@@ -328,31 +336,42 @@ impl<'a> Symbols<'a> {
         self.variables.extend(
             parameters
                 .iter()
-                .map(|one| TypeVariable { name: one.name.clone(), bounds: bounds.clone() }),
+                .map(|parameter| TypeVariable { name: parameter.name.clone(), bounds: bounds.clone() }),
         );
         (first..self.variables.len()).map(Type::Variable).collect()
+    }
+
+    /// Whether following the first bounds from `bound` leads back to `variable`, or does not end.
+    fn is_cyclic_bound(&self, bound: &Type, variable: &Type) -> bool {
+        let mut current = bound;
+        for _ in 0..INHERITANCE_DEPTH_MAX {
+            if current == variable {
+                return true;
+            }
+            let Type::Variable(index) = current else { return false };
+            let Some(next) = self.variables[*index].bounds.first() else { return false };
+            current = next;
+        }
+        true
     }
 
     fn resolve_bounds(&mut self, parameters: &[TypeParameter], variables: &[Type], place: &Place) -> Checked<()> {
         for (TypeParameter { bounds, name }, variable) in parameters.iter().zip(variables) {
             let Type::Variable(index) = *variable else { continue };
             let mut resolved = self.resolve_all(bounds, place)?;
-            let depends = |bound: &Type| {
-                let next = |bound: &&Type| {
-                    if let Type::Variable(other) = bound { self.variables[*other].bounds.first() } else { None }
-                };
-                std::iter::successors(Some(bound), next)
-                    .take(INHERITANCE_DEPTH_MAX + 1)
-                    .enumerate()
-                    .any(|(depth, bound)| bound == variable || depth == INHERITANCE_DEPTH_MAX)
-            };
-            let is_invalid = |bound: &Type| {
-                bound.class().is_none() && (resolved.len() > 1 || !matches!(bound, Type::Variable(_)) || depends(bound))
+
+            // A bound is a class or an interface. A type variable is allowed only as the sole bound.
+            let is_invalid = |bound: &Type| match bound {
+                Type::Variable(_) => resolved.len() > 1 || self.is_cyclic_bound(bound, variable),
+                _ => bound.class().is_none(),
             };
             if resolved.iter().any(is_invalid) {
                 return Err(place.error(bounds[0].position(), message!("java-invalid-supertype", name = &**name)));
             }
-            resolved.extend(bounds.is_empty().then(|| self.object()));
+
+            if bounds.is_empty() {
+                resolved.push(self.object());
+            }
             self.variables[index].bounds = resolved;
         }
         Ok(())
@@ -362,21 +381,28 @@ impl<'a> Symbols<'a> {
         let declaration = self.classes[class].declaration;
         let place = self.inside(class);
         self.resolve_bounds(&declaration.type_parameters, &self.classes[class].type_parameters.clone(), &place)?;
-        // Those of an anonymous class are set already.
+
+        // The supertypes of an anonymous class are set already.
         if class == self.known.object || !self.classes[class].supertypes.is_empty() {
             return Ok(());
         }
-        let mut supertypes = Vec::from_iter(declaration.superclass.is_none().then(|| self.object()));
+
+        let mut supertypes = Vec::new();
+        if declaration.superclass.is_none() {
+            supertypes.push(self.object());
+        }
         for name in declaration.superclass.iter().chain(&declaration.interfaces) {
             let supertype = self.resolve(name, &place)?;
-            let fits = |other: &Class<'_>| {
-                other.is_interface() != supertypes.is_empty() && !other.declaration.modifiers.is_final
-            };
+            // The first supertype is the superclass, and all others are interfaces.
+            let must_be_interface = !supertypes.is_empty();
+            let fits =
+                |other: &Class<'_>| other.is_interface() == must_be_interface && !other.declaration.modifiers.is_final;
             if !supertype.class().is_some_and(|other| fits(&self.classes[other])) {
                 return Err(place.error(name.position(), message!("java-invalid-supertype", name = &*declaration.name)));
             }
             supertypes.push(supertype);
         }
+
         self.classes[class].supertypes = supertypes;
         Ok(())
     }
@@ -386,6 +412,7 @@ impl<'a> Symbols<'a> {
         if !ancestors.is_empty() {
             return Ok(());
         }
+
         let invalid = place.error(declaration.at, message!("java-invalid-supertype", name = &*declaration.name));
         let mut all = vec![class];
         for direct in supertypes.iter().filter_map(Type::class).collect::<Vec<_>>() {
@@ -399,46 +426,50 @@ impl<'a> Symbols<'a> {
             all.retain(|known| !inherited.contains(known));
             all.extend(inherited);
         }
+
         self.classes[class].ancestors = all;
         Ok(())
     }
 
     fn add_members(&mut self, owner: ClassId) -> Checked<()> {
         for member in &self.classes[owner].declaration.members {
-            let mut place = self.inside(owner);
             match member {
                 Member::Field(field) => {
-                    let declared = self.declared_type(field, &place)?;
+                    let declared = self.declared_type(field, &self.inside(owner))?;
                     self.add_field(owner, field.name.clone(), declared, Some(field));
                 }
-                Member::Method(declaration) => {
-                    let type_parameters = self.add_variables(&declaration.type_parameters);
-                    place.types = declaration
-                        .type_parameters
-                        .iter()
-                        .map(|one| one.name.clone())
-                        .zip(type_parameters.clone())
-                        .collect();
-                    self.resolve_bounds(&declaration.type_parameters, &type_parameters, &place)?;
-                    let signature = Signature {
-                        parameters: declaration
-                            .parameters
-                            .iter()
-                            .map(|one| self.declared_type(one, &place))
-                            .collect::<Checked<_>>()?,
-                        result: declaration
-                            .result
-                            .as_ref()
-                            .map_or(Ok(Type::Void), |result| self.resolve(result, &place))?,
-                        throws: self.resolve_all(&declaration.throws, &place)?,
-                    };
-                    self.classes[owner].methods.push(self.methods.len());
-                    self.methods
-                        .push(Rc::new(Method { owner, declaration, type_parameters, signature }));
-                }
+                Member::Method(declaration) => self.add_method(owner, declaration)?,
                 Member::Class(_) | Member::Initializer { .. } => {}
             }
         }
+        Ok(())
+    }
+
+    fn add_method(&mut self, owner: ClassId, declaration: &'a MethodDeclaration) -> Checked<()> {
+        let type_parameters = self.add_variables(&declaration.type_parameters);
+        let names = declaration
+            .type_parameters
+            .iter()
+            .map(|parameter| parameter.name.clone());
+        let place = Place { types: names.zip(type_parameters.clone()).collect(), ..self.inside(owner) };
+        self.resolve_bounds(&declaration.type_parameters, &type_parameters, &place)?;
+
+        let parameters = declaration
+            .parameters
+            .iter()
+            .map(|parameter| self.declared_type(parameter, &place));
+        let signature = Signature {
+            parameters: parameters.collect::<Checked<_>>()?,
+            result: match &declaration.result {
+                Some(result) => self.resolve(result, &place)?,
+                None => Type::Void,
+            },
+            throws: self.resolve_all(&declaration.throws, &place)?,
+        };
+
+        self.classes[owner].methods.push(self.methods.len());
+        self.methods
+            .push(Rc::new(Method { owner, declaration, type_parameters, signature }));
         Ok(())
     }
 
@@ -448,25 +479,26 @@ impl<'a> Symbols<'a> {
         self.fields.len() - 1
     }
 
-    /// The class of a lambda, with that many fields.
+    /// Adds the class of a lambda, which has `fields` hidden fields.
     pub fn add_lambda(&mut self, place: Place, interface: Type, fields: usize) -> Checked<ClassId> {
         let outer = place.class.map_or("", |class| &self.classes[class].name);
         let class = self.enter(self.no_members, format!("{outer}$$Lambda${}", self.classes.len()), place);
-        (self.classes[class].is_local, self.classes[class].supertypes) = (true, vec![self.object(), interface]);
+        self.classes[class].is_local = true;
+        self.classes[class].supertypes = vec![self.object(), interface];
         for _ in 0..fields {
             self.add_field(class, Name::default(), self.object(), None);
         }
         self.list_ancestors(class, 0).map(|()| class)
     }
 
-    /// In the order of their slots.
+    /// The instance fields of a class, including inherited ones, in the order of their slots.
     pub fn instance_fields(&self, class: ClassId) -> impl Iterator<Item = FieldId> {
-        let own = self.classes[class]
+        let fields = self.classes[class]
             .ancestors
             .iter()
             .rev()
             .flat_map(|ancestor| &self.classes[*ancestor].fields);
-        own.copied().filter(|field| !self.fields[*field].is_static())
+        fields.copied().filter(|field| !self.fields[*field].is_static())
     }
 
     pub fn slot(&self, field: FieldId) -> u16 {
@@ -476,8 +508,8 @@ impl<'a> Symbols<'a> {
             .count() as u16
     }
 
-    /// Adds a class that stands in code at `place`, and returns it and its member classes. `base` is the supertype of
-    /// an anonymous one.
+    /// Adds a local or anonymous class at `place`, and returns it and its member classes. `base` is the supertype of
+    /// an anonymous class.
     pub fn add_local_class(
         &mut self,
         declaration: &'a ClassDeclaration,
@@ -489,14 +521,12 @@ impl<'a> Symbols<'a> {
         let outer = place.class.map_or("", |outer| &self.classes[outer].name);
         let id = self.enter(declaration, format!("{outer}${}{}", declaration.number, declaration.name), place);
         self.classes[id..].iter_mut().for_each(|class| class.is_local = true);
+
         if let Some(base) = base {
             let is_interface = base.class().is_some_and(|base| self.classes[base].is_interface());
-            self.classes[id].supertypes = is_interface
-                .then(|| self.object())
-                .into_iter()
-                .chain([base])
-                .collect();
+            self.classes[id].supertypes = if is_interface { vec![self.object(), base] } else { vec![base] };
         }
+
         self.complete(id, has_instance).map(|()| id..self.classes.len())
     }
 
@@ -518,6 +548,7 @@ impl<'a> Symbols<'a> {
                 plugins.extend(self.resolve(name, &self.inside(list))?.class());
             }
         }
+
         plugins.extend(
             self.class_ids()
                 .filter(|id| !self.classes[*id].is_local && !self.is_library_class(*id)),

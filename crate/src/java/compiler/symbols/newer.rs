@@ -19,6 +19,7 @@ const MEMBERS: [(&str, &str, u8); 12] = [
     ("Stream", "gather", 24),
 ];
 
+/// The simple names of new classes, and their release.
 const CLASSES: [(&str, u8); 3] =
     [("SequencedCollection SequencedMap SequencedSet", 21), ("Gatherer Gatherers", 24), ("IO ScopedValue", 25)];
 

@@ -9,14 +9,17 @@ use crate::java::syntax::tree::*;
 use crate::message::{Message, message};
 use crate::spelling::{is_typo, nearest_within};
 
+/// For a class name that is longer than this, any close name is suggested, and not only a likely typo.
+const LONG_NAME_LENGTH: usize = 12;
+
 impl Symbols<'_> {
     pub fn declared_type(&self, variable: &Variable, place: &Place) -> Checked<Type> {
-        match variable
+        let declared = variable
             .declared
             .as_ref()
             .map(|declared| self.resolve(declared, place))
-            .transpose()?
-        {
+            .transpose()?;
+        match declared {
             None | Some(Type::Void) => {
                 Err(place.error(variable.at, message!("java-needs-type", name = &*variable.name)))
             }
@@ -28,7 +31,7 @@ impl Symbols<'_> {
         names.iter().map(|name| self.resolve(name, place)).collect()
     }
 
-    /// With the diamond it is the raw type.
+    /// The type that a name means at `place`. A name with the diamond, `<>`, gives the raw type.
     pub fn resolve(&self, name: &TypeName, place: &Place) -> Checked<Type> {
         let (at, path, arguments) = match name {
             TypeName::Array(element) => return Ok(Type::Array(self.resolve(element, place)?.into())),
@@ -38,28 +41,29 @@ impl Symbols<'_> {
             }
             TypeName::Named { at, path, arguments } => (*at, path, arguments.as_deref().unwrap_or_default()),
         };
+
         let found = self
             .find_type(path, place)
             .ok_or_else(|| self.unknown_class(at, path, place))?;
         if arguments.is_empty() {
             return Ok(found);
         }
+
         let count = found
             .class()
             .map_or(0, |class| self.classes[class].type_parameters.len());
         let arguments = self.resolve_all(arguments, place)?;
-        match (
-            found.class(),
-            arguments
-                .iter()
-                .find(|argument| !argument.without_wildcard().is_reference()),
-        ) {
-            (_, Some(primitive)) => {
-                let found = self.text(primitive);
-                let boxed = self.text(&self.boxed(primitive));
-                Err(place.error(at, message!("java-primitive-type-argument", found, boxed)))
-            }
-            (Some(class), _) if count == arguments.len() => {
+        if let Some(primitive) = arguments
+            .iter()
+            .find(|argument| !argument.without_wildcard().is_reference())
+        {
+            let found = self.text(primitive);
+            let boxed = self.text(&self.boxed(primitive));
+            return Err(place.error(at, message!("java-primitive-type-argument", found, boxed)));
+        }
+
+        match found.class() {
+            Some(class) if count == arguments.len() => {
                 let resolved = Type::Class(class, arguments.into());
                 self.check_bounds(&resolved, at, place).map(|()| resolved)
             }
@@ -68,8 +72,12 @@ impl Symbols<'_> {
     }
 
     pub fn check_bounds(&self, of: &Type, at: Position, place: &Place) -> Checked<()> {
-        let class = of.class().filter(|_| !self.is_library(place.unit));
-        match class.and_then(|class| self.violated_bound(&self.classes[class].type_parameters, of.parts())) {
+        if self.is_library(place.unit) {
+            return Ok(());
+        }
+
+        let Some(class) = of.class() else { return Ok(()) };
+        match self.violated_bound(&self.classes[class].type_parameters, of.parts()) {
             Some((found, wanted)) => {
                 Err(place
                     .error(at, message!("java-incompatible", found = self.text(found), wanted = self.text(wanted))))
@@ -78,26 +86,27 @@ impl Symbols<'_> {
         }
     }
 
-    /// A class among the type arguments, and a bound of its variable that it does not inherit. A class whose ancestors
-    /// are not listed yet passes, and so does one that has the supertype only on a JVM.
+    /// The first class among the type arguments that does not inherit a bound of its variable, and that bound.
+    ///
+    /// A class whose ancestors are not listed yet passes, and so does one that has the supertype only on a JVM.
     pub fn violated_bound<'t>(&'t self, variables: &[Type], arguments: &'t [Type]) -> Option<(&'t Type, &'t Type)> {
-        variables.iter().zip(arguments).find_map(|(variable, argument)| {
-            let Type::Variable(variable) = variable else { return None };
-            argument
-                .class()
-                .filter(|class| !self.classes[*class].ancestors.is_empty())?;
+        for (variable, argument) in variables.iter().zip(arguments) {
+            let Type::Variable(variable) = variable else { continue };
+            let Some(class) = argument.class() else { continue };
+            if self.classes[class].ancestors.is_empty() {
+                continue;
+            }
+
             let is_violated = |bound: ClassId| {
                 !self.is_erased_subtype(argument, &Type::raw(bound))
                     && !self.is_real_subtype(argument, &self.classes[bound].declaration.name)
             };
-            Some((
-                argument,
-                self.variables[*variable]
-                    .bounds
-                    .iter()
-                    .find(|bound| bound.class().is_some_and(is_violated))?,
-            ))
-        })
+            let bounds = &self.variables[*variable].bounds;
+            if let Some(bound) = bounds.iter().find(|bound| bound.class().is_some_and(is_violated)) {
+                return Some((argument, bound));
+            }
+        }
+        None
     }
 
     pub fn find_type(&self, path: &[Name], place: &Place) -> Option<Type> {
@@ -109,15 +118,19 @@ impl Symbols<'_> {
         }
     }
 
+    /// The nested class that the names in `members` lead to from `class`.
     fn descend(&self, class: ClassId, members: &[Name], place: &Place) -> Option<ClassId> {
         members
             .iter()
             .try_fold(class, |class, name| self.member_class(class, name, place))
     }
 
+    /// The class that a package's name, a top-level class and any nested classes mean.
     fn find_qualified(&self, path: &[Name], place: &Place) -> Option<ClassId> {
         (0..path.len()).find_map(|length| {
-            self.top_level.get(&path[length])?;
+            if !self.top_level.contains_key(&path[length]) {
+                return None;
+            }
             let class = self
                 .top_level_class(&path[..length].join("."), &path[length])
                 .filter(|class| self.is_visible(*class, place))?;
@@ -131,7 +144,9 @@ impl Symbols<'_> {
         if self.is_library_class(class) { is_api || self.is_library(place.unit) } else { !self.is_library(place.unit) }
     }
 
-    /// It works while supertypes are still being resolved, and may be cyclic.
+    /// The nested class of this name that `class` declares or inherits.
+    ///
+    /// This also runs while supertypes are still being resolved, when they may be cyclic, so it cannot use `ancestors`.
     fn member_class(&self, class: ClassId, name: &str, place: &Place) -> Option<ClassId> {
         let mut owners = vec![class];
         let mut next = 0;
@@ -145,8 +160,11 @@ impl Symbols<'_> {
             if let Some(found) = owner.nested.iter().copied().find(is_meant) {
                 return Some(found);
             }
+
             for supertype in owner.supertypes.iter().filter_map(Type::class) {
-                owners.extend((!owners.contains(&supertype)).then_some(supertype));
+                if !owners.contains(&supertype) {
+                    owners.push(supertype);
+                }
             }
             next += 1;
         }
@@ -157,26 +175,25 @@ impl Symbols<'_> {
         if let Some(primitive) = primitive_named(name) {
             return Some(Type::Primitive(primitive));
         }
-        let mut around = place;
+
+        let mut scope = place;
         loop {
-            if let Some((_, found)) = around.types.iter().rev().find(|(known, _)| known == name) {
+            if let Some((_, found)) = scope.types.iter().rev().find(|(known, _)| known == name) {
                 return Some(found.clone());
             }
-            let Some(id) = around.class else { break };
+
+            let Some(id) = scope.class else { break };
             let class = &self.classes[id];
-            if let Some(index) = class
-                .declaration
-                .type_parameters
-                .iter()
-                .position(|parameter| parameter.name == *name)
-            {
+            let type_parameters = &class.declaration.type_parameters;
+            if let Some(index) = type_parameters.iter().position(|parameter| parameter.name == *name) {
                 return class.type_parameters.get(index).cloned();
             }
             if let Some(found) = self.member_class(id, name, place) {
                 return Some(Type::raw(found));
             }
-            around = &class.place;
+            scope = &class.place;
         }
+
         if &**name == "void" { Some(Type::Void) } else { self.find_imported(name, place).map(Type::raw) }
     }
 
@@ -185,12 +202,15 @@ impl Symbols<'_> {
         imports.find(|import| !import.is_wildcard && import.path.last().is_some_and(|last| &**last == name))
     }
 
+    /// The class that a simple name means through the imports or the package.
+    ///
     /// An import of a class that is missing here is an error only where the class is used.
     fn find_imported(&self, name: &Name, place: &Place) -> Option<ClassId> {
         // A single import shadows the own package, and that shadows wildcards and `java.lang` (JLS 6.4.1).
         if let Some(import) = self.single_import(name, place) {
             return self.find_qualified(&import.path, place);
         }
+
         let Unit { package, imports, .. } = &self.units[place.unit];
         let candidates = self
             .top_level
@@ -209,6 +229,7 @@ impl Symbols<'_> {
                 .clone()
                 .any(|path| package.split('.').eq(path.iter().map(|part| &**part)))
         };
+
         in_package(&|other| other == package)
             .or_else(|| in_package(&|other| other == "java.lang" || is_imported(other)))
             .or_else(|| wildcards.find_map(|path| self.member_class(self.find_qualified(path, place)?, name, place)))
@@ -238,20 +259,22 @@ impl Symbols<'_> {
         if let Some(Import { path, .. }) = self.single_import(first, place) {
             return Some(self.unknown_qualified(path, place));
         }
+
         // A wildcard brings in classes, and a static one members.
         let is_class = first.starts_with(char::is_uppercase) && first.contains(char::is_lowercase);
         let mut wildcards = imports
             .iter()
-            .filter(|one| one.is_wildcard && one.is_static != is_class && is_missing(&one.path));
+            .filter(|import| import.is_wildcard && import.is_static != is_class && is_missing(&import.path));
         let mut classes = self.static_imports(&first.into(), place).into_iter();
         classes
             .find_map(|class| self.absent_member(&Type::raw(class), first))
             .or_else(|| self.absent_class(first, imports))
             .or_else(|| newer_class(first))
             .or_else(|| foreign_name(name))
-            .or_else(|| wildcards.find_map(|one| self.absent_package(&one.path.join("."))))
+            .or_else(|| wildcards.find_map(|import| self.absent_package(&import.path.join("."))))
     }
 
+    /// A visible top-level class of this simple name, in any package.
     pub(super) fn importable(&self, name: &str, place: &Place) -> Option<ClassId> {
         self.top_level
             .get(name)?
@@ -260,18 +283,21 @@ impl Symbols<'_> {
             .find(|class| self.is_visible(*class, place))
     }
 
+    /// Adds a suggestion to `message` if a visible class has a name that is close to `name`.
     pub(super) fn suggesting_class(&self, message: Message, name: &str, place: &Place) -> Message {
         let visible = self
             .classes
             .iter()
             .enumerate()
             .filter(|(class, _)| self.is_visible(*class, place));
-        // Class names share long words, such as `Partitioner`.
+        // Class names share long words, such as `Partitioner`, so only a small distance counts.
         let near = nearest_within(name, visible.map(|(_, class)| &*class.declaration.name), (name.len() / 4).min(2));
+
         // `Lists` and `Maps` are a library's helpers.
         let is_helper =
             |near: &str| name.strip_suffix('s') == Some(near) && near.matches(char::is_uppercase).count() == 1;
-        message.suggesting(name, near.filter(|near| !is_helper(near) && (name.len() > 12 || is_typo(name, near))))
+        let is_long = name.len() > LONG_NAME_LENGTH;
+        message.suggesting(name, near.filter(|near| !is_helper(near) && (is_long || is_typo(name, near))))
     }
 
     pub fn unknown_class(&self, at: Position, path: &[Name], place: &Place) -> Error {
@@ -279,9 +305,8 @@ impl Symbols<'_> {
         let is_package = path.len() > 1 && name.starts_with(char::is_lowercase);
         let message = if is_package || self.find_simple(&path[0], place).is_some() {
             self.unknown_qualified(path, place)
-        } else if let Some(class) = self
-            .importable(name, place)
-            .filter(|_| self.single_import(name, place).is_none())
+        } else if self.single_import(name, place).is_none()
+            && let Some(class) = self.importable(name, place)
         {
             message!("java-missing-import", name, import = self.classes[class].name)
         } else {

@@ -11,12 +11,14 @@ pub enum Type {
     Void,
     Null,
     Primitive(Primitive),
-    /// A generic class without arguments is a raw type.
+    /// A class and its type arguments. A generic class without arguments is a raw type.
     Class(ClassId, Rc<[Type]>),
     Array(Rc<Type>),
     /// An index for [`Symbols::variable`].
     Variable(usize),
-    /// `?` has the upper bound `Object`. It is not captured: a member's type keeps it, and is read through its bound.
+    /// A wildcard. `?` has the upper bound `Object`.
+    ///
+    /// Wildcards are not captured: a member's type keeps the wildcard, and is read through its bound.
     Wildcard {
         bound: Rc<Type>,
         is_lower: bool,
@@ -45,6 +47,7 @@ impl Type {
         !matches!(self, Type::Void | Type::Primitive(_))
     }
 
+    /// The type arguments of a class, the element of an array, or the bound of a wildcard.
     pub fn parts(&self) -> &[Type] {
         match self {
             Type::Class(_, arguments) => arguments,
@@ -95,6 +98,7 @@ impl Symbols<'_> {
         Type::raw(self.known.string)
     }
 
+    /// The wildcard `?`.
     pub fn any(&self) -> Type {
         Type::Wildcard { bound: self.object().into(), is_lower: false }
     }
@@ -109,14 +113,18 @@ impl Symbols<'_> {
             .map_or_else(|| of.clone(), |primitive| Type::raw(self.known.boxes[primitive as usize]))
     }
 
-    /// The primitive type that it is or boxes.
+    /// The primitive type that `of` is or boxes.
     pub fn unboxed(&self, of: &Type) -> Option<Primitive> {
-        let class = self.erasure(of).class();
-        of.primitive()
-            .or_else(|| Some(PRIMITIVES[self.known.boxes.iter().position(|known| Some(*known) == class)?].0))
+        if let Some(primitive) = of.primitive() {
+            return Some(primitive);
+        }
+
+        let class = self.erasure(of).class()?;
+        let index = self.known.boxes.iter().position(|known| *known == class)?;
+        Some(PRIMITIVES[index].0)
     }
 
-    /// The type of a value that is read through it.
+    /// The type of a value that is read from a variable of type `of`, which may have wildcards.
     pub fn readable(&self, of: &Type) -> Type {
         match of {
             Type::Wildcard { is_lower: true, .. } => self.object(),
@@ -182,7 +190,7 @@ impl Symbols<'_> {
         }
     }
 
-    /// `List<String>` as `Iterable` is `Iterable<String>`.
+    /// The type `of` as one of its supertypes. For example, `List<String>` as `Iterable` is `Iterable<String>`.
     pub fn as_ancestor(&self, of: &Type, ancestor: ClassId) -> Option<Type> {
         let leads_there = |other: &Type| other.class().is_some_and(|class| self.inherits(class, ancestor));
         let Type::Class(class, arguments) = of else {
@@ -191,6 +199,7 @@ impl Symbols<'_> {
         if *class == ancestor {
             return Some(of.clone());
         }
+
         let supertype = self.classes[*class]
             .supertypes
             .iter()
@@ -205,9 +214,12 @@ impl Symbols<'_> {
             _ if arguments.is_empty() => self.erasure(declared),
             variables => {
                 // `?` stands for a subtype of its variable's bound.
-                let bounded = |(argument, variable): (&Type, &Type)| match *argument == self.any() {
-                    true => Type::Wildcard { bound: self.erasure(variable).into(), is_lower: false },
-                    false => argument.clone(),
+                let bounded = |(argument, variable): (&Type, &Type)| {
+                    if *argument == self.any() {
+                        Type::Wildcard { bound: self.erasure(variable).into(), is_lower: false }
+                    } else {
+                        argument.clone()
+                    }
                 };
                 self.substitute(declared, variables, &Vec::from_iter(arguments.iter().zip(variables).map(bounded)))
             }
@@ -258,11 +270,19 @@ impl Symbols<'_> {
     pub fn exclude_each_other(&self, first: &Type, second: &Type) -> bool {
         let is_array = |of: &Type| matches!(of, Type::Array(_));
         let is_interface = |of: &Type| of.class().is_some_and(|class| self.classes[class].is_interface());
-        [first, second].iter().all(|of| of.class().is_some() || is_array(of))
-            && !self.is_erased_subtype(first, second)
-            && !self.is_erased_subtype(second, first)
-            && (is_array(first) != is_array(second)
-                || !(is_array(first) || is_interface(first) || is_interface(second)))
+        let is_class_or_array = |of: &Type| of.class().is_some() || is_array(of);
+        if !is_class_or_array(first) || !is_class_or_array(second) {
+            return false;
+        }
+        if self.is_erased_subtype(first, second) || self.is_erased_subtype(second, first) {
+            return false;
+        }
+
+        if is_array(first) || is_array(second) {
+            is_array(first) != is_array(second)
+        } else {
+            !is_interface(first) && !is_interface(second)
+        }
     }
 
     /// A common supertype of two references. Of an intersection it keeps one part, and prefers a class.
@@ -280,32 +300,37 @@ impl Symbols<'_> {
             }
             _ => {}
         }
+
         let class = self.erasure(first).class().unwrap_or(self.known.object);
         for ancestor in &self.classes[class].ancestors {
-            let Some((first, second)) = self
-                .as_ancestor(first, *ancestor)
-                .zip(self.as_ancestor(second, *ancestor))
-            else {
-                continue;
-            };
-            let arguments = first
-                .parts()
-                .iter()
-                .zip(second.parts())
-                .map(|(first, second)| match (first, second) {
-                    _ if first == second => first.clone(),
-                    // Most likely it was inferred without a target, as in `found ? list : List.of()`.
-                    (other, plain) | (plain, other) if *plain == self.object() => {
-                        Type::Wildcard { bound: self.readable(other).into(), is_lower: true }
-                    }
-                    _ => self.any(),
-                });
-            return Type::Class(*ancestor, arguments.collect());
+            if let Some(first) = self.as_ancestor(first, *ancestor)
+                && let Some(second) = self.as_ancestor(second, *ancestor)
+            {
+                let pairs = first.parts().iter().zip(second.parts());
+                return Type::Class(
+                    *ancestor,
+                    pairs
+                        .map(|(first, second)| self.common_argument(first, second))
+                        .collect(),
+                );
+            }
         }
         self.object()
     }
 
-    /// As javac writes it in an error.
+    /// A type argument that stands for both of these.
+    fn common_argument(&self, first: &Type, second: &Type) -> Type {
+        match (first, second) {
+            _ if first == second => first.clone(),
+            // Most likely `Object` was inferred without a target, as in `found ? list : List.of()`.
+            (other, plain) | (plain, other) if *plain == self.object() => {
+                Type::Wildcard { bound: self.readable(other).into(), is_lower: true }
+            }
+            _ => self.any(),
+        }
+    }
+
+    /// A type as javac writes it in an error.
     pub fn text(&self, of: &Type) -> String {
         match of {
             Type::Void => "void".into(),
@@ -328,10 +353,10 @@ impl Symbols<'_> {
     }
 
     pub fn list_text(&self, types: &[Type]) -> String {
-        types.iter().map(|one| self.text(one)).collect::<Vec<_>>().join(", ")
+        types.iter().map(|of| self.text(of)).collect::<Vec<_>>().join(", ")
     }
 
-    /// As the JVM writes it in the message of a NullPointerException.
+    /// A type as the JVM writes it in the message of a NullPointerException.
     pub fn jvm_text(&self, of: &Type) -> String {
         match self.erasure(of) {
             Type::Class(class, _) if class != self.known.object && class != self.known.string => {

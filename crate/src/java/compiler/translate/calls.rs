@@ -19,7 +19,7 @@ use crate::java::completion::CURSOR;
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
 use crate::message::message;
 
-/// Each generic call can double the size of a type.
+/// The limit for the size of a call's result type. Each generic call can double that size.
 const TYPE_PARTS_MAX: usize = 200;
 
 pub enum Argument<'a> {
@@ -31,30 +31,36 @@ pub enum Argument<'a> {
 }
 
 impl<'a> Argument<'a> {
+    /// Compiles the arguments of a call. Each leaves one operand in the data flow.
     pub fn all(cx: &mut Translator<'_, 'a>, expressions: &'a [Expression]) -> Checked<Vec<Argument<'a>>> {
-        let argument = |cx: &mut Translator<'_, 'a>, expression: &'a Expression| match expression.kind {
-            _ if is_functional(expression) => Functional::new(cx, expression).map(Argument::Function),
-            Kind::Call { .. } | Kind::New(_) => match cx.nested(expression.at, |cx| Call::begin(cx, expression))? {
+        let mut arguments = Vec::new();
+        for expression in expressions {
+            let mark = cx.findings.flow.mark();
+            arguments.push(Argument::new(cx, expression)?);
+            cx.findings.flow.merge(mark);
+        }
+        Ok(arguments)
+    }
+
+    fn new(cx: &mut Translator<'_, 'a>, expression: &'a Expression) -> Checked<Argument<'a>> {
+        if is_functional(expression) {
+            return Functional::new(cx, expression).map(Argument::Function);
+        }
+
+        if matches!(expression.kind, Kind::Call { .. } | Kind::New(_)) {
+            return match cx.nested(expression.at, |cx| Call::begin(cx, expression))? {
                 call if call.result.has_unknowns() => Ok(Argument::Call(call.into())),
                 call if call.result == Type::Void => cx.error(call.at, message!("java-void-value")),
                 call => call.complete(cx, None).map(Argument::Typed),
-            },
-            _ => cx.value(expression, None).map(|typed| {
-                match typed
-                    .branches
-                    .iter()
-                    .any(|of| *of != typed.of && cx.symbols.unboxed(of).is_some())
-                {
-                    true => Argument::Choice(typed, expression),
-                    false => Argument::Typed(typed),
-                }
-            }),
-        };
-        let merged = |expression| {
-            let mark = cx.findings.flow.mark();
-            argument(cx, expression).inspect(|_| _ = cx.findings.flow.merge(mark))
-        };
-        expressions.iter().map(merged).collect()
+            };
+        }
+
+        let typed = cx.value(expression, None)?;
+        let is_choice = typed
+            .branches
+            .iter()
+            .any(|of| *of != typed.of && cx.symbols.unboxed(of).is_some());
+        Ok(if is_choice { Argument::Choice(typed, expression) } else { Argument::Typed(typed) })
     }
 
     pub fn argument_type(&self) -> ArgumentType<'_> {
@@ -75,10 +81,19 @@ pub struct Call<'a> {
 }
 
 enum Callee<'a> {
-    /// The code before and after the arguments, and the type through which it is called.
-    Method(Code, Code, Type),
-    /// With the explicit enclosing instance.
-    Constructor(Option<&'a Creation>, Option<Box<Typed>>),
+    Method {
+        /// The code before the arguments, which evaluates the receiver.
+        before: Code,
+        /// The code after the arguments, which makes the call.
+        after: Code,
+        /// The type through which the method is called.
+        receiver: Type,
+    },
+    Constructor {
+        creation: Option<&'a Creation>,
+        /// The explicit enclosing instance, as in `outer.new Inner()`.
+        outer: Option<Box<Typed>>,
+    },
 }
 
 fn candidates(
@@ -103,7 +118,7 @@ impl<'a> Call<'a> {
                 let receiver = receiver.as_ref().map(|receiver| cx.qualifier(receiver)).transpose()?;
                 let members = receiver
                     .as_ref()
-                    .map(|one| (one.of(), matches!(one, Qualifier::Type(_))));
+                    .map(|receiver| (receiver.of(), matches!(receiver, Qualifier::Type(_))));
                 cx.findings.completions = Some(cx.resolver.names_at_cursor(cx.symbols, members));
                 cx.error(at, message!("java-not-a-value"))
             }
@@ -119,13 +134,16 @@ impl<'a> Call<'a> {
                         Receiver::Type(of) => Qualifier::Type(of),
                     },
                 };
+
                 let type_arguments = cx.symbols.resolve_all(type_arguments, cx.resolver.place())?;
                 cx.findings.flow.merge(mark);
                 let arguments = Argument::all(cx, arguments)
                     .map_err(|error| cx.as_argument(error, qualifier.of(), name, arguments))?;
                 let call = Call::of_method(cx, at, qualifier, name, type_arguments, arguments)?;
-                if let Some((reference, Kind::Name(variable))) =
-                    cx.last_reference(at).zip(receiver.as_ref().map(|it| &it.kind))
+
+                if let Some(reference) = cx.last_reference(at)
+                    && let Some(receiver) = receiver
+                    && let Kind::Name(variable) = &receiver.kind
                 {
                     reference.receiver = Some(variable.to_string());
                 }
@@ -136,7 +154,7 @@ impl<'a> Call<'a> {
         }
     }
 
-    /// The operands since `mark` are its receiver and each argument.
+    /// Records the call in the data flow. The operands since `mark` are its receiver and each argument.
     pub fn with_flow(self, cx: &mut Translator<'_, 'a>, mark: usize) -> Call<'a> {
         let inputs = |argument: &Argument<'_>| match argument {
             Argument::Function(function) => Some(function.inputs),
@@ -160,6 +178,7 @@ impl<'a> Call<'a> {
         let is_array_clone = matches!(of, Type::Array(_)) && &**name == "clone" && arguments.is_empty();
         let candidates = candidates(cx, at, &of, if is_array_clone { "hashCode" } else { name }, type_arguments)?;
         let selected = select(cx, at, &candidates, &mut arguments)?;
+
         let method = cx.symbols.method(selected.method);
         let is_static = method.is_static();
         let mut result = selected.signature.result.clone();
@@ -168,21 +187,21 @@ impl<'a> Call<'a> {
                 return cx.error(at, message!("java-abstract", name = &**name));
             }
             Qualifier::Type(_) if !is_static => return cx.error(at, message!("java-needs-instance", name = &**name)),
-            Qualifier::Type(_) => (Code::default(), cx.invoke(selected.method, false)?),
+            Qualifier::Type(_) => (Code::default(), cx.invoke_direct(selected.method)?),
             Qualifier::Value(array) if is_array_clone => {
                 result = of.clone();
                 (cx.reference(array), Op::Native(Native::Copy).into())
             }
             Qualifier::Value(object) | Qualifier::Super(object) => {
                 // An object before a static method is evaluated, and may be null (JLS 15.12.4.1).
-                let message = cx.null_message(&object, selected.method).filter(|_| !is_static);
+                let message = if is_static { None } else { cx.null_message(&object, selected.method) };
                 (
                     code![cx.reference(object), is_static.then_some(Op::Pop)],
                     code![message, cx.invoke(selected.method, is_virtual)?],
                 )
             }
         };
-        Ok(Call { at, callee: Callee::Method(before, after, of), selected, arguments, result })
+        Ok(Call { at, callee: Callee::Method { before, after, receiver: of }, selected, arguments, result })
     }
 
     fn of_creation(cx: &mut Translator<'_, 'a>, at: Position, creation: &'a Creation) -> Checked<Call<'a>> {
@@ -193,12 +212,14 @@ impl<'a> Call<'a> {
             .map(|outer| cx.value(outer, None))
             .transpose()?;
         cx.findings.flow.merge(mark);
+
         // In `outer.new Inner()`, the name is that of a member of the class of `outer` (JLS 15.9.1).
         let class = outer.as_ref().and_then(|outer| outer.of.class());
         let place = Place { class: class.or(cx.resolver.place().class), ..cx.resolver.place().clone() };
         let of = cx.symbols.resolve(&creation.class, &place)?;
         let is_diamond =
             matches!(&creation.class, TypeName::Named { arguments: Some(arguments), .. } if arguments.is_empty());
+
         let arguments = Argument::all(cx, &creation.arguments)
             .map_err(|error| cx.as_argument(error, &of, CONSTRUCTOR, &creation.arguments))?;
         Call::of_constructor(cx, at, of, is_diamond, Some(creation), outer, arguments)
@@ -217,61 +238,73 @@ impl<'a> Call<'a> {
             // A string has no fields to initialize, so static methods stand for its constructors.
             let methods = cx.symbols.find_methods(&of, "create", &|_, _| true);
             let selected = select(cx, at, &Candidates::new(methods, of.clone(), Vec::new()), &mut arguments)?;
-            let callee = Callee::Method(Code::default(), cx.invoke(selected.method, false)?, of.clone());
+            let after = cx.invoke_direct(selected.method)?;
+            let callee = Callee::Method { before: Code::default(), after, receiver: of.clone() };
             return Ok(Call { at, callee, selected, arguments, result: of });
         }
-        let (has_body, is_constant) =
-            creation.map_or((false, false), |creation| (creation.body.is_some(), creation.constant.is_some()));
+
+        let has_body = creation.is_some_and(|creation| creation.body.is_some());
+        let is_constant = creation.is_some_and(|creation| creation.constant.is_some());
         let can_create = |id: &ClassId| {
             let class = cx.symbols.class(*id);
-            let declaration = cx.symbols.class(*id).declaration;
-            (declaration.kind == ClassKind::Enum) == is_constant
-                && if has_body { !declaration.modifiers.is_final } else { !class.is_abstract() }
+            // Only an enum's constants create instances of it, and they create nothing else.
+            let is_enum = class.declaration.kind == ClassKind::Enum;
+            if is_enum != is_constant {
+                return false;
+            }
+            if has_body { !class.declaration.modifiers.is_final } else { !class.is_abstract() }
         };
         let Some(id) = of.class().filter(can_create) else {
             return cx.error(at, message!("java-abstract", name = cx.symbols.text(&of)));
         };
+
         let class = cx.symbols.class(id);
         if is_diamond {
-            of = Type::Class(
-                id,
-                cx.inference
-                    .unknowns_for(cx.symbols, &class.type_parameters, &Type::clone)
-                    .into(),
-            );
+            let unknowns = cx
+                .inference
+                .unknowns_for(cx.symbols, &class.type_parameters, &Type::clone);
+            of = Type::Class(id, unknowns.into());
         }
+
         let constructed = if class.is_interface() { cx.symbols.object() } else { of.clone() };
         let selected = select(cx, at, &candidates(cx, at, &constructed, CONSTRUCTOR, Vec::new())?, &mut arguments)?;
-        Ok(Call { at, callee: Callee::Constructor(creation, outer.map(Box::new)), selected, arguments, result: of })
+        let callee = Callee::Constructor { creation, outer: outer.map(Box::new) };
+        Ok(Call { at, callee, selected, arguments, result: of })
     }
 
-    /// `this(…)` or `super(…)`.
+    /// Compiles `this(…)` or `super(…)`.
     pub fn delegate(cx: &mut Translator<'_, 'a>, at: Position, to: Type, arguments: &'a [Expression]) -> Checked<Code> {
         let mark = cx.findings.flow.mark();
         cx.findings.flow.merge(mark);
         let mut arguments = Argument::all(cx, arguments)?;
         let selected = select(cx, at, &candidates(cx, at, &to, CONSTRUCTOR, Vec::new())?, &mut arguments)?;
-        let callee = Callee::Method(Op::Load(0).into(), cx.invoke(selected.method, false)?, to);
-        Ok(Call { at, callee, selected, arguments, result: Type::Void }
-            .with_flow(cx, mark)
-            .complete(cx, None)?
-            .code)
+
+        let after = cx.invoke_direct(selected.method)?;
+        let callee = Callee::Method { before: Op::Load(0).into(), after, receiver: to };
+        let call = Call { at, callee, selected, arguments, result: Type::Void }.with_flow(cx, mark);
+        Ok(call.complete(cx, None)?.code)
     }
 
+    /// Completes the call for the type that is `wanted` of it.
+    ///
     /// If `wanted` cannot be met it is ignored here, and the caller's conversion reports it.
     pub fn complete(mut self, cx: &mut Translator<'_, 'a>, wanted: Option<&Type>) -> Checked<Typed> {
         let is_guess = wanted.is_none() && self.result.has_unknowns();
-        let wanted = wanted.filter(|_| self.result.has_unknowns());
+        let wanted = if self.result.has_unknowns() { wanted } else { None };
         if let Some(wanted) = wanted.filter(|wanted| wanted.is_reference()) {
             cx.inference.try_subtype(cx.symbols, &self.result, wanted);
         }
+
         self.compile_functions(cx)?;
-        let typed = self.finish(cx, wanted)?;
+        let mut typed = self.finish(cx, wanted)?;
         // In a branch of an argument, other type arguments may yet be wanted.
-        Ok(Typed { branches: Vec::from_iter(is_guess.then(|| cx.symbols.erasure(&typed.of))), ..typed })
+        typed.branches = if is_guess { vec![cx.symbols.erasure(&typed.of)] } else { Vec::new() };
+        Ok(typed)
     }
 
-    /// First those whose parameter types are known, since their results may say more about the others'
+    /// Compiles the lambdas and method references among the arguments.
+    ///
+    /// Those whose parameter types are known come first, since their results may say more about the others'
     /// (JLS 18.5.2.2).
     fn compile_functions(&mut self, cx: &mut Translator<'_, 'a>) -> Checked<()> {
         for may_guess in [false, true] {
@@ -289,13 +322,14 @@ impl<'a> Call<'a> {
         Ok(())
     }
 
-    /// Every call ends here, with its method and all of its types known.
+    /// Emits the call. Every call ends here, with its method and all of its types known.
     fn finish(self, cx: &mut Translator<'_, 'a>, wanted: Option<&Type>) -> Checked<Typed> {
         let Call { at, callee, mut selected, arguments, result } = self;
         if let Some(primitive) = wanted.filter(|wanted| !wanted.is_reference() && cx.inference.is_open(&result)) {
             cx.inference
                 .try_subtype(cx.symbols, &result, &cx.symbols.boxed(primitive));
         }
+
         let method = selected.method;
         selected
             .signature
@@ -303,14 +337,11 @@ impl<'a> Call<'a> {
             .retain(|thrown| !cx.inference.is_bounded_only_above(thrown));
         selected.signature = selected.signature.map(&mut |of| cx.inference.resolve(cx.symbols, of));
         let result = cx.inference.resolve(cx.symbols, &result);
-        let mut parts = 0;
-        let is_too_large = result.contains(&mut |_| {
-            parts += 1;
-            parts > TYPE_PARTS_MAX
-        });
-        if is_too_large {
+
+        if is_too_large(&result) {
             return cx.error(at, message!("java-too-complex"));
         }
+
         let mut values = Vec::new();
         for (index, argument) in arguments.into_iter().enumerate() {
             let parameter = selected.parameter(index);
@@ -322,16 +353,18 @@ impl<'a> Call<'a> {
             };
             values.push(cx.pass(typed, parameter)?);
         }
+
         if selected.is_spread {
             let last = selected.signature.parameters.len() - 1;
             let rest = values.split_off(last);
             values.push(cx.emitter.array_of(cx.symbols, selected.parameter(last), rest));
         }
+
         cx.thrown.add(cx.symbols, at, &selected.signature.throws);
         let values = values.into_iter().fold(Code::default(), Code::then);
         let declared = cx.symbols.method(method);
         match callee {
-            Callee::Method(before, after, receiver) => Ok(Typed {
+            Callee::Method { before, after, receiver } => Ok(Typed {
                 erased: Some(declared.signature.result.clone()).filter(Type::is_reference),
                 is_poly: declared.type_parameters.contains(&declared.signature.result),
                 described: cx
@@ -340,15 +373,25 @@ impl<'a> Call<'a> {
                     .then(|| format!("the return value of {}", cx.symbols.jvm_method_text(&receiver, method))),
                 ..Typed::new(at, code![before, values, after], cx.symbols.readable(&result))
             }),
-            Callee::Constructor(creation, outer) => {
-                let call = code![values, cx.invoke(method, false)?];
+            Callee::Constructor { creation, outer } => {
+                let call = code![values, cx.invoke_direct(method)?];
                 construct(cx, at, result, creation, outer.map(|outer| *outer), call)
             }
         }
     }
 }
 
-/// The object is created before the arguments in `call` are evaluated (JLS 15.9.4).
+fn is_too_large(of: &Type) -> bool {
+    let mut parts = 0;
+    of.contains(&mut |_| {
+        parts += 1;
+        parts > TYPE_PARTS_MAX
+    })
+}
+
+/// Creates an object, and runs `call` on it, which evaluates the arguments and calls the constructor.
+///
+/// The object is created before the arguments are evaluated (JLS 15.9.4).
 fn construct<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,
@@ -363,7 +406,8 @@ fn construct<'a>(
         .transpose()?;
     of = anonymous.map_or(of, Type::raw);
     let mut code = allocate(cx, at, of.class().unwrap_or(cx.symbols.object_class()), outer)?;
-    // `Enum` has them in its first two fields.
+
+    // `Enum` has a constant's name and ordinal in its first two fields.
     if let Some((name, ordinal)) = creation.and_then(|creation| creation.constant.as_ref()) {
         let name = Op::String(cx.emitter.string(&name.encode_utf16().collect::<Vec<_>>()));
         code.push(code![
@@ -375,6 +419,7 @@ fn construct<'a>(
             Op::PutField(1)
         ]);
     }
+
     let fields = anonymous.and_then(|class| cx.initialize_fields(class, Op::Duplicate));
     Ok(Typed::new(at, code![code, Op::Duplicate, call, Op::Pop, fields], of))
 }

@@ -14,7 +14,7 @@ use crate::java::compiler::typing::CLASS_STEPS;
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
 use crate::message::message;
 
-/// Has all of its code compiled, since javac reports errors in unused code too.
+/// Queues all of a class's code for compilation, since javac reports errors in unused code too.
 pub fn include_class(cx: &mut Translator<'_, '_>, class: ClassId) {
     for method in cx.symbols.class(class).methods.iter().copied() {
         if cx.symbols.method(method).declaration.body.is_some() {
@@ -24,6 +24,7 @@ pub fn include_class(cx: &mut Translator<'_, '_>, class: ClassId) {
     for is_static in [false, true] {
         cx.emitter.function(Body::Initializers { class, is_static });
     }
+
     // A debugger shows the static fields that can vary.
     let mut statics = Vec::new();
     for id in cx.symbols.class(class).fields.clone() {
@@ -35,7 +36,7 @@ pub fn include_class(cx: &mut Translator<'_, '_>, class: ClassId) {
     cx.emitter.show_fields(cx.symbols, class, &statics);
 }
 
-/// Enters a class that stands in code. `base` is the supertype of an anonymous one.
+/// Declares a local or anonymous class. `base` is the supertype of an anonymous class.
 pub fn declare_class<'a>(
     cx: &mut Translator<'_, 'a>,
     declaration: &'a ClassDeclaration,
@@ -52,42 +53,52 @@ pub fn declare_class<'a>(
 /// Leaves a new instance on the stack, with its hidden fields set. `outer` is an explicit enclosing instance.
 pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer: Option<Typed>) -> Checked<Code> {
     let mut code = Code::default();
-    let mut given = None;
+    let mut explicit_outer = None;
     if let Some(outer) = outer {
         let slot = cx.frame.slot();
         code.push(code![cx.non_null(outer), Op::Store(slot)]);
-        given = Some(Code::from(Op::Load(slot)));
+        explicit_outer = Some(Code::from(Op::Load(slot)));
     }
     code.push(code![cx.initialize(class), Op::New(cx.emitter.instantiate(cx.symbols, class, None))]);
+
     let symbols = &*cx.symbols;
     let mut instances = cx.resolver.enclosing(symbols);
     let mut object = cx.frame.this().map(Op::Load);
     for ancestor in symbols.class(class).ancestors.iter().copied() {
         let Class { declaration, outer_field, place, is_local, captures, .. } = symbols.class(ancestor);
         if let Some((field, wanted)) = outer_field.zip(place.class) {
-            // A member class is inherited, and a class in code is not (JLS 15.9.2).
+            // A member class is inherited, and a local class is not (JLS 15.9.2).
             let is_member = !is_local || symbols.class(wanted).nested.contains(&ancestor);
             let found = instances
                 .iter()
-                .find(|(one, _)| *one == wanted || (is_member && symbols.inherits(*one, wanted)));
-            let implicit = || Some(Code::from(object).get_fields(symbols, &found?.1.as_ref()?.path));
-            let Some(instance) = given.take_if(|_| is_member).or_else(implicit) else {
+                .find(|(class, _)| *class == wanted || (is_member && symbols.inherits(*class, wanted)));
+            let instance = if is_member && let Some(outer) = explicit_outer.take() {
+                outer
+            } else if let Some((_, Some(implicit))) = found {
+                Code::from(object).get_fields(symbols, &implicit.path)
+            } else {
                 return cx.error(at, message!("java-needs-outer", name = &*declaration.name));
             };
             code.push(code![Op::Duplicate, instance, Op::PutField(symbols.slot(field))]);
         }
-        // Its superclass gets an instance from around its declaration (JLS 8.8.7.1).
+
+        // The superclass gets its enclosing instance from around this class's declaration (JLS 8.8.7.1).
         instances = enclosing(symbols, ancestor, true).split_off(1);
         object = Some(Op::Duplicate);
+
         for (field, variable) in captures {
             let local = cx.resolver.locals().iter().find(|local| local.variable == *variable);
-            let copy = || Some(cx.frame.load(symbols, &cx.resolver.copy_of(symbols, *variable)?));
-            let Some(value) = local.map(|local| Op::Load(local.slot).into()).or_else(copy) else {
+            let value = if let Some(local) = local {
+                Op::Load(local.slot).into()
+            } else if let Some(path) = cx.resolver.copy_of(symbols, *variable) {
+                cx.frame.load(symbols, &path)
+            } else {
                 return cx.error(at, message!("java-too-complex"));
             };
             code.push(code![Op::Duplicate, value, Op::PutField(symbols.slot(*field))]);
         }
     }
+
     Ok(code)
 }
 
@@ -95,25 +106,24 @@ pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer
 /// (JLS 12.4.2). An interface has nothing before it.
 pub fn initialized_before(symbols: &Symbols<'_>, class: ClassId) -> Vec<ClassId> {
     let class = symbols.class(class);
+    if class.is_interface() {
+        return Vec::new();
+    }
+
     let has_default = |id: &ClassId| {
         let mut methods = symbols
             .class(*id)
             .methods
             .iter()
             .map(|method| symbols.method(*method));
-        symbols.class(*id).is_interface() && methods.any(|one| !one.is_static() && !one.is_abstract())
+        symbols.class(*id).is_interface() && methods.any(|method| !method.is_static() && !method.is_abstract())
     };
     let direct = class.supertypes.iter().skip(1).filter_map(Type::class);
     let interfaces = direct
-        .flat_map(|one| symbols.class(one).ancestors.iter().rev())
+        .flat_map(|interface| symbols.class(interface).ancestors.iter().rev())
         .copied()
         .filter(has_default);
-    class
-        .superclass()
-        .into_iter()
-        .chain(interfaces)
-        .filter(|_| !class.is_interface())
-        .collect()
+    class.superclass().into_iter().chain(interfaces).collect()
 }
 
 impl Translator<'_, '_> {
@@ -121,16 +131,23 @@ impl Translator<'_, '_> {
     pub fn invoke(&mut self, id: MethodId, is_virtual: bool) -> Checked<Code> {
         // The class that declares a static method is initialized, not the one that the call names (JLS 12.4.1).
         let method = self.symbols.method(id);
-        let before = method
-            .is_static()
-            .then_some(method.owner)
-            .map(|owner| self.initialize(owner));
+        let before = if method.is_static() { self.initialize(method.owner) } else { None };
         Ok(code![before, self.emitter.call(self.symbols, id, is_virtual)?])
+    }
+
+    /// Calls exactly this method, whatever the receiver's class.
+    pub fn invoke_direct(&mut self, id: MethodId) -> Checked<Code> {
+        self.invoke(id, false)
+    }
+
+    /// Calls the method that the receiver's class has for this one.
+    pub fn invoke_virtual(&mut self, id: MethodId) -> Checked<Code> {
+        self.invoke(id, true)
     }
 
     /// Calls a method of `steplog.Runtime17`.
     pub fn runtime(&mut self, name: &str) -> Checked<Code> {
-        self.invoke(self.symbols.internal_method("Runtime17", name)?, false)
+        self.invoke_direct(self.symbols.internal_method("Runtime17", name)?)
     }
 
     /// Runs the static initializers of a class and its supertypes, the first time.
@@ -141,38 +158,42 @@ impl Translator<'_, '_> {
 
     fn needs_initialization(&mut self, class: ClassId) -> bool {
         // Code in a class runs only after its initialization has begun.
+        let current = self.resolver.place().class;
         let is_running = !self.symbols.class(class).is_interface()
-            && self
-                .resolver
-                .place()
-                .class
-                .is_some_and(|own| self.symbols.inherits(own, class));
-        !is_running
-            && (self.has_initializers(class, true)
-                || initialized_before(self.symbols, class)
-                    .into_iter()
-                    .any(|other| self.needs_initialization(other)))
+            && current.is_some_and(|current| self.symbols.inherits(current, class));
+        if is_running {
+            return false;
+        }
+
+        self.has_initializers(class, true)
+            || initialized_before(self.symbols, class)
+                .into_iter()
+                .any(|other| self.needs_initialization(other))
     }
 
     /// Runs the initializers of the instance fields that `class` declares.
     pub fn initialize_fields(&mut self, class: ClassId, instance: Op) -> Option<Code> {
-        let body = self
-            .has_initializers(class, false)
-            .then_some(Body::Initializers { class, is_static: false })?;
+        if !self.has_initializers(class, false) {
+            return None;
+        }
+
+        let body = Body::Initializers { class, is_static: false };
         Some(code![instance, Op::Call(self.emitter.function(body)), Op::Pop])
     }
 
+    /// Whether a class has an initializer block, or a field with a value that needs code. A static constant needs none.
     fn has_initializers(&mut self, class: ClassId, is_static: bool) -> bool {
         let class = self.symbols.class(class);
-        let has_block =
-            |member: &Member| matches!(member, Member::Initializer { is_static: own, .. } if *own == is_static);
-        class.declaration.members.iter().any(has_block)
-            || class.fields.clone().into_iter().any(|id| {
-                let field = self.symbols.field(id);
-                field.is_static() == is_static
-                    && field.declaration.is_some_and(|field| field.value.is_some())
-                    && (!is_static || self.constant_of(id).is_none())
-            })
+        let is_block = |member: &Member| matches!(member, Member::Initializer { is_static: is_static_block, .. } if *is_static_block == is_static);
+        if class.declaration.members.iter().any(is_block) {
+            return true;
+        }
+
+        class.fields.clone().into_iter().any(|id| {
+            let field = self.symbols.field(id);
+            let has_value = field.declaration.is_some_and(|field| field.value.is_some());
+            has_value && field.is_static() == is_static && (!is_static || self.constant_of(id).is_none())
+        })
     }
 
     /// The value of a `final` field with a constant initializer (JLS 15.29).
@@ -187,6 +208,7 @@ impl Translator<'_, '_> {
             .value
             .as_ref()
             .filter(|value| may_be_constant(value))?;
+
         if let Some(known) = self.variables.field_constant(id) {
             return known.clone();
         }

@@ -21,15 +21,20 @@ impl<'a> Translator<'_, 'a> {
         if let Some(narrow) = typing::narrowed_type(self.symbols, typed.operand(), &to) {
             typed = typed.converted(narrow);
         }
-        if !self.inference.is_convertible(self.symbols, &typed.of, &to, true) {
+
+        if !self
+            .inference
+            .is_convertible_with_boxing(self.symbols, &typed.of, &to)
+        {
             let wanted = self.inference.resolve(self.symbols, &to);
             return self.error(typed.at, self.symbols.incompatible(&typed.of, &wanted));
         }
+
         Ok(match (typed.of.primitive(), to.primitive()) {
             (_, Some(primitive)) => self.unbox(typed).converted(primitive),
             (Some(_), None) => self.boxed(typed)?,
             (None, None) => {
-                let constant = typed.constant.take().filter(|_| to == self.symbols.string());
+                let constant = if to == self.symbols.string() { typed.constant.take() } else { None };
                 Typed { constant, ..Typed::new(typed.at, self.checked_as(typed, &to), to) }
             }
         })
@@ -37,28 +42,29 @@ impl<'a> Translator<'_, 'a> {
 
     /// Converts an argument that its method has accepted. Inference may since have lost a part of an intersection.
     pub fn pass(&mut self, typed: Typed, parameter: &Type) -> Checked<Code> {
-        match (typed.of.is_reference(), parameter.is_reference()) {
-            (true, true)
-                if !self
-                    .symbols
-                    .is_erased_subtype(&typed.of, parameter.without_wildcard()) =>
-            {
-                Ok(typed.code)
-            }
-            (true, true) => Ok(self.checked_as(typed, parameter.without_wildcard())),
-            (false, true) => Ok(self.boxed(typed)?.code),
-            _ => self.assign(typed, parameter),
+        if !parameter.is_reference() {
+            return self.assign(typed, parameter);
+        }
+        if !typed.of.is_reference() {
+            return Ok(self.boxed(typed)?.code);
+        }
+
+        let parameter = parameter.without_wildcard();
+        if self.symbols.is_erased_subtype(&typed.of, parameter) {
+            Ok(self.checked_as(typed, parameter))
+        } else {
+            Ok(typed.code)
         }
     }
 
+    /// The code of a value, with a cast to `of` if its erased type does not guarantee that.
+    ///
     /// Erasure lets a `List<String>` hold anything. As in javac, the cast is made where a use needs the type.
     fn checked_as(&mut self, typed: Typed, of: &Type) -> Code {
         let is_unsure = typed
             .erased
             .is_some_and(|erased| !self.symbols.is_erased_subtype(&erased, of));
-        typed
-            .code
-            .then(is_unsure.then(|| Op::Cast(self.emitter.class(self.symbols, of))))
+        if is_unsure { typed.code.then(Op::Cast(self.emitter.class(self.symbols, of))) } else { typed.code }
     }
 
     /// The code of a value whose members are used.
@@ -76,18 +82,23 @@ impl<'a> Translator<'_, 'a> {
         if typed.of.is_reference() {
             return Ok(typed);
         }
+
         let class = self.symbols.boxed(&typed.of);
         // `valueOf` caches small values, whose boxes must be identical (JLS 5.1.7).
         let method = self
             .symbols
             .required_method(&class, "valueOf", Some(std::slice::from_ref(&typed.of)))?;
-        let call = self.invoke(method, false)?;
+        let call = self.invoke_direct(method)?;
         Ok(Typed::new(typed.at, typed.code.then(call), class))
     }
 
-    /// A box has its value in its first field. Anything else stays as it is.
+    /// Unboxes a value, which a box has in its first field. Any other value stays as it is.
     pub fn unbox(&mut self, typed: Typed) -> Typed {
-        let Some(primitive) = self.symbols.unboxed(&typed.of).filter(|_| typed.of.is_reference()) else { return typed };
+        if !typed.of.is_reference() {
+            return typed;
+        }
+        let Some(primitive) = self.symbols.unboxed(&typed.of) else { return typed };
+
         let at = typed.at;
         let of = Type::Primitive(primitive);
         let message = self.frame.because_null(&typed.described, || {
@@ -118,7 +129,7 @@ impl<'a> Translator<'_, 'a> {
                 let mut typed = self.boxed(typed)?;
                 self.check_castable(&typed, to)?;
                 typed.erased.get_or_insert_with(|| typed.of.clone());
-                let constant = typed.constant.take().filter(|_| *to == self.symbols.string());
+                let constant = if *to == self.symbols.string() { typed.constant.take() } else { None };
                 let described = typed.described.take();
                 Ok(Typed { constant, described, ..Typed::new(typed.at, self.checked_as(typed, to), to.clone()) })
             }

@@ -8,13 +8,13 @@ use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Code, code};
 use crate::java::compiler::symbols::Type;
 
-/// Also returns the function that runs `main`, if the program has one.
+/// Queues the entry points. Returns what the machine uses, and the function that runs `main` if the program has one.
 pub fn entry_points(cx: &mut Translator<'_, '_>, arguments: &[String]) -> Checked<(Known, Option<u32>)> {
     cx.emitter.add_plugins(cx.symbols)?;
     Ok((known(cx)?, start(cx, arguments)?))
 }
 
-/// Those of the code that all programs share.
+/// Queues the entry points of the code that all programs share.
 pub fn common_entry_points(cx: &mut Translator<'_, '_>) -> Checked<()> {
     entry_points(cx, &[])?;
     internal(cx, "Common", "use").map(drop)
@@ -28,8 +28,9 @@ fn known(cx: &mut Translator<'_, '_>) -> Checked<Known> {
     let symbols = &*cx.symbols;
     let array = |element: Type| Type::Array(element.into());
     let [boolean, integer, long] = [Primitive::Boolean, Primitive::Int, Primitive::Long].map(Type::Primitive);
-    // Arrays have its methods.
+    // Arrays have the methods of `Object`, so it needs a method table.
     class(symbols.object());
+
     Ok(Known {
         string: class(symbols.string()),
         boolean: class(symbols.boxed(&boolean)),
@@ -55,11 +56,13 @@ fn known(cx: &mut Translator<'_, '_>) -> Checked<Known> {
     })
 }
 
+/// The function of the first thread, which has the library's launcher run `main`.
 fn start(cx: &mut Translator<'_, '_>, arguments: &[String]) -> Checked<Option<u32>> {
     let Some(main) = cx.symbols.main_method() else { return Ok(None) };
     let load = |text: &String| Op::String(cx.emitter.string(&Vec::from_iter(text.encode_utf16()))).into();
     let arguments = arguments.iter().map(load).collect();
-    let call = code![cx.emitter.array_of(cx.symbols, &cx.symbols.string(), arguments), cx.invoke(main, false)?];
+    let call = code![cx.emitter.array_of(cx.symbols, &cx.symbols.string(), arguments), cx.invoke_direct(main)?];
+
     let run = cx.emitter.add_glue(1, call);
     let interface = cx.symbols.required(INTERNAL_PACKAGE, "Main")?;
     let object = new_lambda(cx, Type::raw(interface), 0, run)?;
@@ -74,6 +77,6 @@ fn internal(cx: &mut Translator<'_, '_>, class: &str, name: &str) -> Checked<u32
     let call = (0..count)
         .map(Op::Load)
         .fold(Code::default(), Code::then)
-        .then(cx.invoke(method, false)?);
+        .then(cx.invoke_direct(method)?);
     Ok(cx.emitter.add_glue(count, call))
 }

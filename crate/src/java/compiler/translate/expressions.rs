@@ -5,7 +5,7 @@ use super::calls::Call;
 use super::lambdas::Functional;
 use super::operators;
 use super::statements::Statements;
-use super::variables::VariableAccess;
+use super::variables::{VariableAccess, Yields};
 use crate::java::arithmetic::convert;
 use crate::java::bytecode::{Op, Primitive, Value};
 use crate::java::compiler::emitter::{Code, code};
@@ -23,16 +23,28 @@ pub struct Typed {
     pub code: Code,
     pub of: Type,
     pub constant: Option<Constant>,
-    /// All that is known about a value that came through a type variable. A use that needs more checks it.
+    /// The erased type of a value that came through a type variable. A use that needs a more specific type casts it.
     pub erased: Option<Type>,
-    /// What the JVM calls it when it is null.
+    /// What the JVM calls the value in the message of a NullPointerException.
     pub described: Option<String>,
-    /// The variables of patterns that have a value when it is false, and when it is true (JLS 6.3.1).
-    pub bindings: [Vec<Local>; 2],
-    /// Whether its type depends on its target, so that a conditional around it is not numeric.
+    pub bindings: Bindings,
+    /// Whether the type depends on the expression's target, so that a conditional around it is not numeric.
     pub is_poly: bool,
     /// The types of the branches of a `switch` or conditional, if a target converts each by itself.
     pub branches: Vec<Type>,
+}
+
+/// The variables of the patterns in a condition, by the outcome for which they have a value (JLS 6.3.1).
+#[derive(Clone, Default)]
+pub struct Bindings {
+    pub when_true: Vec<Local>,
+    pub when_false: Vec<Local>,
+}
+
+impl Bindings {
+    pub fn when(&self, outcome: bool) -> &[Local] {
+        if outcome { &self.when_true } else { &self.when_false }
+    }
 }
 
 impl Typed {
@@ -44,7 +56,7 @@ impl Typed {
             constant: None,
             erased: None,
             described: None,
-            bindings: Default::default(),
+            bindings: Bindings::default(),
             is_poly: false,
             branches: Vec::new(),
         }
@@ -58,11 +70,12 @@ impl Typed {
         Operand { of: &self.of, constant: self.constant.as_ref() }
     }
 
+    /// The types of the branches, or else the expression's own type.
     pub fn alternatives(&self) -> Vec<Type> {
         if self.branches.is_empty() { vec![self.of.clone()] } else { self.branches.clone() }
     }
 
-    /// From one primitive type to another.
+    /// Converts the value from one primitive type to another.
     pub fn converted(self, to: Primitive) -> Typed {
         match self.constant {
             _ if self.of.primitive() == Some(to) => self,
@@ -95,7 +108,7 @@ impl<'a> Translator<'_, 'a> {
         self.assigned(typed, &BOOLEAN)
     }
 
-    /// One that selects a branch.
+    /// Compiles a value that selects a branch.
     pub fn deciding_value(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
         let mark = self.findings.flow.mark();
         let line = self.main_line(expression.at);
@@ -104,17 +117,17 @@ impl<'a> Translator<'_, 'a> {
         typed
     }
 
-    /// As the value of a variable of that type.
+    /// Compiles an expression as the value of a variable of type `of`.
     pub fn expression_as(&mut self, expression: &'a Expression, of: &Type) -> Checked<Code> {
         let typed = self.value(expression, Some(of))?;
         self.assign(typed, of)
     }
 
-    /// For its effect only.
+    /// Compiles an expression for its effect only, so it leaves nothing on the stack.
     pub fn effect(&mut self, expression: &'a Expression) -> Checked<Code> {
         match &expression.kind {
             Kind::Assign { operator, target, value, .. } => {
-                Ok(VariableAccess::assignment(self, *operator, target, value, None)?.code)
+                Ok(VariableAccess::assignment(self, *operator, target, value, Yields::Nothing)?.code)
             }
             _ => match self.expression(expression, None) {
                 Ok(typed) => Ok(typed.code.then(Op::Pop)),
@@ -128,7 +141,7 @@ impl<'a> Translator<'_, 'a> {
         if typed.of == Type::Void { self.error(typed.at, message!("java-void-value")) } else { Ok(typed) }
     }
 
-    /// `wanted` guides inference. The result is not converted to it.
+    /// Compiles an expression, which may be `void`. `wanted` guides inference, and the result is not converted to it.
     pub fn expression(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
         let mark = self.findings.flow.mark();
         self.nested(expression.at, |this| this.expression_kind(expression, wanted))
@@ -161,7 +174,8 @@ impl<'a> Translator<'_, 'a> {
                 operators::short_circuit(self, at, *ends_with, left, right)
             }
             Kind::Assign { operator, target, value, yields_old } => {
-                VariableAccess::assignment(self, *operator, target, value, Some(*yields_old))
+                let yields = if *yields_old { Yields::OldValue } else { Yields::NewValue };
+                VariableAccess::assignment(self, *operator, target, value, yields)
             }
             Kind::Conditional(parts) => operators::conditional(self, at, parts, wanted),
             Kind::Cast(to, operand) => self.cast_expression(to, operand),
@@ -212,6 +226,7 @@ impl<'a> Translator<'_, 'a> {
                 TypeName::Named { path, .. } => as_own_class(error, &path[0]),
                 _ => error,
             })?;
+
         // `int.class` is a `Class<Integer>` (JLS 15.8.2).
         let argument = if of == Type::Void { self.symbols.lang("Void")? } else { self.symbols.boxed(&of) };
         Ok(Typed::new(
@@ -223,14 +238,9 @@ impl<'a> Translator<'_, 'a> {
 
     pub fn class_object(&mut self, of: &Type) -> Checked<Code> {
         let number = Value::Int(self.emitter.class(self.symbols, of) as i32);
-        Ok(code![
-            Op::Push(number),
-            self.invoke(
-                self.symbols
-                    .required_method(&self.symbols.lang("Class")?, "of", None)?,
-                false
-            )?
-        ])
+        let class = self.symbols.lang("Class")?;
+        let method = self.symbols.required_method(&class, "of", None)?;
+        Ok(code![Op::Push(number), self.invoke_direct(method)?])
     }
 
     fn new_array(&mut self, at: Position, of: &TypeName, lengths: &'a [Expression]) -> Checked<Typed> {
@@ -250,10 +260,10 @@ impl<'a> Translator<'_, 'a> {
         items: &'a [Expression],
         wanted: Option<&Type>,
     ) -> Checked<Typed> {
-        let of = of
-            .map(|of| self.resolver.resolve_type(self.symbols, of))
-            .transpose()?
-            .or_else(|| wanted.cloned());
+        let of = match of {
+            Some(of) => Some(self.resolver.resolve_type(self.symbols, of)?),
+            None => wanted.cloned(),
+        };
         let Some(Type::Array(element)) = of else { return self.error(at, message!("java-not-an-array")) };
         let items = items
             .iter()

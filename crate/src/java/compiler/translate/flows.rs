@@ -8,7 +8,7 @@ use crate::java::compiler::symbols::{ClassId, MethodId, Type};
 use crate::java::syntax::tree::{Constant, Expression, ExpressionKind, Name, Position};
 
 impl Translator<'_, '_> {
-    /// `None` outside the first file.
+    /// The line of `at`, or `None` outside the program's first file.
     pub fn main_line(&self, at: Position) -> Option<u32> {
         (self.resolver.place().unit == self.symbols.main_unit()).then_some(at.line)
     }
@@ -17,32 +17,38 @@ impl Translator<'_, '_> {
         *of == self.symbols.string() || !of.is_reference()
     }
 
+    /// The name under which the data flow knows a method. A constructor has the name of its class.
     pub fn flow_name(&self, id: MethodId) -> Name {
         let method = self.symbols.method(id);
         let class = &self.symbols.class(method.owner).declaration.name;
         if method.declaration.result.is_some() { &method.declaration.name } else { class }.clone()
     }
 
-    /// The operands since `mark` are the receiver and each argument. `functions` are the inputs of those that are functions.
+    /// Adds a call to the data flow. The operands since `mark` are the receiver and each argument.
+    ///
+    /// `functions` are the input nodes of the arguments that are lambdas or method references.
     pub fn flow_through(&mut self, id: MethodId, mark: usize, functions: &[Node]) {
         let operands = self.findings.flow.take(mark);
         let Some((&receiver, arguments)) = operands.split_first() else { return };
+
         let method = self.symbols.method(id);
         let name = self.flow_name(id);
         let is_library = self.symbols.is_library_class(method.owner);
         let is_client_api = self.is_beyond_jdk(method.owner);
         let is_closeable = |class: &ClassId| self.symbols.class(*class).name == "java.lang.AutoCloseable";
-        // What a client returns is the cluster's, whatever it was given.
+        // What a client returns comes from the cluster, whatever arguments it was given.
         if is_client_api && self.symbols.class(method.owner).ancestors.iter().any(is_closeable) {
             return;
         }
+
         let has_receiver = !method.is_static() && method.declaration.result.is_some();
         let arguments = if is_client_api && has_receiver { &[] } else { arguments };
         // Only a new collection holds its arguments as they are.
         let is_computed = !is_library || has_receiver || self.symbols.package_of(method.owner) != "java.util";
+
         let flow = &mut self.findings.flow;
         let last = method.declaration.parameters.len().saturating_sub(1);
-        // The library's code is not followed, so it may do anything with them.
+        // The library's code is not followed, so it may do anything with the arguments.
         let is_opaque = is_library || method.is_abstract();
         flow.push(receiver);
         for (index, &argument) in arguments.iter().enumerate() {
@@ -52,19 +58,23 @@ impl Translator<'_, '_> {
                 flow.store(receiver, argument);
             }
         }
+
         let inputs = flow.merge(mark);
-        functions.iter().for_each(|function| flow.link(inputs, *function));
+        for function in functions {
+            flow.link(inputs, *function);
+        }
         flow.read(Holder::Result(name), is_library);
         if is_computed {
             flow.merge_as(mark, Value::Computed);
         }
     }
 
-    /// The operands since `mark` are those of this expression.
+    /// Adds a constant or computed value to the data flow. The operands since `mark` are those of this expression.
     pub fn flow_value(&mut self, expression: &Expression, typed: &Typed, mark: usize) {
         if !self.findings.flow.is_recording() {
             return;
         }
+
         let value = match (&typed.constant, &expression.kind) {
             (Some(Constant::Text(text)), _) => Value::String(String::from_utf16_lossy(text)),
             (Some(Constant::Number(_, bytecode::Value::Int(number))), _) => Value::Int(*number),

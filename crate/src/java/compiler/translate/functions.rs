@@ -14,7 +14,7 @@ use crate::java::compiler::resolver::Local;
 use crate::java::compiler::symbols::{ClassId, INT, MethodId, Place, Type};
 use crate::java::syntax::tree::*;
 
-/// `outside` is in no class.
+/// Compiles one function. `outside` is a translator that is in no class.
 pub fn function(outside: &mut Translator<'_, '_>, body: Body) -> Checked<Function> {
     match body {
         Body::Method(id) => method(outside, id),
@@ -29,13 +29,15 @@ fn method(outside: &mut Translator<'_, '_>, id: MethodId) -> Checked<Function> {
     let declaration = method.declaration;
     let signature = method.signature.clone();
     let MethodDeclaration { name, modifiers, .. } = declaration;
-    let names = declaration.type_parameters.iter().map(|one| one.name.clone());
+
+    let names = declaration
+        .type_parameters
+        .iter()
+        .map(|parameter| parameter.name.clone());
     let place = Place { types: names.zip(method.type_parameters.clone()).collect(), ..outside.symbols.inside(owner) };
-    let file = outside
-        .emitter
-        .file_of(outside.symbols, owner)
-        .filter(|_| !modifiers.is_implied);
+    let file = if modifiers.is_implied { None } else { outside.emitter.file_of(outside.symbols, owner) };
     let mut cx = outside.enter(place, Frame::new(name, !modifiers.is_static, file.map(|file| file.last_line)));
+
     let flow_name = cx.flow_name(id);
     let mark = cx.findings.flow.mark();
     let line = cx.main_line(declaration.at);
@@ -47,28 +49,35 @@ fn method(outside: &mut Translator<'_, '_>, id: MethodId) -> Checked<Function> {
             .read(Holder::Parameter(flow_name.clone(), index), is_immutable);
         cx.findings.flow.define(variable, mark, None);
     }
-    let first = cx
+
+    let first_parameter = cx
         .resolver
         .locals()
         .first()
         .map(|local| Holder::Variable(local.variable));
-    let parameters = usize::from(!modifiers.is_static) + declaration.parameters.len();
     let mut code = match &declaration.body {
         None => host_call(&mut cx, declaration, &signature.result)?,
         Some(statements) if declaration.result.is_none() => constructor(&mut cx, owner, declaration.at, statements)?,
         Some(statements) => Statements::function_body(&mut cx, &signature.result, statements, declaration.end)
             .map_err(|error| report_others(&mut cx, statements, error))?,
     };
+
     cx.findings.flow.define(Holder::Result(flow_name), mark, line);
-    cx.findings.reads_arguments |=
-        &**name == "main" && line.is_some() && first.is_some_and(|first| cx.findings.flow.is_read(&first));
+    let is_main = &**name == "main" && line.is_some();
+    if is_main && first_parameter.is_some_and(|arguments| cx.findings.flow.is_read(&arguments)) {
+        cx.findings.reads_arguments = true;
+    }
+
     if modifiers.is_synchronized {
         let lock = if modifiers.is_static { cx.class_object(&Type::raw(owner))? } else { Op::Load(0).into() };
         code = synchronized(&mut cx, lock, code)?;
     }
+    let declared = declaration.parameters.len();
+    let parameters = if modifiers.is_static { declared } else { declared + 1 };
     cx.finish(declaration.at, parameters, code, &signature.throws)
 }
 
+/// The body of a native method that the host implements.
 fn host_call(cx: &mut Translator<'_, '_>, declaration: &MethodDeclaration, result: &Type) -> Checked<Code> {
     let mut code = Code::default();
     let at = declaration.at;
@@ -77,10 +86,26 @@ fn host_call(cx: &mut Translator<'_, '_>, declaration: &MethodDeclaration, resul
         let argument = Typed::new(at, Op::Load(slot), if is_narrow { INT } else { of });
         code.push(cx.assign(argument, &cx.symbols.object())?);
     }
+
     let call =
         Op::Host { method: cx.emitter.host_method(&declaration.name), arguments: declaration.parameters.len() as u16 };
     // A box has its value in its first field.
     Ok(code![code, call, result.primitive().map(|_| Op::GetField(0)), Op::Return])
+}
+
+/// The call of `this(…)` or `super(…)` with which a constructor begins.
+struct Delegation<'a> {
+    at: Position,
+    /// Either `this` or `super`.
+    keyword: &'a str,
+    arguments: &'a [Expression],
+}
+
+fn explicit_delegation(statement: &Statement) -> Option<Delegation<'_>> {
+    let StatementKind::Expression(expression) = &statement.kind else { return None };
+    let ExpressionKind::Call { name, arguments, .. } = &expression.kind else { return None };
+    let is_delegation = matches!(&**name, "this" | "super");
+    is_delegation.then_some(Delegation { at: statement.at, keyword: name, arguments })
 }
 
 fn constructor<'a>(
@@ -90,56 +115,60 @@ fn constructor<'a>(
     statements: &'a [Statement],
 ) -> Checked<Code> {
     cx.initializes = Some(class);
-    let (name, arguments, rest, at) = match statements {
-        [
-            Statement {
-                kind: StatementKind::Expression(Expression { kind: ExpressionKind::Call { name, arguments, .. }, .. }),
-                at,
-            },
-            rest @ ..,
-        ] if matches!(&**name, "this" | "super") => (&**name, &arguments[..], rest, *at),
-        _ => ("super", &[][..], statements, at),
-    };
-    let called = if name == "this" {
+    let explicit = statements.first().and_then(explicit_delegation);
+    let is_explicit = explicit.is_some();
+    let rest = if is_explicit { &statements[1..] } else { statements };
+    let Delegation { at, keyword, arguments } = explicit.unwrap_or(Delegation { at, keyword: "super", arguments: &[] });
+
+    let called = if keyword == "this" {
         Some(cx.symbols.own_type(class))
     } else {
-        cx.symbols.class(class).supertypes.first().cloned()
+        let superclass = cx.symbols.class(class).supertypes.first();
+        superclass
+            .filter(|superclass| **superclass != cx.symbols.object())
+            .cloned()
     };
-    let mut code = code![cx.line(at, rest.len() < statements.len())];
-    if let Some(called) = called.filter(|called| name == "this" || *called != cx.symbols.object()) {
+    let mut code = code![cx.line(at, is_explicit)];
+    if let Some(called) = called {
         code.push(code![Call::delegate(cx, at, called, arguments)?, Op::Pop]);
     }
+
     // Fields are initialized after the superclass's constructor, and not again after `this(…)` (JLS 12.5).
-    if name == "super" {
+    if keyword == "super" {
         code.push(cx.initialize_fields(class, Op::Load(0)));
     }
-    Ok(code.then(Statements::function_body(cx, &Type::Void, rest, at).map_err(|error| report_others(cx, rest, error))?))
+
+    let body = Statements::function_body(cx, &Type::Void, rest, at).map_err(|error| report_others(cx, rest, error))?;
+    Ok(code.then(body))
 }
 
 fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: bool) -> Checked<Function> {
-    // From inside the class, its superclasses would count as initialized already.
-    let before = initialized_before(outside.symbols, class)
-        .into_iter()
-        .filter(|_| is_static);
-    let mut code = before.fold(Code::default(), |code, other| code.then(outside.initialize(other)));
+    let mut code = Code::default();
+    if is_static {
+        // This uses `outside`, because from inside the class its superclasses would count as initialized already.
+        for other in initialized_before(outside.symbols, class) {
+            code.push(outside.initialize(other));
+        }
+    }
+
     let mut cx = outside.enter_class(class, if is_static { "<clinit>" } else { CONSTRUCTOR }, is_static);
     cx.initializes = Some(class);
     let declaration = cx.symbols.class(class).declaration;
-    let parameters = usize::from(!is_static);
+    let parameters = if is_static { 0 } else { 1 };
     let mut fields = cx.symbols.class(class).fields.clone().into_iter();
+
     for member in &declaration.members {
         match member {
-            Member::Initializer { is_static: own, body } if *own == is_static => {
+            Member::Initializer { is_static: is_static_block, body } if *is_static_block == is_static => {
                 code.push(Statements::initializer(&mut cx, body)?)
             }
             Member::Field(Variable { value, modifiers, at, .. }) => {
-                let Some((field, value)) = fields
-                    .next()
-                    .zip(value.as_ref())
-                    .filter(|_| modifiers.is_static == is_static)
-                else {
+                // The fields are in the order of their declarations, so each declaration takes one, used or not.
+                let Some((field, value)) = fields.next().zip(value.as_ref()) else { continue };
+                if modifiers.is_static != is_static {
                     continue;
-                };
+                }
+
                 let mark = cx.findings.flow.mark();
                 let line = cx.main_line(*at);
                 let value = cx.expression_as(value, &cx.symbols.field(field).declared.clone())?;
@@ -149,16 +178,18 @@ fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: boo
                 } else {
                     Op::PutField(cx.symbols.slot(field))
                 };
-                code.push(code![cx.line(*at, true), cx.frame.this().map(Op::Load), value, store]);
+                code.push(code![cx.statement_line(*at), cx.frame.this().map(Op::Load), value, store]);
             }
             _ => {}
         }
     }
+
     if is_static {
-        // It wraps an exception in an ExceptionInInitializerError (JLS 12.4.2).
+        // The handler wraps an exception in an ExceptionInInitializerError (JLS 12.4.2).
         let handler = code![cx.runtime("initializerFailed")?, Op::Throw];
         code = code.guarded(&Code::default(), handler, 0);
     }
+
     // An initializer may throw what every constructor declares (JLS 11.2.3). Only the first is checked.
     let constructors = cx
         .symbols
@@ -167,28 +198,32 @@ fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: boo
         .first()
         .map(|first| cx.symbols.method(*first).signature.throws.clone())
         .unwrap_or_default();
+
     let function = cx.finish(declaration.at, parameters, code![code, Op::Push(Value::Null), Op::Return], &throws)?;
     let initializes = is_static.then(|| outside.emitter.class(outside.symbols, &Type::raw(class)));
     Ok(Function { initializes, ..function })
 }
 
-/// As Kafka's `Utils.newInstance`, it needs a public class with a public constructor that has no parameters.
+/// A function that creates an instance of `class`.
+///
+/// Like Kafka's `Utils.newInstance`, it needs a public class with a public constructor that has no parameters.
 fn factory(outside: &mut Translator<'_, '_>, class: ClassId) -> Checked<Function> {
     let mut cx = outside.enter(Place::default(), Frame::default());
     let declared = cx.symbols.class(class);
     let can_create = !declared.is_abstract() && declared.declaration.modifiers.access == Access::Public;
-    // The constructors of the other classes have hidden parameters.
+    // The constructors of inner classes and enums have hidden parameters.
     let is_plain = declared.outer_field.is_none() && declared.declaration.kind != ClassKind::Enum;
     let constructors = cx
         .symbols
         .find_methods(&Type::raw(class), CONSTRUCTOR, &|_, _| is_plain);
-    let code = match constructors
+
+    let without_parameters = constructors
         .into_iter()
-        .find(|one| cx.symbols.method(*one).signature.parameters.is_empty())
-    {
+        .find(|id| cx.symbols.method(*id).signature.parameters.is_empty());
+    let code = match without_parameters {
         Some(id) if can_create && cx.symbols.method(id).declaration.modifiers.access == Access::Public => {
             let object = allocate(&mut cx, Position::default(), class, None)?;
-            code![object, Op::Duplicate, cx.invoke(id, false)?, Op::Pop]
+            code![object, Op::Duplicate, cx.invoke_direct(id)?, Op::Pop]
         }
         Some(_) => cx.runtime("notInstantiable")?,
         None => Op::Push(Value::Null).into(),

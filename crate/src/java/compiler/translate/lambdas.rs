@@ -20,16 +20,35 @@ pub struct Functional<'a> {
     at: Position,
     kind: Form<'a>,
     shape: Shape,
-    /// In the data flow.
+    /// The node of its arguments in the data flow.
     pub inputs: Node,
+    /// The node of its result in the data flow.
     result: Node,
 }
 
 enum Form<'a> {
     Lambda(&'a Lambda),
     Reference(Box<Qualifier>, &'a Name),
-    /// A conditional with one in a branch.
+    /// A conditional with a lambda or method reference in a branch.
     Choice(&'a Expression),
+}
+
+/// A method that a method reference may mean.
+struct ReferencedMethod {
+    id: MethodId,
+    /// The parameters that an interface must have for it, which include an unbound receiver.
+    parameters: Vec<Type>,
+    is_variadic: bool,
+}
+
+/// What the object of a lambda or method reference holds in its fields.
+#[derive(Default)]
+struct Captures {
+    /// The code of a method reference's bound receiver.
+    receiver: Option<Code>,
+    /// The slot of `this`.
+    this: Option<u16>,
+    locals: Vec<Local>,
 }
 
 pub fn is_functional(expression: &Expression) -> bool {
@@ -57,15 +76,16 @@ impl<'a> Functional<'a> {
                 let of = cx.qualifier(of)?;
                 // An unknown name fits anything, and is reported when it is compiled.
                 let methods = referenced_methods(cx, &of, name);
-                if !methods.iter().any(|(.., is_variadic)| *is_variadic) {
+                if !methods.iter().any(|method| method.is_variadic) {
                     shape
                         .arities
-                        .extend(methods.iter().map(|(_, parameters, _)| parameters.len()));
+                        .extend(methods.iter().map(|method| method.parameters.len()));
                 }
                 Form::Reference(of.into(), name)
             }
             _ => Form::Choice(expression),
         };
+
         let inputs = cx.findings.flow.merge(mark);
         let result = cx.findings.flow.add_node();
         cx.findings.flow.push(result);
@@ -76,49 +96,56 @@ impl<'a> Functional<'a> {
         &self.shape
     }
 
-    /// First adds what the function itself says about them: a lambda's declared types, or those of the only method.
+    /// Whether the parameter types of `interface` are known.
+    ///
+    /// It first adds what the function itself says about them: a lambda's declared types, or those of the only method.
     pub fn has_parameter_types(&self, cx: &mut Translator<'_, 'a>, interface: &Type) -> bool {
         let Some(Signature { parameters, .. }) = cx.inference.function_type(cx.symbols, interface) else {
             return false;
         };
-        let own: Vec<Option<Type>> = match &self.kind {
+
+        let declared_types: Vec<Option<Type>> = match &self.kind {
             Form::Lambda(lambda) => lambda
                 .parameters
                 .iter()
-                .map(|one| cx.symbols.declared_type(one, cx.resolver.place()).ok())
+                .map(|parameter| cx.symbols.declared_type(parameter, cx.resolver.place()).ok())
                 .collect(),
             Form::Reference(of, name) => match &referenced_methods(cx, of, name)[..] {
-                [(method, own, false)] if cx.symbols.method(*method).type_parameters.is_empty() => {
-                    own.iter().cloned().map(Some).collect()
+                [method] if !method.is_variadic && cx.symbols.method(method.id).type_parameters.is_empty() => {
+                    method.parameters.iter().cloned().map(Some).collect()
                 }
                 _ => Vec::new(),
             },
             Form::Choice(_) => Vec::new(),
         };
-        for (parameter, own) in parameters.iter().zip(own) {
-            if let Some(own) = own.filter(|_| cx.inference.is_open(parameter)) {
+        for (parameter, declared) in parameters.iter().zip(declared_types) {
+            if let Some(declared) = declared
+                && cx.inference.is_open(parameter)
+            {
                 cx.inference
-                    .try_subtype(cx.symbols, parameter, &cx.symbols.boxed(&own));
+                    .try_subtype(cx.symbols, parameter, &cx.symbols.boxed(&declared));
             }
         }
+
         !parameters.iter().any(|parameter| cx.inference.is_open(parameter))
     }
 
-    /// The type of the result fits any reference, since it has been checked here.
+    /// Compiles the function as an instance of `interface`.
+    ///
+    /// The result has the type of `null`, which fits any reference, since the function has been checked here.
     pub fn compile(&self, cx: &mut Translator<'_, 'a>, interface: &Type) -> Checked<Typed> {
         let at = self.at;
         let mut interface = cx.inference.current(interface.without_wildcard());
         if matches!(interface, Type::Unknown(_)) {
             interface = cx.inference.resolve(cx.symbols, &interface);
         }
-        let Some(mut signature) = cx
-            .inference
-            .function_type(cx.symbols, &interface)
-            .filter(|one| self.shape.fits(one))
-        else {
+        let signature = cx.inference.function_type(cx.symbols, &interface);
+        let Some(mut signature) = signature.filter(|signature| self.shape.fits(signature)) else {
             return cx.error(at, message!("java-not-functional", wanted = cx.symbols.text(&interface)));
         };
+
         cx.inference.spend(CLASS_STEPS);
+        // Called for its effect: it adds the function's own parameter types to the inference.
         self.has_parameter_types(cx, &interface);
         signature.parameters = signature
             .parameters
@@ -126,56 +153,53 @@ impl<'a> Functional<'a> {
             .map(|of| cx.inference.resolve(cx.symbols, of))
             .map(|of| cx.symbols.readable(&of))
             .collect();
-        let (this, locals, receiver) = match &self.kind {
-            Form::Lambda(lambda) => (cx.frame.this(), cx.resolver.captured_locals(cx.symbols, &lambda.mentioned), None),
-            Form::Reference(of, name) => match &**of {
-                // Unlike in a lambda, the receiver is evaluated and checked for null at once (JLS 15.13.3).
-                Qualifier::Value(object) | Qualifier::Super(object) => {
-                    (None, Vec::new(), Some(cx.non_null(object.clone())))
-                }
-                // An inner or local class needs what is around it.
-                Qualifier::Type(Type::Class(class, _)) if &***name == CONSTRUCTOR => {
-                    let name = cx.symbols.class(*class).declaration.name.clone();
-                    (cx.frame.this(), cx.resolver.captured_locals(cx.symbols, &[name]), None)
-                }
-                Qualifier::Type(_) => (None, Vec::new(), None),
-            },
+
+        let Captures { receiver, this, locals } = match &self.kind {
+            Form::Lambda(lambda) => Captures::of_names(cx, &lambda.mentioned),
+            Form::Reference(of, name) => Captures::of_reference(cx, of, name),
             Form::Choice(choice) => return Ok(Typed::new(at, cx.expression_as(choice, &interface)?, Type::Null)),
         };
+
         let loads = this
             .into_iter()
             .chain(locals.iter().map(|local| local.slot))
             .map(|slot| Op::Load(slot).into());
         let captured: Vec<Code> = receiver.into_iter().chain(loads).collect();
+
         let parameters = signature.parameters.len();
         let mut inner = cx.enter(cx.resolver.place().clone(), cx.frame.lambda(parameters, this.is_some()));
         let mark = inner.findings.flow.mark();
         let line = inner.main_line(at);
         let body = inner.nested(at, |inner| self.body(inner, &signature, &locals))?;
+
         match signature.result {
             // The branch on a predicate is often in the library.
             Type::Primitive(Primitive::Boolean) => inner.findings.flow.decide(mark, line),
-            Type::Void => drop(inner.findings.flow.take(mark)),
+            Type::Void => {
+                inner.findings.flow.take(mark);
+            }
             _ => inner.findings.flow.move_to(mark, self.result),
         }
         let function = inner.finish(at, 1 + parameters, body, &signature.throws)?;
         let number = cx.emitter.add_function(function);
+
         let mut code = new_lambda(cx, cx.symbols.erasure(&interface), captured.len(), number)?;
-        // What it uses must be assigned before the lambda, not only before its call (JLS 15.27.2).
+        // What a lambda uses must be assigned before the lambda, not only before its call (JLS 15.27.2).
         for Local { name, slot, variable, .. } in locals.iter().filter(|local| !local.is_captured) {
-            let used = cx
-                .variables
-                .captured_at(*variable)
-                .filter(|_| cx.variables.starts_unset(*variable));
-            code.push(used.map(|at| Step::Use(*slot, at, name.clone())));
+            if let Some(at) = cx.variables.captured_at(*variable)
+                && cx.variables.starts_unset(*variable)
+            {
+                code.push(Step::Use(*slot, at, name.clone()));
+            }
         }
+
         for (slot, value) in (0..).zip(captured) {
             code.push(code![Op::Duplicate, value, Op::PutField(slot)]);
         }
         Ok(Typed::new(at, code, Type::Null))
     }
 
-    /// Slot 0 is the lambda's object. The code begins by copying its fields to locals.
+    /// The code of the function. Slot 0 is the lambda's object, and the code begins by copying its fields to locals.
     fn body(&self, cx: &mut Translator<'_, 'a>, signature: &Signature, locals: &[Local]) -> Checked<Code> {
         let at = self.at;
         let mut code = Code::default();
@@ -184,6 +208,7 @@ impl<'a> Functional<'a> {
                 code.push(code![Op::Load(slot), Op::Cast(cx.emitter.class(cx.symbols, of)), Op::Pop]);
             }
         }
+
         let mut slots = Vec::from_iter(cx.frame.this());
         for Local { name, of, variable, .. } in locals.iter().cloned() {
             slots.push(cx.add_local(name, of, variable, true).slot);
@@ -191,15 +216,16 @@ impl<'a> Functional<'a> {
         for (field, slot) in (0..).zip(slots) {
             code.push(code![Op::Load(0), Op::GetField(field), Op::Store(slot)]);
         }
+
         let body = match &self.kind {
             Form::Reference(of, name) => referenced_call(cx, at, of, name, signature, self.inputs)?,
             Form::Choice(_) => return cx.error(at, message!("java-not-a-value")),
             Form::Lambda(Lambda { parameters, body, .. }) => {
                 for ((slot, parameter), of) in (1..).zip(parameters).zip(&signature.parameters) {
-                    let declared = parameter
-                        .declared
-                        .as_ref()
-                        .map_or(Ok(of.clone()), |name| cx.resolver.resolve_type(cx.symbols, name))?;
+                    let declared = match &parameter.declared {
+                        Some(name) => cx.resolver.resolve_type(cx.symbols, name)?,
+                        None => of.clone(),
+                    };
                     let value = cx
                         .cast(Typed::new(parameter.at, Op::Load(slot), of.clone()), &declared)?
                         .code;
@@ -218,13 +244,31 @@ impl<'a> Functional<'a> {
                 }
             }
         };
+
         let line = cx.line(body.at, matches!(self.kind, Form::Lambda(_)));
-        Ok(code![
-            code,
-            line,
-            if signature.result == Type::Void { body.code } else { cx.assign(body, &signature.result)? },
-            Op::Return
-        ])
+        let result = if signature.result == Type::Void { body.code } else { cx.assign(body, &signature.result)? };
+        Ok(code![code, line, result, Op::Return])
+    }
+}
+
+impl Captures {
+    /// `this`, and the local variables that code with these names needs.
+    fn of_names(cx: &Translator<'_, '_>, mentioned: &[Name]) -> Captures {
+        Captures { receiver: None, this: cx.frame.this(), locals: cx.resolver.captured_locals(cx.symbols, mentioned) }
+    }
+
+    fn of_reference(cx: &mut Translator<'_, '_>, of: &Qualifier, name: &str) -> Captures {
+        match of {
+            // Unlike in a lambda, the receiver is evaluated and checked for null at once (JLS 15.13.3).
+            Qualifier::Value(object) | Qualifier::Super(object) => {
+                Captures { receiver: Some(cx.non_null(object.clone())), ..Captures::default() }
+            }
+            // An inner or local class needs what is around it.
+            Qualifier::Type(Type::Class(class, _)) if name == CONSTRUCTOR => {
+                Captures::of_names(cx, std::slice::from_ref(&cx.symbols.class(*class).declaration.name))
+            }
+            Qualifier::Type(_) => Captures::default(),
+        }
     }
 }
 
@@ -235,29 +279,32 @@ pub fn new_lambda(cx: &mut Translator<'_, '_>, interface: Type, fields: usize, f
     Ok(code![cx.initialize(class), Op::New(cx.emitter.instantiate(cx.symbols, class, Some(function)))])
 }
 
-/// Each with the parameters that an interface must have for it, and whether it is variadic.
-fn referenced_methods(cx: &Translator<'_, '_>, of: &Qualifier, name: &str) -> Vec<(MethodId, Vec<Type>, bool)> {
+/// The methods that the method reference `of::name` may mean.
+fn referenced_methods(cx: &Translator<'_, '_>, of: &Qualifier, name: &str) -> Vec<ReferencedMethod> {
     let receiver = of.of();
-    let methods = cx
-        .resolver
-        .accessible_methods(cx.symbols, receiver, name)
-        .into_iter()
-        .filter(|_| name != CONSTRUCTOR || *receiver != cx.symbols.string());
-    let with_parameters = |id: MethodId| {
+    let is_string_constructor = name == CONSTRUCTOR && *receiver == cx.symbols.string();
+    if is_string_constructor || matches!(receiver, Type::Array(_)) {
+        return Vec::new();
+    }
+
+    let mut methods = Vec::new();
+    for id in cx.resolver.accessible_methods(cx.symbols, receiver, name) {
         let method = cx.symbols.method(id);
+        if method.is_removed() {
+            continue;
+        }
+
+        let mut parameters = cx.symbols.signature(id, receiver).parameters;
         let is_unbound = matches!(of, Qualifier::Type(_)) && !method.is_static() && name != CONSTRUCTOR;
-        let parameters = is_unbound
-            .then(|| receiver.clone())
-            .into_iter()
-            .chain(cx.symbols.signature(id, receiver).parameters);
-        (id, parameters.collect(), method.declaration.is_variadic)
-    };
+        if is_unbound {
+            parameters.insert(0, receiver.clone());
+        }
+        methods.push(ReferencedMethod { id, parameters, is_variadic: method.declaration.is_variadic });
+    }
     methods
-        .filter(|id| !matches!(receiver, Type::Array(_)) && !cx.symbols.method(*id).is_removed())
-        .map(with_parameters)
-        .collect()
 }
 
+/// The call in the function of the method reference `of::name`.
 fn referenced_call(
     cx: &mut Translator<'_, '_>,
     at: Position,
@@ -272,6 +319,7 @@ fn referenced_call(
         .collect();
     let arguments = |skipped: usize| values.iter().skip(skipped).cloned().map(Argument::Typed).collect();
     let bound = |object: &Typed| Typed::new(at, code![Op::Load(0), Op::GetField(0)], object.of.clone());
+
     let call = match (of, values.first()) {
         (Qualifier::Value(object), _) => {
             Call::of_method(cx, at, Qualifier::Value(bound(object)), name, Vec::new(), arguments(0))?
@@ -284,7 +332,8 @@ fn referenced_call(
             return Ok(Typed::new(at, cx.assign(length.clone(), &INT)?.then(create), array.clone()));
         }
         (Qualifier::Type(class), _) if &**name == CONSTRUCTOR => {
-            Call::of_constructor(cx, at, class.clone(), class.parts().is_empty(), None, None, arguments(0))?
+            let is_diamond = class.parts().is_empty();
+            Call::of_constructor(cx, at, class.clone(), is_diamond, None, None, arguments(0))?
         }
         // `C::m` is a static method that takes every parameter, or else a method of the first one (JLS 15.13.1).
         (Qualifier::Type(class), first) => {
@@ -293,7 +342,7 @@ fn referenced_call(
                 (Err(_), Some(first))
                     if cx
                         .inference
-                        .is_convertible(cx.symbols, &first.of, &cx.symbols.erasure(class), true) =>
+                        .is_convertible_with_boxing(cx.symbols, &first.of, &cx.symbols.erasure(class)) =>
                 {
                     cx.inference.undo(mark);
                     let receiver = cx.boxed(first.clone())?;
@@ -307,8 +356,12 @@ fn referenced_call(
             }
         }
     };
+
     let mark = cx.findings.flow.mark();
-    (0..=values.len()).for_each(|_| cx.findings.flow.push(inputs));
+    // The receiver and each argument come from the function's inputs.
+    for _ in 0..=values.len() {
+        cx.findings.flow.push(inputs);
+    }
     call.with_flow(cx, mark)
         .complete(cx, Some(&signature.result).filter(|result| **result != Type::Void))
 }

@@ -25,7 +25,7 @@ pub use self::functions::function;
 
 use super::data_flow::DataFlow;
 use super::emitter::{Code, Emitter, Frame, code};
-use super::resolver::{Local, Resolver};
+use super::resolver::{FunctionContext, Local, Resolver};
 use super::symbols::{ClassId, Place, Symbols, Type, VariableId};
 use super::typing;
 use super::typing::{EXPRESSION_STEPS, Inference, Thrown, Variables};
@@ -35,7 +35,7 @@ use crate::java::completion::Completion;
 use crate::java::syntax::tree::{Name, Position, Variable};
 use crate::message::{Message, message};
 
-/// The parser's limit, with room for constants that use other constants.
+/// The limit for nested constructs: that of the parser, with room for constants that use other constants.
 const DEPTH_MAX: usize = 200;
 
 /// What the functions so far have yielded besides their code.
@@ -47,7 +47,7 @@ pub struct Findings {
     pub reads_arguments: bool,
     /// The classes of the program that are still to be checked.
     pub unchecked: Vec<ClassId>,
-    /// Present if it compiles only to find these.
+    /// The names that fit at the cursor. This is `Some` if the program is compiled only to find them.
     pub completions: Option<Vec<Completion>>,
 }
 
@@ -60,14 +60,14 @@ pub struct Translator<'c, 'a> {
     resolver: Resolver,
     frame: Frame,
     thrown: Thrown,
-    /// The class whose `final` fields it may assign, in a constructor or an initializer.
+    /// The class whose `final` fields this function may assign, in a constructor or an initializer.
     initializes: Option<ClassId>,
-    /// Of the recursion, which continues in lambdas and in the constants that a constant uses.
+    /// The depth of the recursion, which continues in lambdas and in the constants that a constant uses.
     depth: usize,
 }
 
 impl<'c, 'a> Translator<'c, 'a> {
-    /// For code outside any class.
+    /// A translator for code outside any class.
     pub fn new(
         symbols: &'c mut Symbols<'a>,
         inference: &'c mut Inference,
@@ -75,29 +75,29 @@ impl<'c, 'a> Translator<'c, 'a> {
         emitter: &'c mut Emitter,
         findings: &'c mut Findings,
     ) -> Self {
-        let (resolver, frame, thrown) = Default::default();
         Translator {
             symbols,
             inference,
             variables,
             emitter,
             findings,
-            resolver,
-            frame,
-            thrown,
+            resolver: Resolver::default(),
+            frame: Frame::default(),
+            thrown: Thrown::default(),
             initializes: None,
             depth: 0,
         }
     }
 
-    /// For another function, which shares no local state with this one.
+    /// A translator for another function, which shares no local state with this one.
     fn enter(&mut self, place: Place, frame: Frame) -> Translator<'_, 'a> {
-        let resolver = Resolver::new(place, frame.this().is_some(), frame.has_lines());
+        let context = FunctionContext { has_instance: frame.this().is_some(), is_user_code: frame.has_lines() };
+        let resolver = Resolver::new(place, context);
         let outside = Translator::new(self.symbols, self.inference, self.variables, self.emitter, self.findings);
         Translator { resolver, frame, depth: self.depth, ..outside }
     }
 
-    /// For the initializers of a class.
+    /// A translator for the initializers of a class.
     fn enter_class(&mut self, class: ClassId, method: &str, is_static: bool) -> Translator<'_, 'a> {
         let last_line = self.emitter.file_of(self.symbols, class).map(|file| file.last_line);
         self.enter(self.symbols.inside(class), Frame::new(method, !is_static, last_line))
@@ -107,12 +107,14 @@ impl<'c, 'a> Translator<'c, 'a> {
         let place = self.resolver.place();
         let too_complex = || place.error(at, message!("java-too-complex"));
         self.thrown.check(self.symbols, place, throws)?;
+
         if self.inference.spend(code.analysis_steps()) {
             return Err(too_complex());
         }
         if let Some((at, name)) = code.unassigned_use() {
             return self.error(at, message!("java-unassigned", name = &*name));
         }
+
         let code = code![self.line(at, false), code];
         self.frame
             .finish(self.symbols, self.emitter, place.class, parameters, code)
@@ -127,7 +129,11 @@ impl<'c, 'a> Translator<'c, 'a> {
     fn refer(&mut self, at: Position, kind: ReferenceKind, owner: ClassId, name: &str, declared_at: Position) {
         let unit = self.resolver.place().unit;
         let owner = self.symbols.class(owner);
-        let Some(source) = unit.checked_sub(self.symbols.main_unit()).filter(|_| at.column > 0) else { return };
+        let Some(source) = unit.checked_sub(self.symbols.main_unit()) else { return };
+        if at.column == 0 {
+            return;
+        }
+
         self.findings.references.push(Reference {
             source,
             at,
@@ -144,7 +150,7 @@ impl<'c, 'a> Translator<'c, 'a> {
         });
     }
 
-    /// Whether it is a class of the library that the JDK does not have.
+    /// Whether `class` is a class of the library that the JDK does not have.
     fn is_beyond_jdk(&self, class: ClassId) -> bool {
         self.symbols.is_library_class(class) && !self.symbols.package_of(class).starts_with("java.")
     }
@@ -161,19 +167,25 @@ impl<'c, 'a> Translator<'c, 'a> {
         if self.depth > DEPTH_MAX || self.inference.spend(EXPRESSION_STEPS) {
             return self.error(at, message!("java-too-complex"));
         }
+
         self.depth += 1;
         let compiled = compile(self);
         self.depth -= 1;
         compiled
     }
 
-    /// A debugger stops there if it `is_statement`.
+    /// The instruction that marks the start of a statement, where a debugger stops.
+    fn statement_line(&self, at: Position) -> Option<Op> {
+        self.line(at, true)
+    }
+
+    /// The instruction that marks the start of some code on a line. A debugger stops there if it `is_statement`.
     fn line(&self, at: Position, is_statement: bool) -> Option<Op> {
         self.frame
             .line(at, is_statement, self.resolver.locals().last().map(|local| local.shown))
     }
 
-    /// Gives it a slot, and brings it into scope.
+    /// Gives a variable a slot, and brings it into scope.
     fn add_local(&mut self, name: Name, of: Type, variable: VariableId, is_captured: bool) -> Local {
         let (slot, shown) = self
             .frame
@@ -197,7 +209,9 @@ impl<'c, 'a> Translator<'c, 'a> {
         self.declare(variable.at, &variable.name, of, variable.modifiers.is_final)
     }
 
-    /// With the variables of patterns in scope. They and what is declared within are forgotten afterwards.
+    /// Runs `compile` with the variables of patterns in scope.
+    ///
+    /// Those variables, and what `compile` declares, are forgotten afterwards unless it fails.
     fn scoped<T>(&mut self, bindings: &[Local], compile: impl FnOnce(&mut Self) -> Checked<T>) -> Checked<T> {
         let mark = self.resolver.mark();
         self.resolver.add_locals(bindings);

@@ -1,7 +1,7 @@
 //! Compiles unary, binary and conditional operators, and evaluates them on constants.
 
 use super::Translator;
-use super::expressions::Typed;
+use super::expressions::{Bindings, Typed};
 use crate::java::arithmetic::apply;
 use crate::java::bytecode::{Native, Op, Operator, Primitive, Value};
 use crate::java::compiler::emitter::{Code, code};
@@ -11,7 +11,7 @@ use crate::java::compiler::{Checked, Role};
 use crate::java::syntax::tree::*;
 use crate::message::message;
 
-/// A class file's limit. Constants could otherwise double in size with each line.
+/// A class file's limit for a string constant. Without it, constants could double in size with each line.
 const CONSTANT_LENGTH_MAX: usize = 65_535;
 
 pub fn unary<'a>(
@@ -21,16 +21,19 @@ pub fn unary<'a>(
     operand: &'a Expression,
 ) -> Checked<Typed> {
     if operator == Unary::Not {
-        let Typed { code, constant, bindings: [when_false, when_true], .. } = cx.condition(operand)?;
+        let Typed { code, constant, bindings, .. } = cx.condition(operand)?;
+        let bindings = Bindings { when_true: bindings.when_false, when_false: bindings.when_true };
         return Ok(match constant {
             Some(Constant::Number(of, value)) => Typed::number(at, of, (value == false.into()).into()),
-            _ => Typed { bindings: [when_true, when_false], ..Typed::new(at, code.then(Op::Not), BOOLEAN) },
+            _ => Typed { bindings, ..Typed::new(at, code.then(Op::Not), BOOLEAN) },
         });
     }
+
     // Multiplying by -1 also negates a zero, which subtracting from 0 would not (JLS 15.15.4).
     let (operator, by) = match operator {
         Unary::Complement => (Operator::Xor, -1),
-        _ => (Operator::Multiply, if operator == Unary::Minus { -1 } else { 1 }),
+        Unary::Minus => (Operator::Multiply, -1),
+        _ => (Operator::Multiply, 1),
     };
     let operand = cx.value(operand, None)?;
     let by = Typed::number(at, Primitive::Int, Value::Int(by));
@@ -68,34 +71,28 @@ pub fn binary(
     right: Typed,
 ) -> Checked<Typed> {
     use Operator::*;
-    if operator == Add
-        && [&left, &right]
-            .iter()
-            .any(|side| cx.symbols.erasure(&side.of) == cx.symbols.string())
-    {
+    let is_string = |side: &Typed| cx.symbols.erasure(&side.of) == cx.symbols.string();
+    if operator == Add && (is_string(&left) || is_string(&right)) {
         return concatenation(cx, at, left, right);
     }
+
     // Two boxes are compared by identity. One is unboxed only if the other side is primitive (JLS 15.21).
     if matches!(operator, Equal | NotEqual) && left.of.is_reference() && right.of.is_reference() {
         cx.check_castable(&left, &right.of)?;
         return Ok(Typed::new(at, code![left.code, right.code, Op::Binary(operator)], BOOLEAN));
     }
+
     let operands = cx.symbols.unboxed(&left.of).zip(cx.symbols.unboxed(&right.of));
     let Some((of, result)) = operands.and_then(|(left, right)| typing::operator_types(operator, left, right)) else {
         let symbol = OPERATORS
             .iter()
             .find(|(known, ..)| *known == operator)
             .map_or("", |(_, symbol, _)| symbol);
-        return cx.error(
-            at,
-            message!(
-                "java-operand-types",
-                symbol,
-                left = cx.symbols.text(&left.of),
-                right = cx.symbols.text(&right.of)
-            ),
-        );
+        let left = cx.symbols.text(&left.of);
+        let right = cx.symbols.text(&right.of);
+        return cx.error(at, message!("java-operand-types", symbol, left, right));
     };
+
     let [left, right] = [left, right].map(|side| cx.unbox(side).converted(of));
     // `1 / 0` is no constant, and throws when it runs (JLS 15.29).
     if let (Some(Constant::Number(_, left)), Some(Constant::Number(_, right))) = (&left.constant, &right.constant)
@@ -113,33 +110,36 @@ fn concatenation(cx: &mut Translator<'_, '_>, at: Position, left: Typed, right: 
     if let Some(text) = texts.filter(|text| text.len() <= CONSTANT_LENGTH_MAX) {
         return Ok(cx.constant(at, Constant::Text(text)));
     }
+
     let code = code![as_text(cx, left)?, as_text(cx, right)?, Op::Native(Native::Concat)];
     Ok(Typed::new(at, code, cx.symbols.string()))
 }
 
-/// Never null.
+/// The code of a value as an operand of a concatenation, which is a string and never null.
 fn as_text(cx: &mut Translator<'_, '_>, typed: Typed) -> Checked<Code> {
     let string = cx.symbols.string();
     let object = cx.symbols.object();
     if matches!(typed.constant, Some(Constant::Text(_))) {
         return Ok(typed.code);
     }
+
     let parameter = match typed.of {
         Type::Primitive(Primitive::Byte | Primitive::Short) => INT,
         Type::Primitive(_) => typed.of.clone(),
         _ => object.clone(),
     };
     let is_string = typed.of == string;
-    let call = cx.invoke(
-        cx.symbols
-            .required_method(&string, "valueOf", Some(std::slice::from_ref(&parameter)))?,
-        false,
-    )?;
+    let value_of = cx
+        .symbols
+        .required_method(&string, "valueOf", Some(std::slice::from_ref(&parameter)))?;
+    let call = cx.invoke_direct(value_of)?;
+
     // `toString` may return null, which becomes "null" too (JLS 5.1.11).
     let again = (parameter == object && !is_string).then(|| call.clone());
     Ok(code![if is_string { cx.reference(typed) } else { typed.code }, call, again])
 }
 
+/// Compiles `&&` or `||`. `ends_with` is the value of the left side that decides the result: true for `||`.
 pub fn short_circuit<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,
@@ -148,15 +148,22 @@ pub fn short_circuit<'a>(
     right: &'a Expression,
 ) -> Checked<Typed> {
     let left = cx.condition(left)?;
-    let continues = usize::from(!ends_with);
-    let right = cx.scoped(&left.bindings[continues], |cx| cx.condition(right))?;
+    let continues_with = !ends_with;
+    let right = cx.scoped(left.bindings.when(continues_with), |cx| cx.condition(right))?;
+
     // `false && x` is a constant only if `x` is one (JLS 15.29).
     if let (Some(Constant::Number(_, value)), Some(_)) = (&left.constant, &right.constant) {
         return Ok(if *value == ends_with.into() { left } else { right });
     }
+
     let mut typed =
         Typed::new(at, code![left.code, Op::ShortCircuit(ends_with, right.code.len()), right.code], BOOLEAN);
-    typed.bindings[continues] = [&left.bindings[continues][..], &right.bindings[continues]].concat();
+    let locals = [left.bindings.when(continues_with), right.bindings.when(continues_with)].concat();
+    if continues_with {
+        typed.bindings.when_true = locals;
+    } else {
+        typed.bindings.when_false = locals;
+    }
     Ok(typed)
 }
 
@@ -167,8 +174,9 @@ pub fn conditional<'a>(
     wanted: Option<&Type>,
 ) -> Checked<Typed> {
     let condition = cx.condition(condition)?;
-    let then = cx.scoped(&condition.bindings[1], |cx| cx.value(then, wanted))?;
-    let otherwise = cx.scoped(&condition.bindings[0], |cx| cx.value(otherwise, wanted))?;
+    let then = cx.scoped(&condition.bindings.when_true, |cx| cx.value(then, wanted))?;
+    let otherwise = cx.scoped(&condition.bindings.when_false, |cx| cx.value(otherwise, wanted))?;
+
     let is_number = |side: &&Typed| {
         !side.is_poly
             && side
@@ -181,17 +189,16 @@ pub fn conditional<'a>(
     if sides.iter().all(is_number) && wanted.is_some() && sides.iter().any(|side| !side.branches.is_empty()) {
         return conditional(cx, at, parts, None);
     }
+
     let joined = typing::joined_type(cx.symbols, &sides.map(Typed::operand)).unwrap_or(Type::Null);
     // Numbers are promoted whatever the target: `Object o = c ? 1 : 2.0` is always a `Double` (JLS 15.25.2).
     let is_poly = !sides.iter().all(is_number) || cx.symbols.unboxed(&joined).is_none();
-    let branches = sides
-        .into_iter()
-        .filter(|_| is_poly)
-        .flat_map(Typed::alternatives)
-        .collect();
-    let of = wanted
-        .filter(|wanted| is_poly && !wanted.has_unknowns())
-        .map_or(joined, |wanted| wanted.without_wildcard().clone());
+    let branches = if is_poly { sides.into_iter().flat_map(Typed::alternatives).collect() } else { Vec::new() };
+    let of = match wanted {
+        Some(wanted) if is_poly && !wanted.has_unknowns() => wanted.without_wildcard().clone(),
+        _ => joined,
+    };
+
     let then = cx.assigned(then, &of)?;
     let otherwise = cx.assigned(otherwise, &of)?;
     if let (Some(Constant::Number(_, value)), Some(_), Some(_)) =
@@ -202,7 +209,9 @@ pub fn conditional<'a>(
     Ok(Typed { is_poly, branches, ..Typed::new(at, condition.code.then(Code::branch(then.code, otherwise.code)), of) })
 }
 
-/// The library prints floating-point numbers, so those are joined when the program runs.
+/// A constant as a string.
+///
+/// A floating-point number gives `None`: the library prints those, so they are joined when the program runs.
 pub fn constant_text(typed: &Typed) -> Option<Vec<u16>> {
     let text = match typed.constant.as_ref()? {
         Constant::Text(text) => return Some(text.clone()),
@@ -225,6 +234,7 @@ pub fn instance_of<'a>(
     let operand = cx.value(operand, None)?;
     let of = cx.resolver.resolve_type(cx.symbols, of)?;
     cx.check_castable(&operand, &of)?;
+
     let binding = name
         .map(|name| cx.scoped(&[], |cx| cx.declare(at, name, of.clone(), false)))
         .transpose()?;
@@ -232,5 +242,6 @@ pub fn instance_of<'a>(
         .as_ref()
         .map(|local| code![Op::Duplicate, Op::Store(local.slot)]);
     let code = code![operand.code, bind, Op::InstanceOf(cx.emitter.class(cx.symbols, &of))];
-    Ok(Typed { bindings: [Vec::new(), Vec::from_iter(binding)], ..Typed::new(at, code, BOOLEAN) })
+    let bindings = Bindings { when_true: Vec::from_iter(binding), when_false: Vec::new() };
+    Ok(Typed { bindings, ..Typed::new(at, code, BOOLEAN) })
 }

@@ -8,7 +8,9 @@ use crate::java::compiler::typing::{ArgumentType, Candidates, Resolution, Select
 use crate::java::compiler::{Checked, Error, ReferenceKind};
 use crate::java::syntax::tree::Position;
 
-/// A lambda that it had to compile is replaced by its code.
+/// Selects the overload for a call, and records the reference to it.
+///
+/// A lambda that had to be compiled for this is replaced by its code in `arguments`.
 pub fn select<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,
@@ -22,6 +24,7 @@ pub fn select<'a>(
         }
         None => resolve(cx, at, candidates, arguments),
     }?;
+
     let place = cx.resolver.place();
     if let Some(message) = candidates.refusal(cx.symbols, place, selected.method, &types(arguments)) {
         let replacement = cx
@@ -38,6 +41,7 @@ pub fn select<'a>(
         // The function is read to its end, so that one correction covers all such calls.
         cx.findings.errors.push(error);
     }
+
     let owner = cx.symbols.method(selected.method).owner;
     let declaration = cx.symbols.method(selected.method).declaration;
     cx.refer(at, ReferenceKind::Call, owner, &declaration.name, declaration.at);
@@ -71,6 +75,7 @@ fn resolve<'a>(
         Ok(Resolution::Tie(tie)) => tie,
         Err(message) => return cx.error(at, message),
     };
+
     for (rank, method) in &methods {
         let mark = cx.inference.mark();
         // Java also compares the results of lambdas (JLS 15.12.2.5). A call that needs that is refused.
@@ -83,13 +88,14 @@ fn resolve<'a>(
                 cx.inference.undo(mark);
                 fits
             });
+
         let Some(selected) = candidates.apply(cx.symbols, cx.inference, *method, &types, phase) else { continue };
         match try_functions(cx, &selected, arguments) {
             Ok(_) if has_rival || selected.is_guess => return cx.error(at, ambiguity),
             Ok(compiled) => {
-                compiled
-                    .into_iter()
-                    .for_each(|(index, typed)| arguments[index] = Argument::Typed(typed));
+                for (index, typed) in compiled {
+                    arguments[index] = Argument::Typed(typed);
+                }
                 return Ok(selected);
             }
             Err(error) => first_error = first_error.or(Some(error)),
@@ -99,7 +105,7 @@ fn resolve<'a>(
     first_error.map_or_else(|| cx.error(at, ambiguity), Err)
 }
 
-/// Each lambda as an argument of that method, with its index.
+/// Compiles each lambda as an argument of the selected method, and returns it with its index.
 fn try_functions<'a>(
     cx: &mut Translator<'_, 'a>,
     selected: &Selected,

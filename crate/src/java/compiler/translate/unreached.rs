@@ -1,6 +1,6 @@
-//! After one unresolved name has ended a function, finds its others, so that they are all reported at once.
+//! After one unresolved name has ended a function, finds its other unresolved names, so that all are reported at once.
 //!
-//! Without types it knows no scopes. It skips any name that the function declares, and the bodies of classes.
+//! This walk has no types, and knows no scopes. It skips any name that the function declares, and the bodies of classes.
 
 use super::Translator;
 use crate::java::compiler::{Error, Role};
@@ -11,7 +11,7 @@ const NAMES_MAX: usize = 200;
 #[derive(Default)]
 struct Names<'a> {
     declared: Vec<&'a Name>,
-    /// The first use of each.
+    /// The first use of each name.
     used: Vec<(Position, &'a Name, Use)>,
 }
 
@@ -22,7 +22,7 @@ enum Use {
     Statement,
 }
 
-/// Returns the error that it was given.
+/// Reports the unresolved names in `body` besides that of the error `first`, and returns `first`.
 pub fn report_others(cx: &mut Translator<'_, '_>, body: &[Statement], first: Error) -> Error {
     let mut names = Names::default();
     if let Some(known) = &first.unresolved {
@@ -31,6 +31,7 @@ pub fn report_others(cx: &mut Translator<'_, '_>, body: &[Statement], first: Err
             ***name != known.name && (*how != Use::Variable || !names.declared.contains(name))
         });
     }
+
     for (at, name, how) in names.used {
         let error = match how {
             Use::Variable if cx.symbols.find_simple(name, cx.resolver.place()).is_some() => None,
@@ -89,7 +90,9 @@ impl<'a> Names<'a> {
             If { condition, then, otherwise } => {
                 self.expression(condition);
                 self.statement(then);
-                otherwise.iter().for_each(|body| self.statement(body));
+                if let Some(otherwise) = otherwise {
+                    self.statement(otherwise);
+                }
             }
             Loop { start, condition, steps, body, .. } => {
                 self.statements(start);
@@ -112,7 +115,9 @@ impl<'a> Names<'a> {
                     self.declared.push(name);
                     self.statement(body);
                 }
-                finally.iter().for_each(|body| self.statement(body));
+                if let Some(finally) = finally {
+                    self.statement(finally);
+                }
             }
             Synchronized(lock, body) => {
                 self.expression(lock);
@@ -123,7 +128,7 @@ impl<'a> Names<'a> {
         }
     }
 
-    /// Only the convention for names says whether it has a package or a class.
+    /// Walks what stands before a dot, unless the convention for names says that it names a class.
     fn qualifier(&mut self, expression: &'a Expression) {
         let is_class = |name: &Name| name.starts_with(char::is_uppercase);
         if expression.path().is_none_or(|path| !path.iter().any(is_class)) {

@@ -10,33 +10,47 @@ use crate::java::compiler::typing::{ArgumentType, Candidates, Phase};
 use crate::java::compiler::{Error, Role, Unresolved};
 use crate::java::syntax::tree::{Expression, ExpressionKind as Kind, Variable};
 
-fn about<'e>(error: &'e mut Error, expression: &Expression) -> Option<&'e mut Unresolved> {
+/// The unresolved name of `error`, if `expression` is that name itself.
+fn unresolved_at<'e>(error: &'e mut Error, expression: &Expression) -> Option<&'e mut Unresolved> {
     let is_name = matches!(expression.kind, Kind::Name(_) | Kind::Call { receiver: None, .. });
+    if !is_name || error.at != expression.at {
+        return None;
+    }
+
     error
         .unresolved
         .as_deref_mut()
-        .filter(|it| is_name && it.role != Role::Class && error.at == expression.at)
+        .filter(|unresolved| unresolved.role != Role::Class)
 }
 
 impl<'a> Translator<'_, 'a> {
+    /// Records that `name` has this role, and the type that is wanted of it.
     pub(super) fn demand(&self, mut error: Error, name: &Expression, role: Role, wanted: Option<&Type>) -> Error {
-        if let Some(unresolved) = about(&mut error, name) {
+        if let Some(unresolved) = unresolved_at(&mut error, name) {
             unresolved.role = role;
             unresolved.wanted = Vec::from_iter(wanted.map(|wanted| self.symbols.text(wanted)));
         }
         error
     }
 
-    /// It should have the type of the other operand. If that has an error too, both are probably numbers.
+    /// Records that `name` should have the type of the other operand.
+    ///
+    /// If the other operand has an error too, both are probably numbers.
     pub(super) fn as_peer(&mut self, mut error: Error, name: &Expression, other: &'a Expression, role: Role) -> Error {
-        let fallback = (role != Role::Assigned).then_some(INT);
-        let other = about(&mut error, name)
-            .and_then(|_| self.value(other, None).ok())
-            .map(|other| other.of)
-            .or(fallback);
-        self.demand(error, name, role, other.as_ref().filter(|of| **of != Type::Null))
+        if unresolved_at(&mut error, name).is_none() {
+            return error;
+        }
+
+        let wanted = match self.value(other, None) {
+            Ok(other) if other.of == Type::Null => None,
+            Ok(other) => Some(other.of),
+            Err(_) if role == Role::Assigned => None,
+            Err(_) => Some(INT),
+        };
+        self.demand(error, name, role, wanted.as_ref())
     }
 
+    /// Records that `name` is what a for-each loop with this variable walks.
     pub(super) fn as_iterable(&self, error: Error, name: &Expression, variable: &Variable) -> Error {
         let element = self.symbols.declared_type(variable, self.resolver.place()).ok();
         let parts = self.symbols.required("java.lang", "Iterable").ok().zip(element);
@@ -44,6 +58,7 @@ impl<'a> Translator<'_, 'a> {
         self.demand(error, name, Role::Value, wanted.as_ref())
     }
 
+    /// Records that `name` is the receiver of a call of `method`.
     pub(super) fn as_receiver(
         &mut self,
         mut error: Error,
@@ -51,7 +66,7 @@ impl<'a> Translator<'_, 'a> {
         method: &str,
         arguments: &'a [Expression],
     ) -> Error {
-        if let Some(unresolved) = about(&mut error, name) {
+        if let Some(unresolved) = unresolved_at(&mut error, name) {
             let type_of = |argument: &Option<Argument<'_>>| match argument.as_ref()?.argument_type() {
                 ArgumentType::Value(of, _) => Some(of.clone()),
                 _ => None,
@@ -71,7 +86,8 @@ impl<'a> Translator<'_, 'a> {
         error
     }
 
-    /// It may have the type of its parameter in any overload that the other arguments fit.
+    /// Records the types that an unresolved argument may have: that of its parameter in each overload that the other
+    /// arguments fit.
     pub(super) fn as_argument(
         &mut self,
         mut error: Error,
@@ -79,28 +95,38 @@ impl<'a> Translator<'_, 'a> {
         method: &str,
         arguments: &'a [Expression],
     ) -> Error {
-        let Some(index) = arguments.iter().position(|it| about(&mut error, it).is_some()) else { return error };
+        let index = arguments
+            .iter()
+            .position(|argument| unresolved_at(&mut error, argument).is_some());
+        let Some(index) = index else { return error };
         let Some(unresolved) = error.unresolved.as_deref_mut() else { return error };
+
         let compiled = self.each_argument(arguments, unresolved);
-        let types = Vec::from_iter(
-            compiled
-                .iter()
-                .map(|it| it.as_ref().map_or(ArgumentType::Invalid, Argument::argument_type)),
-        );
+        let types = Vec::from_iter(compiled.iter().map(|argument| {
+            argument
+                .as_ref()
+                .map_or(ArgumentType::Invalid, Argument::argument_type)
+        }));
         let candidates = Candidates::new(Vec::new(), of.clone(), Vec::new());
+
         let mut names = Vec::new();
         for id in self.resolver.accessible_methods(self.symbols, of, method) {
             let method = self.symbols.method(id);
             let mark = self.inference.mark();
             let phase = if method.declaration.is_variadic { Phase::Spread } else { Phase::Boxing };
-            if let Some(selected) = candidates
-                .apply(self.symbols, self.inference, id, &types, phase)
-                .filter(|_| !method.is_removed())
+            if let Some(selected) = candidates.apply(self.symbols, self.inference, id, &types, phase)
+                && !method.is_removed()
             {
                 unresolved.wanted.push(self.symbols.text(selected.parameter(index)));
-                // Elsewhere, a parameter that is called `value` says nothing.
+                // The JDK's names of parameters, such as `value`, say nothing about the argument.
                 if self.is_beyond_jdk(method.owner) {
-                    names.extend(method.declaration.parameters.get(index).map(|it| it.name.to_string()));
+                    names.extend(
+                        method
+                            .declaration
+                            .parameters
+                            .get(index)
+                            .map(|parameter| parameter.name.to_string()),
+                    );
                 }
             }
             self.inference.undo(mark);
@@ -109,9 +135,12 @@ impl<'a> Translator<'_, 'a> {
         error
     }
 
-    /// `None` for one that has an error.
+    /// Compiles each argument separately, with `None` for one that has an error.
+    ///
+    /// If the first argument is a constant, it becomes the key of `unresolved`.
     fn each_argument(&mut self, arguments: &'a [Expression], unresolved: &mut Unresolved) -> Vec<Option<Argument<'a>>> {
-        let compiled = Vec::from_iter(arguments.chunks(1).map(|one| Argument::all(self, one).ok()?.pop()));
+        let compile = |argument| Argument::all(self, std::slice::from_ref(argument)).ok()?.pop();
+        let compiled = Vec::from_iter(arguments.iter().map(compile));
         unresolved.key = compiled.first().and_then(|first| constant(first.as_ref()?));
         compiled
     }

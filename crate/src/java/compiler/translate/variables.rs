@@ -23,11 +23,40 @@ enum Storage {
     Local(Local),
     /// A class's copy of a local variable.
     Captured(Code, Name, VariableId),
-    /// After code that has no value.
+    /// A static field, after the code of any object before the dot. That code leaves no value.
     Static(Code, FieldId),
     Field(Box<Typed>, FieldId),
     Element(Box<[Typed; 2]>),
     Length(Box<Typed>),
+}
+
+/// The value that an assignment leaves on the stack.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Yields {
+    Nothing,
+    OldValue,
+    NewValue,
+}
+
+/// The code of a variable that is read, and what is known about its value.
+#[derive(Default)]
+struct Read {
+    code: Code,
+    /// What the JVM calls the variable when it is null.
+    described: Option<String>,
+    constant: Option<Constant>,
+    /// The declared type of an instance field.
+    erased: Option<Type>,
+}
+
+/// The code around the value in an assignment.
+struct Store {
+    /// Evaluates the object and the index once, if the variable is also read.
+    prepare: Code,
+    /// Pushes the object and the index.
+    address: Code,
+    /// Stores the value.
+    store: Code,
 }
 
 impl VariableAccess {
@@ -106,83 +135,43 @@ impl VariableAccess {
             let is_immutable = cx.is_immutable(&self.of);
             cx.findings.flow.read(holder, is_immutable);
         }
+
         let Self { at, storage, of } = self;
-        let (code, described, constant, declared) = match storage {
-            Storage::Local(Local { name, slot, variable, is_captured, .. }) => {
-                let check =
-                    (cx.variables.starts_unset(variable) && !is_captured).then(|| Step::Use(slot, at, name.clone()));
-                if is_captured {
-                    cx.variables.capture(variable, cx.resolver.place(), at, name.clone());
-                }
-                (code![check, Op::Load(slot)], Some(name.to_string()), cx.variables.constant(variable), None)
-            }
+        let Read { code, described, constant, erased } = match storage {
+            Storage::Local(local) => read_local(cx, at, local),
             Storage::Captured(code, name, variable) => {
                 cx.variables.capture(variable, cx.resolver.place(), at, name.clone());
-                (code, Some(format!("this.val${name}")), cx.variables.constant(variable), None)
+                let described = Some(format!("this.val${name}"));
+                Read { code, described, constant: cx.variables.constant(variable), erased: None }
             }
-            Storage::Static(before, id) => {
-                // Reading a constant does not initialize its class (JLS 12.4.1).
-                if let Some(constant) = cx.constant_of(id).filter(|_| before.len() == 0) {
-                    return cx.constant(at, constant);
-                }
-                let field = cx.symbols.field(id);
-                let (owner, described) =
-                    (field.owner, format!("{}.{}", cx.symbols.class(field.owner).name, field.name));
-                let get = cx.constant_of(id).map(|constant| cx.constant(at, constant).code);
-                let get =
-                    get.unwrap_or_else(|| code![cx.initialize(owner), Op::GetStatic(cx.emitter.static_field(id))]);
-                (before.then(get), Some(described), None, None)
-            }
-            Storage::Field(object, id) => {
-                let name = cx.symbols.field(id).name.clone();
-                let declared = cx.symbols.field(id).declared.clone();
-                let constant = cx
-                    .constant_of(id)
-                    .filter(|_| object.described.as_deref() == Some("\"this\""));
-                let message = cx
-                    .frame
-                    .because_null(&object.described, || format!("read field \"{name}\""));
-                let described = path_text(&object).map(|outer| format!("{outer}.{name}"));
-                (
-                    code![cx.reference(*object), message, Op::GetField(cx.symbols.slot(id))],
-                    described,
-                    constant,
-                    Some(declared),
-                )
-            }
+            Storage::Static(before, id) => read_static(cx, at, before, id),
+            Storage::Field(object, id) => read_field(cx, *object, id),
             Storage::Element(parts) => {
                 let [array, index] = *parts;
-                let message = element_message(cx, &array, "load from");
-                let position = match index.constant {
-                    Some(Constant::Number(_, Value::Int(number))) => Some(number.to_string()),
-                    _ => path_text(&index),
-                };
-                let described =
-                    path_text(&array).map(|array| format!("{array}[{}]", position.as_deref().unwrap_or("...")));
-                (code![array.code, index.code, message, Op::GetElement], described, None, None)
+                read_element(cx, array, index)
             }
             Storage::Length(array) => {
                 let message = cx
                     .frame
                     .because_null(&array.described, || "read the array length".into());
-                (code![cx.reference(*array), message, Op::ArrayLength], None, None, None)
+                Read { code: code![cx.reference(*array), message, Op::ArrayLength], ..Read::default() }
             }
         };
-        let typed = Typed {
-            erased: declared,
-            described: described.map(|name| format!("\"{name}\"")),
-            ..Typed::new(at, code, cx.symbols.readable(&of))
-        };
-        constant.map_or(typed, |constant| cx.constant(at, constant))
+
+        if let Some(constant) = constant {
+            return cx.constant(at, constant);
+        }
+        let described = described.map(|name| format!("\"{name}\""));
+        Typed { erased, described, ..Typed::new(at, code, cx.symbols.readable(&of)) }
     }
 
-    /// With `yields_old` it has a value: the old one or the new one.
+    /// Compiles `target = value`, or a compound assignment with `operator`.
     pub fn assignment<'a>(
         cx: &mut Translator<'_, 'a>,
         operator: Option<Operator>,
         target: &'a Expression,
         value: &'a Expression,
-        yields_old: Option<bool>,
+        yields: Yields,
     ) -> Checked<Typed> {
         let role = if operator.is_some() { Role::Updated } else { Role::Assigned };
         let mark = cx.findings.flow.mark();
@@ -193,53 +182,56 @@ impl VariableAccess {
         let holder = found.holder();
         let object = cx.findings.flow.merge(mark);
         let mark = cx.findings.flow.mark();
-        let (before, address, store) = found.address(cx, operator.is_some())?;
-        let result = yields_old.map(|_| cx.frame.slot());
-        let keep = |is_old: bool| {
-            result
-                .filter(|_| yields_old == Some(is_old))
-                .map(|slot| code![Op::Duplicate, Op::Store(slot)])
+
+        let Store { prepare, address, store } = found.store(cx, operator.is_some())?;
+        let result = if yields == Yields::Nothing { None } else { Some(cx.frame.slot()) };
+        // Copies the value on the stack to `result`, if it is the one that the assignment yields.
+        let keep = |value: Yields| match result {
+            Some(slot) if value == yields => code![Op::Duplicate, Op::Store(slot)],
+            _ => Code::default(),
         };
+
         let value = match operator {
             None => cx.expression_as(value, &of)?,
             Some(operator) => {
                 let mut old = found.read(cx);
                 let operand = cx.value(value, None)?;
-                old.code.push(keep(true));
+                old.code.push(keep(Yields::OldValue));
                 let new = binary(cx, at, operator, old, operand)?;
                 // `b += 1` is `b = (byte) (b + 1)`, with the variable's object and index evaluated once (JLS 15.26.2).
-                let narrow = cx
-                    .symbols
-                    .unboxed(&of)
-                    .filter(|_| !new.of.is_reference())
-                    .map_or_else(|| of.clone(), Type::Primitive);
+                let narrow = match cx.symbols.unboxed(&of) {
+                    Some(primitive) if !new.of.is_reference() => Type::Primitive(primitive),
+                    _ => of.clone(),
+                };
                 let new = cx.cast(new, &narrow)?;
                 cx.assign(new, &of)?
             }
         };
+
         let assigned = cx.findings.flow.merge(mark);
         match holder {
             Some(holder) => cx.findings.flow.assign(holder, assigned),
             None => cx.findings.flow.store(object, assigned),
         }
-        Ok(Typed::new(
-            at,
-            code![before, address, value, keep(false), store, result.map(Op::Load)],
-            cx.symbols.readable(&of),
-        ))
+
+        let code = code![prepare, address, value, keep(Yields::NewValue), store, result.map(Op::Load)];
+        Ok(Typed::new(at, code, cx.symbols.readable(&of)))
     }
 
-    /// The code that runs once, that which stands before the value, and the store. `is_read` keeps it readable.
-    fn address(&mut self, cx: &mut Translator<'_, '_>, is_read: bool) -> Checked<(Code, Code, Code)> {
+    /// The code that assigns the variable.
+    ///
+    /// If it `is_read` too, its object and index move to slots, so that a later read does not evaluate them again.
+    fn store(&mut self, cx: &mut Translator<'_, '_>, is_read: bool) -> Checked<Store> {
         let at = self.at;
-        let mut before = Code::default();
+        let mut prepare = Code::default();
         let mut once = |frame: &mut Frame, code: &mut Code| {
             if is_read {
                 let slot = frame.slot();
-                before.push(code![std::mem::replace(code, Op::Load(slot).into()), Op::Store(slot)]);
+                prepare.push(code![std::mem::replace(code, Op::Load(slot).into()), Op::Store(slot)]);
             }
             code.clone()
         };
+
         let (address, store) = match &mut self.storage {
             Storage::Local(Local { name, is_captured: true, .. }) | Storage::Captured(_, name, _) => {
                 return cx.error(at, message!("java-not-effectively-final", name = &**name));
@@ -273,15 +265,71 @@ impl VariableAccess {
             }
             Storage::Length(_) => return cx.error(at, message!("java-final", name = "length")),
         };
-        Ok((before, address, store))
+        Ok(Store { prepare, address, store })
     }
 }
 
-fn assign_field(cx: &mut Translator<'_, '_>, at: Position, id: FieldId) -> Checked<()> {
-    match cx.variables.assign_field(cx.symbols, id, cx.initializes) {
-        true => Ok(()),
-        false => cx.error(at, message!("java-final", name = &*cx.symbols.field(id).name)),
+fn read_local(cx: &mut Translator<'_, '_>, at: Position, local: Local) -> Read {
+    let Local { name, slot, variable, is_captured, .. } = local;
+    let mut code = Code::default();
+    if is_captured {
+        cx.variables.capture(variable, cx.resolver.place(), at, name.clone());
+    } else if cx.variables.starts_unset(variable) {
+        code.push(Step::Use(slot, at, name.clone()));
     }
+    code.push(Op::Load(slot));
+
+    Read { code, described: Some(name.to_string()), constant: cx.variables.constant(variable), erased: None }
+}
+
+/// `before` is the code of any object before the dot.
+fn read_static(cx: &mut Translator<'_, '_>, at: Position, before: Code, id: FieldId) -> Read {
+    // Reading a constant does not initialize its class (JLS 12.4.1).
+    let constant = cx.constant_of(id);
+    if constant.is_some() && before.len() == 0 {
+        return Read { constant, ..Read::default() };
+    }
+
+    let field = cx.symbols.field(id);
+    let owner = field.owner;
+    let described = format!("{}.{}", cx.symbols.class(owner).name, field.name);
+    let get = match constant {
+        Some(constant) => cx.constant(at, constant).code,
+        None => code![cx.initialize(owner), Op::GetStatic(cx.emitter.static_field(id))],
+    };
+    Read { code: before.then(get), described: Some(described), ..Read::default() }
+}
+
+fn read_field(cx: &mut Translator<'_, '_>, object: Typed, id: FieldId) -> Read {
+    let name = cx.symbols.field(id).name.clone();
+    let declared = cx.symbols.field(id).declared.clone();
+    let constant = cx.constant_of(id);
+    let is_of_this = object.described.as_deref() == Some("\"this\"");
+    let constant = if is_of_this { constant } else { None };
+
+    let message = cx
+        .frame
+        .because_null(&object.described, || format!("read field \"{name}\""));
+    let described = path_text(&object).map(|outer| format!("{outer}.{name}"));
+    let code = code![cx.reference(object), message, Op::GetField(cx.symbols.slot(id))];
+    Read { code, described, constant, erased: Some(declared) }
+}
+
+fn read_element(cx: &Translator<'_, '_>, array: Typed, index: Typed) -> Read {
+    let message = element_message(cx, &array, "load from");
+    let position = match index.constant {
+        Some(Constant::Number(_, Value::Int(number))) => Some(number.to_string()),
+        _ => path_text(&index),
+    };
+    let described = path_text(&array).map(|array| format!("{array}[{}]", position.as_deref().unwrap_or("...")));
+    Read { code: code![array.code, index.code, message, Op::GetElement], described, ..Read::default() }
+}
+
+fn assign_field(cx: &mut Translator<'_, '_>, at: Position, id: FieldId) -> Checked<()> {
+    if cx.variables.assign_field(cx.symbols, id, cx.initializes) {
+        return Ok(());
+    }
+    cx.error(at, message!("java-final", name = &*cx.symbols.field(id).name))
 }
 
 fn element_message(cx: &Translator<'_, '_>, array: &Typed, action: &str) -> Option<Step> {
@@ -294,10 +342,9 @@ fn element_message(cx: &Translator<'_, '_>, array: &Typed, action: &str) -> Opti
 
 /// What the JVM calls a value within the description of another.
 fn path_text(value: &Typed) -> Option<String> {
+    let described = value.described.as_ref()?;
     Some(
-        value
-            .described
-            .as_ref()?
+        described
             .trim_start_matches("the return value of ")
             .trim_matches('"')
             .to_string(),

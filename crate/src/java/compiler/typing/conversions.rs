@@ -12,7 +12,7 @@ pub struct Operand<'t> {
     pub constant: Option<&'t Constant>,
 }
 
-/// Whether it is an `int` constant that the narrower type can hold.
+/// Whether the operand is a constant of type `int` or narrower, which the type `to` can hold.
 fn fits(operand: Operand<'_>, to: Primitive) -> bool {
     let is_narrow = |primitive| (Primitive::Byte..=Primitive::Int).contains(&primitive);
     let Some(&Constant::Number(from, value)) = operand.constant else { return false };
@@ -65,16 +65,16 @@ pub fn joined_type(symbols: &Symbols<'_>, values: &[Operand<'_>]) -> Option<Type
     if values.iter().all(|value| value.of == first) {
         return Some(first.clone());
     }
+
     let primitives: Option<Vec<Primitive>> = values.iter().map(|value| symbols.unboxed(value.of)).collect();
-    let Some(primitives) = primitives.filter(|all| {
-        all.iter()
-            .all(|one| (*one == Primitive::Boolean) == (all[0] == Primitive::Boolean))
-    }) else {
+    let is_boolean = |primitive: &Primitive| *primitive == Primitive::Boolean;
+    let Some(primitives) = primitives.filter(|all| all.iter().all(is_boolean) || !all.iter().any(is_boolean)) else {
         return values
             .iter()
             .map(|value| symbols.boxed(value.of))
             .reduce(|first, second| symbols.common_type(&first, &second));
     };
+
     // An `int` constant narrows to one other value's type, or in javac to that of several which are no constants.
     let others: Vec<_> = values
         .iter()
@@ -85,6 +85,7 @@ pub fn joined_type(symbols: &Symbols<'_>, values: &[Operand<'_>]) -> Option<Type
         || others
             .iter()
             .all(|(value, of)| value.constant.is_none() && *of == others[0].1);
+
     let holds_all = |to: &Primitive| {
         let holds = |(value, from): (&Operand<'_>, &Primitive)| {
             symbols.is_erased_subtype(&Type::Primitive(*from), &Type::Primitive(*to))
@@ -92,14 +93,8 @@ pub fn joined_type(symbols: &Symbols<'_>, values: &[Operand<'_>]) -> Option<Type
         };
         values.iter().zip(&primitives).all(holds)
     };
-    Some(Type::Primitive(
-        primitives
-            .iter()
-            .copied()
-            .filter(holds_all)
-            .min()
-            .unwrap_or(Primitive::Int),
-    ))
+    let narrowest = primitives.iter().copied().filter(holds_all).min();
+    Some(Type::Primitive(narrowest.unwrap_or(Primitive::Int)))
 }
 
 #[cfg(test)]

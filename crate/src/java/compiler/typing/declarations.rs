@@ -3,7 +3,7 @@
 use crate::java::compiler::symbols::{ClassId, MethodId, Passed, Place, Symbols, Type};
 use crate::java::compiler::{Checked, Error};
 use crate::java::syntax::tree::*;
-use crate::message::message;
+use crate::message::{Message, message};
 
 pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
     let mut errors = Vec::new();
@@ -14,6 +14,7 @@ pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
     for supertype in &class.supertypes {
         errors.extend(symbols.check_bounds(supertype, declaration.at, &place).err());
     }
+
     // The constants of an enum may each have a class of their own.
     let is_plain_constant = |member: &Member| {
         let Member::Field(Variable { value: Some(value), .. }) = member else { return false };
@@ -24,13 +25,12 @@ pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
     } else {
         !class.is_abstract()
     };
-    if let Some(method) = symbols.unimplemented(id).find(|_| needs_all) {
-        let (method, of) = (
-            symbols.method_text(method, &symbols.own_type(id)),
-            symbols.text(&Type::raw(symbols.method(method).owner)),
-        );
+    if needs_all && let Some(missing) = symbols.unimplemented(id).next() {
+        let method = symbols.method_text(missing, &symbols.own_type(id));
+        let of = symbols.text(&Type::raw(symbols.method(missing).owner));
         errors.push(place.error(declaration.at, message!("java-unimplemented", method, of)));
     }
+
     let fields: Vec<&Variable> = class
         .fields
         .iter()
@@ -42,6 +42,7 @@ pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
             errors.push(place.error(field.at, message!("java-duplicate", name = &*field.name)));
         }
     }
+
     errors.extend(
         class
             .methods
@@ -51,7 +52,7 @@ pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
     errors
 }
 
-/// An annotation that is missing here, such as Spring's or Lombok's, would have changed the program.
+/// Refuses an annotation that is missing here, such as Spring's or Lombok's, since it would change the program.
 pub fn check_annotations(symbols: &Symbols<'_>, modifiers: &Modifiers, place: &Place) -> Checked<()> {
     symbols.resolve_all(&modifiers.annotations, place).map(drop)
 }
@@ -63,6 +64,7 @@ fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<(
     let own_type = symbols.own_type(method.owner);
     let text = symbols.method_text(id, &own_type);
     check_annotations(symbols, modifiers, place)?;
+
     let is_same = |other: &MethodId| {
         symbols.method(*other).declaration.name == *name && symbols.have_same_parameters(id, *other, &own_type)
     };
@@ -75,6 +77,7 @@ fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<(
     if modifiers.is_static && result.is_none() {
         return Err(place.error(*at, message!("java-misplaced", word = "static")));
     }
+
     let inherited = class.ancestors[1..]
         .iter()
         .flat_map(|ancestor| &symbols.class(*ancestor).methods)
@@ -87,52 +90,71 @@ fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<(
             && is_same(other)
     };
     let overridden: Vec<MethodId> = inherited.filter(is_overridden).collect();
+
     // In a record, `@Override` may also mark an accessor (JLS 9.6.4.4).
-    if overridden.is_empty()
-        && class.declaration.kind != ClassKind::Record
-        && modifiers.annotations.iter().any(|one| one.is("Override"))
-    {
-        let passed: Vec<_> = method.signature.parameters.iter().map(Passed::Value).collect();
-        let absent = class
-            .supertypes
-            .iter()
-            .find_map(|of| match symbols.find_methods(of, name, &|_, _| true)[..] {
-                [] => symbols.absent_member(of, name),
-                _ => symbols.absent_call(of, name, &passed, None),
-            });
-        let message = match &class.declaration {
-            ClassDeclaration { superclass: None, interfaces, .. } if interfaces.is_empty() && !class.is_local => {
-                message!("java-no-supertype", method = text)
-            }
-            _ => message!("java-overrides-nothing", method = text),
-        };
-        return Err(place.error(*at, absent.unwrap_or(message)));
+    let has_override = modifiers
+        .annotations
+        .iter()
+        .any(|annotation| annotation.is("Override"));
+    if has_override && overridden.is_empty() && class.declaration.kind != ClassKind::Record {
+        return Err(place.error(*at, overrides_nothing(symbols, id, text)));
     }
-    // An override may narrow the result and the checked exceptions, and widen the access (JLS 8.4.8.3).
-    for other in overridden {
-        let signature = symbols.signature(other, &own_type);
-        let declared = &symbols.method(other).declaration.modifiers;
-        let own = &method.signature.result;
-        let wanted = &signature.result;
-        let fits = own == wanted || (own.is_reference() && symbols.is_erased_subtype(own, wanted));
-        let is_declared = |thrown: &Type| {
-            !symbols.is_checked(thrown)
-                || signature
-                    .throws
-                    .iter()
-                    .any(|one| symbols.is_erased_subtype(thrown, one))
-        };
-        if !fits
-            || modifiers.is_static
-            || modifiers.access < declared.access
-            || declared.is_final
-            || !method.signature.throws.iter().all(is_declared)
-        {
-            let of = symbols.text(&Type::raw(symbols.method(other).owner));
-            return Err(place.error(*at, message!("java-invalid-override", method = text, of)));
-        }
+
+    if let Some(other) = overridden
+        .into_iter()
+        .find(|other| !is_valid_override(symbols, id, *other))
+    {
+        let of = symbols.text(&Type::raw(symbols.method(other).owner));
+        return Err(place.error(*at, message!("java-invalid-override", method = text, of)));
     }
     Ok(())
+}
+
+/// The error for a method with `@Override` that overrides nothing. The overridden method may be one that we lack.
+fn overrides_nothing(symbols: &Symbols<'_>, id: MethodId, text: String) -> Message {
+    let method = symbols.method(id);
+    let name = &method.declaration.name;
+    let class = symbols.class(method.owner);
+
+    let passed: Vec<_> = method.signature.parameters.iter().map(Passed::Value).collect();
+    let absent = class
+        .supertypes
+        .iter()
+        .find_map(|of| match symbols.find_methods(of, name, &|_, _| true)[..] {
+            [] => symbols.absent_member(of, name),
+            _ => symbols.absent_call(of, name, &passed, None),
+        });
+    if let Some(absent) = absent {
+        return absent;
+    }
+
+    let names_no_supertype = class.declaration.superclass.is_none() && class.declaration.interfaces.is_empty();
+    if names_no_supertype && !class.is_local {
+        message!("java-no-supertype", method = text)
+    } else {
+        message!("java-overrides-nothing", method = text)
+    }
+}
+
+/// An override may narrow the result and the checked exceptions, and widen the access (JLS 8.4.8.3).
+fn is_valid_override(symbols: &Symbols<'_>, id: MethodId, overridden: MethodId) -> bool {
+    let method = symbols.method(id);
+    let modifiers = &method.declaration.modifiers;
+    let base = symbols.signature(overridden, &symbols.own_type(method.owner));
+    let base_modifiers = &symbols.method(overridden).declaration.modifiers;
+
+    let result = &method.signature.result;
+    let result_fits =
+        *result == base.result || (result.is_reference() && symbols.is_erased_subtype(result, &base.result));
+    let modifiers_fit = !modifiers.is_static && !base_modifiers.is_final && modifiers.access >= base_modifiers.access;
+    let is_declared = |thrown: &Type| {
+        !symbols.is_checked(thrown)
+            || base
+                .throws
+                .iter()
+                .any(|declared| symbols.is_erased_subtype(thrown, declared))
+    };
+    result_fits && modifiers_fit && method.signature.throws.iter().all(is_declared)
 }
 
 #[cfg(test)]

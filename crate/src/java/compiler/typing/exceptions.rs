@@ -24,8 +24,8 @@ impl Thrown {
         self.0.extend(
             exceptions
                 .iter()
-                .filter(|one| symbols.is_checked(one))
-                .map(|one| (one.clone(), at)),
+                .filter(|exception| symbols.is_checked(exception))
+                .map(|exception| (exception.clone(), at)),
         );
     }
 
@@ -33,12 +33,12 @@ impl Thrown {
         self.0.len()
     }
 
-    /// Forgets those between two marks.
+    /// Forgets the exceptions between two marks.
     pub fn discard(&mut self, marks: Range<usize>) {
         self.0.drain(marks);
     }
 
-    /// Takes those since the mark. [`Thrown::end_catches`] gives back the ones that no clause catches.
+    /// Takes the exceptions since `mark`. [`Thrown::end_catches`] gives back those that no clause catches.
     pub fn begin_catches(&mut self, mark: usize) -> Catches {
         let all = self.0.split_off(mark);
         Catches { uncaught: all.clone(), all, earlier: Vec::new() }
@@ -48,9 +48,11 @@ impl Thrown {
         self.0.extend(catches.uncaught);
     }
 
+    /// Checks that every remaining exception is declared.
+    ///
     /// The library is not checked, so it can pass on what a program's code throws.
     pub fn check(&self, symbols: &Symbols<'_>, place: &Place, declared: &[Type]) -> Checked<()> {
-        let is_declared = |thrown: &Type| declared.iter().any(|one| symbols.is_erased_subtype(thrown, one));
+        let is_declared = |thrown: &Type| declared.iter().any(|of| symbols.is_erased_subtype(thrown, of));
         match self.0.iter().find(|(thrown, _)| !is_declared(thrown)) {
             Some((thrown, at)) if !symbols.is_library(place.unit) => {
                 Err(place.error(*at, message!("java-unreported", exception = symbols.text(thrown))))
@@ -66,32 +68,33 @@ impl Catches {
         let is_subtype = |sub: &Type, of: &Type| symbols.is_erased_subtype(sub, of);
         let exception = symbols.text(of);
         // `Exception` and `Throwable` include the unchecked exceptions, so they can always be caught (JLS 11.2.3).
-        let may_come = !symbols.is_checked(of)
+        let may_be_thrown = !symbols.is_checked(of)
             || is_subtype(&symbols.lang("Exception")?, of)
             || self
                 .all
                 .iter()
-                .any(|(one, _)| is_subtype(one, of) || is_subtype(of, one));
+                .any(|(thrown, _)| is_subtype(thrown, of) || is_subtype(of, thrown));
+
         if !is_subtype(of, &symbols.lang("Throwable")?) {
             return Err(place.error(at, message!("java-incompatible", found = exception, wanted = "Throwable")));
-        } else if self.earlier.iter().any(|one| is_subtype(of, one)) {
+        }
+        if self.earlier.iter().any(|earlier| is_subtype(of, earlier)) {
             return Err(place.error(at, message!("java-already-caught", exception)));
-        } else if !may_come && !symbols.is_library(place.unit) {
+        }
+        if !may_be_thrown && !symbols.is_library(place.unit) {
             return Err(place.error(at, message!("java-never-thrown", exception)));
         }
+
         self.earlier.push(of.clone());
         let mut caught: Vec<Type> = self
             .uncaught
-            .extract_if(.., |(one, _)| is_subtype(one, of))
-            .map(|(one, _)| one)
+            .extract_if(.., |(thrown, _)| is_subtype(thrown, of))
+            .map(|(thrown, _)| thrown)
             .collect();
         // A thrown supertype may be this type at run time, and remains uncaught otherwise.
-        caught.extend(
-            self.uncaught
-                .iter()
-                .any(|(one, _)| is_subtype(of, one))
-                .then(|| of.clone()),
-        );
+        if self.uncaught.iter().any(|(thrown, _)| is_subtype(of, thrown)) {
+            caught.push(of.clone());
+        }
         Ok(caught)
     }
 }

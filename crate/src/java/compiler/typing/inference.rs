@@ -5,12 +5,14 @@
 
 use crate::java::compiler::symbols::{Signature, Symbols, Type};
 
-/// Generic types can grow without end.
+/// The limit for nested checks, since generic types can grow without end.
 const DEPTH_MAX: usize = 48;
-/// The work of a whole compilation, in units of one subtype test or one instruction. It takes under a second.
+/// The limit for the work of a whole compilation, in units of one subtype test or one instruction. That much work takes
+/// under a second.
 const STEPS_MAX: usize = 3_000_000;
+/// The work that one expression counts as.
 pub const EXPRESSION_STEPS: usize = 10;
-/// Of a lambda or a class in code, which overloads can make the compiler try many times.
+/// The work that a lambda or a local class counts as. Overloads can make the compiler try one many times.
 pub const CLASS_STEPS: usize = 1_000;
 
 #[derive(Default)]
@@ -18,7 +20,7 @@ pub struct Inference {
     unknowns: Vec<Bounds>,
     /// The earlier states, for [`Inference::undo`].
     trail: Vec<(usize, Bounds)>,
-    /// Those whose value is being chosen.
+    /// The unknowns whose value is being chosen.
     resolving: Vec<usize>,
     depth: usize,
     steps: usize,
@@ -38,7 +40,7 @@ impl Inference {
         Inference { unknowns: self.unknowns.clone(), steps: self.steps, ..Inference::default() }
     }
 
-    /// An unknown for each type parameter, within its bounds as `seen` changes them.
+    /// Adds an unknown for each type parameter. Its bounds are those of the parameter, after `seen` has mapped them.
     pub fn unknowns_for(
         &mut self,
         symbols: &Symbols<'_>,
@@ -48,6 +50,7 @@ impl Inference {
         let first = self.unknowns.len();
         self.unknowns.resize(first + variables.len(), Bounds::default());
         let unknowns: Vec<Type> = (first..self.unknowns.len()).map(Type::Unknown).collect();
+
         for (variable, unknown) in variables.iter().zip(&unknowns) {
             let Type::Variable(index) = variable else { continue };
             for bound in &symbols.variable(*index).bounds {
@@ -57,7 +60,7 @@ impl Inference {
         unknowns
     }
 
-    /// How often it has let a wildcard pass for a specific type.
+    /// How often a wildcard has been allowed to pass for a specific type.
     pub fn guesses(&self) -> usize {
         self.guesses
     }
@@ -78,6 +81,7 @@ impl Inference {
         self.steps > STEPS_MAX
     }
 
+    /// The bounds of an unknown, to be changed. Their current state is saved for [`Inference::undo`].
     fn change(&mut self, unknown: usize) -> &mut Bounds {
         self.trail.push((unknown, self.unknowns[unknown].clone()));
         &mut self.unknowns[unknown]
@@ -85,11 +89,16 @@ impl Inference {
 
     /// The value of an unknown that has one, and otherwise the type itself.
     pub fn current(&self, of: &Type) -> Type {
-        let value =
-            |of: &&Type| if let Type::Unknown(unknown) = of { self.unknowns[*unknown].value.as_ref() } else { None };
-        std::iter::successors(Some(of), value).last().unwrap_or(of).clone()
+        let mut current = of;
+        while let Type::Unknown(unknown) = current
+            && let Some(value) = &self.unknowns[*unknown].value
+        {
+            current = value;
+        }
+        current.clone()
     }
 
+    /// Runs a recursive check. Past the limits of depth and work, the check counts as passed.
     fn nested(&mut self, check: impl FnOnce(&mut Inference) -> bool) -> bool {
         self.depth += 1;
         let holds = self.depth > DEPTH_MAX || self.spend(1) || check(self);
@@ -97,16 +106,19 @@ impl Inference {
         holds
     }
 
-    /// As [`Inference::is_subtype`], but it adds no bound if it fails.
+    /// Tests for a subtype like [`Inference::is_subtype`], but adds no bound if the test fails.
     pub fn try_subtype(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
         let mark = self.mark();
-        self.is_subtype(symbols, sub, of) || {
+        let is_subtype = self.is_subtype(symbols, sub, of);
+        if !is_subtype {
             self.undo(mark);
-            false
         }
+        is_subtype
     }
 
-    /// Adds the bounds that make it so. A raw type fits any type arguments (unchecked conversion, JLS 5.1.9).
+    /// Whether `sub` is a subtype of `of`. It adds the bounds that make it so.
+    ///
+    /// A raw type fits any type arguments (unchecked conversion, JLS 5.1.9).
     fn is_subtype(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
         let sub = self.current(&symbols.readable(sub));
         let of = self.current(of.without_wildcard());
@@ -133,14 +145,14 @@ impl Inference {
         })
     }
 
+    /// Whether the type argument `actual` is contained in `formal` (JLS 4.5.1).
     fn fits_argument(&mut self, symbols: &Symbols<'_>, actual: &Type, formal: &Type) -> bool {
         let has_bounds_to_give = formal.has_unknowns() || actual.has_unknowns();
         match (actual, formal) {
-            (Type::Wildcard { .. }, _) if !has_bounds_to_give => {
-                self.guesses += usize::from(
-                    !matches!(formal, Type::Wildcard { .. })
-                        && !matches!(actual, Type::Wildcard { is_lower: true, .. }),
-                );
+            (Type::Wildcard { is_lower, .. }, _) if !has_bounds_to_give => {
+                if !is_lower && !matches!(formal, Type::Wildcard { .. }) {
+                    self.guesses += 1;
+                }
                 true
             }
             (_, Type::Wildcard { bound, is_lower: true }) => self.is_subtype(symbols, bound, actual),
@@ -158,55 +170,49 @@ impl Inference {
         let second = self.current(second);
         self.nested(|this| match (&first, &second) {
             _ if first == second => true,
-            (Type::Wildcard { .. }, Type::Wildcard { .. }) | (Type::Array(_), Type::Array(_)) => {
-                this.is_same(symbols, &first.parts()[0], &second.parts()[0]) || !matches!(first, Type::Array(_))
+            (Type::Array(first), Type::Array(second)) => this.is_same(symbols, first, second),
+            // Two wildcards always pass. Their bounds are compared only for what that says about unknowns.
+            (Type::Wildcard { bound: first, .. }, Type::Wildcard { bound: second, .. }) => {
+                this.is_same(symbols, first, second);
+                true
             }
             (wildcard @ Type::Wildcard { .. }, other) | (other, wildcard @ Type::Wildcard { .. }) => {
                 this.fits_argument(symbols, wildcard, other)
             }
             (Type::Unknown(unknown), other) | (other, Type::Unknown(unknown)) => this.set(symbols, *unknown, other),
-            (Type::Class(one, own), Type::Class(other, others)) => {
-                one == other
-                    && own
-                        .iter()
-                        .zip(others.iter())
-                        .all(|(first, second)| this.is_same(symbols, first, second))
+            (Type::Class(first_class, first_arguments), Type::Class(second_class, second_arguments)) => {
+                let mut pairs = first_arguments.iter().zip(second_arguments.iter());
+                first_class == second_class && pairs.all(|(first, second)| this.is_same(symbols, first, second))
             }
             _ => false,
         })
     }
 
+    /// Records that `sub` is a subtype of `of`, where at least one is an unknown. Returns whether that can hold.
+    ///
     /// Each lower bound of an unknown must be a subtype of each upper one (JLS 18.3.1).
     fn add_bound(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
         if let Type::Unknown(unknown) = *sub
             && !self.unknowns[unknown].upper.contains(of)
         {
-            if self.unknowns[unknown]
-                .upper
-                .iter()
-                .any(|other| symbols.exclude_each_other(of, other))
-            {
+            let upper_bounds = &self.unknowns[unknown].upper;
+            if upper_bounds.iter().any(|other| symbols.exclude_each_other(of, other)) {
                 return false;
             }
+
             self.change(unknown).upper.push(of.clone());
-            if !self.unknowns[unknown]
-                .lower
-                .clone()
-                .iter()
-                .all(|lower| self.is_subtype(symbols, lower, of))
-            {
+            let lower_bounds = self.unknowns[unknown].lower.clone();
+            if !lower_bounds.iter().all(|lower| self.is_subtype(symbols, lower, of)) {
                 return false;
             }
         }
+
         if let Type::Unknown(unknown) = *of
             && !self.unknowns[unknown].lower.contains(sub)
         {
             self.change(unknown).lower.push(sub.clone());
-            return self.unknowns[unknown]
-                .upper
-                .clone()
-                .iter()
-                .all(|upper| self.is_subtype(symbols, sub, upper));
+            let upper_bounds = self.unknowns[unknown].upper.clone();
+            return upper_bounds.iter().all(|upper| self.is_subtype(symbols, sub, upper));
         }
         true
     }
@@ -229,37 +235,41 @@ impl Inference {
         if !value.is_reference() || self.mentions(value, unknown) {
             return false;
         }
+
         let Bounds { lower, upper, .. } = self.unknowns[unknown].clone();
         self.change(unknown).value = Some(value.clone());
         lower.iter().all(|lower| self.is_subtype(symbols, lower, value))
             && upper.iter().all(|upper| self.is_subtype(symbols, value, upper))
     }
 
-    /// Whether nothing is known yet about some unknown in it, so that resolving it would be a guess.
+    /// Whether nothing is known yet about some unknown in `of`, so that resolving it would be a guess.
     pub fn is_open(&self, of: &Type) -> bool {
         of.contains(&mut |part| {
             let Type::Unknown(unknown) = part else { return false };
             let Bounds { value, lower, upper, .. } = &self.unknowns[*unknown];
             let says_nothing =
                 |bound: &Type| matches!(self.current(bound), Type::Unknown(_)) || self.mentions(bound, *unknown);
-            value
-                .as_ref()
-                .map_or_else(|| lower.iter().chain(upper).all(says_nothing), |value| self.is_open(value))
+            match value {
+                Some(value) => self.is_open(value),
+                None => lower.iter().chain(upper).all(says_nothing),
+            }
         })
     }
 
-    /// For an unknown in a `throws` clause, which then stands for an unchecked exception (JLS 18.4).
+    /// Whether `of` is an unknown without lower bounds. In a `throws` clause, that stands for an unchecked exception
+    /// (JLS 18.4).
     pub fn is_bounded_only_above(&self, of: &Type) -> bool {
         matches!(self.current(of), Type::Unknown(unknown) if self.unknowns[unknown].lower.is_empty())
     }
 
-    /// Chooses a value for each unknown in it.
+    /// Chooses a value for each unknown in `of`.
     pub fn resolve(&mut self, symbols: &Symbols<'_>, of: &Type) -> Type {
         symbols.replace(of, &mut |part| {
             let Type::Unknown(unknown) = *part else { return None };
             if self.resolving.contains(&unknown) || self.depth > DEPTH_MAX || self.spend(1) {
                 return Some(symbols.any());
             }
+
             self.depth += 1;
             if self.unknowns[unknown].value.is_none() {
                 self.resolving.push(unknown);
@@ -269,18 +279,18 @@ impl Inference {
                     self.set(symbols, unknown, &chosen);
                 }
             }
-            let value = self.resolve(
-                symbols,
-                &self.unknowns[unknown]
-                    .value
-                    .clone()
-                    .unwrap_or_else(|| symbols.object()),
-            );
+            let value = self.unknowns[unknown]
+                .value
+                .clone()
+                .unwrap_or_else(|| symbols.object());
+            let value = self.resolve(symbols, &value);
             self.depth -= 1;
             Some(value)
         })
     }
 
+    /// The value for an unknown, from its bounds.
+    ///
     /// Bounds pass through unknowns, so those that are unknowns themselves add nothing.
     fn choose(&mut self, symbols: &Symbols<'_>, unknown: usize) -> Type {
         let Bounds { lower, upper, .. } = self.unknowns[unknown].clone();
@@ -294,29 +304,42 @@ impl Inference {
                 .map(|bound| symbols.readable(&self.resolve(symbols, bound)))
                 .collect()
         };
+
         // The lower bounds decide if there are any, and otherwise the upper ones (JLS 18.4).
         let common = resolved(lower)
             .into_iter()
             .reduce(|first, second| symbols.common_type(&first, &second));
         let is_within = |chosen: &Type| upper.iter().all(|bound| symbols.is_erased_subtype(chosen, bound));
-        common.filter(is_within).unwrap_or_else(|| {
-            let narrower =
-                |first: Type, second: Type| if symbols.is_erased_subtype(&first, &second) { first } else { second };
-            resolved(upper.clone())
-                .into_iter()
-                .reduce(narrower)
-                .unwrap_or_else(|| symbols.object())
-        })
+        if let Some(common) = common.filter(is_within) {
+            return common;
+        }
+
+        let narrower =
+            |first: Type, second: Type| if symbols.is_erased_subtype(&first, &second) { first } else { second };
+        resolved(upper)
+            .into_iter()
+            .reduce(narrower)
+            .unwrap_or_else(|| symbols.object())
     }
 
-    /// The conversion of an argument (JLS 5.3). It adds the bounds that it needs.
+    /// Whether a value converts to the type `to`, with boxing or unboxing if needed.
+    pub fn is_convertible_with_boxing(&mut self, symbols: &Symbols<'_>, from: &Type, to: &Type) -> bool {
+        self.is_convertible(symbols, from, to, true)
+    }
+
+    /// Whether an argument converts to its parameter (JLS 5.3). It adds the bounds that the conversion needs.
     pub fn is_convertible(&mut self, symbols: &Symbols<'_>, from: &Type, to: &Type, may_box: bool) -> bool {
-        let from = match (from.is_reference(), to.is_reference()) {
-            _ if *from == Type::Void => return false,
-            // Widening may follow boxing or unboxing but not precede it, so an `int` is no `Long`.
-            (false, true) if may_box => symbols.boxed(from),
-            (true, false) if may_box => symbols.unboxed(from).map_or(Type::Null, Type::Primitive),
-            _ => from.clone(),
+        if *from == Type::Void {
+            return false;
+        }
+
+        // Widening may follow boxing or unboxing but not precede it, so an `int` is no `Long`.
+        let from = if !may_box || from.is_reference() == to.is_reference() {
+            from.clone()
+        } else if to.is_reference() {
+            symbols.boxed(from)
+        } else {
+            symbols.unboxed(from).map_or(Type::Null, Type::Primitive)
         };
         self.is_subtype(symbols, &from, to)
     }
@@ -350,7 +373,7 @@ mod tests {
                 ("List", "List<String>", true),
             ] {
                 let converts =
-                    Inference::default().is_convertible(it.symbols, &it.type_of(from), &it.type_of(to), true);
+                    Inference::default().is_convertible_with_boxing(it.symbols, &it.type_of(from), &it.type_of(to));
                 assert_eq!(converts, expected, "{from} to {to}");
             }
         });

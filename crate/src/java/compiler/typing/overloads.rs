@@ -15,12 +15,12 @@ pub struct Candidates {
 
 /// What is known about an argument before its parameter is.
 pub enum ArgumentType<'t> {
-    /// With the types of its branches, if a parameter converts each by itself.
+    /// The type of a value, and the types of its branches if a parameter converts each separately.
     Value(&'t Type, &'t [Type]),
     /// The result of a generic call, which has unknowns.
     Call(&'t Type),
     Function(&'t Shape),
-    /// It has an error, and fits any parameter.
+    /// An argument with an error, which fits any parameter.
     Invalid,
 }
 
@@ -37,18 +37,18 @@ pub enum Resolution {
     Tie(Tie),
 }
 
-/// The types of the arguments do not decide, but the bodies of lambdas may.
+/// Methods between which the types of the arguments do not decide, although the bodies of lambdas may.
 pub struct Tie {
-    /// Each with its rank, the preferred ones first.
+    /// The methods, each with its rank. The preferred ones come first.
     pub methods: Vec<(usize, MethodId)>,
     pub phase: Phase,
-    /// The error if they do not.
+    /// The error if the lambdas do not decide either.
     pub ambiguity: Message,
 }
 
 pub struct Selected {
     pub method: MethodId,
-    /// With unknowns for its type parameters.
+    /// The method's signature, with unknowns for its type parameters.
     pub signature: Signature,
     /// Whether its last parameter takes the remaining arguments.
     pub is_spread: bool,
@@ -56,6 +56,8 @@ pub struct Selected {
     pub is_guess: bool,
 }
 
+/// A phase of the search for an overload.
+///
 /// A later phase counts only if no method applies in an earlier one, so `list.remove(1)` takes an index.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Phase {
@@ -78,8 +80,9 @@ impl Selected {
 
 impl Shape {
     pub fn fits(&self, Signature { parameters, result, .. }: &Signature) -> bool {
-        (self.arities.is_empty() || self.arities.contains(&parameters.len()))
-            && if *result == Type::Void { self.may_be_void } else { self.may_have_result }
+        let arity_fits = self.arities.is_empty() || self.arities.contains(&parameters.len());
+        let result_fits = if *result == Type::Void { self.may_be_void } else { self.may_have_result };
+        arity_fits && result_fits
     }
 }
 
@@ -108,13 +111,15 @@ impl ArgumentType<'_> {
                     .iter()
                     .all(|of| of.is_reference() && parameter.is_reference());
                 let mark = inference.mark();
-                (is_whole && inference.is_convertible(symbols, of, parameter, may_box)) || {
-                    inference.undo(mark);
-                    !branches.is_empty()
-                        && branches
-                            .iter()
-                            .all(|of| inference.is_convertible(symbols, of, parameter, may_box))
+                if is_whole && inference.is_convertible(symbols, of, parameter, may_box) {
+                    return true;
                 }
+
+                inference.undo(mark);
+                !branches.is_empty()
+                    && branches
+                        .iter()
+                        .all(|of| inference.is_convertible(symbols, of, parameter, may_box))
             }
             ArgumentType::Function(shape) => match inference.function_type(symbols, parameter) {
                 Some(signature) => shape.fits(&signature),
@@ -123,14 +128,15 @@ impl ArgumentType<'_> {
             ArgumentType::Call(of) if parameter.is_reference() => {
                 inference.is_convertible(symbols, of, parameter, may_box)
             }
+            // A primitive parameter gives no bounds, so the result is resolved on trial, and then unboxed.
             ArgumentType::Call(of) => {
                 let mark = inference.mark();
                 let is_open = inference.is_open(of);
                 let result = inference.resolve(symbols, of);
                 inference.undo(mark);
-                may_box
-                    && ((is_open && matches!(of, Type::Unknown(_)))
-                        || inference.is_convertible(symbols, &result, parameter, true))
+
+                let may_be_any_type = is_open && matches!(of, Type::Unknown(_));
+                may_box && (may_be_any_type || inference.is_convertible_with_boxing(symbols, &result, parameter))
             }
         }
     }
@@ -141,19 +147,22 @@ impl Candidates {
         Candidates { methods, receiver, type_arguments }
     }
 
-    /// Those that Kafka 4 still has. `None` if it has all or none.
+    /// The candidates that Kafka 4 still has, or `None` if it has all of them or none.
     pub fn without_removed(&self, symbols: &Symbols<'_>) -> Option<Candidates> {
         let methods: Vec<_> = self
             .methods
             .iter()
             .copied()
-            .filter(|one| !symbols.method(*one).is_removed())
+            .filter(|method| !symbols.method(*method).is_removed())
             .collect();
-        (methods != self.methods && !methods.is_empty())
-            .then(|| Candidates::new(methods, self.receiver.clone(), self.type_arguments.clone()))
+        if methods.is_empty() || methods == self.methods {
+            return None;
+        }
+
+        Some(Candidates::new(methods, self.receiver.clone(), self.type_arguments.clone()))
     }
 
-    /// It keeps the bounds that the arguments give to the selected method's unknowns.
+    /// Selects a method for these arguments, and keeps the bounds that they give to its unknowns.
     pub fn resolve(
         &self,
         symbols: &Symbols<'_>,
@@ -166,18 +175,20 @@ impl Candidates {
                 let mark = inference.mark();
                 match self.apply(symbols, inference, *method, arguments, phase) {
                     Some(selected) if self.methods.len() == 1 => return Ok(Resolution::Selected(selected)),
-                    selected => applicable.extend(selected.map(|_| *method)),
+                    Some(_) => applicable.push(*method),
+                    None => {}
                 }
                 inference.undo(mark);
             }
             if applicable.is_empty() {
                 continue;
             }
+
             let methods = self.most_specific(symbols, &applicable, arguments, phase);
             let [(_, method)] = methods[..] else {
                 // A lambda's body settles most ties.
                 let is_final = arguments.iter().all(|argument| argument.known().is_some());
-                let absent = is_final.then(|| self.absent(symbols, arguments)).flatten();
+                let absent = if is_final { self.absent(symbols, arguments) } else { None };
                 let ambiguity = absent.unwrap_or_else(|| self.ambiguity(symbols, &applicable));
                 return Ok(Resolution::Tie(Tie { methods, phase, ambiguity }));
             };
@@ -186,6 +197,7 @@ impl Candidates {
                 _ => Err(self.ambiguity(symbols, &applicable)),
             };
         }
+
         let found = arguments.iter().map(|argument| {
             argument
                 .known()
@@ -208,7 +220,9 @@ impl Candidates {
         symbols.absent_call(&self.receiver, name, &passed, Some(self.list(symbols, &self.methods)))
     }
 
-    /// `None` unless the method is applicable in that phase. Either way it may have added bounds.
+    /// Applies a method to the arguments, or returns `None` if it is not applicable in that phase.
+    ///
+    /// Either way it may have added bounds.
     pub fn apply(
         &self,
         symbols: &Symbols<'_>,
@@ -221,13 +235,15 @@ impl Candidates {
         let is_spread = phase == Phase::Spread;
         let guesses = inference.guesses();
         let count = method.signature.parameters.len();
-        if !(if is_spread {
+        let arity_fits = if is_spread {
             method.declaration.is_variadic && arguments.len() + 1 >= count
         } else {
             arguments.len() == count
-        }) {
+        };
+        if !arity_fits {
             return None;
         }
+
         let mut signature = symbols.signature(id, &self.receiver);
         if !method.type_parameters.is_empty() {
             // The receiver's arguments may name the same variables, in a call from within the method.
@@ -247,16 +263,17 @@ impl Candidates {
                 .signature
                 .map(&mut |declared| seen(&symbols.substitute(declared, &method.type_parameters, &values)));
         }
-        let mut pairs = arguments
-            .iter()
-            .enumerate()
-            .map(|(index, argument)| (argument, parameter_at(&signature, index, is_spread)));
-        pairs
-            .all(|(argument, parameter)| argument.fits(symbols, inference, parameter, phase != Phase::Strict))
-            .then_some(Selected { method: id, signature, is_spread, is_guess: inference.guesses() > guesses })
+
+        let may_box = phase != Phase::Strict;
+        for (index, argument) in arguments.iter().enumerate() {
+            if !argument.fits(symbols, inference, parameter_at(&signature, index, is_spread), may_box) {
+                return None;
+            }
+        }
+        Some(Selected { method: id, signature, is_spread, is_guess: inference.guesses() > guesses })
     }
 
-    /// Those whose parameters every other one could take (JLS 15.12.2.5), as in [`Tie::methods`].
+    /// The methods whose parameters every other one could take (JLS 15.12.2.5), ranked as in [`Tie::methods`].
     fn most_specific(
         &self,
         symbols: &Symbols<'_>,
@@ -270,17 +287,25 @@ impl Candidates {
             .map(|method| symbols.signature(*method, &self.receiver))
             .collect();
         let is_function = |index: usize| matches!(arguments.get(index), Some(ArgumentType::Function(_)));
-        let is_as_specific = |one: &Signature, other: &Signature| {
-            (0..arguments.len().max(one.parameters.len()).max(other.parameters.len())).all(|index| {
-                let one = parameter_at(one, index, is_spread);
+
+        let is_as_specific = |signature: &Signature, other: &Signature| {
+            let count = arguments
+                .len()
+                .max(signature.parameters.len())
+                .max(other.parameters.len());
+            (0..count).all(|index| {
+                let parameter = parameter_at(signature, index, is_spread);
                 let other = parameter_at(other, index, is_spread);
-                symbols.is_erased_subtype(one, other) || (is_function(index) && !symbols.is_erased_subtype(other, one))
+                symbols.is_erased_subtype(parameter, other)
+                    || (is_function(index) && !symbols.is_erased_subtype(other, parameter))
             })
         };
+
         let best = applicable
             .iter()
             .zip(&signatures)
-            .filter(|(_, one)| signatures.iter().all(|other| is_as_specific(one, other)));
+            .filter(|(_, signature)| signatures.iter().all(|other| is_as_specific(signature, other)));
+
         // A lambda that has a value prefers an interface that takes it, as `Callable` does.
         let voids = |signature: &Signature| {
             let functions = signature.parameters.iter().filter_map(|of| symbols.function_type(of));
@@ -297,19 +322,18 @@ impl Candidates {
             .iter()
             .take(SHOWN_MAX)
             .map(|method| format!("`{}`", symbols.method_text(*method, &self.receiver)));
-        Message::list(
-            texts
-                .chain((methods.len() > SHOWN_MAX).then(|| "…".into()))
-                .map(Message::verbatim)
-                .collect(),
-        )
+        let mut items: Vec<Message> = texts.map(Message::verbatim).collect();
+        if methods.len() > SHOWN_MAX {
+            items.push(Message::verbatim("…"));
+        }
+        Message::list(items)
     }
 
     fn ambiguity(&self, symbols: &Symbols<'_>, methods: &[MethodId]) -> Message {
         message!("java-ambiguous", methods = self.list(symbols, methods))
     }
 
-    /// Why the selected method cannot be called from `place`, if so.
+    /// The reason why the selected method cannot be called from `place`, if there is one.
     pub fn refusal(
         &self,
         symbols: &Symbols<'_>,
@@ -326,9 +350,11 @@ impl Candidates {
                 .unwrap_or_default();
             return Some(message!("java-removed", release, name = symbols.method_text(id, of)));
         }
+
         if !symbols.is_library(place.unit) && is_missing_clone(symbols, id, of) {
             return Some(message!("java-absent", name = format!("{}.clone", symbols.text(&symbols.erasure(of)))));
         }
+
         let is_unsure = self.methods.len() > 1
             && !symbols.is_library_class(method.owner)
             && arguments
@@ -339,7 +365,9 @@ impl Candidates {
     }
 }
 
-/// On a JVM, classes such as `HashMap` and `Date` override the `clone` of `Object`.
+/// Whether a call selects the `clone` of `Object` only because our library lacks an override.
+///
+/// On a JVM, classes such as `HashMap` and `Date` have one.
 fn is_missing_clone(symbols: &Symbols<'_>, method: MethodId, receiver: &Type) -> bool {
     let method = symbols.method(method);
     let may_override = |class| {
@@ -347,11 +375,14 @@ fn is_missing_clone(symbols: &Symbols<'_>, method: MethodId, receiver: &Type) ->
             && !symbols.class(class).is_interface()
             && symbols.package_of(class) != "java.lang"
     };
-    (method.owner, &*method.declaration.name) == (symbols.object_class(), "clone")
+    method.owner == symbols.object_class()
+        && &*method.declaration.name == "clone"
         && symbols.owners(receiver).into_iter().any(may_override)
 }
 
-/// The type of an inner class has no arguments for its outer class, so its members keep that one's variables.
+/// Whether `of` is a type variable that is not in scope at `place`.
+///
+/// The type of an inner class has no arguments for its outer class, so its members keep the outer class's variables.
 fn is_out_of_scope(symbols: &Symbols<'_>, place: &Place, of: &Type) -> bool {
     let Type::Variable(variable) = of else { return false };
     symbols.find_simple(&symbols.variable(*variable).name, place).as_ref() != Some(of)

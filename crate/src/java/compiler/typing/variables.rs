@@ -1,6 +1,6 @@
 //! Which variables are constant, final or effectively final (JLS 4.12.4).
 //!
-//! That takes the whole program: a variable may change after the lambda that captures it, and the methods of a local
+//! Deciding that needs the whole program: a variable may change after the lambda that captures it, and the methods of a local
 //! class are compiled after the function that declares it.
 
 use crate::java::compiler::symbols::{ClassId, Field, FieldId, Place, Symbols, Type, VariableId};
@@ -12,7 +12,7 @@ use crate::ordered::BTreeMap;
 #[derive(Clone, Default)]
 pub struct Variables {
     locals: Vec<LocalState>,
-    /// Whether any code so far assigns it, by field. It ends with the last one that is assigned.
+    /// For each field, whether any code so far assigns it. The list ends with the last field that is assigned.
     assigned_fields: Vec<bool>,
     field_constants: BTreeMap<FieldId, Option<Constant>>,
 }
@@ -23,9 +23,9 @@ struct LocalState {
     starts_unset: bool,
     constant: Option<Constant>,
     is_changed: bool,
-    /// The unit and position of its first use in a lambda or class.
+    /// The unit, position and name of the variable's first use in a lambda or class.
     captured_at: Option<(usize, Position, Name)>,
-    /// For a `catch` parameter: the checked exceptions that can reach it.
+    /// The checked exceptions that can reach the variable, if it is a `catch` parameter.
     caught: Option<Vec<Type>>,
 }
 
@@ -35,9 +35,11 @@ impl Variables {
         self.locals.len() - 1
     }
 
-    /// Only a variable that is declared `final` is a constant. Being effectively final is not enough.
+    /// Records the initial value of a variable, if that is a constant.
     pub fn initialize(&mut self, id: VariableId, constant: Option<Constant>) {
-        self.locals[id].constant = constant.filter(|_| self.locals[id].is_final);
+        // Only a variable that is declared `final` is a constant. Being effectively final is not enough.
+        let state = &mut self.locals[id];
+        state.constant = if state.is_final { constant } else { None };
     }
 
     pub fn constant(&self, id: VariableId) -> Option<Constant> {
@@ -48,12 +50,14 @@ impl Variables {
         self.locals[id].starts_unset = true;
     }
 
-    /// Whether it can be in scope without a value.
+    /// Whether the variable can be in scope without a value.
     pub fn starts_unset(&self, id: VariableId) -> bool {
         self.locals[id].starts_unset
     }
 
-    /// Returns whether the assignment is allowed. A plain one to a variable that starts unset counts as its first.
+    /// Records an assignment, and returns whether it is allowed.
+    ///
+    /// A plain assignment to a variable that starts unset counts as its first, and not as a change.
     pub fn assign(&mut self, id: VariableId, is_compound: bool) -> bool {
         let state = &mut self.locals[id];
         state.is_changed |= is_compound || !state.starts_unset;
@@ -81,9 +85,12 @@ impl Variables {
         self.locals[id].caught = Some(exceptions);
     }
 
-    /// Throwing an unchanged `catch` parameter throws only what can reach it, whatever its type (JLS 11.2.2).
+    /// The exceptions that `throw variable` throws, if the variable is an unchanged `catch` parameter.
+    ///
+    /// Those are only what can reach the parameter, whatever its type (JLS 11.2.2).
     pub fn rethrown(&self, id: VariableId) -> Option<Vec<Type>> {
-        self.locals[id].caught.clone().filter(|_| !self.locals[id].is_changed)
+        let state = &self.locals[id];
+        if state.is_changed { None } else { state.caught.clone() }
     }
 
     /// Returns whether the assignment is allowed, in code that `initializes` a class or an instance of it.
@@ -91,11 +98,14 @@ impl Variables {
         self.assigned_fields
             .resize(self.assigned_fields.len().max(id + 1), false);
         self.assigned_fields[id] = true;
+
         let Field { owner, declaration, .. } = symbols.field(id);
         declaration
             .is_none_or(|field| !field.modifiers.is_final || (field.value.is_none() && initializes == Some(*owner)))
     }
 
+    /// Checks that each `final` field of the program has a value.
+    ///
     /// One assignment anywhere is enough, whereas javac needs one in each constructor (JLS 8.3.1.2).
     pub fn check_final_fields(&self, symbols: &Symbols<'_>) -> Checked<()> {
         for id in symbols
@@ -115,7 +125,7 @@ impl Variables {
         Ok(())
     }
 
-    /// `None` until it has been set.
+    /// What has been recorded about a field's constant value: `None` if nothing, and `Some(None)` if it has none.
     pub fn field_constant(&self, id: FieldId) -> Option<&Option<Constant>> {
         self.field_constants.get(&id)
     }

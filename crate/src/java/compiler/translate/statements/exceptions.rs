@@ -16,6 +16,7 @@ impl<'a> Statements<'_, '_, 'a> {
             .and_then(|local| self.cx.variables.rethrown(local.variable))
             .unwrap_or_else(|| vec![value.of.clone()]);
         self.cx.thrown.add(self.cx.symbols, exception.at, &thrown);
+
         let message = self
             .cx
             .frame
@@ -36,6 +37,7 @@ impl<'a> Statements<'_, '_, 'a> {
         if !catches.is_empty() {
             flow = self.catches(flow, earlier, catches)?;
         }
+
         if let Some(finally) = finally {
             let pending = self.cx.thrown.mark();
             let Flow { code, completes } = self.statement(finally)?;
@@ -47,6 +49,7 @@ impl<'a> Statements<'_, '_, 'a> {
             let handler = code![Op::Store(slot), code.clone(), Op::Load(slot), Op::Throw];
             flow = Flow { code: flow.code.guarded(&code, handler, slot), completes: flow.completes && completes };
         }
+
         // A `finally` block is copied to each exit, so nested ones multiply.
         if self.cx.inference.spend(flow.code.len() as usize) {
             self.cx.error(at, message!("java-too-complex"))
@@ -55,35 +58,29 @@ impl<'a> Statements<'_, '_, 'a> {
         }
     }
 
+    /// Compiles the resources and the body of a `try`.
+    ///
     /// Resources are closed in reverse order and before any `catch`. If the body has thrown, an exception from `close`
     /// is added to that one as suppressed (JLS 14.20.3).
     fn with_resources(&mut self, resources: &'a [Variable], body: &'a Statement) -> Checked<Flow> {
         let Some((resource, others)) = resources.split_first() else { return self.statement(body) };
         let (open, local) = self.local_variable(resource)?;
-        if !self
-            .cx
-            .symbols
-            .is_erased_subtype(&local.of, &self.cx.symbols.lang("AutoCloseable")?)
-        {
-            let mistake =
-                message!("java-incompatible", found = self.cx.symbols.text(&local.of), wanted = "AutoCloseable");
+        let symbols = &*self.cx.symbols;
+        if !symbols.is_erased_subtype(&local.of, &symbols.lang("AutoCloseable")?) {
+            let mistake = message!("java-incompatible", found = symbols.text(&local.of), wanted = "AutoCloseable");
             return self
                 .cx
-                .error(resource.at, self.cx.symbols.newer_member(&local.of, "close").unwrap_or(mistake));
+                .error(resource.at, symbols.newer_member(&local.of, "close").unwrap_or(mistake));
         }
-        let methods = self
-            .cx
-            .symbols
-            .find_methods(&local.of, "close", &|_, _| true)
-            .into_iter()
-            .map(|close| &self.cx.symbols.method(close).signature);
-        let throws = methods
+
+        let methods = symbols.find_methods(&local.of, "close", &|_, _| true);
+        let signatures = methods.into_iter().map(|close| &symbols.method(close).signature);
+        let throws = signatures
             .filter(|close| close.parameters.is_empty())
             .map(|close| close.throws.clone())
             .min_by_key(Vec::len);
-        self.cx
-            .thrown
-            .add(self.cx.symbols, resource.at, &throws.unwrap_or_default());
+        self.cx.thrown.add(symbols, resource.at, &throws.unwrap_or_default());
+
         let Flow { code, completes } = self.with_resources(others, body)?;
         let slot = self.cx.frame.slot();
         let call = self.cx.runtime("close")?;
@@ -92,12 +89,13 @@ impl<'a> Statements<'_, '_, 'a> {
         Ok(Flow { code: open.then(code.guarded(&close(Op::Push(Value::Null)), handler, slot)), completes })
     }
 
-    /// They catch what has been thrown since `mark`.
+    /// Adds `catch` clauses to `flow`. They catch what has been thrown since `mark`.
     fn catches(&mut self, mut flow: Flow, mark: usize, catches: &'a [Catch]) -> Checked<Flow> {
         let slot = self.cx.frame.slot();
         let end = self.cx.frame.label();
         let mut handler = code![Op::Store(slot)];
         let mut clauses = self.cx.thrown.begin_catches(mark);
+
         for Catch { at, types, name, body } in catches {
             let types = self.cx.symbols.resolve_all(types, self.cx.resolver.place())?;
             let mut test = Code::default();
@@ -105,8 +103,12 @@ impl<'a> Statements<'_, '_, 'a> {
             for (index, of) in types.iter().enumerate() {
                 caught.extend(clauses.catch(self.cx.symbols, self.cx.resolver.place(), *at, of)?);
                 let instance = code![Op::Load(slot), Op::InstanceOf(self.cx.emitter.class(self.cx.symbols, of))];
-                test.push(code![(index > 0).then_some(Op::ShortCircuit(true, instance.len())), instance]);
+                if index > 0 {
+                    test.push(Op::ShortCircuit(true, instance.len()));
+                }
+                test.push(instance);
             }
+
             let of = types
                 .iter()
                 .skip(1)
@@ -120,6 +122,7 @@ impl<'a> Statements<'_, '_, 'a> {
             flow.completes |= body.completes;
             handler.push(code![test, Code::branch(body.code.then(Step::exit(end)), Code::default())]);
         }
+
         self.cx.thrown.end_catches(clauses);
         handler.push(code![Op::Load(slot), Op::Throw]);
         handler.link(end);

@@ -7,13 +7,13 @@ pub use self::exceptions::synchronized;
 
 use super::Translator;
 use super::classes::declare_class;
-use super::expressions::Typed;
+use super::expressions::{Bindings, Typed};
 use crate::java::bytecode::{Op, Operator, Value};
+use crate::java::compiler::Checked;
 use crate::java::compiler::data_flow::Holder;
 use crate::java::compiler::emitter::{Code, Label, Step, code};
 use crate::java::compiler::resolver::Local;
 use crate::java::compiler::symbols::Type;
-use crate::java::compiler::{Checked, Error};
 use crate::java::syntax::tree::{StatementKind as Kind, *};
 use crate::message::message;
 
@@ -37,10 +37,34 @@ enum Owner<'t> {
     },
 }
 
+/// A statement that a `break` or `continue` can refer to.
 enum Target {
     Loop { labels: Vec<Name>, on_break: Label, on_continue: Label },
     Switch(Label),
     Label(Name, Label),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Jump {
+    Break,
+    Continue,
+}
+
+/// The code around a loop's body, in the order in which a round runs it.
+struct LoopParts {
+    test_before: Option<Code>,
+    /// Assigns the variable of a for-each loop.
+    enter: Code,
+    steps: Code,
+    test_after: Option<Code>,
+}
+
+/// The code with which a for-each loop walks an array or an `Iterable`.
+struct Iteration {
+    start: Code,
+    has_next: Code,
+    next: Typed,
+    step: Code,
 }
 
 /// The code of a statement.
@@ -65,7 +89,7 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         Statements { cx, owner, targets: Vec::new() }
     }
 
-    /// It returns at its end, if it may.
+    /// Compiles the body of a function. A `void` function returns at its end.
     pub fn function_body(
         cx: &mut Translator<'c, 'a>,
         result: &Type,
@@ -84,12 +108,14 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         Ok(Statements::new(cx, Owner::Initializer).statement(body)?.code)
     }
 
-    /// What is declared within is forgotten afterwards.
+    /// Runs `compile` in a scope of its own, so what it declares is forgotten afterwards.
     fn scoped<T>(&mut self, compile: impl FnOnce(&mut Self) -> Checked<T>) -> Checked<T> {
         let mark = self.cx.resolver.mark();
         compile(self).inspect(|_| self.cx.resolver.restore(mark))
     }
 
+    /// Runs `compile` with one more target for jumps.
+    ///
     /// The target ends after an error too, since completion continues with the next statement.
     fn within<T>(&mut self, target: Target, compile: impl FnOnce(&mut Self) -> Checked<T>) -> Checked<T> {
         self.targets.push(target);
@@ -108,6 +134,7 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             if !all.completes {
                 return self.cx.error(statement.at, message!("java-unreachable"));
             }
+
             let Flow { code, completes } = match self.statement(statement) {
                 // The cursor may be in a later statement.
                 Err(_) if self.cx.findings.completions.is_some() => continue,
@@ -122,15 +149,20 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         self.labeled(statement, Vec::new())
     }
 
-    fn labeled(&mut self, Statement { at, kind }: &'a Statement, mut labels: Vec<Name>) -> Checked<Flow> {
-        let (at, line) = (*at, self.cx.line(*at, true));
-        let flow = match kind {
+    /// Compiles a statement that has these labels before it.
+    fn labeled(&mut self, statement: &'a Statement, mut labels: Vec<Name>) -> Checked<Flow> {
+        let at = statement.at;
+        let line = self.cx.statement_line(at);
+        let flow = match &statement.kind {
             Kind::Block(statements) => return self.block(statements),
-            Kind::Variables(variables) => Flow::plain(
-                variables
-                    .iter()
-                    .try_fold(Code::default(), |code, one| Ok(code.then(self.local_variable(one)?.0)))?,
-            ),
+            Kind::Variables(variables) => {
+                let mut code = Code::default();
+                for variable in variables {
+                    let (declaration, _) = self.local_variable(variable)?;
+                    code.push(declaration);
+                }
+                Flow::plain(code)
+            }
             Kind::Class(declaration) => {
                 return declare_class(self.cx, declaration, None).map(|_| Flow::plain(Code::default()));
             }
@@ -156,8 +188,8 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
                     self.within(Target::Label(label.clone(), target), |this| this.labeled(body, labels))?;
                 return Ok(Flow { completes: code.link(target) || completes, code });
             }
-            Kind::Break(label) => self.jump(at, label.as_ref(), true)?,
-            Kind::Continue(label) => self.jump(at, label.as_ref(), false)?,
+            Kind::Break(label) => self.jump(at, label.as_ref(), Jump::Break)?,
+            Kind::Continue(label) => self.jump(at, label.as_ref(), Jump::Continue)?,
             Kind::Yield(value) => self.yield_value(at, value)?,
             Kind::Return(value) => self.return_value(at, value.as_ref())?,
             Kind::Throw(exception) => self.throw(exception)?,
@@ -170,38 +202,47 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
                 Flow { code: synchronized(self.cx, lock, code)?, completes }
             }
             Kind::Assert(parts) => {
-                parts
-                    .iter()
-                    .try_for_each(|part| self.cx.value(part, None).map(drop))?;
+                // An assertion is checked for errors, and never runs.
+                for part in parts {
+                    self.cx.value(part, None)?;
+                }
                 Flow::plain(Code::default())
             }
         };
+
         Ok(Flow { code: code![line, flow.code], ..flow })
     }
 
     fn local_variable(&mut self, variable: &'a Variable) -> Checked<(Code, Local)> {
-        let declared = variable
-            .declared
-            .as_ref()
-            .map(|_| self.cx.symbols.declared_type(variable, self.cx.resolver.place()))
-            .transpose()?;
+        let declared = match variable.declared {
+            Some(_) => Some(self.cx.symbols.declared_type(variable, self.cx.resolver.place())?),
+            None => None,
+        };
+
         let mark = self.cx.findings.flow.mark();
         let value = variable
             .value
             .as_ref()
             .map(|value| self.cx.value(value, declared.as_ref()))
             .transpose()?;
-        let Some(of) = declared.or_else(|| Some(value.as_ref()?.of.clone()).filter(|of| *of != Type::Null)) else {
-            return self
-                .cx
-                .error(variable.at, message!("java-needs-type", name = &*variable.name));
+        let of = match (declared, &value) {
+            (Some(declared), _) => declared,
+            // `var` takes the type of the value.
+            (None, Some(value)) if value.of != Type::Null => value.of.clone(),
+            _ => {
+                return self
+                    .cx
+                    .error(variable.at, message!("java-needs-type", name = &*variable.name));
+            }
         };
+
         let value = value.map(|value| self.cx.assigned(value, &of)).transpose()?;
         let local = self.cx.declare_variable(variable, of)?;
         let Some(Typed { code, constant, .. }) = value else {
             self.cx.variables.leave_unset(local.variable);
             return Ok((Op::Unset(local.slot).into(), local));
         };
+
         self.cx
             .findings
             .flow
@@ -216,7 +257,8 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         then: &'a Statement,
         otherwise: Option<&'a Statement>,
     ) -> Checked<Flow> {
-        let Typed { code, bindings: [when_false, when_true], .. } = self.cx.condition(condition)?;
+        let Typed { code, bindings: Bindings { when_true, when_false }, .. } = self.cx.condition(condition)?;
+
         // Unlike in a loop, a constant condition makes nothing unreachable (JLS 14.22).
         let mut branch = |bindings: &[Local], body: Option<&'a Statement>| {
             self.scoped(|this| {
@@ -226,19 +268,23 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         };
         let then = branch(&when_true, Some(then))?;
         let otherwise = branch(&when_false, otherwise)?;
+
         // After `if (!(o instanceof String s)) return;`, `s` is in scope (JLS 6.3.2.2).
         if then.completes != otherwise.completes {
             self.cx
                 .resolver
                 .add_locals(if then.completes { &when_true } else { &when_false });
         }
+
         Ok(Flow {
             completes: then.completes || otherwise.completes,
             code: code.then(Code::branch(then.code, otherwise.code)),
         })
     }
 
-    /// Also returns the variables of patterns that have a value after it (JLS 6.3.2.3).
+    /// Compiles a `while`, `do` or `for` loop.
+    ///
+    /// It also returns the variables of patterns that have a value after the loop (JLS 6.3.2.3).
     fn while_loop(
         &mut self,
         labels: Vec<Name>,
@@ -250,55 +296,57 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
     ) -> Checked<(Flow, Vec<Local>)> {
         let start = self.sequence(start)?.code;
         let first_reference = self.cx.findings.references.len();
-        let compares = condition.is_some_and(|it| matches!(it.kind, ExpressionKind::Binary(..)));
+        let compares = condition.is_some_and(|condition| matches!(condition.kind, ExpressionKind::Binary(..)));
         let counts = compares && !steps.is_empty();
+
         let test = condition.map(|condition| self.cx.condition(condition)).transpose()?;
-        let bindings = test.as_ref().map(|test| test.bindings[0].clone());
+        let bindings = test.as_ref().map(|test| test.bindings.when_false.clone());
         // A loop whose condition is the constant `true` completes only by a `break` (JLS 14.22).
         let is_true = |test: &Typed| matches!(test.constant, Some(Constant::Number(_, Value::Int(1))));
         let test = test.filter(|test| !is_true(test)).map(|test| {
-            let line = self.cx.line(test.at, true);
+            let line = self.cx.statement_line(test.at);
             if tests_first {
-                self.cx.resolver.add_locals(&test.bindings[1]);
+                self.cx.resolver.add_locals(&test.bindings.when_true);
             }
             code![line, test.code]
         });
         let may_skip = test.is_some() && tests_first;
+
         let steps = self.sequence(steps)?.code;
-        let (before, after) = if tests_first { (test, None) } else { (None, test) };
-        let (flow, has_break) = self.loop_body(labels, before, Code::default(), body, steps, after)?;
+        let (test_before, test_after) = if tests_first { (test, None) } else { (None, test) };
+        let parts = LoopParts { test_before, enter: Code::default(), steps, test_after };
+        let (flow, has_break) = self.loop_body(labels, body, parts)?;
+
         for reference in &mut self.cx.findings.references[first_reference..] {
             reference.is_in_open_loop |= !counts || has_break;
             reference.is_in_endless_loop |= !compares && !has_break;
         }
+
         let flow = Flow { code: start.then(flow.code), completes: flow.completes || may_skip };
-        Ok((flow, bindings.filter(|_| !has_break).unwrap_or_default()))
+        let bindings = if has_break { Vec::new() } else { bindings.unwrap_or_default() };
+        Ok((flow, bindings))
     }
 
-    /// Each round tests `before`, runs `enter`, the body and `steps`, and tests `after`. It completes by `after` or by a
-    /// `break`. Also returns whether it has one.
-    fn loop_body(
-        &mut self,
-        labels: Vec<Name>,
-        before: Option<Code>,
-        enter: Code,
-        body: &'a Statement,
-        steps: Code,
-        after: Option<Code>,
-    ) -> Checked<(Flow, bool)> {
+    /// Compiles the rounds of a loop, and also returns whether it has a `break`.
+    ///
+    /// The resulting flow completes by a `break` or by `test_after`. The caller accounts for `test_before`.
+    fn loop_body(&mut self, labels: Vec<Name>, body: &'a Statement, parts: LoopParts) -> Checked<(Flow, bool)> {
+        let LoopParts { test_before, enter, steps, test_after } = parts;
         let on_break = self.cx.frame.label();
         let on_continue = self.cx.frame.label();
         let on_end = self.cx.frame.label();
         let Flow { code: mut body, completes } =
             self.within(Target::Loop { labels, on_break, on_continue }, |this| this.statement(body))?;
-        let tests_after = (body.link(on_continue) || completes) && after.is_some();
+        let reaches_end_of_body = body.link(on_continue) || completes;
+        let reaches_test_after = reaches_end_of_body && test_after.is_some();
+
         let test = |test: Option<Code>| test.map(|test| code![test, Op::JumpIf(true, 1), Step::exit(on_end)]);
-        let mut code =
-            code![test(before), enter, body, self.cx.frame.has_lines().then_some(Op::EndIteration), steps, test(after)];
+        let end_iteration = self.cx.frame.has_lines().then_some(Op::EndIteration);
+        let mut code = code![test(test_before), enter, body, end_iteration, steps, test(test_after)];
         code.push(Op::Jump(-code.len() - 1));
         code.link(on_end);
         let has_break = code.link(on_break);
-        Ok((Flow { code, completes: has_break || tests_after }, has_break))
+        Ok((Flow { code, completes: has_break || reaches_test_after }, has_break))
     }
 
     fn for_each(
@@ -314,76 +362,88 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             .value(of, None)
             .map_err(|error| self.cx.as_iterable(error, of, variable))?;
         let at = variable.at;
-        let source = self.cx.frame.slot();
-        let iterable = self.cx.symbols.required("java.lang", "Iterable")?;
-        let (start, test, next, step);
-        if let Type::Array(element) = &of.of {
-            let index = self.cx.frame.slot();
-            let element = self.cx.symbols.readable(element);
-            start = code![self.cx.reference(of), Op::Store(source), Op::Push(Value::Int(0)), Op::Store(index)];
-            test = code![Op::Load(index), Op::Load(source), Op::ArrayLength, Op::Binary(Operator::Less)];
-            next = Typed::new(at, code![Op::Load(source), Op::Load(index), Op::GetElement], element);
-            step = code![Op::Load(index), Op::Push(Value::Int(1)), Op::Binary(Operator::Add), Op::Store(index)];
-        } else if let Some(seen) = self.cx.symbols.as_ancestor(&of.of, iterable)
-            && let begin = self.cx.symbols.required_method(&of.of, "iterator", Some(&[]))?
-            && !self.cx.symbols.method(begin).is_static()
-        {
-            let iterator = Type::raw(self.cx.symbols.required("java.util", "Iterator")?);
-            let message = self.cx.null_message(&of, begin);
-            start = code![self.cx.reference(of), message, self.cx.invoke(begin, true)?, Op::Store(source)];
-            let mut call = |name| {
-                Ok::<_, Error>(code![
-                    Op::Load(source),
-                    self.cx
-                        .invoke(self.cx.symbols.required_method(&iterator, name, None)?, true)?
-                ])
-            };
-            let has_next = call("hasNext")?;
-            let get = call("next")?;
-            let element = seen
-                .parts()
-                .first()
-                .map_or_else(|| self.cx.symbols.object(), |element| self.cx.symbols.readable(element));
-            test = has_next;
-            step = Code::default();
-            next = Typed { erased: Some(self.cx.symbols.object()), ..Typed::new(at, get, element) };
-        } else {
-            return self
-                .cx
-                .error(of.at, message!("java-not-iterable", found = self.cx.symbols.text(&of.of)));
-        }
+        let Iteration { start, has_next, next, step } = self.iteration(at, of)?;
+
         let declared = if variable.declared.is_some() {
             self.cx.symbols.declared_type(variable, self.cx.resolver.place())?
         } else {
             next.of.clone()
         };
-        let test = code![self.cx.line(at, true), test];
+        let test = code![self.cx.statement_line(at), has_next];
         let next = self.cx.assign(next, &declared)?;
         let local = self.cx.declare_variable(variable, declared)?;
         self.cx
             .findings
             .flow
             .define(Holder::Variable(local.variable), mark, None);
+
         let enter = code![next, Op::Store(local.slot)];
-        let (flow, _) = self.loop_body(labels, Some(test), enter, body, step, None)?;
+        let parts = LoopParts { test_before: Some(test), enter, steps: step, test_after: None };
+        let (flow, _) = self.loop_body(labels, body, parts)?;
         Ok(Flow::plain(start.then(flow.code)))
     }
 
-    fn jump(&mut self, at: Position, label: Option<&Name>, is_break: bool) -> Checked<Flow> {
-        let found = self.targets.iter().rev().find_map(|target| match (target, label) {
-            (Target::Loop { on_break: target, .. } | Target::Switch(target), None) if is_break => Some(*target),
-            (Target::Label(name, target), Some(label)) if is_break && name == label => Some(*target),
-            (Target::Loop { labels, on_continue, .. }, _)
-                if !is_break && label.is_none_or(|label| labels.contains(label)) =>
-            {
-                Some(*on_continue)
-            }
-            _ => None,
-        });
+    /// The code that walks the value `of`, which must be an array or an `Iterable`.
+    fn iteration(&mut self, at: Position, of: Typed) -> Checked<Iteration> {
+        let cx = &mut *self.cx;
+        // This slot holds the array or the iterator.
+        let source = cx.frame.slot();
+        let iterable = cx.symbols.required("java.lang", "Iterable")?;
+
+        if let Type::Array(element) = &of.of {
+            let index = cx.frame.slot();
+            let element = cx.symbols.readable(element);
+            return Ok(Iteration {
+                start: code![cx.reference(of), Op::Store(source), Op::Push(Value::Int(0)), Op::Store(index)],
+                has_next: code![Op::Load(index), Op::Load(source), Op::ArrayLength, Op::Binary(Operator::Less)],
+                next: Typed::new(at, code![Op::Load(source), Op::Load(index), Op::GetElement], element),
+                step: code![Op::Load(index), Op::Push(Value::Int(1)), Op::Binary(Operator::Add), Op::Store(index)],
+            });
+        }
+
+        let not_iterable = || cx.error(of.at, message!("java-not-iterable", found = cx.symbols.text(&of.of)));
+        let Some(as_iterable) = cx.symbols.as_ancestor(&of.of, iterable) else { return not_iterable() };
+        let begin = cx.symbols.required_method(&of.of, "iterator", Some(&[]))?;
+        if cx.symbols.method(begin).is_static() {
+            return not_iterable();
+        }
+
+        let iterator = Type::raw(cx.symbols.required("java.util", "Iterator")?);
+        let message = cx.null_message(&of, begin);
+        let start = code![cx.reference(of), message, cx.invoke_virtual(begin)?, Op::Store(source)];
+        let mut call = |name| -> Checked<Code> {
+            let method = cx.symbols.required_method(&iterator, name, None)?;
+            Ok(code![Op::Load(source), cx.invoke_virtual(method)?])
+        };
+        let has_next = call("hasNext")?;
+        let next = call("next")?;
+
+        let element = match as_iterable.parts().first() {
+            Some(element) => cx.symbols.readable(element),
+            None => cx.symbols.object(),
+        };
+        let next = Typed { erased: Some(cx.symbols.object()), ..Typed::new(at, next, element) };
+        Ok(Iteration { start, has_next, next, step: Code::default() })
+    }
+
+    fn jump(&mut self, at: Position, label: Option<&Name>, jump: Jump) -> Checked<Flow> {
+        let found = self
+            .targets
+            .iter()
+            .rev()
+            .find_map(|target| match (jump, target, label) {
+                (Jump::Break, Target::Loop { on_break, .. } | Target::Switch(on_break), None) => Some(*on_break),
+                (Jump::Break, Target::Label(name, on_break), Some(label)) if name == label => Some(*on_break),
+                (Jump::Continue, Target::Loop { on_continue, .. }, None) => Some(*on_continue),
+                (Jump::Continue, Target::Loop { labels, on_continue, .. }, Some(label)) if labels.contains(label) => {
+                    Some(*on_continue)
+                }
+                _ => None,
+            });
+
         let Some(target) = found else {
-            return self
-                .cx
-                .error(at, message!("java-misplaced", word = if is_break { "break" } else { "continue" }));
+            let word = if jump == Jump::Break { "break" } else { "continue" };
+            return self.cx.error(at, message!("java-misplaced", word));
         };
         Ok(Flow::abrupt(Step::exit(target).into()))
     }

@@ -4,7 +4,7 @@ use super::{Flow, Owner, Statements, Target};
 use crate::java::bytecode::{Native, Op, Operator, Primitive, Value};
 use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Code, Label, Step, code};
-use crate::java::compiler::symbols::{FieldId, Type};
+use crate::java::compiler::symbols::{ClassId, Type};
 use crate::java::compiler::translate::Translator;
 use crate::java::compiler::translate::expressions::Typed;
 use crate::java::compiler::translate::variables::VariableAccess;
@@ -31,16 +31,21 @@ impl<'a> Statements<'_, '_, 'a> {
         let mut yields = Vec::new();
         let mut body = Statements::new(cx, Owner::SwitchExpression { wanted, yields: &mut yields });
         let (Flow { mut code, completes }, is_exhaustive) = body.scoped(|body| body.cases(switch, unmatched))?;
-        // Unlike a numeric conditional, it converts each result to its target by itself (JLS 15.28.1).
+
+        // Unlike a numeric conditional, a `switch` converts each result to its target separately (JLS 15.28.1).
         let values: Vec<_> = yields.iter().map(|(_, value)| value.operand()).collect();
         let of = wanted.cloned().or_else(|| typing::joined_type(cx.symbols, &values));
-        let Some(of) = of.filter(|_| is_exhaustive && !completes) else {
-            return cx.error(at, message!("java-switch-without-value"));
+        let always_yields = is_exhaustive && !completes;
+        let of = match of {
+            Some(of) if always_yields => of,
+            _ => return cx.error(at, message!("java-switch-without-value")),
         };
+
         // Every constant of the enum has a case, so this is never reached.
         code.link(unmatched);
         code.push(code![Op::Push(Value::Null), Op::Throw]);
         let branches = yields.iter().flat_map(|(_, value)| value.alternatives()).collect();
+
         for (target, value) in yields {
             code.link(target);
             code.push(code![cx.assign(value, &of)?, Step::exit(end)]);
@@ -56,17 +61,23 @@ impl<'a> Statements<'_, '_, 'a> {
         let mut value = self.cx.value(value, *wanted)?;
         let target = self.cx.frame.label();
         let code = code![std::mem::take(&mut value.code), Step::exit_with_value(target)];
-        yields.push((target, Typed { constant: value.constant.filter(|_| value.of.primitive().is_some()), ..value }));
+        if value.of.primitive().is_none() {
+            value.constant = None;
+        }
+        yields.push((target, value));
         Ok(Flow::abrupt(code))
     }
 
-    /// Jumps to `end` after a case with an arrow, and if no case matches. Also returns whether one always does.
+    /// Compiles the cases, and also returns whether one of them always matches.
+    ///
+    /// The code jumps to `end` after a case with an arrow, and if no case matches.
     fn cases(&mut self, Switch { on, cases }: &'a Switch, end: Label) -> Checked<(Flow, bool)> {
         // Each case is linked in a pass over the code before it.
         self.cx.inference.spend(cases.len() * cases.len() / 8);
         let on = self.cx.deciding_value(on, None)?;
         let at = on.at;
         let slot = self.cx.frame.slot();
+
         let erased = self.cx.symbols.erasure(&on.of);
         let enumeration = erased
             .class()
@@ -82,9 +93,11 @@ impl<'a> Statements<'_, '_, 'a> {
                     .error(at, message!("java-switch-type", found = self.cx.symbols.text(&on.of)));
             }
         };
+
         // Null throws, even if there is a `default` (JLS 14.11.3).
-        let mut code =
-            if of.is_reference() { self.cx.non_null(on) } else { self.cx.assign(on, &of)? }.then(Op::Store(slot));
+        let value = if of.is_reference() { self.cx.non_null(on) } else { self.cx.assign(on, &of)? };
+        let mut code = value.then(Op::Store(slot));
+
         let targets: Vec<Label> = cases.iter().map(|_| self.cx.frame.label()).collect();
         let mut seen = Vec::new();
         for (case, target) in cases.iter().zip(&targets) {
@@ -103,38 +116,52 @@ impl<'a> Statements<'_, '_, 'a> {
                 ]);
             }
         }
+
         let default = cases.iter().position(|case| case.labels.is_empty());
         code.push(Step::exit(default.map_or(end, |index| targets[index])));
+
+        let flow = self.case_bodies(code, cases, targets, end)?;
+        let has_all_constants = enumeration.is_some_and(|class| self.constant_count(class) == seen.len());
+        Ok((flow, default.is_some() || has_all_constants))
+    }
+
+    /// Appends the body of each case to `code`, whose jumps to `targets` select one of them.
+    fn case_bodies(&mut self, mut code: Code, cases: &'a [Case], targets: Vec<Label>, end: Label) -> Checked<Flow> {
         let mut completes = false;
-        let outer = self.cx.resolver.locals().len();
+        let first_local = self.cx.resolver.locals().len();
         for (case, target) in cases.iter().zip(targets) {
             code.link(target);
             let body = self.sequence(&case.body)?;
-            code.push(code![body.code, (body.completes && !case.falls_through).then(|| Step::exit(end))]);
+            code.push(body.code);
+            if body.completes && !case.falls_through {
+                code.push(Step::exit(end));
+            }
             completes = body.completes || (completes && !case.falls_through);
-            // They are in scope in the later cases, which can be reached without their declarations (JLS 6.3).
-            self.cx.resolver.locals()[outer..]
-                .iter()
-                .for_each(|local| self.cx.variables.leave_unset(local.variable));
+
+            // A case's variables are in scope in later cases, which can be reached without the declarations (JLS 6.3).
+            for local in &self.cx.resolver.locals()[first_local..] {
+                self.cx.variables.leave_unset(local.variable);
+            }
         }
-        let code = self.cx.resolver.locals()[outer..]
-            .iter()
-            .map(|local| Op::Unset(local.slot))
-            .fold(Code::default(), Code::then)
-            .then(code);
-        let is_constant = |field: &&FieldId| {
-            self.cx
-                .symbols
-                .field(**field)
-                .declaration
-                .is_some_and(|field| field.modifiers.is_implied)
-        };
-        let has_all = enumeration
-            .is_some_and(|class| self.cx.symbols.class(class).fields.iter().filter(is_constant).count() == seen.len());
-        Ok((Flow { code, completes }, default.is_some() || has_all))
+
+        let mut unset = Code::default();
+        for local in &self.cx.resolver.locals()[first_local..] {
+            unset.push(Op::Unset(local.slot));
+        }
+        Ok(Flow { code: unset.then(code), completes })
     }
 
-    /// After the value, it leaves two things that are equal if the label matches.
+    /// The number of an enum's constants, which are its implied fields.
+    fn constant_count(&self, enumeration: ClassId) -> usize {
+        let symbols = &*self.cx.symbols;
+        let fields = symbols.class(enumeration).fields.iter();
+        let declarations = fields.filter_map(|field| symbols.field(*field).declaration);
+        declarations.filter(|field| field.modifiers.is_implied).count()
+    }
+
+    /// The test of one label, and the label's constant.
+    ///
+    /// The code runs with the switch's value on the stack, and leaves two values that are equal if the label matches.
     fn label_test(&mut self, label: &'a Expression, of: &Type) -> Checked<(Code, Constant)> {
         if of.is_reference() && *of != self.cx.symbols.string() {
             let ExpressionKind::Name(name) = &label.kind else {
@@ -143,16 +170,14 @@ impl<'a> Statements<'_, '_, 'a> {
             let field = VariableAccess::static_field(self.cx, label.at, of, name)?;
             return Ok((field.read(self.cx).code, Constant::Text(name.encode_utf16().collect())));
         }
+
         let value = self.cx.value(label, Some(of))?;
-        let Typed { code, constant: Some(constant), .. } = self.cx.assigned(value, of)? else {
+        let Typed { mut code, constant: Some(constant), .. } = self.cx.assigned(value, of)? else {
             return self.cx.error(label.at, message!("java-not-constant"));
         };
-        Ok((
-            code.then(
-                of.is_reference()
-                    .then(|| code![Op::Native(Native::Compare), Op::Push(Value::Int(0))]),
-            ),
-            constant,
-        ))
+        if of.is_reference() {
+            code.push(code![Op::Native(Native::Compare), Op::Push(Value::Int(0))]);
+        }
+        Ok((code, constant))
     }
 }
