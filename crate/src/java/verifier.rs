@@ -40,10 +40,10 @@ enum Defect {
 
 type Verified<T = ()> = Result<T, Defect>;
 
-/// Before an instruction. It must be the same on every path there.
+/// The state before an instruction. It must be the same on every path there.
 #[derive(Clone, Copy, Default)]
 struct State {
-    /// Of the operand stack.
+    /// The depth of the operand stack.
     depth: usize,
     /// The index of the innermost open `Try`.
     handler: Option<usize>,
@@ -63,11 +63,13 @@ pub(super) fn verify(code: &Bytecode) -> Result<(), Rejection> {
     verifier
         .check_arity(code.start, 0)
         .map_err(|defect| reject("the start", defect))?;
+
     for class in &code.classes {
         verifier
             .check_class(class)
             .map_err(|defect| reject(&class.name, defect))?;
     }
+
     for (number, function) in code.functions.iter().enumerate() {
         let name = || match (&function.origin, &function.name) {
             (Some(origin), _) => format!("{} in {}", origin.method, origin.file),
@@ -110,8 +112,9 @@ impl Verifier<'_> {
     }
 
     fn check_class(&mut self, class: &Class) -> Verified {
-        // The machine finds both by binary search.
+        // The machine finds supertypes and methods by binary search.
         require(class.supertypes.is_sorted() && class.methods.is_sorted_by(|a, b| a.0 < b.0), Defect::Unsorted)?;
+
         let element = if let Some(Element::Class(element)) = &class.element { Some(element) } else { None };
         for other in class.supertypes.iter().chain(&class.superclass).chain(element) {
             self.class(*other)?;
@@ -119,6 +122,7 @@ impl Verifier<'_> {
         for (selector, function) in &class.methods {
             self.check_selector(*selector, self.function(*function)?.parameters)?;
         }
+
         class
             .initializer
             .into_iter()
@@ -138,12 +142,13 @@ impl Verifier<'_> {
         self.class(origin.class).map(drop)
     }
 
-    /// A defect comes with the index of its instruction.
+    /// Checks a function's instructions. A defect comes with the index of its instruction.
     fn check_code(&mut self, function: &Function) -> Result<(), (usize, Defect)> {
         for (index, op) in function.code.iter().enumerate() {
             self.check_operand(function, index, *op)
                 .map_err(|defect| (index, defect))?;
         }
+
         let mut paths = Paths { states: vec![None; function.code.len()], pending: Vec::new() };
         paths.reach(0, State::default()).map_err(|defect| (0, defect))?;
         while let Some((index, state)) = paths.pending.pop() {
@@ -225,12 +230,8 @@ struct Paths {
 
 impl Paths {
     fn reach(&mut self, index: usize, state: State) -> Verified {
-        let Some(known) = self
-            .states
-            .get_mut(index)
-            .ok_or(Defect::FallsOffTheEnd)?
-            .replace(state)
-        else {
+        let slot = self.states.get_mut(index).ok_or(Defect::FallsOffTheEnd)?;
+        let Some(known) = slot.replace(state) else {
             self.pending.push((index, state));
             return Ok(());
         };
@@ -242,6 +243,7 @@ impl Paths {
         // An exception cuts the stack back to its depth at the `Try`, so the operands below must still be there.
         let outside = before.handler.and_then(|start| self.states[start]);
         require(before.depth >= outside.map_or(0, |state| state.depth) + pops, Defect::StackUnderflow)?;
+
         let mut after = State { depth: before.depth - pops + pushes, ..before };
         match op {
             Op::Return if outside.is_some() => return Err(Defect::ReturnsInTry),

@@ -28,6 +28,7 @@ impl<M: Machine> World<M> {
             // An earlier effect in the same list was `Exit`.
             return;
         }
+
         let run = owner.run_number();
         match effect {
             EffectKind::Listen { listener, address } => self.listen(process, *listener, address, cause),
@@ -65,8 +66,8 @@ impl<M: Machine> World<M> {
             }
             EffectKind::Note(Note::Serving { .. }) => {
                 let now = self.now;
-                if let Some(life) = self.process_mut(process).and_then(|process| process.lives.last_mut()) {
-                    life.serving_at.get_or_insert(now);
+                if let Some(latest) = self.process_mut(process).and_then(|process| process.runs.last_mut()) {
+                    latest.serving_at.get_or_insert(now);
                 }
                 stepped.change = Some(Change::Serving(process));
             }
@@ -83,6 +84,7 @@ impl<M: Machine> World<M> {
                 port += 1;
             }
         }
+
         owner.listeners.insert(port, listener);
         let run = owner.run_number();
         let input = Box::new(Input::Listening { listener, address: Address { port, ..address.clone() } });
@@ -97,12 +99,15 @@ impl<M: Machine> World<M> {
                 .push(self.now, Some(cause), Item::Input { process, run, input });
             return;
         };
+
         let connection = self.next_connection;
         self.next_connection += 1;
         let specs = [self.link(process, target), self.link(target, process)];
-        let ends = (End::new(process, run), End::new(target, 0));
+        let opener = End::new(process, run);
+        let acceptor = End::new(target, 0);
         self.connections
-            .insert(connection, Connection::new(ends.0, ends.1, specs, token, address.clone()));
+            .insert(connection, Connection::new(opener, acceptor, specs, token, address.clone()));
+
         if let Some(at) = self.arrival(connection, 0, self.now) {
             self.queue.push(at, Some(cause), Item::Syn { connection });
         }
@@ -110,16 +115,14 @@ impl<M: Machine> World<M> {
 
     /// The process that listens on `address`, or else the first process on that host.
     pub(super) fn host_of(&self, address: &Address) -> Option<ProcessId> {
-        let on_host = || {
-            self.process_ids()
-                .filter(|id| self.spec(*id).is_some_and(|process| process.host == address.host))
+        let is_on_host = |id: &ProcessId| self.spec(*id).is_some_and(|process| process.host == address.host);
+        let is_listening = |id: &ProcessId| {
+            self.process(*id)
+                .is_some_and(|process| process.listeners.contains_key(&address.port))
         };
-        on_host()
-            .find(|id| {
-                self.process(*id)
-                    .is_some_and(|process| process.listeners.contains_key(&address.port))
-            })
-            .or_else(|| on_host().next())
+
+        let listener = self.process_ids().filter(is_on_host).find(is_listening);
+        listener.or_else(|| self.process_ids().find(is_on_host))
     }
 
     fn send(&mut self, process: ProcessId, run: u32, conn: ConnId, chunks: &[Slice], cause: Cause) {
@@ -127,6 +130,7 @@ impl<M: Machine> World<M> {
         if self.own_end(process, conn).is_none() {
             return;
         }
+
         match gather(chunks) {
             Ok(bytes) => {
                 self.check_traps(connection, side, cause, &bytes);
@@ -151,10 +155,12 @@ impl<M: Machine> World<M> {
         let Some(end) = self.own_end(process, conn) else { return };
         end.open = false;
         end.loss_reason = LostWhy::Closed(CloseReason::Finished);
+
         let (connection, side) = split(conn);
         self.discard_unread(connection, 1 - side, LostWhy::Closed(CloseReason::Finished), cause);
+
         if let Some(connection) = self.connections.get_mut(&connection) {
-            connection.pipes[side].write(cause, Bytes::new(), true);
+            connection.pipes[side].write_fin(cause);
         }
         self.pump(connection, side);
         self.remove_if_finished(connection);
@@ -162,30 +168,32 @@ impl<M: Machine> World<M> {
 
     /// Handles a process's own exit. Its kernel closes the open connections gracefully.
     fn exit(&mut self, process: ProcessId, code: i32, cause: Cause) {
-        let open: Vec<ConnId> = self
-            .connections
-            .iter()
-            .flat_map(|(number, connection)| {
-                (0..2)
-                    .filter(|side| connection.ends[*side].process == process)
-                    .map(|side| conn_of(*number, side))
-            })
-            .collect();
+        let mut open = Vec::new();
+        for (number, connection) in self.connections.iter() {
+            for (side, end) in connection.ends.iter().enumerate() {
+                if end.process == process {
+                    open.push(conn_of(*number, side));
+                }
+            }
+        }
         for conn in open {
             self.close(process, conn, cause);
         }
+
         let now = self.now;
         let Some(owner) = self.process_mut(process) else { return };
         owner.go_down(now);
-        if let Some(life) = owner.lives.last_mut() {
-            life.exit_code = Some(code);
+        if let Some(latest) = owner.runs.last_mut() {
+            latest.exit_code = Some(code);
         }
+
         if let Some(boot) = owner.next_boot.take() {
             let start = Item::Fault { fault: Fault::Start { process, boot }, earlier: Vec::new() };
             self.queue.push(now, Some(cause), start);
         }
     }
 
+    /// Schedules the event that records a lost write.
     pub(super) fn lose(&mut self, conn: ConnId, write: Cause, len: u64, place: LostIn, why: LostWhy, cause: Cause) {
         self.queue
             .push(self.now, Some(cause), Item::Lost { conn, write, len, place, why });
@@ -208,6 +216,7 @@ fn gather(chunks: &[Slice]) -> Result<Bytes, DiskError> {
     if let [Slice::Bytes(bytes)] = chunks {
         return Ok(bytes.clone());
     }
+
     let mut joined = BytesMut::with_capacity(usize::try_from(Slice::total_size(chunks)).unwrap_or(0));
     for chunk in chunks {
         match chunk {

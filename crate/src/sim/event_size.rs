@@ -4,7 +4,7 @@ use super::{Event, EventKind};
 use crate::disk::Slice;
 use crate::node::{Command, Effect, EffectKind, Input, Reply};
 
-/// An event without its effects, and its rows in the story.
+/// The size of an event without its effects, including its rows in the story.
 const EVENT_BYTES: usize = 400;
 const EFFECT_BYTES: usize = 250;
 const POLLED_RECORD_BYTES: usize = 400;
@@ -28,12 +28,12 @@ impl Event {
             }
             _ => 0,
         };
-        EVENT_BYTES
-            + BUFFER_BYTES_PER_BYTE * input_bytes
-            + self
-                .effects()
-                .iter()
-                .map(|effect| EFFECT_BYTES + effect_bytes(effect))
-                .sum::<usize>()
+        let effects_bytes: usize = self
+            .effects()
+            .iter()
+            .map(|effect| EFFECT_BYTES + effect_bytes(effect))
+            .sum();
+
+        EVENT_BYTES + BUFFER_BYTES_PER_BYTE * input_bytes + effects_bytes
     }
 }

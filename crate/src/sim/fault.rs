@@ -60,12 +60,12 @@ impl Fault {
         }
     }
 
-    /// Whether it ends its process at once.
+    /// Whether the fault ends its process at once.
     pub(crate) fn is_crash(&self) -> bool {
         matches!(self, Fault::Kill(_) | Fault::PowerCut { .. } | Fault::TornWrite { .. } | Fault::LoseDisk(_))
     }
 
-    /// What it does to its process's disk.
+    /// What the fault does to its process's disk.
     pub(crate) fn disk_loss(&self) -> Option<DiskLoss> {
         match *self {
             Fault::PowerCut { batches, .. } => Some(DiskLoss::Unflushed { batches }),
@@ -75,6 +75,13 @@ impl Fault {
             _ => None,
         }
     }
+}
+
+/// The state of a host after its process has been killed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum HostPower {
+    On,
+    Off,
 }
 
 impl<M: Machine> World<M> {
@@ -88,11 +95,12 @@ impl<M: Machine> World<M> {
         if let Fault::Frame { write, .. } = fault {
             earlier.extend(self.in_transit(write).map(|write| write.cause.event));
         }
+
         let mut stepped = self.record_event(cause, earlier, EventKind::Fault(fault), trace);
         stepped.change = Some(Change::Fault(fault));
         let because = Cause::from(stepped.event);
         match fault {
-            Fault::Kill(process) | Fault::LoseDisk(process) => self.kill(process, false, because),
+            Fault::Kill(process) | Fault::LoseDisk(process) => self.kill(process, HostPower::On, because),
             Fault::Die { process, dying } => {
                 self.stop(process);
                 let kill = Item::Fault { fault: Fault::Kill(process), earlier: Vec::new() };
@@ -103,15 +111,24 @@ impl<M: Machine> World<M> {
             Fault::Continue(process) => self.resume(process),
             Fault::Frame { write, action } => self.mark(write, action, stepped.event),
             Fault::Shutdown(process) => self.shut_down(process, because),
-            Fault::PowerCut { process, .. } | Fault::TornWrite { process, .. } => self.kill(process, true, because),
-            Fault::CutLink { between, one_way } => {
-                directions(between, one_way).for_each(|(from, to)| self.cut_link(from, to, stepped.event));
+            Fault::PowerCut { process, .. } | Fault::TornWrite { process, .. } => {
+                self.kill(process, HostPower::Off, because)
             }
-            Fault::MendLink { between, one_way } => {
-                directions(between, one_way).for_each(|(from, to)| self.restore_link(from, to, stepped.event));
+            Fault::CutLink { between: (from, to), one_way } => {
+                self.cut_link(from, to, stepped.event);
+                if !one_way {
+                    self.cut_link(to, from, stepped.event);
+                }
+            }
+            Fault::MendLink { between: (from, to), one_way } => {
+                self.restore_link(from, to, stepped.event);
+                if !one_way {
+                    self.restore_link(to, from, stepped.event);
+                }
             }
             Fault::FailLogDir { .. } => {}
         }
+
         if let Some((process, loss)) = fault.process().zip(fault.disk_loss())
             && let Some(owner) = self.process_mut(process)
         {
@@ -120,29 +137,29 @@ impl<M: Machine> World<M> {
         stepped
     }
 
-    /// Kills the process immediately. Its kernel resets the open connections, unless the host is `powered_off`.
-    fn kill(&mut self, process: ProcessId, powered_off: bool, cause: Cause) {
+    /// Kills the process immediately. Its kernel resets the open connections, unless the host has lost power.
+    fn kill(&mut self, process: ProcessId, power: HostPower, cause: Cause) {
+        let powered_off = power == HostPower::Off;
         let now = self.now;
         let Some(owner) = self.process_mut(process) else { return };
         owner.powered_off |= powered_off;
         if owner.state == ProcessState::Down {
             return;
         }
+
         let run = owner.run_number();
         owner.go_down(now);
-        let broken: Vec<(u64, usize)> = self
-            .connections
-            .iter()
-            .flat_map(|(number, connection)| {
-                let mine = |side: &usize| {
-                    let end = &connection.ends[*side];
-                    // The kernel still completes a graceful close that has begun. A handshake in progress is rejected
-                    // when its next segment arrives.
-                    end.open && end.process == process && end.run == run
-                };
-                (0..2).filter(mine).map(|side| (*number, side))
-            })
-            .collect();
+
+        let mut broken = Vec::new();
+        for (number, connection) in self.connections.iter() {
+            for (side, end) in connection.ends.iter().enumerate() {
+                // The kernel still completes a graceful close that has begun. A handshake in progress is rejected when
+                // its next segment arrives.
+                if end.open && end.process == process && end.run == run {
+                    broken.push((*number, side));
+                }
+            }
+        }
         for (connection, side) in broken {
             if let Some(link) = self.connections.get_mut(&connection) {
                 link.ends[side].silent = powered_off;
@@ -173,14 +190,17 @@ impl<M: Machine> World<M> {
         if owner.state != ProcessState::Stopped {
             return;
         }
+
         owner.state = ProcessState::Running;
         for (item, cause) in std::mem::take(&mut owner.stalled) {
             self.queue.push(self.now, cause, item);
         }
     }
 
-    /// Does nothing if the process is up, since a second instance would fail on the directory lock. If the process is
-    /// shutting down, the start is deferred until it exits.
+    /// Starts a process, whose node boots after `boot`.
+    ///
+    /// It does nothing if the process is up, since a second instance would fail on the directory lock. If the process
+    /// is shutting down, the start is deferred until it exits.
     fn spawn(&mut self, process: ProcessId, boot: Duration, by: EventId) {
         let now = self.now;
         let Some(owner) = self.process_mut(process) else { return };
@@ -190,57 +210,59 @@ impl<M: Machine> World<M> {
             }
             return;
         }
+
         if std::mem::take(&mut owner.powered_off) {
             self.restore_power(process, by);
         }
+
         let Some(owner) = self.process_mut(process) else { return };
         owner.state = ProcessState::Booting;
-        owner.lives.push(ProcessRun {
+        owner.runs.push(ProcessRun {
             spawned_at: now,
             started_at: None,
             serving_at: None,
             dead_at: None,
             exit_code: None,
         });
+
         let run = owner.run_number();
         self.queue
             .push(now + boot, Some(by.into()), Item::Boot { process, run });
     }
 
+    /// Creates the node of a booting process, unless that run has been killed in the meantime.
     pub(super) fn boot(
         &mut self,
         process: ProcessId,
-        life: u32,
+        run: u32,
         cause: Option<Cause>,
         trace: &mut dyn Trace,
     ) -> Option<Stepped> {
         let now = self.now;
         let owner = self.process(process)?;
-        if owner.state != ProcessState::Booting || owner.run_number() != life {
+        if owner.state != ProcessState::Booting || owner.run_number() != run {
             return None;
         }
+
         // The seed depends only on the world's seed, the process name and the run number, not on event order. The label
         // is part of the seed: changing it changes every trace.
         let seed = self
             .rng
             .fork(&owner.spec.name)
-            .fork(&format!("life {life}"))
+            .fork(&format!("life {run}"))
             .next_u64();
+
         let owner = self.process_mut(process)?;
         owner.machine.boot(seed);
         owner.state = ProcessState::Running;
-        if let Some(life) = owner.lives.last_mut() {
-            life.started_at = Some(now);
+        if let Some(latest) = owner.runs.last_mut() {
+            latest.started_at = Some(now);
         }
+
         let mut stepped = self.record_event(cause, Vec::new(), EventKind::Booted { process }, trace);
         stepped.change = Some(Change::Booted(process));
-        let started = Item::Input { process, run: life, input: Box::new(Input::Started) };
+        let started = Item::Input { process, run, input: Box::new(Input::Started) };
         self.queue.push(now, Some(stepped.event.into()), started);
         Some(stepped)
     }
-}
-
-/// The (sender, receiver) pairs that a link fault affects.
-fn directions((one, other): (ProcessId, ProcessId), one_way: bool) -> impl Iterator<Item = (ProcessId, ProcessId)> {
-    [(one, other)].into_iter().chain((!one_way).then_some((other, one)))
 }

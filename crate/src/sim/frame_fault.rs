@@ -53,7 +53,7 @@ pub struct WriteId {
 }
 
 impl WriteId {
-    /// `None` if the cause is not an effect of a node.
+    /// The id of a write, or `None` if the cause is not an effect of a node.
     pub fn of(write: Cause) -> Option<WriteId> {
         Some(WriteId { ordinal: write.event.ordinal, effect: write.effect? })
     }
@@ -77,7 +77,7 @@ pub(super) struct Cut {
 }
 
 impl Cut {
-    /// The FIN that the cut itself generates is not dropped.
+    /// Whether the cut drops this write. The FIN that the cut itself generates is not dropped.
     fn loses(&self, write: &Write) -> bool {
         write.up_to > self.after || (write.fin && write.cause.event != self.by)
     }
@@ -96,7 +96,9 @@ pub(super) struct DuplicateResponse {
 const AFTER_HOLD: Duration = Duration::from_us(1);
 
 /// In a request, the correlation id follows the size, API key and API version.
-const REQUEST_CORRELATION_ID_AT: usize = 8;
+pub(super) const REQUEST_CORRELATION_ID_AT: usize = 8;
+/// In a response, the correlation id follows the size.
+pub(super) const RESPONSE_CORRELATION_ID_AT: usize = 4;
 
 impl<M: Machine> World<M> {
     /// Whether the frame is still in transit, so that a fault can affect it.
@@ -108,7 +110,7 @@ impl<M: Machine> World<M> {
         let pipes = self.connections.values().flat_map(|connection| &connection.pipes);
         pipes
             .flat_map(|pipe| pipe.in_transit())
-            .find(|one| WriteId::of(one.cause) == Some(write))
+            .find(|candidate| WriteId::of(candidate.cause) == Some(write))
     }
 
     /// Marks a frame in transit with the action to apply when it arrives.
@@ -119,7 +121,7 @@ impl<M: Machine> World<M> {
             .flat_map(|connection| &mut connection.pipes);
         let found = pipes
             .flat_map(|pipe| pipe.in_transit_mut())
-            .find(|one| WriteId::of(one.cause) == Some(write));
+            .find(|candidate| WriteId::of(candidate.cause) == Some(write));
         if let Some(found) = found {
             found.marked = Some((action, by));
         }
@@ -134,9 +136,11 @@ impl<M: Machine> World<M> {
             hold.due += 1;
             return true;
         }
+
         let Some(first) = pipe.in_flight.front_mut() else { return false };
         let Some((FrameAction::Hold(span), by)) = first.marked else { return false };
         first.marked = None;
+
         let until = now + span;
         pipe.hold = Some(Hold { until, by, due: 1 });
         pipe.last_arrival = pipe.last_arrival.max(until + AFTER_HOLD);
@@ -150,6 +154,7 @@ impl<M: Machine> World<M> {
         Some(self.connections.get(&connection)?.pipes[side].hold?.until + AFTER_HOLD)
     }
 
+    /// Ends a hold, and schedules the arrivals that it has postponed.
     pub(super) fn release(&mut self, connection: u64, side: usize) {
         let Some(link) = self.connections.get_mut(&connection) else { return };
         let pipe = &mut link.pipes[side];
@@ -176,10 +181,11 @@ impl<M: Machine> World<M> {
                 self.cut(connection, side, write.up_to - write.len(), silence, by);
             }
             Some((FrameAction::CutAfter(silence), by)) => self.cut(connection, side, write.up_to, silence, by),
-            Some((FrameAction::SendAgain, by)) => self.copy(connection, side, &write, by),
+            Some((FrameAction::SendAgain, by)) => self.duplicate(connection, side, &write, by),
             Some((FrameAction::Error(error_code), _)) => self.inject_error(connection, side, &write, error_code),
             Some((FrameAction::Hold(_), _)) | None => {}
         }
+
         let Some(link) = self.connections.get_mut(&connection) else { return Err(None) };
         let pipe = &mut link.pipes[side];
         let lost = match pipe.cut.filter(|cut| cut.loses(&write)) {
@@ -187,11 +193,13 @@ impl<M: Machine> World<M> {
             None => match_duplicate_response(&mut pipe.duplicate_responses, &write).map(|by| (by, LostWhy::Swallowed)),
         };
         let Some((by, why)) = lost else { return Ok(write) };
+
         pipe.read(write.len());
         self.remove_if_finished(connection);
         if write.fin {
             return Err(None);
         }
+
         let conn = conn_of(connection, 1 - side);
         let lost = EventKind::Lost { conn, write: write.cause, len: write.len(), place: LostIn::Flight, why };
         Err(Some(self.record_event(Some(by.into()), Vec::new(), lost, trace)))
@@ -203,6 +211,7 @@ impl<M: Machine> World<M> {
         if link.pipes[side].cut.is_some() {
             return;
         }
+
         link.pipes[side].cut = Some(Cut { after, by });
         let after = link.pipes[1 - side].on_wire();
         link.pipes[1 - side].cut = Some(Cut { after, by });
@@ -216,17 +225,16 @@ impl<M: Machine> World<M> {
         for side in 0..2 {
             let Some(at) = self.arrival(connection, side, self.now) else { return };
             if let Some(link) = self.connections.get_mut(&connection) {
-                link.pipes[side]
-                    .in_flight
-                    .push_back(Write::new(cause, bytes::Bytes::new(), true, 0));
+                link.pipes[side].in_flight.push_back(Write::fin(cause, 0));
                 self.queue.push(at, None, Item::Arrive { connection, side });
             }
         }
     }
 
-    fn copy(&mut self, connection: u64, side: usize, write: &Write, by: EventId) {
+    /// Delivers a request a second time, and arranges for the second response to be dropped.
+    fn duplicate(&mut self, connection: u64, side: usize, write: &Write, by: EventId) {
         let Some(link) = self.connections.get_mut(&connection) else { return };
-        link.pipes[side].insert_next(Write::new(by.into(), write.bytes.clone(), false, write.up_to));
+        link.pipes[side].insert_next(Write::data(by.into(), write.bytes.clone(), write.up_to));
         self.queue.push(self.now, None, Item::Arrive { connection, side });
         if let Some(correlation_id) = int_at(&write.bytes, REQUEST_CORRELATION_ID_AT) {
             link.pipes[1 - side].duplicate_responses.push(DuplicateResponse {
@@ -255,11 +263,11 @@ impl<M: Machine> World<M> {
 
 /// If `write` is the response to a duplicated request, returns the fault event that made the duplicate.
 fn match_duplicate_response(duplicate_responses: &mut Vec<DuplicateResponse>, write: &Write) -> Option<EventId> {
-    // In a response, the correlation id follows the size.
-    let correlation_id = int_at(&write.bytes, 4)?;
+    let correlation_id = int_at(&write.bytes, RESPONSE_CORRELATION_ID_AT)?;
     let index = duplicate_responses
         .iter()
-        .position(|one| one.correlation_id == correlation_id)?;
+        .position(|duplicate| duplicate.correlation_id == correlation_id)?;
+
     if !duplicate_responses[index].original_seen {
         duplicate_responses[index].original_seen = true;
         return None;

@@ -3,14 +3,15 @@
 use super::ProcessId;
 use super::fault::Fault;
 use super::frame_fault::{FrameAction, WriteId};
-use super::link::peer_of;
+use super::link::{peer_of, split};
 use super::trace::{Cause, Event, EventKind, LostIn, LostWhy};
 use crate::disk::Slice;
 use crate::node::{Address, ConnId, EffectKind, EventId, Input, Instant, OpenedBy};
 use crate::numbered;
 use crate::ordered::BTreeMap;
 
-/// More than a client has in flight. Older requests without a response were sent with acks=0.
+/// The limit for one connection's requests without a response. It is more than a client has in flight, so older
+/// requests were sent with acks=0.
 const OPEN_REQUESTS_MAX: usize = 16;
 
 /// One write from one process to another, which is one frame of the Kafka protocol.
@@ -64,9 +65,9 @@ pub struct Wire {
 #[derive(Debug, Clone, Default)]
 pub struct Frames {
     frames: Vec<Frame>,
-    /// Parallel to `frames`. Frames are numbered from 0 in the order in which they were sent.
+    /// The number of each frame in `frames`. Frames are numbered from 0 in the order in which they were sent.
     numbers: Vec<usize>,
-    /// Includes pruned frames.
+    /// The number of frames so far, including pruned ones.
     count: usize,
     by_write: BTreeMap<Cause, usize>,
     /// Requests without a response yet, by the requester's end and correlation id.
@@ -75,7 +76,7 @@ pub struct Frames {
     copies: BTreeMap<usize, usize>,
     /// Connection attempts, keyed by their `Connect` effect.
     connecting: BTreeMap<Cause, ProcessId>,
-    /// By connection number.
+    /// The connections by their number.
     wires: BTreeMap<u64, Wire>,
     /// The process that listens on each address.
     listeners: Vec<(Address, ProcessId)>,
@@ -121,7 +122,7 @@ impl Frames {
     }
 
     pub(crate) fn has_connection(&self, conn: ConnId) -> bool {
-        self.wires.contains_key(&(conn.0 / 2))
+        self.wires.contains_key(&connection_number(conn))
     }
 
     /// Removes the exchanges and connections that ended before the event with ordinal `recent`.
@@ -129,30 +130,41 @@ impl Frames {
         self.wires
             .retain(|_, wire| wire.ends.last().is_none_or(|(event, ..)| event.ordinal >= recent));
         self.connecting.retain(|attempt, _| attempt.event.ordinal >= recent);
-        let mut open: BTreeMap<ConnId, usize> = BTreeMap::new();
+
+        self.prune_open_requests();
+        self.prune_frames(recent);
+    }
+
+    /// Keeps only the latest requests of each connection, and none of a connection that has been removed.
+    fn prune_open_requests(&mut self) {
+        let mut remaining: BTreeMap<ConnId, usize> = BTreeMap::new();
         for (conn, _) in self.open_requests.keys() {
-            *open.entry(*conn).or_default() += 1;
+            *remaining.entry(*conn).or_default() += 1;
         }
+
         self.open_requests.retain(|(conn, _), _| {
-            let later = open.entry(*conn).or_default();
+            let later = remaining.entry(*conn).or_default();
             *later -= 1;
-            *later < OPEN_REQUESTS_MAX && self.wires.contains_key(&(conn.0 / 2))
+            *later < OPEN_REQUESTS_MAX && self.wires.contains_key(&connection_number(*conn))
         });
+    }
+
+    /// Keeps the frames that are pending or recent, the originals and requests of those, and the open requests.
+    fn prune_frames(&mut self, recent: u64) {
         let is_current = |frame: &Frame| frame.outcome == Outcome::Pending || frame.write.event.ordinal >= recent;
-        // Parallel to `frames`.
-        let mut kept: Vec<bool> = self.frames.iter().map(is_current).collect();
+        let mut is_kept: Vec<bool> = self.frames.iter().map(is_current).collect();
+
         let current = self.frames.iter().filter(|frame| is_current(frame));
         let related = current.flat_map(|frame| [frame.copy_of, frame.header.and_then(|header| header.answers)]);
-        for number in related
-            .filter_map(|write| self.index_of(write?))
-            .chain(self.open_requests.values().copied())
-        {
+        let related = related.filter_map(|write| self.index_of(write?));
+        for number in related.chain(self.open_requests.values().copied()) {
             if let Some(index) = position(&self.numbers, number) {
-                kept[index] = true;
+                is_kept[index] = true;
             }
         }
-        let mut of_frames = kept.iter();
-        let mut of_numbers = kept.iter();
+
+        let mut of_frames = is_kept.iter();
+        let mut of_numbers = is_kept.iter();
         self.frames.retain(|_| of_frames.next() == Some(&true));
         self.numbers.retain(|_| of_numbers.next() == Some(&true));
         self.by_write
@@ -182,20 +194,22 @@ impl Frames {
     pub fn absorb(&mut self, event: &Event) {
         match &event.what {
             EventKind::Handled { process, input, effects } => {
-                self.input(event, *process, input);
+                self.record_input(event, *process, input);
                 for (index, effect) in effects.iter().enumerate() {
                     let cause = Cause { event: event.id, effect: Some(index as u32) };
                     match &effect.kind {
-                        EffectKind::Send { conn, chunks } => self.sent(cause, *process, *conn, chunks, event.at),
+                        EffectKind::Send { conn, chunks } => self.record_send(cause, *process, *conn, chunks, event.at),
                         EffectKind::Connect { .. } => {
                             self.connecting.insert(cause, *process);
                         }
-                        EffectKind::Close(conn) => self.ended(event, *conn),
+                        EffectKind::Close(conn) => self.record_end(event, *conn),
                         _ => {}
                     }
                 }
             }
-            EventKind::Fault(Fault::Frame { write, action: FrameAction::SendAgain }) => self.sent_again(event, *write),
+            EventKind::Fault(Fault::Frame { write, action: FrameAction::SendAgain }) => {
+                self.record_duplicate(event, *write)
+            }
             EventKind::Buffered { write, .. } => {
                 if let Some(frame) = self.frame_mut(write) {
                     frame.buffered = Some((event.id, event.at));
@@ -220,14 +234,14 @@ impl Frames {
         self.get_mut(*self.by_write.get(write)?)
     }
 
-    fn input(&mut self, event: &Event, process: ProcessId, input: &Input) {
+    fn record_input(&mut self, event: &Event, process: ProcessId, input: &Input) {
         match input {
             Input::Listening { address, .. } => {
                 self.listeners.retain(|(earlier, _)| earlier != address);
                 self.listeners.push((address.clone(), process));
             }
             Input::Opened { conn, by, peer, .. } => {
-                let number = conn.0 / 2;
+                let number = connection_number(*conn);
                 let listener = self
                     .listeners
                     .iter()
@@ -243,10 +257,14 @@ impl Frames {
                     opened_at: event.at,
                     ends: Vec::new(),
                 });
+
                 match by {
                     OpenedBy::Listener(_) => wire.acceptor = Some(process),
-                    // A paused process has not accepted yet, but its kernel has, so frames can be sent to it.
-                    OpenedBy::Connect(_) => (wire.opener, wire.acceptor) = (process, wire.acceptor.or(listener)),
+                    OpenedBy::Connect(_) => {
+                        wire.opener = process;
+                        // A paused process has not accepted yet, but its kernel has, so frames can be sent to it.
+                        wire.acceptor = wire.acceptor.or(listener);
+                    }
                 }
             }
             Input::Bytes { .. } => {
@@ -254,29 +272,31 @@ impl Frames {
                     frame.outcome = Outcome::Delivered { event: event.id, at: event.at };
                 }
             }
-            Input::Closed { conn, .. } => self.ended(event, *conn),
+            Input::Closed { conn, .. } => self.record_end(event, *conn),
             _ => {}
         }
     }
 
-    fn ended(&mut self, event: &Event, conn: ConnId) {
-        if let Some(wire) = self.wires.get_mut(&(conn.0 / 2)) {
+    fn record_end(&mut self, event: &Event, conn: ConnId) {
+        if let Some(wire) = self.wires.get_mut(&connection_number(conn)) {
             wire.ends.push((event.id, event.at, conn));
         }
     }
 
-    fn sent(&mut self, write: Cause, from: ProcessId, conn: ConnId, chunks: &[Slice], at: Instant) {
-        let Some(wire) = self.wires.get(&(conn.0 / 2)) else { return };
+    fn record_send(&mut self, write: Cause, from: ProcessId, conn: ConnId, chunks: &[Slice], at: Instant) {
+        let Some(wire) = self.wires.get(&connection_number(conn)) else { return };
         // Connection n has the ids 2n (connecting end) and 2n + 1 (accepting end).
         let peer = peer_of(conn);
         let opened_here = conn.0.is_multiple_of(2);
         let to = if opened_here { wire.acceptor } else { Some(wire.opener) };
         let Some(to) = to else { return };
+
         let start = first_bytes(chunks);
         let header = if opened_here { request_header(start) } else { self.response_header(start, peer) };
         if opened_here && let Some(header) = header {
             self.open_requests.insert((conn, header.correlation_id), self.count);
         }
+
         self.push(Frame {
             write,
             copy_of: None,
@@ -292,15 +312,17 @@ impl Frames {
     }
 
     /// Records a duplicate of a frame that is still in flight.
-    fn sent_again(&mut self, event: &Event, write: WriteId) {
+    fn record_duplicate(&mut self, event: &Event, write: WriteId) {
         let original = self
             .frames
             .iter()
             .rposition(|frame| WriteId::of(frame.write) == Some(write));
-        let Some((index, frame)) = original.and_then(|index| Some((index, self.frames.get(index)?))) else { return };
+        let Some(index) = original else { return };
+        let frame = &self.frames[index];
         if frame.outcome != Outcome::Pending {
             return;
         }
+
         let copy = Frame {
             write: event.id.into(),
             copy_of: Some(frame.write),
@@ -325,6 +347,12 @@ impl Frames {
     }
 }
 
+fn connection_number(conn: ConnId) -> u64 {
+    let (number, _) = split(conn);
+    number
+}
+
+/// The index of the frame with this number.
 fn position(numbers: &[usize], number: usize) -> Option<usize> {
     numbered::index_of(numbers, number, |number| *number)
 }

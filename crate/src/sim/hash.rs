@@ -34,6 +34,7 @@ impl TraceHash {
         self.0
     }
 
+    /// Mixes in one word: a multiplication by an odd constant, and a shift that carries the high bits down.
     pub fn word(&mut self, word: u64) {
         let state = (self.0 ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15);
         self.0 = state ^ (state >> 29);
@@ -58,6 +59,7 @@ impl TraceHash {
         self.event_kind(&event.what);
     }
 
+    /// Hashes what every event has: its time and its causes.
     pub(super) fn begin(&mut self, at: Instant, cause: Option<Cause>, earlier: &[EventId]) {
         self.word(at.0);
         // Branch numbers are omitted, so that the same actions give the same hash on any branch.
@@ -70,6 +72,8 @@ impl TraceHash {
         }
         self.ordinals(earlier);
     }
+
+    // The small numbers below are the tags of the variants. Changing one changes every trace's hash.
 
     pub(super) fn handled(&mut self, process: u32, input: &Input) {
         self.word(u64::from(process) << 8);

@@ -12,6 +12,9 @@ use super::trace::{Event, EventKind};
 use crate::node::{AdminCommand, Command, EffectKind, EventId, Input, Note, Reply, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 
+/// How many of the latest ranges of acknowledged offsets another offset may extend.
+const RECENT_RANGES: usize = 4;
+
 /// A violation of an invariant.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 pub struct InvariantViolation {
@@ -61,19 +64,24 @@ impl Replica {
             .get(kept)
             .filter(|batch| batch.base_offset < log_end.min(self.merged_end));
         let cut = cut.map(|batch| Batch { last_offset: log_end - 1, ..*batch });
+
         self.batches.truncate(kept);
         self.batches.extend(cut);
         self.merged_end = self.merged_end.min(log_end);
         self.compared = self.compared.min(log_end);
     }
 
-    /// Below `compacted_to`, a gap is a batch that the leader had removed before this replica fetched it.
+    /// Whether the log has the record at `offset` from `leader_epoch`, or has removed it by deletion or compaction.
     fn has(&self, offset: i64, leader_epoch: i32, compacted_to: i64) -> bool {
-        let is_gap = || offset < compacted_to && self.batches.last().is_some_and(|last| last.base_offset > offset);
-        offset < self.log_start
-            || self
-                .at(offset)
-                .map_or_else(is_gap, |batch| batch.leader_epoch == leader_epoch)
+        if offset < self.log_start {
+            return true;
+        }
+
+        match self.at(offset) {
+            Some(batch) => batch.leader_epoch == leader_epoch,
+            // Below `compacted_to`, a gap is a batch that the leader had removed before this replica fetched it.
+            None => offset < compacted_to && self.batches.last().is_some_and(|last| last.base_offset > offset),
+        }
     }
 
     fn at(&self, offset: i64) -> Option<&Batch> {
@@ -122,13 +130,13 @@ struct Partition {
     replicas: BTreeMap<ProcessId, Replica>,
     /// The batches that were below the high watermark of any replica, by base offset.
     committed: BTreeMap<i64, Batch>,
-    /// By offset. If an offset was acknowledged twice, the later acknowledgement is kept.
+    /// The acknowledgements by offset. If an offset was acknowledged twice, the later one is kept.
     acknowledged: BTreeMap<i64, Acknowledged>,
     /// The end of the furthest cleaning pass on any replica.
     compacted_to: i64,
     /// The entries that [`Invariants::merge`] moved out of `committed`: one batch per epoch.
     committed_earlier: Vec<Batch>,
-    /// The entries that it moved out of `acknowledged`, except lost ones. Each range has the event of its first offset.
+    /// The entries that were moved out of `acknowledged`, except lost ones. Each range has its first offset's event.
     acknowledged_earlier: Vec<(Range<i64>, Acknowledged)>,
 }
 
@@ -138,16 +146,20 @@ impl Partition {
         for batch in std::mem::take(&mut self.committed).into_values() {
             match self.committed_earlier.last_mut() {
                 Some(last) if batch.base_offset <= last.last_offset => {}
-                Some(last) if last.leader_epoch == batch.leader_epoch => _ = last.absorb(&batch),
+                Some(last) if last.leader_epoch == batch.leader_epoch => {
+                    last.absorb(&batch);
+                }
                 _ => self.committed_earlier.push(batch),
             }
         }
-        for (offset, ack) in std::mem::take(&mut self.acknowledged)
-            .into_iter()
-            .filter(|(_, ack)| !ack.is_lost)
-        {
+
+        for (offset, ack) in std::mem::take(&mut self.acknowledged) {
+            if ack.is_lost {
+                continue;
+            }
+
             // With several producers, acknowledgements are not quite in offset order.
-            let mut recent = self.acknowledged_earlier.iter_mut().rev().take(4);
+            let mut recent = self.acknowledged_earlier.iter_mut().rev().take(RECENT_RANGES);
             match recent.find(|(range, first)| range.end == offset && first.leader_epoch == ack.leader_epoch) {
                 Some((range, _)) => range.end += 1,
                 None => self.acknowledged_earlier.push((offset..offset + 1, ack)),
@@ -190,8 +202,10 @@ impl Invariants {
             .is_some_and(|replica| replica.has(offset, leader_epoch, *compacted_to))
     }
 
-    /// False once a client has requested the deletion of the topic. Notes identify topics by name, so a topic that is
-    /// created again cannot be distinguished from the deleted one, and is not checked either.
+    /// Whether the partition is checked, which ends once a client has requested the deletion of its topic.
+    ///
+    /// Notes identify topics by name, so a topic that is created again cannot be distinguished from the deleted one,
+    /// and is not checked either.
     pub(crate) fn covers(&self, partition: &TopicPartition) -> bool {
         !self.deleted_topics.contains(&partition.topic)
     }
@@ -207,12 +221,11 @@ impl Invariants {
 
     /// The last offset and the leader epoch of the last batch that was below any replica's high watermark.
     pub fn last_committed(&self, partition: &TopicPartition) -> Option<(i64, i32)> {
-        let (_, last) = self
-            .partitions
-            .get(partition)
-            .filter(|_| self.covers(partition))?
-            .committed
-            .last_key_value()?;
+        if !self.covers(partition) {
+            return None;
+        }
+
+        let (_, last) = self.partitions.get(partition)?.committed.last_key_value()?;
         Some((last.last_offset, last.leader_epoch))
     }
 
@@ -233,18 +246,21 @@ impl Invariants {
         {
             self.deleted_topics.extend(topics.iter().cloned());
         }
+
         let (process, effects) = match &event.what {
             EventKind::Handled { process, effects, .. } => (process, effects),
             // The restarted node has no log to load, so no note would reset these replicas.
             EventKind::Fault(Fault::LoseDisk(process)) => {
-                let replicas = self
-                    .partitions
-                    .values_mut()
-                    .filter_map(|partition| partition.replicas.get_mut(process));
-                return replicas.for_each(|replica| *replica = Replica::default());
+                for partition in self.partitions.values_mut() {
+                    if let Some(replica) = partition.replicas.get_mut(process) {
+                        *replica = Replica::default();
+                    }
+                }
+                return;
             }
             _ => return,
         };
+
         let mut is_node = false;
         for effect in effects {
             match &effect.kind {
@@ -258,6 +274,7 @@ impl Invariants {
                 _ => {}
             }
         }
+
         // Any send may be a Produce response, whose sender is looked up when the client reports the acknowledgement.
         is_node |= effects
             .iter()
@@ -305,8 +322,10 @@ impl Invariants {
                 replica.log_start = *log_start;
                 replica.truncate(*log_end);
             }
-            Note::HighWatermark { partition, offset } => self.compare(event, node, partition, *offset),
-            Note::BecameLeader { partition, leader_epoch, .. } => self.lead(event, node, partition, *leader_epoch),
+            Note::HighWatermark { partition, offset } => self.check_committed(event, node, partition, *offset),
+            Note::BecameLeader { partition, leader_epoch, .. } => {
+                self.check_leader(event, node, partition, *leader_epoch)
+            }
             _ => return false,
         }
         true
@@ -321,55 +340,63 @@ impl Invariants {
     }
 
     /// Checks that each batch below the high watermark equals the batch first committed at its offset.
-    fn compare(&mut self, event: EventId, node: ProcessId, partition: &TopicPartition, high_watermark: i64) {
+    fn check_committed(&mut self, event: EventId, node: ProcessId, partition: &TopicPartition, high_watermark: i64) {
         let Partition { replicas, committed, committed_earlier, .. } = self.partition(partition);
         // A follower need not truncate diverging batches that are below the leader's log start: it deletes them.
         let deleted_to = replicas.values().map(|replica| replica.log_start).max().unwrap_or(0);
         let Some(replica) = replicas.get_mut(&node) else { return };
+
         let from = replica
             .batches
             .partition_point(|batch| batch.base_offset < replica.compared.max(deleted_to));
-        let mut differs = None;
-        for batch in replica
+        let newly_committed = replica
             .batches
             .iter()
             .skip(from)
-            .take_while(|batch| batch.last_offset < high_watermark)
-        {
-            match committed.get(&batch.base_offset) {
-                Some(first) if first == batch => {}
-                None if batch_at(committed_earlier, batch.base_offset)
-                    .is_none_or(|first| first.leader_epoch == batch.leader_epoch) =>
-                {
-                    committed.insert(batch.base_offset, *batch);
-                }
-                _ => {
-                    differs.get_or_insert(batch.base_offset);
-                }
+            .take_while(|batch| batch.last_offset < high_watermark);
+        let mut differs = None;
+        for batch in newly_committed {
+            let first = committed.get(&batch.base_offset).copied();
+            let agrees = match first {
+                Some(first) => first == *batch,
+                // Batches that have been merged can be compared only by their epoch.
+                None => batch_at(committed_earlier, batch.base_offset)
+                    .is_none_or(|merged| merged.leader_epoch == batch.leader_epoch),
+            };
+
+            if !agrees {
+                differs.get_or_insert(batch.base_offset);
+            } else if first.is_none() {
+                committed.insert(batch.base_offset, *batch);
             }
         }
+
         replica.compared = replica.compared.max(high_watermark);
         if let Some(offset) = differs {
             self.report_violation(event, partition, Violation::LogsDiffer { offset, node });
         }
     }
 
+    /// Records an acknowledged offset, with the leader epoch in which its record was written.
     fn acknowledge(&mut self, event: EventId, partition: &TopicPartition, offset: i64, responder: Option<ProcessId>) {
         let Partition { replicas, acknowledged, .. } = self.partition(partition);
-        let of = |replica: &Replica| replica.at(offset).map(|batch| batch.leader_epoch);
-        let responder_epoch = responder.and_then(|node| replicas.get(&node)).and_then(of);
+        let epoch_in = |replica: &Replica| replica.at(offset).map(|batch| batch.leader_epoch);
+        let responder_epoch = responder.and_then(|node| replicas.get(&node)).and_then(epoch_in);
         // If the responder no longer has the offset, use the replicas that copied it.
-        let leader_epoch = responder_epoch.or_else(|| replicas.values().filter_map(of).max());
+        let leader_epoch = responder_epoch.or_else(|| replicas.values().filter_map(epoch_in).max());
         if let Some(leader_epoch) = leader_epoch {
             acknowledged.insert(offset, Acknowledged { leader_epoch, event, is_lost: false });
         }
     }
 
-    fn lead(&mut self, event: EventId, node: ProcessId, partition: &TopicPartition, leader_epoch: i32) {
+    /// Checks that a new leader is the only one of its epoch, and has every acknowledged record.
+    fn check_leader(&mut self, event: EventId, node: ProcessId, partition: &TopicPartition, leader_epoch: i32) {
         let Partition { leaders, replicas, acknowledged, acknowledged_earlier, compacted_to, .. } =
             self.partition(partition);
         let first = *leaders.entry(leader_epoch).or_insert(node);
         let replica = replicas.entry(node).or_default();
+
+        // The first lost offset, and the event that acknowledged it.
         let mut lost: Option<(i64, EventId)> = None;
         let mut records = 0;
         for (range, ack) in acknowledged_earlier
@@ -396,6 +423,7 @@ impl Invariants {
                 records += 1;
             }
         }
+
         if first != node {
             self.report_violation(event, partition, Violation::TwoLeaders { leader_epoch, first, second: node });
         }

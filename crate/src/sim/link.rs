@@ -56,8 +56,12 @@ pub(super) struct Write {
 }
 
 impl Write {
-    pub fn new(cause: Cause, bytes: Bytes, fin: bool, up_to: u64) -> Write {
-        Write { cause, bytes, fin, up_to, marked: None, held_by: None }
+    pub fn data(cause: Cause, bytes: Bytes, up_to: u64) -> Write {
+        Write { cause, bytes, fin: false, up_to, marked: None, held_by: None }
+    }
+
+    pub fn fin(cause: Cause, up_to: u64) -> Write {
+        Write { fin: true, ..Write::data(cause, Bytes::new(), up_to) }
     }
 
     pub fn len(&self) -> u64 {
@@ -72,6 +76,7 @@ pub(super) struct AcceptedWrite {
     pub up_to: u64,
 }
 
+/// One direction of a connection. A write passes through its four queues in order.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Pipe {
     pub spec: LinkSpec,
@@ -86,7 +91,7 @@ pub(super) struct Pipe {
     pub hold: Option<Hold>,
     pub cut: Option<Cut>,
     pub duplicate_responses: Vec<DuplicateResponse>,
-    /// Its first write is an ApiVersions response.
+    /// Whether the first write is an ApiVersions response.
     starts_with_api_versions: bool,
     written: u64,
     send_buffered: u64,
@@ -96,9 +101,13 @@ pub(super) struct Pipe {
 }
 
 impl Pipe {
-    pub fn write(&mut self, cause: Cause, bytes: Bytes, fin: bool) {
+    pub fn write(&mut self, cause: Cause, bytes: Bytes) {
         self.written += bytes.len() as u64;
-        self.waiting.push_back(Write::new(cause, bytes, fin, self.written));
+        self.waiting.push_back(Write::data(cause, bytes, self.written));
+    }
+
+    pub fn write_fin(&mut self, cause: Cause) {
+        self.waiting.push_back(Write::fin(cause, self.written));
     }
 
     /// Moves one write into the send buffer if it fits. An empty buffer accepts a write of any size.
@@ -107,6 +116,7 @@ impl Pipe {
         if self.send_buffered > 0 && self.send_buffered + len > self.spec.send_buffer_bytes {
             return None;
         }
+
         let write = self.waiting.pop_front()?;
         self.send_buffered += len;
         let taken = AcceptedWrite { cause: write.cause, up_to: write.up_to };
@@ -120,11 +130,13 @@ impl Pipe {
         if self.window_used > 0 && self.window_used + len > self.spec.receive_window_bytes {
             return None;
         }
+
         let write = self.unsent.pop_front()?;
         self.window_used += len;
         let is_api_versions = self.starts_with_api_versions && write.up_to == len;
         let len = if is_api_versions { timed_api_versions_len(&write.bytes) } else { len };
         self.in_flight.push_back(write);
+
         let on_wire = match self.spec.bytes_per_second {
             0 => Duration::ZERO,
             rate => Duration::from_us(len.saturating_mul(1_000_000).div_ceil(rate)),
@@ -201,7 +213,7 @@ pub(super) struct End {
     pub reading: bool,
     /// The end was closed without FIN or RST, because its host lost power.
     pub silent: bool,
-    /// When data first arrived after that. The peer's retransmission backoff starts at this time.
+    /// When data first arrived after the power cut. The peer's retransmission backoff starts at this time.
     pub first_missed_at: Option<Instant>,
 }
 
@@ -238,10 +250,12 @@ impl Connection {
     }
 
     pub fn write(&mut self, side: usize, cause: Cause, bytes: Bytes) {
-        if side == 0 && self.pipes[0].written == 0 {
+        let is_first_request = side == 0 && self.pipes[0].written == 0;
+        if is_first_request {
+            // In a request, the API key follows the size.
             self.pipes[1].starts_with_api_versions = bytes.get(4..6) == Some(&ApiKey::API_VERSIONS.0.to_be_bytes());
         }
-        self.pipes[side].write(cause, bytes, false);
+        self.pipes[side].write(cause, bytes);
     }
 
     /// Whether both ends are closed and no data is in transit.
@@ -254,21 +268,26 @@ impl Connection {
     }
 }
 
-/// The number of bytes of an ApiVersions response (v3 or later) that count against the bandwidth: its size in release
-/// 0.1.0. Otherwise a change in the supported APIs would shift every connection by a microsecond and reorder events,
-/// which would break that release's share links, since they identify events by ordinal.
+/// The number of bytes of an ApiVersions response (v3 or later) that count against the bandwidth.
+///
+/// It is the size that the response had in release 0.1.0. Otherwise a change in the supported APIs would shift every
+/// connection by a microsecond and reorder events. That would break that release's share links, since they identify
+/// events by ordinal.
 fn timed_api_versions_len(response: &[u8]) -> u64 {
     const TIMED_APIS: u8 = 42;
     const BYTES_PER_API: u64 = 7;
-    /// What `share.version` and `streams.version` took as supported and as finalized features, less what the response
-    /// has of the former. Indexed by how often it is listed: a starting node has not finalized it yet.
+    /// The bytes that `share.version` and `streams.version` took in that release, less the bytes that `share.version`
+    /// takes now. The index is how often the response lists it: as supported, and as finalized unless the node is
+    /// starting.
     const UNSERVED_FEATURES_BYTES: [u64; 3] = [82, 62, 43];
     const SERVED_FEATURE: &[u8] = b"share.version";
+
     let listed = response
         .windows(SERVED_FEATURE.len())
         .filter(|name| *name == SERVED_FEATURE)
         .take(2)
         .count();
+
     // The compact array length (the count plus one) follows the size, correlation id and error code.
     let added = response
         .get(10)
@@ -286,6 +305,7 @@ pub(crate) fn peer_of(conn: ConnId) -> ConnId {
     ConnId(conn.0 ^ 1)
 }
 
+/// The number of a [`ConnId`]'s connection, and its side.
 pub(super) fn split(conn: ConnId) -> (u64, usize) {
-    (conn.0 / 2, usize::from(conn.0 % 2 == 1))
+    (conn.0 / 2, (conn.0 % 2) as usize)
 }

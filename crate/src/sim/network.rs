@@ -28,15 +28,17 @@ impl<M: Machine> World<M> {
 
     // --- handshake ---
 
+    /// Handles a SYN that arrives at the target's host, which accepts or refuses the connection.
     pub(super) fn syn(&mut self, connection: u64, cause: Option<Cause>, trace: &mut dyn Trace) -> Option<Stepped> {
         let Connection { ends, address, token, .. } = self.connections.get(&connection)?;
         let from = ends[0].process;
         let run = ends[0].run;
         let token = *token;
-        if self.check_run(from, run).is_none() {
+        if !self.is_current_run(from, run) {
             self.connections.remove(&connection);
             return None;
         }
+
         let port = address.port;
         let target = self.host_of(address)?;
         let listener = self
@@ -54,9 +56,11 @@ impl<M: Machine> World<M> {
                 .push(back_at, Some(stepped.event.into()), Item::Input { process: from, run, input });
             return Some(stepped);
         };
+
         let target_run = self.process(target)?.run_number();
         let end = &mut self.connections.get_mut(&connection)?.ends[1];
         *end = End { open: true, ..End::new(target, target_run) };
+
         let host = self.spec(from)?.host.clone();
         let port = (FIRST_CONNECTING_PORT + connection % CONNECTING_PORTS) as u16;
         let input = Input::Opened {
@@ -64,22 +68,25 @@ impl<M: Machine> World<M> {
             by: OpenedBy::Listener(listener),
             peer: Address { host, port },
         };
+
         let accepted = self.feed_or_stall(target, input, cause, trace);
         let because = accepted.as_ref().map(|stepped| stepped.event.into()).or(cause);
         self.queue.push(back_at, because, Item::SynAck { connection });
         accepted
     }
 
+    /// Handles a SYN-ACK that arrives at the connecting end.
     pub(super) fn syn_ack(&mut self, connection: u64, cause: Option<Cause>, trace: &mut dyn Trace) -> Option<Stepped> {
         let end = self.end(connection, 0)?;
         let process = end.process;
         let run = end.run;
-        if self.check_run(process, run).is_none() {
+        if !self.is_current_run(process, run) {
             // The connecting process has gone down, so its kernel responds with RST.
             let at = self.arrival(connection, 0, self.now)?;
             self.queue.push(at, cause, Item::Reset { connection, side: 1 });
             return None;
         }
+
         let established = self.connections.get_mut(&connection)?;
         established.established = true;
         established.ends[0].open = true;
@@ -101,6 +108,7 @@ impl<M: Machine> World<M> {
         let rng = rngs
             .entry(key)
             .or_insert_with(|| link_rng(&self.rng, &self.processes, key));
+
         let End { process, run, .. } = link.ends[side];
         let pipe = &mut link.pipes[side];
         while let Some(taken) = pipe.take() {
@@ -112,10 +120,12 @@ impl<M: Machine> World<M> {
         }
     }
 
+    /// Handles the oldest write in flight from `side` as it reaches the receiver's kernel.
     pub(super) fn arrive(&mut self, connection: u64, side: usize, trace: &mut dyn Trace) -> Option<Stepped> {
         if self.defer_if_held(connection, side) {
             return None;
         }
+
         let link = self.connections.get_mut(&connection)?;
         let write = link.pipes[side].arrive()?;
         // The sender can use the freed buffer space only after the ACK has travelled back.
@@ -123,10 +133,12 @@ impl<M: Machine> World<M> {
             let back = self.now + link.pipes[1 - side].spec.delay;
             self.queue.push(back, None, Item::Acknowledge { connection, side });
         }
+
         let write = match self.apply_frame_fault(connection, side, write, trace) {
             Ok(write) => write,
             Err(lost) => return lost,
         };
+
         let link = self.connections.get_mut(&connection)?;
         let end = &link.ends[1 - side];
         let conn = conn_of(connection, 1 - side);
@@ -143,6 +155,7 @@ impl<M: Machine> World<M> {
             let lost = EventKind::Lost { conn, write: cause, len, place: LostIn::Flight, why };
             return Some(self.record_event(Some(cause), Vec::new(), lost, trace));
         }
+
         let fin = write.fin;
         let process = end.process;
         // Data must queue behind earlier unread writes to keep the stream in order.
@@ -151,9 +164,12 @@ impl<M: Machine> World<M> {
         if !must_wait && self.state(process) == ProcessState::Running {
             return self.deliver(connection, side, trace);
         }
+
         self.schedule_read(connection, side);
-        (!fin)
-            .then(|| self.record_event(Some(cause), Vec::new(), EventKind::Buffered { conn, write: cause, len }, trace))
+        if fin {
+            return None;
+        }
+        Some(self.record_event(Some(cause), Vec::new(), EventKind::Buffered { conn, write: cause, len }, trace))
     }
 
     /// Handles data that arrives at an end lost in a power cut. If the host has power again, it responds with RST.
@@ -163,6 +179,7 @@ impl<M: Machine> World<M> {
         if !end.silent {
             return;
         }
+
         end.first_missed_at.get_or_insert(now);
         let host = end.process;
         if !self.process(host).is_some_and(|host| host.powered_off)
@@ -198,11 +215,13 @@ impl<M: Machine> World<M> {
         let link = self.connections.get_mut(&connection)?;
         let write = link.pipes[side].unread.pop_front()?;
         link.pipes[side].read(write.len());
+
         // The window update takes one link delay to reach the sender.
         if !link.pipes[side].unsent.is_empty() {
             let back = self.now + link.pipes[1 - side].spec.delay;
             self.queue.push(back, None, Item::Acknowledge { connection, side });
         }
+
         let end = &mut link.ends[1 - side];
         let process = end.process;
         let conn = conn_of(connection, 1 - side);
@@ -211,6 +230,7 @@ impl<M: Machine> World<M> {
             let earlier = write.held_by.into_iter().collect();
             return Some(self.feed(process, input, Some(write.cause), earlier, trace));
         }
+
         end.open = false;
         let why = CloseReason::Finished;
         end.loss_reason = if link.pipes[side].cut.is_some() { LostWhy::Cut } else { LostWhy::Closed(why) };
@@ -243,7 +263,9 @@ impl<M: Machine> World<M> {
         for write in pipe.unread.iter().chain(pipe.in_transit()).filter(|write| !write.fin) {
             self.lose(conn, write.cause, write.len(), LostIn::Flight, LostWhy::Closed(CloseReason::Reset), write.cause);
         }
-        (0..2).for_each(|side| self.queue.push(self.now, None, Item::Reset { connection, side }));
+        for side in 0..2 {
+            self.queue.push(self.now, None, Item::Reset { connection, side });
+        }
     }
 
     /// Handles an RST that arrives at the end `side`.
@@ -259,17 +281,20 @@ impl<M: Machine> World<M> {
             self.queue.push(at, cause, Item::Reset { connection, side });
             return None;
         }
+
         let end = &mut self.connections.get_mut(&connection)?.ends[side];
         if !end.open {
             self.remove_if_finished(connection);
             return None;
         }
+
         end.open = false;
         let why = CloseReason::Reset;
         end.loss_reason = LostWhy::Closed(why);
         let process = end.process;
         let input = Input::Closed { conn: conn_of(connection, side), why };
         let stepped = self.feed(process, input, cause, Vec::new(), trace);
+
         let because = Cause::from(stepped.event);
         self.discard_unsent(connection, side, LostWhy::Closed(why), because);
         self.discard_unread(connection, 1 - side, LostWhy::Closed(why), because);
@@ -283,12 +308,14 @@ impl<M: Machine> World<M> {
         let Some(link) = self.connections.get_mut(&connection) else { return };
         link.ends[side].open = false;
         link.ends[side].loss_reason = why;
+
         // A connecting end that has not received the SYN-ACK yet is about to open, so it needs the RST too.
         let peer_needs_reset = link.ends[1 - side].open || (side == 1 && !link.established);
         let is_silent = link.ends[side].silent;
         let unsent_why = if why == LostWhy::ReceiverDied { LostWhy::SenderDied } else { why };
         self.discard_unsent(connection, side, unsent_why, cause);
         self.discard_unread(connection, 1 - side, why, cause);
+
         if !peer_needs_reset {
             self.remove_if_finished(connection);
         } else if !is_silent && let Some(at) = self.arrival(connection, side, self.now) {
@@ -314,7 +341,9 @@ impl<M: Machine> World<M> {
     pub(super) fn discard_in_flight(&mut self, connection: u64, side: usize, cause: Cause) {
         let Some(link) = self.connections.get_mut(&connection) else { return };
         let lost: Vec<_> = std::iter::from_fn(|| link.pipes[side].arrive()).collect();
-        lost.iter().for_each(|write| link.pipes[side].read(write.len()));
+        for write in &lost {
+            link.pipes[side].read(write.len());
+        }
         for write in lost.into_iter().filter(|write| !write.fin) {
             let conn = conn_of(connection, 1 - side);
             self.lose(conn, write.cause, write.len(), LostIn::SendBuffer, LostWhy::SenderDied, cause);

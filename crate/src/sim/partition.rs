@@ -25,20 +25,19 @@ pub(super) struct Outages {
 #[derive(Debug, Clone)]
 struct Undelivered {
     since: Instant,
-    /// In their original arrival order.
+    /// The segments in their original order of arrival.
     items: Vec<(Item, Option<Cause>)>,
 }
 
 impl Outages {
     /// The number of cuts and of undelivered segments, for the state hash.
     pub fn len(&self) -> (u64, u64) {
-        (
-            self.cuts.len() as u64,
-            self.undelivered
-                .values()
-                .map(|undelivered| undelivered.items.len() as u64)
-                .sum(),
-        )
+        let segments = self
+            .undelivered
+            .values()
+            .map(|undelivered| undelivered.items.len() as u64)
+            .sum();
+        (self.cuts.len() as u64, segments)
     }
 }
 
@@ -58,33 +57,32 @@ impl<M: Machine> World<M> {
     /// an RST.
     pub(super) fn restore_power(&mut self, host: ProcessId, by: EventId) {
         self.schedule_retransmissions(|(_, to)| to == host, by);
-        let dead: Vec<(u64, usize, Instant)> = self
-            .connections
-            .iter()
-            .flat_map(|(number, connection)| {
-                let first_missed_at = |side: usize| Some((*number, side, connection.ends[side].first_missed_at?));
-                (0..2)
-                    .filter(|side| connection.ends[*side].process == host)
-                    .filter_map(first_missed_at)
-            })
-            .collect();
-        for (connection, side, since) in dead {
-            let at = next_retransmission(since, self.now, DATA_TIMEOUT);
-            self.queue
-                .push(at, Some(by.into()), Item::Reset { connection, side: 1 - side });
+
+        for (connection, link) in self.connections.iter() {
+            for (side, end) in link.ends.iter().enumerate() {
+                if end.process == host
+                    && let Some(since) = end.first_missed_at
+                {
+                    let at = next_retransmission(since, self.now, DATA_TIMEOUT);
+                    self.queue
+                        .push(at, Some(by.into()), Item::Reset { connection: *connection, side: 1 - side });
+                }
+            }
         }
     }
 
+    /// Schedules the next retransmission on each pipe for whose sender and receiver `concerns` holds.
     fn schedule_retransmissions(&mut self, concerns: impl Fn((ProcessId, ProcessId)) -> bool, by: EventId) {
         let undelivered: Vec<(u64, usize)> = self.outages.undelivered.keys().copied().collect();
         for (connection, side) in undelivered {
             if !self.between(connection, side).is_some_and(&concerns) {
                 continue;
             }
+
             let Some(undelivered) = self.outages.undelivered.get(&(connection, side)) else { continue };
             let connects = matches!(undelivered.items.first(), Some((Item::Syn { .. } | Item::SynAck { .. }, _)));
-            let at =
-                next_retransmission(undelivered.since, self.now, if connects { CONNECT_TIMEOUT } else { DATA_TIMEOUT });
+            let timeout = if connects { CONNECT_TIMEOUT } else { DATA_TIMEOUT };
+            let at = next_retransmission(undelivered.since, self.now, timeout);
             self.queue
                 .push(at, Some(by.into()), Item::Retransmit { connection, side });
         }
@@ -96,6 +94,7 @@ impl<M: Machine> World<M> {
         if self.outages.cuts.is_empty() && self.outages.undelivered.is_empty() && !matches!(item, Item::Syn { .. }) {
             return Some(item);
         }
+
         let (connection, side) = match item {
             Item::Syn { connection } => (connection, 0),
             Item::SynAck { connection } => (connection, 1),
@@ -103,6 +102,7 @@ impl<M: Machine> World<M> {
             Item::Reset { connection, side } => (connection, 1 - side),
             _ => return Some(item),
         };
+
         let Some((from, to)) = self.between(connection, side) else { return Some(item) };
         let is_powered_off = matches!(item, Item::Syn { .. }) && self.process(to).is_some_and(|host| host.powered_off);
         let outages = &mut self.outages;
@@ -113,6 +113,7 @@ impl<M: Machine> World<M> {
         {
             return Some(item);
         }
+
         let undelivered = outages
             .undelivered
             .entry((connection, side))
@@ -127,16 +128,20 @@ impl<M: Machine> World<M> {
         if self.outages.cuts.contains_key(&ends) {
             return;
         }
+
         let Some(undelivered) = self.outages.undelivered.remove(&(connection, side)) else { return };
         if let Some(link) = self.connections.get_mut(&connection) {
             // A host that has lost power retransmits nothing.
-            if let Some(cause) = cause.filter(|_| link.ends[side].silent) {
+            if link.ends[side].silent
+                && let Some(cause) = cause
+            {
                 return self.discard_in_flight(connection, side, cause);
             }
             for write in &mut link.pipes[side].in_flight {
                 write.held_by = cause.map(|cause| cause.event);
             }
         }
+
         for (item, cause) in undelivered.items {
             self.queue.push(self.now, cause, item);
         }

@@ -63,14 +63,14 @@ pub(super) struct Process<M> {
     pub spec: ProcessSpec,
     pub machine: M,
     pub state: ProcessState,
-    pub lives: Vec<ProcessRun>,
+    pub runs: Vec<ProcessRun>,
     /// The bound listeners, by port.
     pub listeners: BTreeMap<u16, ListenerId>,
     pub timer: Timer,
     /// The items that became due while the process was paused, in order.
     pub stalled: Vec<(Item, Option<Cause>)>,
     pub powered_off: bool,
-    /// A controlled shutdown has been requested.
+    /// Whether a controlled shutdown has been requested.
     pub shutting_down: bool,
     /// The boot time of a start that is deferred until the process exits.
     pub next_boot: Option<Duration>,
@@ -92,7 +92,7 @@ impl<M> Process<M> {
             spec,
             machine,
             state: ProcessState::Down,
-            lives: Vec::new(),
+            runs: Vec::new(),
             listeners: BTreeMap::new(),
             timer: Timer::default(),
             stalled: Vec::new(),
@@ -104,7 +104,7 @@ impl<M> Process<M> {
 
     /// The number of the current or latest run, from 1; 0 if the process was never started.
     pub fn run_number(&self) -> u32 {
-        self.lives.len() as u32
+        self.runs.len() as u32
     }
 
     /// Ends the current run and discards its listeners, pending items and timer.
@@ -114,8 +114,8 @@ impl<M> Process<M> {
         self.stalled.clear();
         self.shutting_down = false;
         self.timer = Timer::default();
-        if let Some(life) = self.lives.last_mut() {
-            life.dead_at = Some(now);
+        if let Some(latest) = self.runs.last_mut() {
+            latest.dead_at = Some(now);
         }
     }
 

@@ -11,6 +11,7 @@ use crate::node::{EffectKind, EventId, Note};
 pub fn causes(events: &impl Events, event: &Event, followed: impl Fn(&EffectKind) -> bool) -> Vec<EventId> {
     let mut causes: Vec<EventId> = event.cause.iter().map(|cause| cause.event).collect();
     causes.extend(&event.earlier);
+
     if let Some(cause) = event.cause
         && let Some(index) = cause.effect
         && let Some(causing) = events.get(cause.event)
@@ -21,6 +22,7 @@ pub fn causes(events: &impl Events, event: &Event, followed: impl Fn(&EffectKind
     if let EventKind::Lost { write, .. } | EventKind::Buffered { write, .. } = &event.what {
         causes.push(write.event);
     }
+
     for effect in event.effects() {
         match &effect.kind {
             EffectKind::Note(Note::FollowsFrom { event }) => causes.push(*event),
@@ -28,6 +30,7 @@ pub fn causes(events: &impl Events, event: &Event, followed: impl Fn(&EffectKind
             _ => {}
         }
     }
+
     let mut seen = Vec::with_capacity(causes.len());
     for cause in causes {
         if cause.ordinal < event.id.ordinal && !seen.contains(&cause) {

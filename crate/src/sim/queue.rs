@@ -142,6 +142,7 @@ impl Queue {
                 self.slots.len() as u32 - 1
             }
         };
+
         self.heap.push(Reverse((at, self.next_ordinal, slot)));
         self.next_ordinal += 1;
     }
@@ -159,6 +160,7 @@ impl Queue {
         if self.next_at()? > limit {
             return None;
         }
+
         let Reverse((at, _, slot)) = self.heap.pop()?;
         let (cause, item) = self.slots.get_mut(slot as usize)?.take()?;
         self.free.push(slot);
@@ -168,7 +170,9 @@ impl Queue {
     pub fn remove_faults(&mut self) {
         self.heap.retain(|Reverse((_, _, slot))| {
             let removed = self.slots[*slot as usize].take_if(|(_, item)| matches!(item, Item::Fault { .. }));
-            self.free.extend(removed.is_some().then_some(*slot));
+            if removed.is_some() {
+                self.free.push(*slot);
+            }
             removed.is_none()
         });
     }

@@ -10,7 +10,7 @@ use crate::node::{CallId, CloseReason, ConnId, Effect, EffectKind, EventId, Inpu
 pub struct Event {
     pub id: EventId,
     pub at: Instant,
-    /// `None` only for events that the setup scheduled.
+    /// What scheduled the event. It is `None` only for events that the setup scheduled.
     pub cause: Option<Cause>,
     /// Additional causes. Those recorded on the causing effect are not repeated here.
     pub earlier: Vec<EventId>,

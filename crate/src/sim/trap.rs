@@ -5,7 +5,7 @@
 
 use super::Machine;
 use super::fault::Fault;
-use super::frame_fault::{FrameAction, WriteId, int_at};
+use super::frame_fault::{FrameAction, REQUEST_CORRELATION_ID_AT, RESPONSE_CORRELATION_ID_AT, WriteId, int_at};
 use super::process::ProcessId;
 use super::queue::Item;
 use super::trace::Cause;
@@ -13,7 +13,7 @@ use super::world::World;
 use crate::node::Duration;
 use crate::ordered::BTreeMap;
 
-/// After a response that the reader has chosen to lose: long enough to see its producer wait.
+/// When the connection closes after a response that the reader has chosen to lose: late enough to see the producer wait.
 const CLOSES_AFTER: Duration = Duration::from_ms(1_000);
 
 /// Selects a frame and the fault to inject. `client` is the process that opened the connection.
@@ -23,7 +23,7 @@ pub struct Trap {
     pub server: ProcessId,
     pub api_key: i16,
     pub response: bool,
-    /// Counted from 1.
+    /// Which of the matching frames is affected, counted from 1.
     pub nth: u64,
     pub action: FrameAction,
 }
@@ -31,7 +31,7 @@ pub struct Trap {
 #[derive(Debug, Clone)]
 struct TrapState {
     trap: Trap,
-    /// It ignores the trap's `client`.
+    /// Whether the trap's `client` is ignored.
     is_for_any_client: bool,
     armed: bool,
     seen: u64,
@@ -44,12 +44,25 @@ impl TrapState {
     }
 }
 
-/// Usually empty, in which case a send costs only one check.
+/// The traps of a world. There are usually none, in which case a send costs only one check.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Traps {
     set: Vec<TrapState>,
     /// API keys of requests without a response yet, by connection and correlation id.
     open_requests: BTreeMap<(u64, i32), i16>,
+}
+
+impl Traps {
+    /// Forgets the request that this response belongs to, and returns its API key.
+    fn take_open_request(&mut self, connection: u64, response: &[u8]) -> Option<i16> {
+        let correlation_id = int_at(response, RESPONSE_CORRELATION_ID_AT)?;
+        self.open_requests.remove(&(connection, correlation_id))
+    }
+}
+
+/// The API key of a request, which follows its size.
+fn request_api_key(request: &[u8]) -> Option<i16> {
+    request.get(4..)?.first_chunk().map(|key| i16::from_be_bytes(*key))
 }
 
 impl<M: Machine> World<M> {
@@ -64,8 +77,9 @@ impl<M: Machine> World<M> {
     /// Cuts the connection in place of the server's next response of this API. Each further call loses one more.
     pub(crate) fn lose_next_response(&mut self, server: ProcessId, api_key: i16) {
         let nth = 1 + self.responses_to_lose(server) as u64;
-        let trap =
-            Trap { client: server, server, api_key, response: true, nth, action: FrameAction::CutBefore(CLOSES_AFTER) };
+        let action = FrameAction::CutBefore(CLOSES_AFTER);
+        // `client` is only a placeholder, since this trap is for any client.
+        let trap = Trap { client: server, server, api_key, response: true, nth, action };
         self.traps
             .set
             .push(TrapState { trap, is_for_any_client: true, armed: true, seen: 0, triggered_by: None });
@@ -75,14 +89,14 @@ impl<M: Machine> World<M> {
         self.traps
             .set
             .iter()
-            .filter(|set| set.awaits_any_client() && set.trap.server == server)
+            .filter(|state| state.awaits_any_client() && state.trap.server == server)
             .count()
     }
 
     /// Starts counting frames. The n-th one produces a [`super::Change::Fault`].
     pub fn arm(&mut self, trap: usize) {
-        if let Some(set) = self.traps.set.get_mut(trap) {
-            set.armed = true;
+        if let Some(state) = self.traps.set.get_mut(trap) {
+            state.armed = true;
         }
     }
 
@@ -90,12 +104,17 @@ impl<M: Machine> World<M> {
     pub(crate) fn cancel_faults(&mut self) {
         self.queue.remove_faults();
         self.refuses_while_paused = true;
-        self.traps.set.iter_mut().for_each(|set| set.armed = false);
+        for state in &mut self.traps.set {
+            state.armed = false;
+        }
     }
 
     /// The index of the trap that this frame triggered.
     pub fn trap_of(&self, write: WriteId) -> Option<usize> {
-        self.traps.set.iter().position(|set| set.triggered_by == Some(write))
+        self.traps
+            .set
+            .iter()
+            .position(|state| state.triggered_by == Some(write))
     }
 
     /// Checks an outgoing frame against the traps, and schedules the fault of any that it triggers.
@@ -103,45 +122,44 @@ impl<M: Machine> World<M> {
         if self.traps.set.is_empty() {
             return;
         }
-        let Some(between) = self.between(connection, side) else { return };
-        if self
+        let Some((sender, receiver)) = self.between(connection, side) else { return };
+        let is_cut = self
             .connections
             .get(&connection)
-            .is_some_and(|link| link.pipes[side].cut.is_some())
-        {
+            .is_some_and(|link| link.pipes[side].cut.is_some());
+        if is_cut {
             // Frames on a cut connection do not count, just as a proxy would not see them after a cut.
             return;
         }
-        let response = side == 1;
-        let (client, server) = if response { (between.1, between.0) } else { between };
+
+        let is_response = side == 1;
+        let (client, server) = if is_response { (receiver, sender) } else { (sender, receiver) };
         let traps = &mut self.traps;
-        let key = match response {
-            false => bytes
-                .get(4..)
-                .and_then(|bytes| bytes.first_chunk())
-                .map(|key| i16::from_be_bytes(*key)),
-            true => {
-                int_at(bytes, 4).and_then(|correlation_id| traps.open_requests.remove(&(connection, correlation_id)))
-            }
-        };
-        let Some(key) = key else { return };
-        for set in &mut traps.set {
-            let trap = &set.trap;
-            if (trap.server, trap.api_key) != (server, key) || trap.client != client && !set.awaits_any_client() {
+        let api_key = if is_response { traps.take_open_request(connection, bytes) } else { request_api_key(bytes) };
+        let Some(api_key) = api_key else { return };
+
+        for state in &mut traps.set {
+            let trap = &state.trap;
+            let is_for_client = trap.client == client || state.awaits_any_client();
+            if !is_for_client || trap.server != server || trap.api_key != api_key {
                 continue;
             }
-            if trap.response != response {
-                if let (false, Some(correlation_id)) = (response, int_at(bytes, 8)) {
-                    traps.open_requests.insert((connection, correlation_id), key);
-                }
+
+            if trap.response
+                && !is_response
+                && let Some(correlation_id) = int_at(bytes, REQUEST_CORRELATION_ID_AT)
+            {
+                traps.open_requests.insert((connection, correlation_id), api_key);
+            }
+            if trap.response != is_response || !state.armed {
                 continue;
             }
-            set.seen += u64::from(set.armed);
-            if set.armed
-                && set.seen == trap.nth
+
+            state.seen += 1;
+            if state.seen == trap.nth
                 && let Some(write_id) = WriteId::of(write)
             {
-                set.triggered_by = Some(write_id);
+                state.triggered_by = Some(write_id);
                 let fault = Fault::Frame { write: write_id, action: trap.action };
                 self.queue
                     .push(self.now, Some(write), Item::Fault { fault, earlier: Vec::new() });

@@ -94,7 +94,7 @@ impl FrameAction {
 }
 
 impl Fault {
-    /// [`Fault::Die`] counts as a pause, because its kill follows as a separate fault.
+    /// The fault's verb. [`Fault::Die`] counts as a pause, because its kill follows as a separate fault.
     pub(crate) const fn verb(&self) -> Verb {
         match self {
             Fault::Kill(_) => Verb::Kill,

@@ -202,7 +202,7 @@ impl<M: Machine> World<M> {
         self.queue.popped()
     }
 
-    /// As [`World::step_until`], but it also stops when [`World::executed`] reaches `executed_max`.
+    /// Handles the next event like [`World::step_until`], but stops when [`World::executed`] reaches `executed_max`.
     pub(crate) fn step_within(&mut self, limit: Instant, executed_max: u64, trace: &mut dyn Trace) -> Option<Stepped> {
         while self.executed() < executed_max
             && let Some(entry) = self.queue.pop_until(limit)
@@ -220,16 +220,21 @@ impl<M: Machine> World<M> {
         let Entry { cause, item, .. } = entry;
         let item = self.defer_if_unreachable(item, cause)?;
         let item = self.stall(item, cause)?;
+
         match item {
-            Item::Input { process, run, input } => {
-                self.check_run(process, run)?;
-                Some(self.feed(process, *input, cause, Vec::new(), trace))
+            Item::Input { process, run, .. }
+            | Item::Slice { process, run, .. }
+            | Item::Tick { process, run }
+            | Item::Written { process, run, .. }
+                if !self.is_current_run(process, run) =>
+            {
+                None
             }
-            Item::Slice { process, run, token } => {
-                self.check_run(process, run)?;
+            Item::Input { process, input, .. } => Some(self.feed(process, *input, cause, Vec::new(), trace)),
+            Item::Slice { process, token, .. } => {
                 Some(self.feed(process, Input::Slice(token), cause, Vec::new(), trace))
             }
-            Item::Tick { process, run } => self.tick(process, run, trace),
+            Item::Tick { process, .. } => self.tick(process, trace),
             Item::Command(queued) => {
                 let QueuedCommand { process, call, command, earlier } = *queued;
                 if self.state(process) == ProcessState::Running {
@@ -239,9 +244,8 @@ impl<M: Machine> World<M> {
                 stepped.change = Some(Change::CommandLost { process, call });
                 Some(stepped)
             }
-            Item::Written { process, run, conn, up_to } => {
-                self.check_run(process, run)?;
-                self.own_end(process, conn)?;
+            Item::Written { process, conn, .. } if self.own_end(process, conn).is_none() => None,
+            Item::Written { process, conn, up_to, .. } => {
                 Some(self.feed(process, Input::Written { conn, up_to }, cause, Vec::new(), trace))
             }
             Item::Syn { connection } => self.syn(connection, cause, trace),
@@ -296,6 +300,7 @@ impl<M: Machine> World<M> {
             Item::Reset { connection, side } => self.end(*connection, *side).map(|end| end.process),
             _ => None,
         };
+
         match process {
             Some(process) if self.state(process) == ProcessState::Stopped => {
                 self.process_mut(process)?.stalled.push((item, cause));
@@ -316,6 +321,7 @@ impl<M: Machine> World<M> {
         if self.state(process) == ProcessState::Running {
             return Some(self.feed(process, input, cause, Vec::new(), trace));
         }
+
         let owner = self.process_mut(process)?;
         let run = owner.run_number();
         owner
@@ -339,8 +345,10 @@ impl<M: Machine> World<M> {
         if self.hashes_inputs {
             self.hash.handled(process.0, &input);
         }
+
         let mut effects = std::mem::take(&mut self.scratch);
         effects.clear();
+        // The node consumes the input, so the trace needs a copy.
         let kept = trace.keeps().then(|| input.clone());
         let now = self.clock(process);
         if let Some(owner) = self.processes.get_mut(process.0 as usize) {
@@ -349,11 +357,13 @@ impl<M: Machine> World<M> {
         if self.hashes_inputs {
             self.hash.effects(&effects);
         }
+
         for (index, effect) in effects.iter().enumerate() {
             let cause = Cause { event: id, effect: Some(index as u32) };
             self.execute_effect(process, &effect.kind, cause, &mut stepped);
         }
         self.set_timer(process, id);
+
         match kept {
             Some(input) => {
                 let what = EventKind::Handled { process, input, effects };
@@ -389,13 +399,14 @@ impl<M: Machine> World<M> {
 
     // --- timers ---
 
-    fn tick(&mut self, process: ProcessId, run: u32, trace: &mut dyn Trace) -> Option<Stepped> {
-        self.check_run(process, run)?;
+    /// Delivers a tick if the process's deadline has come, and otherwise requeues it.
+    fn tick(&mut self, process: ProcessId, trace: &mut dyn Trace) -> Option<Stepped> {
         let now = self.now;
         let timer = &mut self.process_mut(process)?.timer;
         if timer.queued.is_some_and(|queued| queued <= now) {
             timer.queued = None;
         }
+
         let (wanted, since) = timer.wanted?;
         if wanted > now {
             self.queue_tick(process);
@@ -404,14 +415,17 @@ impl<M: Machine> World<M> {
         Some(self.feed(process, Input::Tick, Some(since.into()), Vec::new(), trace))
     }
 
+    /// Asks the node for its deadline after `event`, and makes sure that a tick is queued for it.
     fn set_timer(&mut self, process: ProcessId, event: EventId) {
         let Some(owner) = self.process_mut(process) else { return };
         if owner.state != ProcessState::Running {
             return;
         }
+
         let wanted = owner.machine.next_timeout();
         // An unchanged future deadline keeps the event that first set it as the cause of its tick.
-        if wanted != owner.timer.wanted.map(|(at, _)| at) || wanted.is_some_and(|at| at <= self.now) {
+        let has_changed = wanted != owner.timer.wanted.map(|(at, _)| at);
+        if has_changed || wanted.is_some_and(|at| at <= self.now) {
             self.processes[process.0 as usize].timer.wanted = wanted.map(|at| (at, event));
         }
         self.queue_tick(process);
@@ -425,6 +439,7 @@ impl<M: Machine> World<M> {
         if owner.timer.queued.is_some_and(|queued| queued <= at) {
             return;
         }
+
         owner.timer.queued = Some(at);
         let run = owner.run_number();
         self.queue.push(at, None, Item::Tick { process, run });
@@ -440,14 +455,12 @@ impl<M: Machine> World<M> {
     pub fn clock(&self, process: ProcessId) -> Now {
         let offset_ms = self.process(process).map_or(0, |process| process.spec.wall_offset_ms);
         let passed_ms = i64::try_from(self.now.0 / 1000).unwrap_or(i64::MAX);
-        Now {
-            mono: self.now,
-            wall_ms: self
-                .setup
-                .epoch_ms
-                .saturating_add(passed_ms)
-                .saturating_add(offset_ms),
-        }
+        let wall_ms = self
+            .setup
+            .epoch_ms
+            .saturating_add(passed_ms)
+            .saturating_add(offset_ms);
+        Now { mono: self.now, wall_ms }
     }
 
     /// The time of the next queued item. No event occurs earlier.
@@ -471,21 +484,24 @@ impl<M: Machine> World<M> {
         let mut hash = self.hash;
         hash.word(self.now.0);
         hash.word(self.next_ordinal);
+
         // The sum is independent of the heap's iteration order, which is unspecified.
         let waiting = self.queue.keys().fold(0u64, |sum, (at, ordinal)| {
-            let mut one = TraceHash::default();
-            one.word(at.0);
-            one.word(ordinal);
-            sum.wrapping_add(one.value())
+            let mut key_hash = TraceHash::default();
+            key_hash.word(at.0);
+            key_hash.word(ordinal);
+            sum.wrapping_add(key_hash.value())
         });
         hash.word(waiting);
-        let (cuts, kept) = self.outages.len();
-        hash.word(cuts << 32 | kept);
+        let (cuts, undelivered) = self.outages.len();
+        hash.word(cuts << 32 | undelivered);
+
         for process in &self.processes {
             hash.word(process.state as u64);
             hash.word(u64::from(process.run_number()));
             hash.word(process.machine.next_timeout().map_or(u64::MAX, |at| at.0));
         }
+
         for (number, connection) in &self.connections {
             hash.word(*number);
             for (end, pipe) in connection.ends.iter().zip(&connection.pipes) {
@@ -518,7 +534,7 @@ impl<M: Machine> World<M> {
         self.process(process).map(|process| &process.machine)
     }
 
-    /// For exchanging data with a machine between steps. A replay must make the same changes.
+    /// Gives access to a machine, to exchange data with it between steps. A replay must make the same changes.
     pub(crate) fn machine_mut(&mut self, process: ProcessId) -> Option<&mut M> {
         self.process_mut(process).map(|process| &mut process.machine)
     }
@@ -530,7 +546,7 @@ impl<M: Machine> World<M> {
         }
     }
 
-    /// [`ProcessState::Down`] for a process that was never added.
+    /// The state of a process, which is [`ProcessState::Down`] for one that was never added.
     pub fn state(&self, process: ProcessId) -> ProcessState {
         self.process(process)
             .map_or(ProcessState::Down, |process| process.state)
@@ -543,7 +559,7 @@ impl<M: Machine> World<M> {
 
     /// All runs of the process, oldest first.
     pub fn runs(&self, process: ProcessId) -> &[ProcessRun] {
-        self.process(process).map_or(&[], |process| &process.lives)
+        self.process(process).map_or(&[], |process| &process.runs)
     }
 
     pub(super) fn process(&self, process: ProcessId) -> Option<&Process<M>> {
@@ -554,11 +570,10 @@ impl<M: Machine> World<M> {
         self.processes.get_mut(process.0 as usize)
     }
 
-    /// `Some` if the process is running or paused, and `run` is its current run.
-    pub(super) fn check_run(&self, process: ProcessId, run: u32) -> Option<()> {
+    /// Whether the process is running or paused, and `run` is its current run.
+    pub(super) fn is_current_run(&self, process: ProcessId, run: u32) -> bool {
         self.process(process)
-            .filter(|process| process.is_alive() && process.run_number() == run)
-            .map(|_| ())
+            .is_some_and(|process| process.is_alive() && process.run_number() == run)
     }
 }
 
