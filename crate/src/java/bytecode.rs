@@ -1,4 +1,5 @@
-//! A compiled program: what the compiler writes and the machine runs. It includes the library methods that it can reach.
+//! A compiled program: what the compiler writes and the machine runs. It includes the library methods that it can
+//! reach.
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Bytecode {
@@ -209,7 +210,8 @@ pub(super) enum Operator {
     GreaterOrEqual,
 }
 
-/// An instruction of a stack machine. A jump skips that many of the following instructions, so code can be moved and copied.
+/// An instruction of a stack machine. A jump skips that many of the following instructions, so code can be moved and
+/// copied.
 /// Every call leaves one value, which is null for a `void` method.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Op {

@@ -15,7 +15,8 @@ use crate::message::{Message, message};
 use crate::sorting::SharedSort;
 
 const ERRORS_MAX: usize = 20;
-/// The limit for the tokens of all sources, which is about 3,000 lines. Some work grows with the square of their number.
+/// The limit for the tokens of all sources, which is about 3,000 lines. Some work grows with the square of their
+/// number.
 pub(super) const TOKENS_MAX: usize = 30_000;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

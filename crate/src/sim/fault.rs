@@ -98,6 +98,7 @@ impl<M: Machine> World<M> {
 
         let mut stepped = self.record_event(cause, earlier, EventKind::Fault(fault), trace);
         stepped.change = Some(Change::Fault(fault));
+
         let because = Cause::from(stepped.event);
         match fault {
             Fault::Kill(process) | Fault::LoseDisk(process) => self.kill(process, HostPower::On, because),

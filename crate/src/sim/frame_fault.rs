@@ -95,9 +95,9 @@ pub(super) struct DuplicateResponse {
 /// Added to the end of a hold, so that later segments arrive strictly after the held frame.
 const AFTER_HOLD: Duration = Duration::from_us(1);
 
-/// In a request, the correlation id follows the size, API key and API version.
+/// The offset of a request's correlation id, which follows the size, API key and API version.
 pub(super) const REQUEST_CORRELATION_ID_AT: usize = 8;
-/// In a response, the correlation id follows the size.
+/// The offset of a response's correlation id, which follows the size.
 pub(super) const RESPONSE_CORRELATION_ID_AT: usize = 4;
 
 impl<M: Machine> World<M> {

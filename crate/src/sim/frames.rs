@@ -19,7 +19,7 @@ const OPEN_REQUESTS_MAX: usize = 16;
 pub struct Frame {
     /// The `Send` effect that wrote it, or the fault event if it is a duplicate.
     pub write: Cause,
-    /// For a duplicate, the `Send` effect of the original.
+    /// The `Send` effect of the original, if this frame is a duplicate.
     pub copy_of: Option<Cause>,
     pub from: ProcessId,
     pub to: ProcessId,
@@ -46,7 +46,7 @@ pub struct Header {
     pub api_key: i16,
     pub api_version: i16,
     pub correlation_id: i32,
-    /// For a response, the write of its request. `None` for a request.
+    /// The write of the request, if this frame is a response.
     pub answers: Option<Cause>,
 }
 

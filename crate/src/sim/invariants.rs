@@ -414,6 +414,7 @@ impl Invariants {
                 range.end = end;
             }
         }
+
         for (offset, ack) in acknowledged.iter_mut() {
             // A node that learns late of its leadership in an old epoch need not have records of later epochs.
             let is_due = ack.leader_epoch <= leader_epoch;

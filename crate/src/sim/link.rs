@@ -80,13 +80,13 @@ pub(super) struct AcceptedWrite {
 #[derive(Debug, Clone, Default)]
 pub(super) struct Pipe {
     pub spec: LinkSpec,
-    /// Written by the process, waiting for space in the send buffer.
+    /// The writes that wait for space in the send buffer.
     pub waiting: VecDeque<Write>,
-    /// In the send buffer, waiting for space in the receive window.
+    /// The writes in the send buffer, which wait for space in the receive window.
     pub unsent: VecDeque<Write>,
-    /// On the wire. These writes still occupy the send buffer.
+    /// The writes on the wire, which still occupy the send buffer.
     pub in_flight: VecDeque<Write>,
-    /// In the receiver's kernel.
+    /// The writes in the receiver's kernel.
     pub unread: VecDeque<Write>,
     pub hold: Option<Hold>,
     pub cut: Option<Cut>,

@@ -63,11 +63,11 @@ pub enum EventKind {
 /// Where data was when it was lost.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum LostIn {
-    /// In the sender's kernel, not yet transmitted.
+    /// The data was in the sender's kernel, not yet transmitted.
     SendBuffer,
-    /// On the wire.
+    /// The data was on the wire.
     Flight,
-    /// In the receiver's kernel, not yet read by the process.
+    /// The data was in the receiver's kernel, not yet read by the process.
     ReceiveBuffer,
 }
 

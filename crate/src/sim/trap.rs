@@ -13,7 +13,8 @@ use super::world::World;
 use crate::node::Duration;
 use crate::ordered::BTreeMap;
 
-/// When the connection closes after a response that the reader has chosen to lose: late enough to see the producer wait.
+/// When the connection closes after a response that the reader has chosen to lose: late enough to see the producer
+/// wait.
 const CLOSES_AFTER: Duration = Duration::from_ms(1_000);
 
 /// Selects a frame and the fault to inject. `client` is the process that opened the connection.

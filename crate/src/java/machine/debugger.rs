@@ -200,17 +200,19 @@ impl Inspector<'_> {
         };
 
         let class = code.classes.get(object.class as usize)?;
+        if object.class == code.known.string {
+            return Some(quoted('"', heap.chars(value).ok()?));
+        }
+
         let mut items = Vec::new();
         let (open, close) = match (class.element, &class.label) {
-            _ if object.class == code.known.string => return Some(quoted('"', heap.chars(value).ok()?)),
+            // A class without a label has a `toString` of its own.
             (None, None) => return self.call(code.known.object_text, value),
             (Some(element), _) => {
                 let primitive = if let Element::Primitive(primitive) = element { Some(primitive) } else { None };
-                items.extend((0..object.content.len().min(VALUE_CHARS_MAX)).map(|index| Item {
-                    label: String::new(),
-                    index,
-                    primitive,
-                }));
+                for index in 0..object.content.len().min(VALUE_CHARS_MAX) {
+                    items.push(Item { label: String::new(), index, primitive });
+                }
                 ("[".to_string(), "]")
             }
             (None, Some(label)) => {
@@ -241,7 +243,8 @@ impl Inspector<'_> {
         Some(text + close)
     }
 
-    /// The string that a function of `steplog.Debugger` returns. `None` for null, and if it blocks, throws or takes long.
+    /// The string that a function of `steplog.Debugger` returns. `None` for null, and if it blocks, throws or takes
+    /// long.
     fn call(&mut self, function: u32, argument: Value) -> Option<String> {
         let code = &self.machine.code;
         let object = self.machine.threads.get(self.number)?.object;

@@ -88,7 +88,7 @@ impl<'a> Slice<'a> {
     }
 
     pub fn add_work(&mut self, ns: u64) {
-        self.waited_ns = self.waited_ns + ns;
+        self.waited_ns += ns;
         self.checks_at = 0;
     }
 
@@ -464,7 +464,8 @@ impl<'a> Slice<'a> {
         object
     }
 
-    /// The object of a string literal. Equal literals are one object, which is the one that `intern` returns (JLS 3.10.5).
+    /// The object of a string literal. Equal literals are one object, which is the one that `intern` returns (JLS
+    /// 3.10.5).
     fn literal(&mut self, index: usize) -> Outcome<Value> {
         if self.machine.literals.get(index) == Some(&Value::Null) {
             let string = self.string_of(self.code.strings.get(index).or_invalid()?.clone());

@@ -23,7 +23,7 @@ use crate::ordered::BTreeMap;
 
 /// What a program may execute without ever waiting. It takes a few seconds.
 const BUSY_INSTRUCTIONS_MAX: u64 = 200_000_000;
-/// From this count on, a notice says that the program is busy, since the page takes many seconds to reach the limit.
+/// The count from which a notice says that the program is busy. The page takes many seconds to reach the limit.
 const BUSY_INSTRUCTIONS_NOTICED: u64 = 10_000_000;
 const THREADS_MAX: usize = 1_000;
 /// How often a thread stops at a line without waiting in between. Each stop is an event in the trace.
@@ -144,7 +144,7 @@ trait OrInvalid<T> {
 }
 
 impl<T> OrInvalid<T> for Option<T> {
-    /// In a build for size, `ok_or` would construct and drop a [`Fault`] several times in each instruction.
+    // In a build for size, `ok_or` would construct and drop a `Fault` several times in each instruction.
     #[inline(always)]
     fn or_invalid(self) -> Outcome<T> {
         let Some(value) = self else { return Err(Fault::Invalid) };

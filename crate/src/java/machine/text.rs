@@ -41,6 +41,7 @@ impl Slice<'_> {
         use Value::Int;
         let heap = &self.machine.heap;
         let known = &self.code.known;
+
         let (result, units_read) = match (native, arguments.as_slice()) {
             (Native::Length, &[text, ..]) => (Int(heap.chars(text)?.len() as i32), 0),
             (Native::CharAt, &[text, Int(index), ..]) => (heap.get(text)?.content.get(index as usize).or_invalid()?, 0),

@@ -278,7 +278,9 @@ fn unescape(mut text: &str) -> Result<Vec<u16>, Message> {
         units.extend(before.encode_utf16());
         let first = escape.chars().next().unwrap_or(' ');
         let invalid = || message!("java-invalid-escape", found = first);
+
         let (length, unit) = match first {
+            // A backslash at the end of a line joins it to the next.
             '\n' => (1, None),
             'u' => {
                 let start = escape.len() - escape.trim_start_matches('u').len();
@@ -306,6 +308,7 @@ fn unescape(mut text: &str) -> Result<Vec<u16>, Message> {
             '"' | '\'' | '\\' => (1, Some(first as u16)),
             _ => return Err(invalid()),
         };
+
         units.extend(unit);
         text = &escape[length..];
     }

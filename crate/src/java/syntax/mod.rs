@@ -127,7 +127,7 @@ struct Parser<'a> {
     ending: String,
     /// All tokens, of which the last one is the end of the source.
     tokens: Vec<Token<'a>>,
-    /// For each token, whether it is an identifier.
+    /// Whether each token is an identifier.
     is_name: Vec<bool>,
     /// The index of the next token.
     next: usize,

@@ -368,8 +368,8 @@ impl<'a> Parser<'a> {
 
     /// Whether all lines after each unclosed brace are indented, so that no brace is missing before the end.
     fn ends_indented(&self) -> bool {
-        // The lines are read from the last one. `closed` counts the closing braces that are not matched yet, and `least`
-        // is the least indentation so far.
+        // The lines are read from the last one. `closed` counts the closing braces that are not matched yet, and
+        // `least` is the least indentation so far.
         let mut closed = 0_usize;
         let mut least = u32::MAX;
         let lines = self.tokens[..self.tokens.len() - 1].chunk_by(|token, next| token.at.line == next.at.line);
@@ -424,7 +424,8 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Whether the name at `index` is declared there: after a type or a word such as `class`, or before a lambda's arrow.
+    /// Whether the name at `index` is declared there: after a type or a word such as `class`, or before a lambda's
+    /// arrow.
     fn is_declared_at(&self, index: usize) -> bool {
         let Some(before) = index.checked_sub(1) else { return false };
         let after_type = self.is_name_at(before)

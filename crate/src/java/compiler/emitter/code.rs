@@ -107,9 +107,9 @@ impl Code {
         is_used
     }
 
-    /// Runs `on_exit` when the code ends or is left, and `handler` with an exception on the stack. `slot` is a spare local.
+    /// Runs `on_exit` when the code ends or is left, and `handler` with an exception on the stack.
     ///
-    /// Each `return` and exit becomes a jump to a stub, which runs `on_exit` before it leaves.
+    /// Each `return` and exit becomes a jump to a stub, which runs `on_exit` before it leaves. `slot` is a spare local.
     pub fn guarded(mut self, on_exit: &Code, handler: Code, slot: u16) -> Code {
         let mut stubs = Code::default();
         // Where the stub for each exit starts in `stubs`. `None` stands for `return`.
@@ -185,7 +185,10 @@ impl Code {
                 Step::Op(Op::Store(stored)) if *stored == slot => {}
                 Step::Op(Op::Return | Op::Throw) => {}
                 Step::Use(used, at, name) if *used == slot => {
-                    first = first.into_iter().chain([(*at, name.clone())]).min()
+                    let found = (*at, name.clone());
+                    if first.as_ref().is_none_or(|first| found < *first) {
+                        first = Some(found);
+                    }
                 }
                 Step::Op(Op::Jump(offset)) => pending.push((after(*offset), known)),
                 Step::Op(Op::Try(offset)) => pending.extend([(after(*offset), None), (after(0), None)]),

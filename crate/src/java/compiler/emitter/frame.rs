@@ -31,7 +31,8 @@ impl Frame {
         }
     }
 
-    /// The frame of a lambda in this function. Its slots begin with its own object, its parameters and a copy of `this`.
+    /// The frame of a lambda in this function. Its slots begin with its own object, its parameters and a copy of
+    /// `this`.
     pub fn lambda(&self, parameters: usize, has_this: bool) -> Frame {
         let method = format!("lambda${}", self.method.trim_start_matches("lambda$").replace(CONSTRUCTOR, "new"));
         let mut frame = Frame { slots: 1 + parameters, ..Frame::new(&method, false, self.last_line) };

@@ -460,36 +460,38 @@ mod tests {
 
     #[test]
     fn an_inherited_member_shadows_an_outer_one_unless_it_is_private() {
-        with_members(CLASSES, |it| {
-            let resolver = Resolver::new(it.inside("Outer.Inner"), CONTEXT);
+        with_members(CLASSES, |fixture| {
+            let resolver = Resolver::new(fixture.inside("Outer.Inner"), CONTEXT);
             for (name, owner, distance) in [("inherited", "Base", 0), ("hidden", "Outer", 1)] {
-                let Ok(Binding::Field(instance, field)) = resolver.variable(it.symbols, AT, &name.into()) else {
+                let Ok(Binding::Field(instance, field)) = resolver.variable(fixture.symbols, AT, &name.into()) else {
                     panic!("{name}")
                 };
                 assert_eq!(
-                    (Type::raw(it.symbols.field(field).owner), instance.path.len()),
-                    (it.type_of(owner), distance)
+                    (Type::raw(fixture.symbols.field(field).owner), instance.path.len()),
+                    (fixture.type_of(owner), distance)
                 );
             }
-            let receiver = resolver.implicit_receiver(it.symbols, AT, &"m".into());
+            let receiver = resolver.implicit_receiver(fixture.symbols, AT, &"m".into());
             assert!(matches!(receiver, Ok(Receiver::Instance(instance)) if instance.path.is_empty()));
         });
     }
 
     #[test]
     fn a_static_class_has_no_outer_instance() {
-        with_members(CLASSES, |it| {
-            let found = Resolver::new(it.inside("Outer.Nested"), CONTEXT).variable(it.symbols, AT, &"hidden".into());
+        with_members(CLASSES, |fixture| {
+            let found =
+                Resolver::new(fixture.inside("Outer.Nested"), CONTEXT).variable(fixture.symbols, AT, &"hidden".into());
             assert_eq!(found.err().unwrap().message, message!("java-needs-instance", name = "hidden"));
         });
     }
 
     #[test]
     fn a_variable_obscures_a_type() {
-        with_members(CLASSES, |it| {
-            let named =
-                |class| Resolver::new(it.inside(class), CONTEXT).qualifying_type(it.symbols, AT, &["String".into()]);
-            assert_eq!(named("Base").unwrap(), Some(it.type_of("String")));
+        with_members(CLASSES, |fixture| {
+            let named = |class| {
+                Resolver::new(fixture.inside(class), CONTEXT).qualifying_type(fixture.symbols, AT, &["String".into()])
+            };
+            assert_eq!(named("Base").unwrap(), Some(fixture.type_of("String")));
             assert_eq!(named("Outer").unwrap(), None);
         });
     }

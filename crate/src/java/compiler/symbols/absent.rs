@@ -9,7 +9,7 @@ use crate::java::syntax::tree::{CONSTRUCTOR, Import, Name, primitive_named};
 use crate::message::{Message, message};
 use crate::spelling::is_typo;
 
-/// In a listing without imports, a class name of one word, such as `Scanner`, is taken from these packages only.
+/// The packages in which a class name of one word, such as `Scanner`, is looked up although it has no import.
 /// A name from another package, such as `Order`, more often means a class of the listing itself.
 const COMMON_PACKAGES: [&str; 5] =
     ["java.io", "java.time", "java.util", "java.util.concurrent", "org.apache.kafka.common"];

@@ -309,13 +309,14 @@ mod tests {
     fn a_functional_interface_has_one_abstract_method_besides_those_of_object() {
         let members = "interface One<T> { int m(T t); boolean equals(Object o); default void n() {} }
             interface Two extends One<String> { void n(); }";
-        with_members(members, |it| {
+        with_members(members, |fixture| {
             let parameters = |of| {
-                it.symbols
-                    .function_type(&it.type_of(of))
+                fixture
+                    .symbols
+                    .function_type(&fixture.type_of(of))
                     .map(|function| function.parameters)
             };
-            assert_eq!(parameters("One<? super String>"), Some(vec![it.type_of("String")]));
+            assert_eq!(parameters("One<? super String>"), Some(vec![fixture.type_of("String")]));
             assert_eq!(parameters("Two"), None);
         });
     }

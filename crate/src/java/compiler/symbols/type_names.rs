@@ -9,7 +9,7 @@ use crate::java::syntax::tree::*;
 use crate::message::{Message, message};
 use crate::spelling::{is_typo, nearest_within};
 
-/// For a class name that is longer than this, any close name is suggested, and not only a likely typo.
+/// The length of a class name above which any close name is suggested, and not only a likely typo.
 const LONG_NAME_LENGTH: usize = 12;
 
 impl Symbols<'_> {

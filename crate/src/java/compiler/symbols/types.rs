@@ -374,11 +374,11 @@ mod tests {
 
     #[test]
     fn type_arguments_pass_to_supertypes_unless_the_type_is_raw() {
-        with_members("interface Table<T> extends List<T[]> {}", |it| {
-            let iterable = it.type_of("Iterable").class().unwrap();
-            let seen = |of| it.symbols.as_ancestor(&it.type_of(of), iterable);
-            assert_eq!(seen("Table<String>"), Some(it.type_of("Iterable<String[]>")));
-            assert_eq!(seen("Table"), Some(it.type_of("Iterable")));
+        with_members("interface Table<T> extends List<T[]> {}", |fixture| {
+            let iterable = fixture.type_of("Iterable").class().unwrap();
+            let seen = |of| fixture.symbols.as_ancestor(&fixture.type_of(of), iterable);
+            assert_eq!(seen("Table<String>"), Some(fixture.type_of("Iterable<String[]>")));
+            assert_eq!(seen("Table"), Some(fixture.type_of("Iterable")));
             assert_eq!(seen("String"), None);
         });
     }

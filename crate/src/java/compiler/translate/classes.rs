@@ -14,6 +14,12 @@ use crate::java::compiler::typing::CLASS_STEPS;
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
 use crate::message::message;
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum MemberKind {
+    Static,
+    Instance,
+}
+
 /// Queues all of a class's code for compilation, since javac reports errors in unused code too.
 pub fn include_class(cx: &mut Translator<'_, '_>, class: ClassId) {
     for method in cx.symbols.class(class).methods.iter().copied() {
@@ -165,7 +171,7 @@ impl Translator<'_, '_> {
             return false;
         }
 
-        self.has_initializers(class, true)
+        self.has_initializers(class, MemberKind::Static)
             || initialized_before(self.symbols, class)
                 .into_iter()
                 .any(|other| self.needs_initialization(other))
@@ -173,7 +179,7 @@ impl Translator<'_, '_> {
 
     /// Runs the initializers of the instance fields that `class` declares.
     pub fn initialize_fields(&mut self, class: ClassId, instance: Op) -> Option<Code> {
-        if !self.has_initializers(class, false) {
+        if !self.has_initializers(class, MemberKind::Instance) {
             return None;
         }
 
@@ -182,7 +188,8 @@ impl Translator<'_, '_> {
     }
 
     /// Whether a class has an initializer block, or a field with a value that needs code. A static constant needs none.
-    fn has_initializers(&mut self, class: ClassId, is_static: bool) -> bool {
+    fn has_initializers(&mut self, class: ClassId, kind: MemberKind) -> bool {
+        let is_static = kind == MemberKind::Static;
         let class = self.symbols.class(class);
         let is_block = |member: &Member| matches!(member, Member::Initializer { is_static: is_static_block, .. } if *is_static_block == is_static);
         if class.declaration.members.iter().any(is_block) {

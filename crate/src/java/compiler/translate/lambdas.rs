@@ -1,9 +1,9 @@
 //! Compiles lambdas and method references. Each becomes a class whose fields hold what it captures.
 
-use super::Translator;
 use super::calls::{Argument, Call};
 use super::expressions::{Qualifier, Typed};
 use super::statements::Statements;
+use super::{LocalKind, Translator};
 use crate::java::bytecode::Primitive;
 use crate::java::bytecode::{Op, Value};
 use crate::java::compiler::Checked;
@@ -211,7 +211,7 @@ impl<'a> Functional<'a> {
 
         let mut slots = Vec::from_iter(cx.frame.this());
         for Local { name, of, variable, .. } in locals.iter().cloned() {
-            slots.push(cx.add_local(name, of, variable, true).slot);
+            slots.push(cx.add_local(name, of, variable, LocalKind::Captured).slot);
         }
         for (field, slot) in (0..).zip(slots) {
             code.push(code![Op::Load(0), Op::GetField(field), Op::Store(slot)]);
@@ -221,18 +221,7 @@ impl<'a> Functional<'a> {
             Form::Reference(of, name) => referenced_call(cx, at, of, name, signature, self.inputs)?,
             Form::Choice(_) => return cx.error(at, message!("java-not-a-value")),
             Form::Lambda(Lambda { parameters, body, .. }) => {
-                for ((slot, parameter), of) in (1..).zip(parameters).zip(&signature.parameters) {
-                    let declared = match &parameter.declared {
-                        Some(name) => cx.resolver.resolve_type(cx.symbols, name)?,
-                        None => of.clone(),
-                    };
-                    let value = cx
-                        .cast(Typed::new(parameter.at, Op::Load(slot), of.clone()), &declared)?
-                        .code;
-                    let local = cx.declare_variable(parameter, declared)?;
-                    cx.findings.flow.assign(Holder::Variable(local.variable), self.inputs);
-                    code.push(code![value, Op::Store(local.slot)]);
-                }
+                code.push(self.declare_parameters(cx, parameters, signature)?);
                 match body {
                     LambdaBody::Block { statements, .. } => {
                         return Ok(code.then(Statements::function_body(cx, &signature.result, statements, at)?));
@@ -248,6 +237,29 @@ impl<'a> Functional<'a> {
         let line = cx.line(body.at, matches!(self.kind, Form::Lambda(_)));
         let result = if signature.result == Type::Void { body.code } else { cx.assign(body, &signature.result)? };
         Ok(code![code, line, result, Op::Return])
+    }
+
+    /// Declares a lambda's parameters, and returns the code that copies its arguments to them.
+    fn declare_parameters(
+        &self,
+        cx: &mut Translator<'_, 'a>,
+        parameters: &[Variable],
+        signature: &Signature,
+    ) -> Checked<Code> {
+        let mut code = Code::default();
+        for ((slot, parameter), of) in (1..).zip(parameters).zip(&signature.parameters) {
+            let declared = match &parameter.declared {
+                Some(name) => cx.resolver.resolve_type(cx.symbols, name)?,
+                None => of.clone(),
+            };
+            let argument = Typed::new(parameter.at, Op::Load(slot), of.clone());
+            let value = cx.cast(argument, &declared)?.code;
+
+            let local = cx.declare_variable(parameter, declared)?;
+            cx.findings.flow.assign(Holder::Variable(local.variable), self.inputs);
+            code.push(code![value, Op::Store(local.slot)]);
+        }
+        Ok(code)
     }
 }
 
@@ -317,15 +329,16 @@ fn referenced_call(
         .zip(&signature.parameters)
         .map(|(slot, of)| Typed::new(at, Op::Load(slot), of.clone()))
         .collect();
-    let arguments = |skipped: usize| values.iter().skip(skipped).cloned().map(Argument::Typed).collect();
+    let arguments = as_arguments(&values);
+    // A bound receiver is in the first field of the function's object.
     let bound = |object: &Typed| Typed::new(at, code![Op::Load(0), Op::GetField(0)], object.of.clone());
 
     let call = match (of, values.first()) {
         (Qualifier::Value(object), _) => {
-            Call::of_method(cx, at, Qualifier::Value(bound(object)), name, Vec::new(), arguments(0))?
+            Call::of_method(cx, at, Qualifier::Value(bound(object)), name, Vec::new(), arguments)?
         }
         (Qualifier::Super(object), _) => {
-            Call::of_method(cx, at, Qualifier::Super(bound(object)), name, Vec::new(), arguments(0))?
+            Call::of_method(cx, at, Qualifier::Super(bound(object)), name, Vec::new(), arguments)?
         }
         (Qualifier::Type(array @ Type::Array(_)), Some(length)) if &**name == CONSTRUCTOR => {
             let create = Op::NewArray { class: cx.emitter.class(cx.symbols, array), dimensions: 1 };
@@ -333,28 +346,9 @@ fn referenced_call(
         }
         (Qualifier::Type(class), _) if &**name == CONSTRUCTOR => {
             let is_diamond = class.parts().is_empty();
-            Call::of_constructor(cx, at, class.clone(), is_diamond, None, None, arguments(0))?
+            Call::of_constructor(cx, at, class.clone(), is_diamond, None, None, arguments)?
         }
-        // `C::m` is a static method that takes every parameter, or else a method of the first one (JLS 15.13.1).
-        (Qualifier::Type(class), first) => {
-            let mark = cx.inference.mark();
-            match (Call::of_method(cx, at, Qualifier::Type(class.clone()), name, Vec::new(), arguments(0)), first) {
-                (Err(_), Some(first))
-                    if cx
-                        .inference
-                        .is_convertible_with_boxing(cx.symbols, &first.of, &cx.symbols.erasure(class)) =>
-                {
-                    cx.inference.undo(mark);
-                    let receiver = cx.boxed(first.clone())?;
-                    let of = class
-                        .class()
-                        .and_then(|class| cx.symbols.as_ancestor(&receiver.of, class))
-                        .unwrap_or_else(|| class.clone());
-                    Call::of_method(cx, at, Qualifier::Value(Typed { of, ..receiver }), name, Vec::new(), arguments(1))?
-                }
-                (call, _) => call?,
-            }
-        }
+        (Qualifier::Type(class), _) => unbound_call(cx, at, class, name, &values)?,
     };
 
     let mark = cx.findings.flow.mark();
@@ -364,4 +358,36 @@ fn referenced_call(
     }
     call.with_flow(cx, mark)
         .complete(cx, Some(&signature.result).filter(|result| **result != Type::Void))
+}
+
+/// The call for `C::m`: of a static method that takes every value, or else of a method of the first one (JLS 15.13.1).
+fn unbound_call<'a>(
+    cx: &mut Translator<'_, 'a>,
+    at: Position,
+    class: &Type,
+    name: &Name,
+    values: &[Typed],
+) -> Checked<Call<'a>> {
+    let mark = cx.inference.mark();
+    let static_call = Call::of_method(cx, at, Qualifier::Type(class.clone()), name, Vec::new(), as_arguments(values));
+    let Some((first, others)) = values.split_first() else { return static_call };
+    if static_call.is_ok()
+        || !cx
+            .inference
+            .is_convertible_with_boxing(cx.symbols, &first.of, &cx.symbols.erasure(class))
+    {
+        return static_call;
+    }
+
+    cx.inference.undo(mark);
+    let receiver = cx.boxed(first.clone())?;
+    let as_class = class
+        .class()
+        .and_then(|class| cx.symbols.as_ancestor(&receiver.of, class));
+    let receiver = Typed { of: as_class.unwrap_or_else(|| class.clone()), ..receiver };
+    Call::of_method(cx, at, Qualifier::Value(receiver), name, Vec::new(), as_arguments(others))
+}
+
+fn as_arguments<'a>(values: &[Typed]) -> Vec<Argument<'a>> {
+    values.iter().cloned().map(Argument::Typed).collect()
 }

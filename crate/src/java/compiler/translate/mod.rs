@@ -32,7 +32,7 @@ use super::typing::{EXPRESSION_STEPS, Inference, Thrown, Variables};
 use super::{Checked, Error, Reference, ReferenceKind};
 use crate::java::bytecode::{Function, Op};
 use crate::java::completion::Completion;
-use crate::java::syntax::tree::{Name, Position, Variable};
+use crate::java::syntax::tree::{Modifiers, Name, Position, Variable};
 use crate::message::{Message, message};
 
 /// The limit for nested constructs: that of the parser, with room for constants that use other constants.
@@ -51,6 +51,14 @@ pub struct Findings {
     pub completions: Option<Vec<Completion>>,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum LocalKind {
+    Declared,
+    /// A lambda's copy of a variable of the function around it.
+    Captured,
+}
+
+/// The state of the function that is being compiled, with the compiler's tables.
 pub struct Translator<'c, 'a> {
     symbols: &'c mut Symbols<'a>,
     inference: &'c mut Inference,
@@ -186,7 +194,8 @@ impl<'c, 'a> Translator<'c, 'a> {
     }
 
     /// Gives a variable a slot, and brings it into scope.
-    fn add_local(&mut self, name: Name, of: Type, variable: VariableId, is_captured: bool) -> Local {
+    fn add_local(&mut self, name: Name, of: Type, variable: VariableId, kind: LocalKind) -> Local {
+        let is_captured = kind == LocalKind::Captured;
         let (slot, shown) = self
             .frame
             .add_variable(&name, &of, self.resolver.locals().last().map(|local| local.shown));
@@ -195,18 +204,18 @@ impl<'c, 'a> Translator<'c, 'a> {
         local
     }
 
-    fn declare(&mut self, at: Position, name: &Name, of: Type, is_final: bool) -> Checked<Local> {
+    fn declare(&mut self, at: Position, name: &Name, of: Type, modifiers: &Modifiers) -> Checked<Local> {
         // A local variable may shadow a field, but no other local variable (JLS 6.4).
         if !name.is_empty() && self.resolver.local(name).is_some() {
             return self.error(at, message!("java-duplicate", name = &**name));
         }
-        let variable = self.variables.declare(is_final);
-        Ok(self.add_local(name.clone(), of, variable, false))
+        let variable = self.variables.declare(modifiers.is_final);
+        Ok(self.add_local(name.clone(), of, variable, LocalKind::Declared))
     }
 
     fn declare_variable(&mut self, variable: &Variable, of: Type) -> Checked<Local> {
         typing::check_annotations(self.symbols, &variable.modifiers, self.resolver.place())?;
-        self.declare(variable.at, &variable.name, of, variable.modifiers.is_final)
+        self.declare(variable.at, &variable.name, of, &variable.modifiers)
     }
 
     /// Runs `compile` with the variables of patterns in scope.

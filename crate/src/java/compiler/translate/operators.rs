@@ -236,7 +236,7 @@ pub fn instance_of<'a>(
     cx.check_castable(&operand, &of)?;
 
     let binding = name
-        .map(|name| cx.scoped(&[], |cx| cx.declare(at, name, of.clone(), false)))
+        .map(|name| cx.scoped(&[], |cx| cx.declare(at, name, of.clone(), &Modifiers::default())))
         .transpose()?;
     let bind = binding
         .as_ref()

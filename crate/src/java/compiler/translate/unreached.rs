@@ -1,6 +1,7 @@
 //! After one unresolved name has ended a function, finds its other unresolved names, so that all are reported at once.
 //!
-//! This walk has no types, and knows no scopes. It skips any name that the function declares, and the bodies of classes.
+//! This walk has no types, and knows no scopes. It skips any name that the function declares, and the bodies of
+//! classes.
 
 use super::Translator;
 use crate::java::compiler::{Error, Role};

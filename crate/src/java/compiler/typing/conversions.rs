@@ -105,20 +105,24 @@ mod tests {
 
     #[test]
     fn a_constant_narrows_if_it_fits() {
-        with_members("", |it| {
+        with_members("", |fixture| {
             for (number, to, expected) in
                 [(127, "Byte", true), (128, "byte", false), (-1, "char", false), (1, "Long", false)]
             {
                 let operand =
                     Operand { of: &INT, constant: Some(&Constant::Number(Primitive::Int, Value::Int(number))) };
-                assert_eq!(narrowed_type(it.symbols, operand, &it.type_of(to)).is_some(), expected, "{number} to {to}");
+                assert_eq!(
+                    narrowed_type(fixture.symbols, operand, &fixture.type_of(to)).is_some(),
+                    expected,
+                    "{number} to {to}"
+                );
             }
         });
     }
 
     #[test]
     fn a_cast_needs_a_possible_common_subclass() {
-        with_members("", |it| {
+        with_members("", |fixture| {
             for (from, to, expected) in [
                 ("Number", "Long", true),
                 ("Integer", "Long", false),
@@ -126,7 +130,11 @@ mod tests {
                 ("String", "List", false),
                 ("Object", "int[]", true),
             ] {
-                assert_eq!(is_castable(it.symbols, &it.type_of(from), &it.type_of(to)), expected, "{from} to {to}");
+                assert_eq!(
+                    is_castable(fixture.symbols, &fixture.type_of(from), &fixture.type_of(to)),
+                    expected,
+                    "{from} to {to}"
+                );
             }
         });
     }
@@ -144,7 +152,7 @@ mod tests {
 
     #[test]
     fn a_conditional_has_the_type_that_javac_gives_it() {
-        with_members("", |it| {
+        with_members("", |fixture| {
             for (first, second, expected) in [
                 ("byte", "short", "short"),
                 ("byte", "char", "int"),
@@ -153,9 +161,9 @@ mod tests {
                 ("int", "Number", "Number"),
                 ("RuntimeException", "Error", "Throwable"),
             ] {
-                let types = [first, second].map(|name| it.type_of(name));
-                let joined = joined_type(it.symbols, &types.each_ref().map(|of| Operand { of, constant: None }));
-                assert_eq!(joined, Some(it.type_of(expected)), "{first} and {second}");
+                let types = [first, second].map(|name| fixture.type_of(name));
+                let joined = joined_type(fixture.symbols, &types.each_ref().map(|of| Operand { of, constant: None }));
+                assert_eq!(joined, Some(fixture.type_of(expected)), "{first} and {second}");
             }
         });
     }

@@ -174,8 +174,12 @@ mod tests {
             ("public Number m() { return null; } void n(List<Long> a) {} void n(List<Byte> a) {}", false),
             ("public Number m() { return null; } static C() {}", false),
         ] {
-            with_members(&format!("Number m(); class C implements Test {{ {members} }}"), |it| {
-                assert_eq!(check_class(it.symbols, it.type_of("C").class().unwrap()).is_empty(), is_valid, "{members}");
+            with_members(&format!("Number m(); class C implements Test {{ {members} }}"), |fixture| {
+                assert_eq!(
+                    check_class(fixture.symbols, fixture.type_of("C").class().unwrap()).is_empty(),
+                    is_valid,
+                    "{members}"
+                );
             });
         }
     }

@@ -106,7 +106,7 @@ mod tests {
 
     #[test]
     fn clauses_must_catch_every_checked_exception_and_be_reachable() {
-        with_members("class Base extends Exception {} class Sub extends Base {}", |it| {
+        with_members("class Base extends Exception {} class Sub extends Base {}", |fixture| {
             for (exception, clauses, is_valid) in [
                 ("Sub", "Base", true),
                 ("Base", "Sub", false),
@@ -117,15 +117,17 @@ mod tests {
             ] {
                 let mut thrown = Thrown::default();
                 let at = Position::default();
-                let place = it.inside("Test");
-                thrown.add(it.symbols, at, &[it.type_of(exception)]);
+                let place = fixture.inside("Test");
+                thrown.add(fixture.symbols, at, &[fixture.type_of(exception)]);
                 let mut catches = thrown.begin_catches(0);
-                let are_reachable = clauses
-                    .split(' ')
-                    .all(|of| catches.catch(it.symbols, &place, at, &it.type_of(of)).is_ok());
+                let are_reachable = clauses.split(' ').all(|of| {
+                    catches
+                        .catch(fixture.symbols, &place, at, &fixture.type_of(of))
+                        .is_ok()
+                });
                 thrown.end_catches(catches);
                 assert_eq!(
-                    are_reachable && thrown.check(it.symbols, &place, &[]).is_ok(),
+                    are_reachable && thrown.check(fixture.symbols, &place, &[]).is_ok(),
                     is_valid,
                     "{exception}: {clauses}"
                 );

@@ -357,7 +357,7 @@ mod tests {
 
     #[test]
     fn an_argument_converts_as_in_javac() {
-        with_members("", |it| {
+        with_members("", |fixture| {
             for (from, to, expected) in [
                 ("long", "float", true),
                 ("byte", "char", false),
@@ -372,8 +372,11 @@ mod tests {
                 ("List<Integer>", "List<? super Number>", false),
                 ("List", "List<String>", true),
             ] {
-                let converts =
-                    Inference::default().is_convertible_with_boxing(it.symbols, &it.type_of(from), &it.type_of(to));
+                let converts = Inference::default().is_convertible_with_boxing(
+                    fixture.symbols,
+                    &fixture.type_of(from),
+                    &fixture.type_of(to),
+                );
                 assert_eq!(converts, expected, "{from} to {to}");
             }
         });
@@ -381,13 +384,13 @@ mod tests {
 
     #[test]
     fn a_failed_attempt_leaves_no_bound() {
-        with_members("<T extends Number> void m() {}", |it| {
+        with_members("<T extends Number> void m() {}", |fixture| {
             let mut inference = Inference::default();
-            let variables = &it.symbols.method(it.methods("m")[0]).type_parameters;
-            let unknown = &inference.unknowns_for(it.symbols, variables, &Type::clone)[0];
-            assert!(!inference.try_subtype(it.symbols, &it.type_of("String"), unknown));
-            assert!(inference.try_subtype(it.symbols, &it.type_of("Long"), unknown));
-            assert_eq!(inference.resolve(it.symbols, unknown), it.type_of("Long"));
+            let variables = &fixture.symbols.method(fixture.methods("m")[0]).type_parameters;
+            let unknown = &inference.unknowns_for(fixture.symbols, variables, &Type::clone)[0];
+            assert!(!inference.try_subtype(fixture.symbols, &fixture.type_of("String"), unknown));
+            assert!(inference.try_subtype(fixture.symbols, &fixture.type_of("Long"), unknown));
+            assert_eq!(inference.resolve(fixture.symbols, unknown), fixture.type_of("Long"));
         });
     }
 }

@@ -395,16 +395,21 @@ mod tests {
 
     /// `expected` is the type of a call of `m` with arguments of these types, or `None` if it is an error.
     fn assert_call(methods: &str, arguments: &str, expected: Option<&str>) {
-        with_members(methods, |it| {
-            let types: Vec<_> = arguments.split_whitespace().map(|name| it.type_of(name)).collect();
+        with_members(methods, |fixture| {
+            let types: Vec<_> = arguments
+                .split_whitespace()
+                .map(|name| fixture.type_of(name))
+                .collect();
             let values: Vec<_> = types.iter().map(|of| ArgumentType::Value(of, &[])).collect();
-            let candidates = Candidates::new(it.methods("m"), it.type_of("Test"), Vec::new());
+            let candidates = Candidates::new(fixture.methods("m"), fixture.type_of("Test"), Vec::new());
             let mut inference = Inference::default();
-            let result = match candidates.resolve(it.symbols, &mut inference, &values) {
-                Ok(Resolution::Selected(selected)) => Some(inference.resolve(it.symbols, &selected.signature.result)),
+            let result = match candidates.resolve(fixture.symbols, &mut inference, &values) {
+                Ok(Resolution::Selected(selected)) => {
+                    Some(inference.resolve(fixture.symbols, &selected.signature.result))
+                }
                 _ => None,
             };
-            assert_eq!(result, expected.map(|name| it.type_of(name)), "{methods} with {arguments}");
+            assert_eq!(result, expected.map(|name| fixture.type_of(name)), "{methods} with {arguments}");
         });
     }
 

@@ -1,7 +1,7 @@
 //! Which variables are constant, final or effectively final (JLS 4.12.4).
 //!
-//! Deciding that needs the whole program: a variable may change after the lambda that captures it, and the methods of a local
-//! class are compiled after the function that declares it.
+//! Deciding that needs the whole program: a variable may change after the lambda that captures it, and the methods of a
+//! local class are compiled after the function that declares it.
 
 use crate::java::compiler::symbols::{ClassId, Field, FieldId, Place, Symbols, Type, VariableId};
 use crate::java::compiler::{Checked, Error};
@@ -12,7 +12,7 @@ use crate::ordered::BTreeMap;
 #[derive(Clone, Default)]
 pub struct Variables {
     locals: Vec<LocalState>,
-    /// For each field, whether any code so far assigns it. The list ends with the last field that is assigned.
+    /// Whether any code so far assigns each field. The list ends with the last field that is assigned.
     assigned_fields: Vec<bool>,
     field_constants: BTreeMap<FieldId, Option<Constant>>,
 }

@@ -114,7 +114,7 @@ impl<'a> Statements<'_, '_, 'a> {
                 .skip(1)
                 .fold(types[0].clone(), |common, of| self.cx.symbols.common_type(&common, of));
             let body = self.scoped(|this| {
-                let local = this.cx.declare(*at, name, of, false)?;
+                let local = this.cx.declare(*at, name, of, &Modifiers::default())?;
                 this.cx.variables.set_caught(local.variable, caught);
                 this.statement(body)
                     .map(|body| Flow { code: code![Op::Load(slot), Op::Store(local.slot), body.code], ..body })
