@@ -11,10 +11,10 @@ pub(super) struct Aborted(BTreeMap<TopicPartition, Offsets>);
 
 #[derive(Default)]
 struct Offsets {
-    /// Of each open transaction, by producer id.
+    /// The offsets of each open transaction, by producer id.
     open: BTreeMap<i64, Ranges>,
     aborted: Ranges,
-    /// Of each `read_uncommitted` group, with the client that fetched last.
+    /// The offsets that each `read_uncommitted` group has fetched, and its client that fetched last.
     fetched: BTreeMap<String, (ClientKey, Ranges)>,
 }
 
@@ -24,14 +24,13 @@ impl Aborted {
             Note::Appended { partition, base_offset, last_offset, .. } => {
                 cx.led_by(cx.process, partition)?;
                 let producer_id = writes.transaction_at(partition, *base_offset)?;
-                let open = self
-                    .0
-                    .entry(partition.clone())
-                    .or_default()
+
+                let offsets = self.0.entry(partition.clone()).or_default();
+                offsets
                     .open
                     .entry(producer_id)
-                    .or_default();
-                open.insert(*base_offset..last_offset + 1);
+                    .or_default()
+                    .insert(*base_offset..last_offset + 1);
             }
             Note::Observed(Observation::Fetched {
                 client,
@@ -45,15 +44,21 @@ impl Aborted {
                 let Offsets { aborted, fetched, .. } = self.0.get_mut(partition)?;
                 let client = (cx.process, *client);
                 let (reader, fetched) = fetched.entry(group.clone()).or_insert((client, Ranges::default()));
+
                 let mut new = Ranges::of(*fetch_offset..*next_offset);
                 new.subtract(fetched);
                 report(cx, partition, group, client, &new, aborted);
+
                 fetched.insert(*fetch_offset..*next_offset);
                 *reader = client;
             }
             Note::TransactionStateChanged { state, producer_id, .. } if state.starts_with("Prepare") => {
                 for (partition, Offsets { open, aborted, fetched }) in &mut self.0 {
-                    let Some(ended) = open.remove(producer_id).filter(|_| state != "PrepareCommit") else { continue };
+                    let Some(ended) = open.remove(producer_id) else { continue };
+                    if state == "PrepareCommit" {
+                        continue;
+                    }
+
                     ended.within(0..i64::MAX).for_each(|range| aborted.insert(range));
                     for (group, (reader, fetched)) in &*fetched {
                         report(cx, partition, group, *reader, &ended, fetched);
@@ -64,14 +69,18 @@ impl Aborted {
             Note::BecameLeader { partition, .. } => {
                 let Offsets { open, aborted, fetched } = self.0.get_mut(partition)?;
                 let log_end = cx.led_by(cx.process, partition)?.log.log_end_offset();
-                let all = open
-                    .values_mut()
-                    .chain([aborted])
-                    .chain(fetched.values_mut().map(|(_, ranges)| ranges));
-                all.for_each(|ranges| ranges.remove(log_end..i64::MAX));
+
+                aborted.remove(log_end..i64::MAX);
+                for ranges in open.values_mut() {
+                    ranges.remove(log_end..i64::MAX);
+                }
+                for (_, ranges) in fetched.values_mut() {
+                    ranges.remove(log_end..i64::MAX);
+                }
             }
             _ => {}
         }
+
         Some(())
     }
 
@@ -98,7 +107,7 @@ impl Aborted {
     }
 }
 
-/// Reports the offsets that are in both.
+/// Reports the offsets that are both in `new` and in `all`. One of the sets is aborted, and the other is fetched.
 fn report(
     cx: &mut Context<'_>,
     partition: &TopicPartition,

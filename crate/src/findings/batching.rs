@@ -11,26 +11,27 @@ const WINDOW: Duration = Duration::from_ms(10_000);
 
 /// A request that follows the last response any later was waiting for the application, not for the broker.
 const PAUSE_MAX: Duration = Duration::from_ms(3);
-/// Among [`REQUESTS_MIN`], for a busy machine.
+/// How many of the last [`REQUESTS_MIN`] requests may follow a pause, because a busy machine causes pauses too.
 const PAUSES_MAX: u32 = 33;
 
 #[derive(Default)]
 pub(super) struct Batching(BTreeMap<ClientKey, Producer>);
 
-/// Since its last request with several records.
+/// A producer's requests since its last request with several records.
 #[derive(Default)]
 struct Producer {
     requests: Burst,
     /// A bit for each of the last requests, which is set if it followed a pause.
     pauses: u128,
     last_batch: u64,
-    /// Of `last_batch`, also by the wall clock.
+    /// When `last_batch` was acknowledged, in simulated time and in milliseconds of the wall clock.
     acknowledged_at: Option<(Instant, i64)>,
 }
 
 impl Batching {
     pub fn observe(&mut self, cx: &mut Context<'_>) {
         self.count_request(cx);
+
         for note in cx.event.notes() {
             let Note::BatchCompleted { batch, .. } = note else { continue };
             let mut producers = self.0.iter_mut().filter(|(client, _)| client.0 == cx.process);
@@ -46,8 +47,10 @@ impl Batching {
             _ => None,
         });
         let Some((client, batch, records)) = batches.next() else { return };
+
         let client = (cx.process, client);
         let producer = self.0.entry(client).or_default();
+
         match (records.as_slice(), batches.next()) {
             ([record], None) if record.is_retry => {}
             ([record], None) => {
@@ -56,6 +59,7 @@ impl Batching {
                     cx.event.at.since(at) > PAUSE_MAX && record.timestamp.abs_diff(wall_ms) >= PAUSE_MAX.as_ms()
                 });
                 producer.pauses = (producer.pauses << 1 | u128::from(follows_pause)) & ((1 << REQUESTS_MIN) - 1);
+
                 let count = producer.requests.add(cx.event.at, REQUESTS_MIN, WINDOW);
                 if producer.pauses.count_ones() <= PAUSES_MAX {
                     cx.report(cx.finding(FindingKind::OneRecordPerRequest, Some(client), count));
@@ -63,6 +67,7 @@ impl Batching {
             }
             _ => *producer = Producer::default(),
         }
+
         producer.last_batch = batch;
         producer.acknowledged_at = None;
     }

@@ -16,9 +16,11 @@ impl Burst {
         while self.recent.pop_front_if(|at| now.since(*at) > window).is_some() {}
         self.recent.push_back(now);
         self.unreported = self.recent.len().min(self.unreported + 1);
+
         if self.recent.len() < threshold {
             return 0;
         }
+
         self.recent.pop_front();
         std::mem::take(&mut self.unreported) as i64
     }

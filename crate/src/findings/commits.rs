@@ -19,7 +19,7 @@ struct Uncommitted {
     finding: Finding,
     /// The member that fetched first.
     reader: ClientKey,
-    /// `None` once it is reported.
+    /// When to report the finding, or `None` once it is reported.
     due: Option<Instant>,
 }
 
@@ -31,6 +31,7 @@ impl Commits {
             {
                 // A consumer that assigns partitions itself usually keeps its own offsets.
                 cx.lab.real_client(cx.process, *client)?.member_id.as_ref()?;
+
                 let reader = (cx.process, *client);
                 let due = Some(cx.event.at + FIRST_COMMIT_WITHIN);
                 let finding =
@@ -45,10 +46,12 @@ impl Commits {
                 cx.withdraw(&self.uncommitted.remove(group)?.finding);
             }
             Note::GroupStateChanged { group, state: GroupState::Empty, .. } => {
-                *self.uncommitted.get_mut(group)?.due.as_mut()? = cx.event.at;
+                let due = self.uncommitted.get_mut(group)?.due.as_mut()?;
+                *due = cx.event.at;
             }
             _ => {}
         }
+
         Some(())
     }
 

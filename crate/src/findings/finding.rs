@@ -18,7 +18,7 @@ pub struct Finding {
     pub us: i64,
     /// The ordinal of the event.
     pub event: u64,
-    /// Of all occurrences. Each kind says what it counts.
+    /// The total over all occurrences. Each kind says what it counts.
     pub count: u32,
     /// The client's name, which starts with its `client.id`.
     pub client: Option<String>,
@@ -142,9 +142,9 @@ impl Finding {
     /// Undoes [`Finding::merge_into`], because a later event has disproved it.
     pub(super) fn withdraw_from(&self, list: &mut Vec<Finding>) {
         list.retain_mut(|known| {
-            known.count = known
-                .count
-                .saturating_sub(if known.has_subject_of(self) { self.count } else { 0 });
+            if known.has_subject_of(self) {
+                known.count = known.count.saturating_sub(self.count);
+            }
             known.count > 0
         });
     }
@@ -154,6 +154,7 @@ impl Finding {
         if self.count == 0 {
             return;
         }
+
         let mut of_kind = 0;
         for known in list.iter_mut().filter(|known| known.kind == self.kind) {
             if known.has_subject_of(&self) {
@@ -164,6 +165,7 @@ impl Finding {
             }
             of_kind += 1;
         }
+
         if of_kind < FINDINGS_PER_KIND_MAX {
             list.push(self);
         } else {

@@ -32,11 +32,14 @@ struct Member {
     partitions: Vec<TopicPartition>,
 }
 
-/// `None` unless the member was removed for a timeout that it did not intend.
+/// The timeout for which a member was removed. A member that closed without leaving intended it, so it has none.
 pub(super) fn timeout_of(cx: &Context<'_>, member_id: &str, reason: RemovalReason) -> Option<FindingCause> {
     let member = cx.lab.real_member(member_id);
+    if member.is_some_and(|member| member.has_closed_without_leaving()) {
+        return None;
+    }
+
     match reason {
-        _ if member.is_some_and(|member| member.has_closed_without_leaving()) => None,
         RemovalReason::SessionTimeout => Some(FindingCause::SessionTimeout),
         RemovalReason::RebalanceTimeout => Some(FindingCause::RebalanceTimeout),
         RemovalReason::Left => member?.has_poll_timeout.then_some(FindingCause::PollTimeout),
@@ -44,7 +47,7 @@ pub(super) fn timeout_of(cx: &Context<'_>, member_id: &str, reason: RemovalReaso
     }
 }
 
-/// Its members keep fetching while the assignment changes, so a new epoch costs nothing.
+/// A share group's members keep fetching while the assignment changes, so a new epoch costs nothing.
 fn is_share_group(cx: &Context<'_>, id: &str) -> bool {
     let mut clients = cx.lab.frame_observers().flat_map(|frames| frames.clients());
     clients.any(|client| client.kind == ClientKind::ShareConsumer && client.group.as_deref() == Some(id))
@@ -60,22 +63,20 @@ impl Groups {
                     .join(cx, member_id, client_id);
             }
             Note::MemberAssigned { group, member_id, partitions, .. } => {
-                self.0
-                    .get_mut(group)?
-                    .members
-                    .get_mut(member_id)?
-                    .partitions
-                    .clone_from(partitions);
+                let member = self.0.get_mut(group)?.members.get_mut(member_id)?;
+                member.partitions.clone_from(partitions);
             }
             Note::MemberRemoved { group: id, member_id, reason } => {
                 let group = self.0.get_mut(id)?;
                 group.vacancies += 1;
                 group.rebalances_with_same_members = 0;
                 let client_id = group.members.remove(member_id)?.client_id;
+
                 let real = cx.lab.real_member(member_id);
                 let client = Some(real.map_or(client_id, |member| member.name.clone()));
                 let group = Some(id.clone());
                 let cause = Some(timeout_of(cx, member_id, *reason)?);
+
                 // Neither a killed process nor a client that starts over after a cut connection can leave its group.
                 let is_disconnected = real.is_some_and(|member| member.connections.is_empty());
                 let is_restart = is_disconnected && cause != Some(FindingCause::PollTimeout);
@@ -94,6 +95,7 @@ impl Groups {
             }
             _ => {}
         }
+
         Some(())
     }
 
@@ -112,6 +114,7 @@ impl Group {
         self.has_replacement |= self.vacancies > 0;
         self.vacancies = self.vacancies.saturating_sub(1);
         self.rebalances_with_same_members = 0;
+
         if cx.lab.has_real_client(client_id) {
             self.members
                 .insert(member_id.into(), Member { client_id: client_id.into(), partitions: Vec::new() });
@@ -125,9 +128,11 @@ impl Group {
         if std::mem::replace(&mut self.stable_generation, generation) == generation {
             return;
         }
+
         self.rebalances_with_same_members += 1;
         // A cooperative assignor takes two rebalances for one change of members.
         let is_repeat = std::mem::take(&mut self.has_replacement) || self.rebalances_with_same_members > 2;
+
         if is_repeat && !self.members.is_empty() && !is_share_group(cx, id) {
             let count = self.rebalances.add(cx.event.at, REBALANCES_MIN, WINDOW);
             cx.report(Finding { group: Some(id.into()), ..cx.finding(FindingKind::RepeatedRebalances, None, count) });

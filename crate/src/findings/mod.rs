@@ -44,7 +44,7 @@ use crate::wire::Uuid;
 #[derive(Default)]
 pub(crate) struct Findings {
     list: Vec<Finding>,
-    /// Of the last event: microseconds since the cluster was ready, and its ordinal.
+    /// The time of the last event, in microseconds since the cluster was ready, and that event's ordinal.
     us: i64,
     ordinal: u64,
     topic_ids: BTreeMap<String, Uuid>,
@@ -68,12 +68,13 @@ pub(crate) struct Findings {
 }
 
 impl Findings {
-    /// Adds the next event. `lab` is right after it.
+    /// Adds the next event. `lab` must be in the state right after that event.
     pub fn observe(&mut self, event: &Event, lab: &Lab) {
         let Some(process) = event.process() else { return };
         event.notes().for_each(|note| self.forget_recreated_topic(note, lab));
         self.us = event.at.since(lab.begun().unwrap_or_default()).0 as i64;
         self.ordinal = event.id.ordinal;
+
         if let Some(limit) = lab.frame_observer(process).and_then(|frames| frames.exceeded_limit()) {
             self.mark_incomplete(match limit {
                 ObserverLimit::Clients => FindingCause::TooManyClients,
@@ -81,9 +82,11 @@ impl Findings {
                 ObserverLimit::BatchSize => FindingCause::BatchTooLarge,
             });
         }
+
         let cx = &mut Context { event, us: self.us, process, lab, list: &mut self.list };
         self.writes.observe(cx);
         self.batching.observe(cx);
+
         for note in event.notes() {
             self.reads.observe(cx, note, &self.groups);
             self.groups.observe(cx, note);
@@ -101,10 +104,12 @@ impl Findings {
             #[cfg(target_arch = "wasm32")]
             self.sent.observe(process, note);
         }
+
         #[cfg(target_arch = "wasm32")]
         if let Some(events) = &mut self.record_events {
             events.observe(cx, &self.writes);
         }
+
         self.rejections.report_due(cx);
         self.commits.report_due(cx);
         self.moved_back.report_due(cx);
@@ -115,7 +120,7 @@ impl Findings {
         Finding::new(FindingKind::Incomplete, self.us, self.ordinal, Some(cause)).merge_into(&mut self.list);
     }
 
-    /// In the order of their first occurrences.
+    /// The findings, in the order of their first occurrences.
     pub fn all(&self) -> &[Finding] {
         &self.list
     }
@@ -127,10 +132,14 @@ impl Findings {
         else {
             return;
         };
+
         let Some(topic) = lab.metadata().and_then(|image| image.topic(&partition.topic)) else { return };
-        if self.topic_ids.get(&topic.name) != Some(&topic.id)
-            && self.topic_ids.insert(topic.name.clone(), topic.id).is_some()
-        {
+        if self.topic_ids.get(&topic.name) == Some(&topic.id) {
+            return;
+        }
+
+        let previous_id = self.topic_ids.insert(topic.name.clone(), topic.id);
+        if previous_id.is_some() {
             self.writes.forget(&topic.name);
             self.reads.forget(&topic.name);
             self.transactions.forget(&topic.name);
@@ -184,13 +193,13 @@ impl<'a> Context<'a> {
         finding.withdraw_from(self.list);
     }
 
-    /// The event concerns records that are no longer tracked.
+    /// Reports that the event concerns records that are no longer tracked.
     fn report_incomplete(&mut self) {
         let cause = Some(FindingCause::TooManyRecords);
         self.report(Finding { cause, ..self.finding(FindingKind::Incomplete, None, 1) });
     }
 
-    /// `None` unless this process is a broker that leads the partition.
+    /// The partition's replica in `process`, if that process is a broker that leads the partition.
     fn led_by(&self, process: ProcessId, partition: &TopicPartition) -> Option<&'a Partition> {
         self.lab
             .world()

@@ -35,7 +35,7 @@ struct GroupOffset {
 struct Suspect {
     finding: Finding,
     reader: ClientKey,
-    /// `None` once it is reported.
+    /// When to report the finding, or `None` once it is reported.
     due: Option<Instant>,
 }
 
@@ -82,9 +82,11 @@ impl MovedBack {
             }
             _ => {}
         }
+
         Vec::new()
     }
 
+    /// Makes a commit a suspect if it has moved back over records that the group has fetched.
     pub fn check(&mut self, cx: &mut Context<'_>, commit: Commit, reads: &Reads, aborted: &Aborted, groups: &Groups) {
         let Commit { group, partition, offset } = commit;
         clear_suspect(&mut self.suspects, cx, &group, &partition);
@@ -125,11 +127,8 @@ impl MovedBack {
     pub fn forget(&mut self, topic: &str) {
         self.offsets.retain(|partition, _| partition.topic != topic);
         self.suspects.retain(|suspect| {
-            suspect
-                .finding
-                .partition
-                .as_ref()
-                .is_none_or(|known| known.topic != topic)
+            let partition = suspect.finding.partition.as_ref();
+            partition.is_none_or(|known| known.topic != topic)
         });
     }
 
@@ -161,6 +160,7 @@ impl MovedBack {
                 }
             }
         }
+
         commits
     }
 
@@ -169,6 +169,7 @@ impl MovedBack {
         for known in self.offsets.values_mut().filter_map(|groups| groups.get_mut(group)) {
             known.reader = None;
         }
+
         for suspect in &mut self.suspects {
             if suspect.finding.group.as_deref() == Some(group) && suspect.due.is_some() {
                 suspect.due = Some(cx.event.at);
@@ -179,6 +180,7 @@ impl MovedBack {
 
 fn clear_suspect(suspects: &mut Vec<Suspect>, cx: &mut Context<'_>, group: &str, partition: &TopicPartition) {
     let Some(index) = suspects.iter().position(|suspect| suspect.is_about(group, partition)) else { return };
+
     let suspect = suspects.remove(index);
     if suspect.due.is_none() {
         cx.withdraw(&suspect.finding);

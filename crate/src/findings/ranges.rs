@@ -2,7 +2,8 @@
 
 use std::ops::Range;
 
-/// Ascending, and neither empty nor adjacent. Each range takes a request, so the recording's limit bounds them.
+/// The ranges are ascending, and neither empty nor adjacent. Each takes a request, so the recording's limit bounds
+/// their number.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Ranges(Vec<Range<i64>>);
 
@@ -17,6 +18,7 @@ impl Ranges {
         if range.is_empty() {
             return;
         }
+
         let first = self.0.partition_point(|known| known.end < range.start);
         let end = self.0.partition_point(|known| known.start <= range.end);
         for known in self.0.drain(first..end) {

@@ -21,7 +21,7 @@ struct PartitionReads {
     markers: Ranges,
 }
 
-/// Of one group in one partition.
+/// What one group has fetched and committed in one partition.
 #[derive(Default)]
 struct Progress {
     /// The client that fetched last.
@@ -61,9 +61,11 @@ impl Reads {
                     reads.exempt.insert(offsets);
                     return None;
                 };
+
                 let progress = reads.groups.entry(group.clone()).or_default();
                 progress.check_repeat(cx, (cx.process, *client), group, partition, offsets.clone(), *records);
                 progress.fetch((cx.process, *client), offsets);
+
                 progress.check_skip(cx, groups, group, partition, &reads.exempt);
             }
             Note::Observed(Observation::CommitFailed { client, group, partition, offset, error_code }) => {
@@ -74,10 +76,12 @@ impl Reads {
                 if progress.reader == Some(client) {
                     progress.interrupt(FindingCause::CommitFailed);
                 }
+
                 // The commit of a slow member arrives after another one has taken over.
                 let (_, mut repeated) = progress.handover.take_if(|(previous, _)| *previous == client)?;
                 repeated.remove(*offset..i64::MAX);
                 repeated.subtract(&reads.exempt);
+
                 cx.report(Finding {
                     group: Some(group.clone()),
                     partition: Some(partition.clone()),
@@ -90,11 +94,8 @@ impl Reads {
             Note::MemberRemoved { group, member_id, reason } => {
                 let cause = timeout_of(cx, member_id, *reason)?;
                 for partition in groups.partitions_of(group, member_id)? {
-                    self.partition(partition)
-                        .groups
-                        .entry(group.clone())
-                        .or_default()
-                        .interrupt(cause);
+                    let progress = self.partition(partition).groups.entry(group.clone()).or_default();
+                    progress.interrupt(cause);
                 }
             }
             Note::OffsetCommitted { group, partition, offset: offset @ 0.., producer_id } => {
@@ -110,6 +111,7 @@ impl Reads {
                 self.end_transaction(cx, groups, *producer_id, state == "PrepareCommit");
             }
             Note::OffsetDeleted { group, partition } => _ = self.0.get_mut(partition)?.groups.remove(group),
+            // An append of a marker's size that no Produce request caused is a transaction marker.
             Note::Appended { partition, base_offset, size: MARKER_BYTES, .. } if !cx.event.notes().any(is_produce) => {
                 cx.led_by(cx.process, partition)?;
                 let reads = self.partition(partition);
@@ -117,12 +119,13 @@ impl Reads {
                 reads.markers.insert(*base_offset..base_offset + 1);
             }
             Note::BecameLeader { partition, .. } => {
-                self.0
-                    .get_mut(partition)?
-                    .truncate(cx.led_by(cx.process, partition)?.log.log_end_offset());
+                let reads = self.0.get_mut(partition)?;
+                let leader = cx.led_by(cx.process, partition)?;
+                reads.truncate(leader.log.log_end_offset());
             }
             _ => {}
         }
+
         Some(())
     }
 
@@ -209,34 +212,42 @@ impl Progress {
             Some(previous) if previous != client => self.handover = Some((previous, Ranges::default())),
             Some(_) => {}
         }
-        if let Some((_, repeated)) = self.handover.as_mut().filter(|_| self.interruption.is_none()) {
+
+        if self.interruption.is_none()
+            && let Some((_, repeated)) = &mut self.handover
+        {
             let uncommitted = offsets.start.max(self.committed.unwrap_or(0))..offsets.end;
             self.fetched
                 .within(uncommitted)
                 .for_each(|range| repeated.insert(range));
         }
+
         self.position = self.position.max(offsets.end);
         self.fetched.insert(offsets);
     }
 
     fn commit(&mut self, offset: i64) {
-        self.committed = self.reader.and(self.committed).max(Some(offset));
+        let has_fetched = self.reader.is_some();
+        self.committed = if has_fetched { self.committed.max(Some(offset)) } else { Some(offset) };
         self.interruption = None;
         self.was_removed = false;
     }
 
-    /// Of records that are fetched again. Any rebalance can make a commit fail, but only a member that is too slow is
-    /// removed while it still works.
+    /// The severity of records that are fetched again. Any rebalance can make a commit fail, but only a member that is
+    /// too slow is removed while it still works.
     fn severity(&self) -> Severity {
         if self.was_removed { Severity::Harm } else { Severity::Advice }
     }
 
+    /// Records why fetched records are left uncommitted, if there are any. The first cause is kept.
     fn interrupt(&mut self, cause: FindingCause) {
         if self.fetched.last().is_some_and(|last| Some(last) >= self.committed) {
             self.interruption.get_or_insert(cause);
         }
     }
 
+    /// Reports the records of a new fetch that the group has fetched before. Uncommitted records count only after an
+    /// interruption, because otherwise they may only have been prefetched.
     fn check_repeat(
         &self,
         cx: &mut Context<'_>,
@@ -249,7 +260,9 @@ impl Progress {
         let end = if self.interruption.is_some() { offsets.end } else { offsets.end.min(self.committed.unwrap_or(0)) };
         let repeated = self.fetched.count_in(offsets.start..end);
         // Any of the offsets without a record may be among the repeated ones.
-        let count = repeated - (offsets.end - offsets.start - i64::from(records)).max(0);
+        let offsets_without_record = (offsets.end - offsets.start - i64::from(records)).max(0);
+        let count = repeated - offsets_without_record;
+
         if count > 0 {
             cx.report(Finding {
                 group: Some(group.into()),
@@ -276,6 +289,7 @@ impl Progress {
         self.checked = self.checked.max(end);
         skipped.subtract(&self.fetched);
         skipped.subtract(exempt);
+
         if skipped.count() > 0 && !groups.has_had_simulated_member(group) {
             cx.report(Finding {
                 group: Some(group.into()),

@@ -21,7 +21,7 @@ pub enum RecordEventKind {
     Acquired,
     CommitSent,
     CommitFailed,
-    /// In an open transaction.
+    /// The commit is part of an open transaction.
     CommitPending,
     Committed,
     TransactionCommitted,
@@ -35,11 +35,11 @@ pub struct RecordEvent {
     us: i64,
     group: Option<String>,
     partition: Option<TopicPartition>,
-    /// The first one, or that of a commit.
+    /// The offset of the first record, or the offset of a commit.
     offset: i64,
-    /// Of records. For a fetch, of offsets.
+    /// The number of records. For a fetch, it is the number of offsets.
     count: i64,
-    /// Of the first record that is sent.
+    /// The value of the first record that is sent.
     value: Option<String>,
     error: Option<&'static str>,
 }
@@ -55,9 +55,13 @@ impl RecordEvents {
     pub(super) fn observe(&mut self, cx: &Context<'_>, writes: &Writes) {
         self.all
             .extend(cx.event.notes().filter_map(|note| RecordEvent::of(cx, note, writes)));
-        self.deliveries += u32::from(cx.event.notes().any(|note| {
+
+        let is_delivery = |note: &Note| {
             matches!(note, Note::Observed(Observation::Fetched { records: 1.., .. } | Observation::Acquired { .. }))
-        }));
+        };
+        if cx.event.notes().any(is_delivery) {
+            self.deliveries += 1;
+        }
     }
 }
 
@@ -68,11 +72,8 @@ impl RecordEvent {
         let mut error = None;
         let (kind, group, partition, offset, count) = match note {
             Note::Observed(Observation::Batch { partition, records, .. }) => {
-                value = records
-                    .first()?
-                    .value
-                    .as_deref()
-                    .map(|bytes| Payload::new(bytes, VALUE_BYTES_MAX).into_label());
+                let first_value = records.first()?.value.as_deref();
+                value = first_value.map(|bytes| Payload::new(bytes, VALUE_BYTES_MAX).into_label());
                 let kind = if records.iter().all(|record| record.is_retry) { Kind::Resent } else { Kind::Sent };
                 (kind, None, Some(partition), 0, records.len() as i64)
             }
@@ -112,6 +113,7 @@ impl RecordEvent {
             }
             _ => return None,
         };
+
         let group = group.cloned();
         let partition = partition.cloned();
         Some(RecordEvent { kind, us: cx.us, group, partition, offset, count, value, error })

@@ -8,20 +8,20 @@ use crate::wire::ErrorCode;
 const RECORDS_MAX: usize = 32_768;
 /// The Java producer's default `delivery.timeout.ms`.
 const RETRIES_END_AFTER: Duration = Duration::from_ms(120_000);
-/// After these the records may be in the log.
+/// After these errors, the records may be in the log.
 const NO_REJECTIONS: [ErrorCode; 3] =
     [ErrorCode::REQUEST_TIMED_OUT, ErrorCode::NOT_ENOUGH_REPLICAS_AFTER_APPEND, ErrorCode::DUPLICATE_SEQUENCE_NUMBER];
 
-/// By client, partition and error code.
+/// The rejected records, by client, partition and error code.
 #[derive(Default)]
 pub(super) struct Rejections(BTreeMap<(ClientKey, TopicPartition, i16), Rejected>);
 
 struct Rejected {
-    /// Its count is how many of the records are reported.
+    /// The finding, whose count is how many of the records are reported.
     finding: Finding,
     /// How many records have each key and value.
     payloads: BTreeMap<u64, u32>,
-    /// Until then, a connected producer may still retry them. `None` if all are reported.
+    /// When to report the records, because a producer no longer retries them. `None` if all are reported.
     due: Option<Instant>,
 }
 
@@ -37,15 +37,19 @@ impl Rejections {
             Note::Observed(Observation::Rejected { client, partition, error_code, is_retriable, payloads }) => {
                 let error = ErrorCode(*error_code);
                 let client = (cx.process, *client);
-                // A transaction with a rejected batch cannot commit, so its application notices.
-                if NO_REJECTIONS.contains(&error) || cx.lab.real_client(client.0, client.1)?.transactional_id.is_some()
-                {
+                if NO_REJECTIONS.contains(&error) {
                     return None;
                 }
+                // A transaction with a rejected batch cannot commit, so its application notices.
+                if cx.lab.real_client(cx.process, client.1)?.transactional_id.is_some() {
+                    return None;
+                }
+
                 if self.0.values().map(|rejected| rejected.payloads.len()).sum::<usize>() > RECORDS_MAX {
                     cx.report_incomplete();
                     return None;
                 }
+
                 let rejected = self
                     .0
                     .entry((client, partition.clone(), error.0))
@@ -58,13 +62,15 @@ impl Rejections {
                         payloads: BTreeMap::new(),
                         due: None,
                     });
-                payloads
-                    .iter()
-                    .for_each(|payload| *rejected.payloads.entry(*payload).or_default() += 1);
+
+                for payload in payloads {
+                    *rejected.payloads.entry(*payload).or_default() += 1;
+                }
                 rejected.due = Some(if *is_retriable { cx.event.at + RETRIES_END_AFTER } else { cx.event.at });
             }
             _ => {}
         }
+
         Some(())
     }
 
@@ -79,7 +85,7 @@ impl Rejections {
 }
 
 impl Rejected {
-    /// These records are being sent.
+    /// Forgets the records that are being sent again, and withdraws them from the finding.
     fn remove(&mut self, cx: &mut Context<'_>, records: &[ObservedRecord]) {
         let resent: u32 = records
             .iter()

@@ -26,17 +26,17 @@ struct Chain {
     newest: SentCopy,
     previous: Option<SentCopy>,
     source: Source,
-    /// Those of the rounds.
+    /// The topics from which the record was fetched in its rounds.
     topics: Vec<String>,
-    /// How often in a row it has returned to one of them.
+    /// How often in a row the record has returned to one of `topics`.
     rounds: u32,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Source {
-    /// The `client.id` that sent the first. `None` for a sweep's set-up.
+    /// The `client.id` that sent the first copy. `None` for a sweep's set-up.
     Once(Option<ProcessId>),
-    /// That client sent another, or one was sent before the previous one was fetched.
+    /// That client sent another copy, or a copy was sent before the previous one was fetched.
     Repeating,
 }
 
@@ -70,11 +70,13 @@ impl Republished {
                         .remove(&record.payload)
                         .or_else(|| self.older.remove(&record.payload));
                     let is_new_copy = known.is_some() && !record.is_retry;
+
                     let mut chain = known.unwrap_or_else(|| Chain::new(copy));
                     if is_new_copy {
                         let finding = chain.extend(cx, copy, &partition.topic, writes, reads);
                         self.set_finding(cx, record.payload, finding);
                     }
+
                     if self.recent.len() == RECORDS_MAX {
                         self.older = std::mem::take(&mut self.recent);
                     }
@@ -111,11 +113,11 @@ impl Republished {
                 cx.report(finding.clone());
                 self.reported.insert(payload, finding);
             }
-            None => self
-                .reported
-                .remove(&payload)
-                .iter()
-                .for_each(|finding| cx.withdraw(finding)),
+            None => {
+                if let Some(reported) = self.reported.remove(&payload) {
+                    cx.withdraw(&reported);
+                }
+            }
         }
     }
 }
@@ -126,7 +128,7 @@ impl Chain {
         Chain { newest: first, previous: None, source, topics: Vec::new(), rounds: 0 }
     }
 
-    /// `copy` is being sent to `topic`. Returns the finding if the record is circulating.
+    /// Adds `copy`, which is being sent to `topic`. Returns the finding if the record is circulating.
     fn extend(
         &mut self,
         cx: &Context<'_>,
@@ -137,6 +139,7 @@ impl Chain {
     ) -> Option<Finding> {
         let previous = self.previous.replace(self.newest);
         let rounds = std::mem::take(&mut self.rounds);
+
         let fetched = self
             .newest
             .locate(writes)
@@ -144,6 +147,7 @@ impl Chain {
         if fetched.is_none() || self.source == Source::Once(Some(copy.client.0)) {
             self.source = Source::Repeating;
         }
+
         let (partition, offset) = fetched?;
         // A heartbeat also alternates with its fetches, but is not sent just between a fetch and its commit.
         let is_in_step = |group: &&str| {
@@ -151,18 +155,18 @@ impl Chain {
             previous.is_some_and(|(partition, offset)| reads.holders(partition, offset).all(|other| other != *group))
         };
         let is_repeating = self.source == Source::Repeating;
-        let Some(group) = reads
-            .holders(partition, offset)
-            .find(|group| !is_repeating || is_in_step(group))
-        else {
+        let mut holders = reads.holders(partition, offset);
+        let Some(group) = holders.find(|group| !is_repeating || is_in_step(group)) else {
             // A periodic commit can overtake an asynchronous send.
             self.rounds = if is_repeating { 0 } else { rounds };
             return None;
         };
+
         if !self.topics.contains(&partition.topic) {
             self.topics.push(partition.topic.clone());
         }
         self.rounds = if self.topics.iter().any(|known| known == topic) { rounds.saturating_add(1) } else { 0 };
+
         (self.rounds >= ROUNDS_MIN).then(|| Finding {
             group: Some(group.into()),
             partition: Some(partition.clone()),

@@ -11,18 +11,18 @@ use crate::sim::ProcessId;
 pub struct Traffic {
     /// Records that a high watermark has passed, including copies and aborted ones.
     written: i64,
-    /// Those of aborted and open transactions.
+    /// Records of aborted and open transactions.
     uncommitted: usize,
     /// Records that were sent, and whose key and value are in no log, or only in such a transaction.
     dropped: usize,
     /// Written records, outside such transactions, with the topic, key and value of an earlier one.
     copies: usize,
-    /// Including repeats.
+    /// Records that were fetched, including repeats.
     fetched: i64,
     consumers: Vec<ConsumerProgress>,
 }
 
-/// Counts only records that a `read_committed` consumer can get.
+/// How far one consumer has come. It counts only records that a `read_committed` consumer can get.
 #[derive(serde::Serialize, tsify::Tsify)]
 pub struct ConsumerProgress {
     /// Empty for share consumers and those without a group, which count as one.
@@ -33,7 +33,7 @@ pub struct ConsumerProgress {
     lag: i64,
 }
 
-/// `None` until a sweep resets the traffic, because nothing else needs this memory.
+/// The batches that real clients have sent. `None` until a sweep resets the traffic, because nothing else needs them.
 #[derive(Default)]
 pub(super) struct SentBatches(Option<Vec<SentBatch>>);
 
@@ -70,9 +70,10 @@ impl Consumers {
     pub fn observe(&mut self, note: &Note) -> Option<()> {
         match note {
             Note::MemberAssigned { group, partitions, .. } => {
-                partitions
-                    .iter()
-                    .for_each(|partition| _ = self.offsets(group, partition));
+                // An assigned partition counts towards the lag before its first fetch.
+                for partition in partitions {
+                    self.offsets(group, partition);
+                }
             }
             Note::Observed(Observation::Fetched { group, partition, fetch_offset, next_offset, records, .. }) => {
                 self.fetched += i64::from(*records);
@@ -91,6 +92,7 @@ impl Consumers {
             }
             _ => {}
         }
+
         Some(())
     }
 
@@ -110,7 +112,7 @@ impl Consumers {
 }
 
 impl Findings {
-    /// Since the last [`Findings::reset_traffic`].
+    /// The traffic since the last [`Findings::reset_traffic`].
     pub fn traffic(&self) -> Traffic {
         let fetched = self.consumers.fetched;
         let consumers = self.consumer_progress();
@@ -134,10 +136,12 @@ impl Findings {
                 None => delivered.push(payloads),
             }
         }
-        delivered
-            .into_iter()
-            .flatten()
-            .for_each(|payload| _ = dropped.remove(payload));
+
+        // A record is not dropped if another attempt has delivered it.
+        for payload in delivered.into_iter().flatten() {
+            dropped.remove(payload);
+        }
+
         Traffic { written: self.writes.written, uncommitted, dropped: dropped.len(), copies, fetched, consumers }
     }
 
@@ -162,30 +166,29 @@ impl Findings {
         let commits = partitions
             .iter()
             .any(|(partition, offsets)| commit(partition, offsets).is_some());
+
         let mut progress = None;
-        for (partition, own) in partitions {
+        for (partition, known) in partitions {
             // A fetch whose group is unknown may be that of any group with the partition.
             if group.is_empty() && self.consumers.is_read_by_group(partition) {
                 continue;
             }
-            let unknown = self
-                .consumers
-                .groups
-                .get("")
-                .and_then(|all| all.get(partition))
-                .unwrap_or(own);
+            let without_group = self.consumers.groups.get("").and_then(|all| all.get(partition));
+            let unknown = without_group.unwrap_or(known);
             let position = if commits {
-                commit(partition, own).or(own.first_fetch).or(unknown.first_fetch)
+                commit(partition, known).or(known.first_fetch).or(unknown.first_fetch)
             } else {
-                own.fetched.max(unknown.fetched)
+                known.fetched.max(unknown.fetched)
             };
             let position = position.unwrap_or(0);
+
             let mut records = self.writes.committed_offsets(partition);
             self.aborted.remove_unreadable(partition, &mut records);
             let sum = progress.get_or_insert_with(|| ConsumerProgress { group: group.to_owned(), consumed: 0, lag: 0 });
             sum.consumed += records.count_in(0..position);
             sum.lag += records.count_in(position..i64::MAX);
         }
+
         progress
     }
 }

@@ -19,7 +19,7 @@ struct Block {
     partition: TopicPartition,
     last_stable_offset: i64,
     group: Option<String>,
-    /// `None` once it is reported.
+    /// When to report the block, or `None` once it is reported.
     deadline: Option<Instant>,
 }
 
@@ -43,6 +43,7 @@ impl Transactions {
             } => {
                 self.blocks
                     .retain(|block| block.partition != *partition || block.last_stable_offset == last_stable_offset);
+
                 if (last_stable_offset..high_watermark).contains(&next_offset)
                     && self.blocks.iter().all(|block| block.partition != *partition)
                 {
@@ -57,33 +58,31 @@ impl Transactions {
         }
     }
 
-    /// Looks at the leader's log, because a fetch session omits a partition whose offsets have not changed.
+    /// Reports the blocks whose deadline has passed, or forgets them if their transaction has ended.
     pub fn check_blocked_readers(&mut self, cx: &mut Context<'_>, writes: &Writes) {
-        self.blocks
-            .retain_mut(|Block { partition, last_stable_offset, group, deadline }| {
-                if deadline.take_if(|deadline| *deadline <= cx.event.at).is_none() {
-                    return true;
-                }
-                let leaders = cx
-                    .lab
-                    .servers()
-                    .values()
-                    .filter_map(|broker| cx.led_by(*broker, partition));
-                let offset = leaders.map(|leader| leader.last_stable_offset()).max();
-                let is_open = offset == Some(*last_stable_offset);
-                if is_open {
-                    let producer = writes.writer_at(partition, *last_stable_offset);
-                    let group = group.take();
-                    let partition = Some(partition.clone());
-                    cx.report(Finding {
-                        group,
-                        partition,
-                        offset,
-                        ..cx.finding(FindingKind::OpenTransaction, producer, 1)
-                    });
-                }
-                is_open
+        self.blocks.retain_mut(|block| {
+            let is_due = block.deadline.take_if(|deadline| *deadline <= cx.event.at).is_some();
+            if !is_due {
+                return true;
+            }
+
+            // This looks at the leader's log, because a fetch session omits a partition whose offsets have not changed.
+            let brokers = cx.lab.servers().values();
+            let leaders = brokers.filter_map(|broker| cx.led_by(*broker, &block.partition));
+            let offset = leaders.map(|leader| leader.last_stable_offset()).max();
+            if offset != Some(block.last_stable_offset) {
+                return false;
+            }
+
+            let producer = writes.writer_at(&block.partition, block.last_stable_offset);
+            cx.report(Finding {
+                group: block.group.take(),
+                partition: Some(block.partition.clone()),
+                offset,
+                ..cx.finding(FindingKind::OpenTransaction, producer, 1)
             });
+            true
+        });
     }
 
     pub fn forget(&mut self, topic: &str) {

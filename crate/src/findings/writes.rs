@@ -14,14 +14,15 @@ const BATCHES_MAX: usize = 32_768;
 
 #[derive(Default)]
 pub(super) struct Writes {
-    /// In the order in which they were sent.
+    /// The batches that are tracked, in the order in which they were sent.
     batches: VecDeque<Batch>,
     /// How many batches were forgotten. A batch's position is this plus its index.
     forgotten: usize,
-    /// The event that sent the last of them, and the highest of their record numbers for each `client.id`.
+    /// The event that sent the last forgotten batch.
     forgotten_sent: u64,
+    /// The highest record number in the forgotten batches of each `client.id`.
     forgotten_records: BTreeMap<ProcessId, i64>,
-    /// Of each batch, by its `client.id` and its id.
+    /// The position of each batch, by its `client.id` and its id.
     positions: BTreeMap<(ProcessId, u64), usize>,
     partitions: BTreeMap<TopicPartition, PartitionWrites>,
     /// How many records a high watermark has passed.
@@ -47,7 +48,7 @@ struct Batch {
     /// With acks=0, a producer takes every batch as written.
     is_acknowledged: bool,
     state: State,
-    /// Valid once it is appended; likewise the epoch.
+    /// The base offset and the leader epoch are valid once the batch is appended.
     base_offset: i64,
     leader_epoch: i32,
 }
@@ -99,19 +100,8 @@ impl Batch {
 
 impl Writes {
     pub fn observe(&mut self, cx: &mut Context<'_>) {
-        if let (EventKind::Handled { input: Input::Bytes { .. }, .. }, Some(cause)) = (&cx.event.what, cx.event.cause) {
-            if cause.event.ordinal <= self.forgotten_sent && cx.event.notes().any(is_produce) {
-                cx.report_incomplete();
-            }
-            let first = self.batches.partition_point(|batch| batch.sent < cause.event.ordinal);
-            let request = self
-                .batches
-                .range_mut(first..)
-                .take_while(|batch| batch.sent == cause.event.ordinal);
-            for batch in request.filter(|batch| matches!(batch.state, State::Sent | State::Read(_))) {
-                batch.state = State::Read(cx.event.id.ordinal);
-            }
-        }
+        self.mark_read(cx);
+
         for effect in cx.event.effects() {
             let EffectKind::Note(note) = &effect.kind else { continue };
             match note {
@@ -132,6 +122,23 @@ impl Writes {
         }
     }
 
+    /// Marks the batches of the request that a broker reads in this event.
+    fn mark_read(&mut self, cx: &mut Context<'_>) {
+        let EventKind::Handled { input: Input::Bytes { .. }, .. } = &cx.event.what else { return };
+        let Some(cause) = cx.event.cause else { return };
+        let sent = cause.event.ordinal;
+        if sent <= self.forgotten_sent && cx.event.notes().any(is_produce) {
+            cx.report_incomplete();
+        }
+
+        let first = self.batches.partition_point(|batch| batch.sent < sent);
+        for batch in self.batches.range_mut(first..).take_while(|batch| batch.sent == sent) {
+            if matches!(batch.state, State::Sent | State::Read(_)) {
+                batch.state = State::Read(cx.event.id.ordinal);
+            }
+        }
+    }
+
     /// The real client whose batch starts at this offset.
     pub fn writer_at(&self, partition: &TopicPartition, offset: i64) -> Option<ClientKey> {
         Some(self.batch_at(partition, offset)?.client)
@@ -142,13 +149,13 @@ impl Writes {
         self.batch_at(partition, offset)?.transaction
     }
 
-    /// Of the real client's batch that starts at this offset.
+    /// The number of records in the real client's batch that starts at this offset.
     #[cfg(target_arch = "wasm32")]
     pub fn record_count_at(&self, partition: &TopicPartition, offset: i64) -> Option<i64> {
         Some(self.batch_at(partition, offset)?.records.count())
     }
 
-    /// Of the real clients' records below the high watermark.
+    /// The offsets of the real clients' records below the high watermark.
     #[cfg(target_arch = "wasm32")]
     pub fn committed_offsets(&self, partition: &TopicPartition) -> Ranges {
         let mut offsets = Ranges::default();
@@ -163,7 +170,10 @@ impl Writes {
     /// A batch's partition, and its base offset if it is in that log. `None` if it is forgotten, or its topic deleted.
     pub fn locate(&self, batch: (ProcessId, u64)) -> Option<(&TopicPartition, Option<i64>)> {
         let batch = &self.batches[self.positions.get(&batch)? - self.forgotten];
-        (batch.state != State::TopicDeleted).then(|| (&batch.partition, batch.is_in_log().then_some(batch.base_offset)))
+        if batch.state == State::TopicDeleted {
+            return None;
+        }
+        Some((&batch.partition, batch.is_in_log().then_some(batch.base_offset)))
     }
 
     fn batch_at(&self, partition: &TopicPartition, offset: i64) -> Option<&Batch> {
@@ -176,12 +186,12 @@ impl Writes {
             .filter(|batch| batch.base_offset == offset)
     }
 
-    /// Of the partition's batches, oldest first.
+    /// The indexes of the partition's batches, oldest first.
     fn indexes_in(&self, partition: &TopicPartition) -> impl DoubleEndedIterator<Item = usize> {
         self.partitions
             .get(partition)
             .into_iter()
-            .flat_map(|of| &of.all)
+            .flat_map(|writes| &writes.all)
             .map(|position| position - self.forgotten)
     }
 
@@ -213,23 +223,23 @@ impl Writes {
             base_offset: -1,
             leader_epoch: -1,
         };
-        records
-            .iter()
-            .for_each(|record| batch.records.insert(record.id as i64..record.id as i64 + 1));
-        if batch.is_repeated {
-            self.batches
-                .iter_mut()
-                .for_each(|earlier| earlier.is_repeated |= earlier.shares_records_with(&batch));
+
+        for record in records {
+            batch.records.insert(record.id as i64..record.id as i64 + 1);
         }
+        if batch.is_repeated {
+            for earlier in &mut self.batches {
+                earlier.is_repeated |= earlier.shares_records_with(&batch);
+            }
+        }
+
         if self.batches.len() == BATCHES_MAX {
             self.forget_oldest(cx);
         }
+
         let position = self.forgotten + self.batches.len();
         let PartitionWrites { all, unappended, .. } = self.partitions.entry(partition.clone()).or_default();
-        while unappended
-            .pop_front_if(|position| *position < self.forgotten)
-            .is_some()
-        {}
+        discard_positions_before(unappended, self.forgotten);
         unappended.push_back(position);
         all.push_back(position);
         self.positions.insert((cx.process, batch.id), position);
@@ -238,17 +248,19 @@ impl Writes {
 
     fn forget_oldest(&mut self, cx: &mut Context<'_>) -> Option<()> {
         let batch = self.batches.pop_front()?;
-        self.forgotten = self.forgotten + 1;
+        self.forgotten += 1;
         self.forgotten_sent = batch.sent;
         if batch.is_repeated && batch.state == State::Appended {
             cx.report_incomplete();
         }
+
         self.positions.remove(&(batch.client.0, batch.id));
         if let Some(partition) = self.partitions.get_mut(&batch.partition) {
             partition.all.pop_front_if(|position| *position < self.forgotten);
             let in_log = batch.is_in_log().then_some((batch.base_offset, batch.leader_epoch));
             partition.forgotten = in_log.max(partition.forgotten);
         }
+
         let highest = self.forgotten_records.entry(batch.client.0).or_default();
         *highest = batch.records.last()?.max(*highest);
         Some(())
@@ -264,39 +276,34 @@ impl Writes {
     ) -> Option<()> {
         let partition = self.partitions.get_mut(name)?;
         cx.led_by(cx.process, name)?;
+
         // The request was read in this event, or in an earlier one if the append had to wait.
-        let reads = || {
-            effect
-                .because
-                .earlier
-                .iter()
-                .chain([&cx.event.id])
-                .map(|event| State::Read(event.ordinal))
+        let is_read_for_append = |batch: &Batch| {
+            let mut events = effect.because.earlier.iter().chain([&cx.event.id]);
+            events.any(|event| batch.state == State::Read(event.ordinal))
         };
         let is_appended = |position: &usize| {
-            let batch = position.checked_sub(self.forgotten).map(|index| &self.batches[index]);
-            batch.is_some_and(|batch| reads().any(|read| read == batch.state))
+            let index = position.checked_sub(self.forgotten);
+            index.is_some_and(|index| is_read_for_append(&self.batches[index]))
         };
-        let index = partition
-            .unappended
-            .remove(partition.unappended.iter().position(is_appended)?)?
-            - self.forgotten;
+        let slot = partition.unappended.iter().position(is_appended)?;
+        let index = partition.unappended.remove(slot)? - self.forgotten;
+
         let batch = &mut self.batches[index];
         batch.base_offset = base_offset;
         batch.leader_epoch = leader_epoch;
+
+        // A former leader has appended it, so it is not in the log of the newest one.
         if leader_epoch < partition.leader_epoch {
             batch.state = State::Truncated;
             self.check_loss(cx, index);
             return None;
         }
+
         batch.state = State::Appended;
         partition.leader = Some(cx.process);
         partition.leader_epoch = leader_epoch;
-        while partition
-            .uncommitted
-            .pop_front_if(|position| *position < self.forgotten)
-            .is_some()
-        {}
+        discard_positions_before(&mut partition.uncommitted, self.forgotten);
         partition.uncommitted.push_back(self.forgotten + index);
         Some(())
     }
@@ -316,42 +323,46 @@ impl Writes {
         }
     }
 
-    /// Copies and order are judged only now, because an election may truncate what is above the high watermark.
+    /// Marks a batch as committed. Copies and order are judged only now, because an election may truncate what is above
+    /// the high watermark.
     fn commit(&mut self, cx: &mut Context<'_>, index: usize) -> Option<()> {
         self.batches[index].state = State::Committed;
         let batch = &self.batches[index];
         self.written += batch.records.count();
-        let newest = self
-            .partitions
-            .get_mut(&batch.partition)?
-            .newest
-            .entry(batch.client)
-            .or_default();
-        let newest = std::mem::replace(newest, batch.records.last()?.max(*newest));
+
+        let partition = self.partitions.get_mut(&batch.partition)?;
+        let newest = partition.newest.entry(batch.client).or_default();
+        let newest_before = *newest;
+        *newest = batch.records.last()?.max(newest_before);
+
         // An application sends the records of an aborted transaction again on purpose.
         if batch.is_repeated && batch.transaction.is_none() {
             if batch.records.first() <= self.forgotten_records.get(&batch.client.0).copied() {
                 cx.report_incomplete();
             }
             let new = self.records_only_in(batch, |other| other.state == State::Committed);
-            let cause = batch.has_other_headers.then_some(FindingCause::OtherHeaders);
-            let cause = cause.or(batch.is_idempotent.then_some(FindingCause::NewSequence));
+            let cause = if batch.has_other_headers {
+                Some(FindingCause::OtherHeaders)
+            } else if batch.is_idempotent {
+                Some(FindingCause::NewSequence)
+            } else {
+                None
+            };
             batch.report(cx, FindingKind::Duplicate, batch.records.count() - new.count(), cause);
-            batch.report(cx, FindingKind::Reordered, new.count_in(0..newest), cause);
+            batch.report(cx, FindingKind::Reordered, new.count_in(0..newest_before), cause);
         }
         Some(())
     }
 
     fn acknowledge(&mut self, cx: &mut Context<'_>, id: u64, base_offset: i64) -> Option<()> {
+        // Only the batches of real clients are tracked.
         cx.lab.real_client(cx.process, 0)?;
-        let Some(attempt) = self
-            .positions
-            .get(&(cx.process, id))
-            .map(|position| &self.batches[position - self.forgotten])
-        else {
+        let Some(position) = self.positions.get(&(cx.process, id)) else {
             cx.report_incomplete();
             return None;
         };
+        let attempt = &self.batches[position - self.forgotten];
+
         // The response to an idempotent retry acknowledges the batch that an earlier attempt appended.
         let index = self.indexes_in(&attempt.partition).rfind(|index| {
             self.batches[*index].base_offset == base_offset && self.batches[*index].shares_records_with(attempt)
@@ -359,6 +370,7 @@ impl Writes {
         if !std::mem::replace(&mut self.batches[index].is_acknowledged, true) {
             self.check_loss(cx, index);
         }
+
         Some(())
     }
 
@@ -368,8 +380,10 @@ impl Writes {
         if leader_epoch < partition.leader_epoch {
             return None;
         }
+
         partition.leader = Some(cx.process);
         partition.leader_epoch = leader_epoch;
+
         let is_truncated = |(offset, epoch)| {
             offset >= leader.log.log_start_offset()
                 && leader.log.leader_epochs().epoch_for_offset(offset) != Some(epoch)
@@ -377,15 +391,19 @@ impl Writes {
         if partition.forgotten.is_some_and(is_truncated) {
             cx.report_incomplete();
         }
+
         let was_truncated = |batch: &Batch| batch.is_in_log() && is_truncated((batch.base_offset, batch.leader_epoch));
         let truncated: Vec<usize> = self
             .indexes_in(name)
             .filter(|index| was_truncated(&self.batches[*index]))
             .collect();
-        truncated
-            .iter()
-            .for_each(|index| self.batches[*index].state = State::Truncated);
-        truncated.into_iter().for_each(|index| self.check_loss(cx, index));
+        // All are marked first, so that one truncated copy of a record does not hide the loss of another.
+        for index in &truncated {
+            self.batches[*index].state = State::Truncated;
+        }
+        for index in truncated {
+            self.check_loss(cx, index);
+        }
         Some(())
     }
 
@@ -406,14 +424,18 @@ impl Writes {
     fn records_only_in(&self, batch: &Batch, counts: fn(&Batch) -> bool) -> Ranges {
         let mut records = batch.records.clone();
         if batch.is_repeated {
-            let others = self
-                .batches
-                .iter()
-                .filter(|other| other.client.0 == batch.client.0 && other.id != batch.id);
-            others
-                .filter(|other| other.is_repeated && counts(other))
-                .for_each(|other| records.subtract(&other.records));
+            for other in &self.batches {
+                let is_sibling = other.client.0 == batch.client.0 && other.id != batch.id;
+                if is_sibling && other.is_repeated && counts(other) {
+                    records.subtract(&other.records);
+                }
+            }
         }
         records
     }
+}
+
+/// Removes the positions below `first` from the front of a queue.
+fn discard_positions_before(positions: &mut VecDeque<usize>, first: usize) {
+    while positions.pop_front_if(|position| *position < first).is_some() {}
 }

@@ -9,13 +9,13 @@ use crate::lab::Setting;
 use crate::node::Duration;
 use crate::sim::{FrameAction, Verb};
 
-/// One hour: longer than any run.
+/// The longest span of a frame fault: one hour, which is longer than any run.
 pub(crate) const SPAN_US_MAX: u64 = 3_600_000_000;
 
 /// The most actions during one run.
 pub(crate) const JOURNAL_MAX: usize = 2_000;
 
-/// Six hours. Opening a link simulates everything up to its last action.
+/// The latest time of an action: six hours. Opening a link simulates everything up to its last action.
 pub(crate) const ACTION_US_MAX: i64 = 6 * 3_600_000_000;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -81,9 +81,12 @@ impl FrameFaultKind {
         }
     }
 
-    /// `None` if the span is longer than [`SPAN_US_MAX`].
+    /// The action with this span, unless the span is longer than [`SPAN_US_MAX`].
     pub(crate) fn action(self, span_us: u64) -> Option<FrameAction> {
-        (span_us <= SPAN_US_MAX).then(|| self.verb().on_frame(Duration::from_us(span_us)))?
+        if span_us > SPAN_US_MAX {
+            return None;
+        }
+        self.verb().on_frame(Duration::from_us(span_us))
     }
 }
 

@@ -13,7 +13,7 @@ use crate::wire::ErrorCode;
 #[derive(Clone, Copy)]
 pub(crate) struct Appearance {
     pub mark: MarkKind,
-    /// `None` for an action that ends a fault.
+    /// The kind of its link in an explanation. An action that ends a fault has none.
     pub why: Option<WhyKind>,
     /// The status of its process once that is down. `None` if the fault does not end the process.
     pub status: Option<Status>,
@@ -64,7 +64,7 @@ pub(crate) struct FaultEvent {
     pub verb: Verb,
     /// The span of a frame fault.
     pub ms: Option<u64>,
-    /// An injected one.
+    /// The error that the fault injects.
     pub error: Option<NamedError>,
     /// The second end of a link, if it has a lane.
     pub peer_lane: Option<usize>,

@@ -106,9 +106,9 @@ pub enum MarkKind {
     LockRenewed = 81,
     LockExpired = 82,
     ShareSessionClosed = 83,
-    /// At the delivery limit.
+    /// Records have reached the delivery limit.
     Archived = 84,
-    /// Of a share group. a: offset; text: `group: partition`.
+    /// A share group's start offset has moved. a: offset; text: `group: partition`.
     StartOffset = 85,
 }
 
@@ -163,7 +163,7 @@ why_kinds! {
     FrameSent = "frame-sent",
     FrameDelivered = "frame-delivered",
     FrameLost = "frame-lost",
-    /// The network lost it with its connection.
+/// The network lost the frame with its connection.
     FrameCut = "frame-cut",
     /// a: the record's offset, b: index into the story's partitions.
     Appended = "appended",
@@ -195,7 +195,7 @@ why_kinds! {
     Recovered = "recovered",
     /// a: new log end offset.
     Truncated = "truncated",
-    /// As `Truncated`, after the position.
+/// A truncation that comes after the position. a: new log end offset.
     WillTruncate = "will-truncate",
     /// The application sent a record that equals an earlier one.
     SentByApplication = "sent-by-application",

@@ -17,9 +17,11 @@ impl AppendTimes {
         if let Some(block) = self.0.last_mut().map(Arc::make_mut) {
             block.truncate(block.partition_point(|(offset, _)| *offset < base_offset));
             if block.len() < BLOCK_BATCHES {
-                return block.push((base_offset, at));
+                block.push((base_offset, at));
+                return;
             }
         }
+
         self.0.push(Arc::new(vec![(base_offset, at)]));
     }
 

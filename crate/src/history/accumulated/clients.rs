@@ -7,7 +7,7 @@ use bytes::Bytes;
 use super::meter::TopicMeters;
 use super::offset_set::OffsetSet;
 use super::partitions::is_user_topic;
-use super::sends::ProducerBatch;
+use super::sends::{ProducerBatch, SendOptions};
 use super::{History, PartitionHistory, Send, SendState, Sender, kept};
 use crate::history::recording::{Processing, Recording};
 use crate::lab::Lab;
@@ -23,7 +23,7 @@ use crate::wire::ErrorCode;
 /// How many of a client's newest received records a summarized history keeps; likewise of the processed ones.
 const RECENT_RECORDS: usize = 64;
 
-/// How many older records it keeps because they have not been processed.
+/// How many older records a summarized history keeps because they have not been processed.
 const UNPROCESSED_MAX: usize = 2_000;
 
 /// How many ranges of missed offsets a client keeps.
@@ -33,7 +33,7 @@ pub(super) type ProcessedOffsets = BTreeMap<TopicPartition, OffsetSet>;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ClientHistory {
-    /// It has made a call since t = 0.
+    /// Whether the client has made a call since t = 0.
     pub is_active: bool,
     pub is_closed: bool,
     pub restarts: u32,
@@ -52,15 +52,21 @@ pub(crate) struct ClientHistory {
     pub positions: BTreeMap<TopicPartition, i64>,
     pub records: ClientRecords,
     client_id: String,
-    /// As in a Produce request: 0, 1, or -1 for all.
+    /// Its `acks` as in a Produce request: 0, 1, or -1 for all.
     acks: i16,
     transactional_id: Option<String>,
-    /// Its last call that begins or ends a transaction, and whether that begins one.
-    transaction_call: Option<(CallId, bool)>,
+    /// Its last call that begins or ends a transaction.
+    transaction_call: Option<TransactionCall>,
     closing: Option<CallId>,
     /// Send ids by call.
     pub(super) sends: BTreeMap<CallId, usize>,
     pub(super) batches: BTreeMap<u64, ProducerBatch>,
+}
+
+#[derive(Debug, Clone, Copy)]
+enum TransactionCall {
+    Begin(CallId),
+    End(CallId),
 }
 
 /// A client's records, across restarts.
@@ -68,15 +74,15 @@ pub(crate) struct ClientHistory {
 pub(crate) struct ClientRecords {
     pub received: Vec<Received>,
     pub processed: Vec<Processed>,
-    /// Older than `received`, and perhaps skipped.
+    /// Records that are older than those in `received`, and were perhaps skipped.
     pub unprocessed: Vec<Received>,
-    /// By topic: those that are only counted.
+    /// The records that are only counted, by topic.
     pub older: BTreeMap<String, OlderRecords>,
     /// The newest of the ranges that were deleted before it had read them.
     pub missed: Vec<Missed>,
     /// A producer's sent records, or a consumer's received ones.
     pub meters: TopicMeters,
-    /// By leader epoch.
+    /// The offsets that the client has received, by leader epoch.
     received_offsets: BTreeMap<i32, ProcessedOffsets>,
     processed_offsets: ProcessedOffsets,
 }
@@ -92,10 +98,10 @@ pub(crate) struct Missed {
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct OlderRecords {
     pub acknowledged: usize,
-    /// Including the abandoned sends.
+    /// The sends that failed or were abandoned.
     pub failed: usize,
     pub received: usize,
-    /// Including the repeated ones.
+    /// The records that were processed, including the repeated ones.
     pub processed: usize,
     pub repeated: usize,
 }
@@ -117,7 +123,7 @@ pub(crate) struct Received {
 #[derive(Debug, Clone)]
 pub(crate) struct Processed {
     pub record: ProcessedRecord,
-    /// `None` for a row that the program has selected from its database.
+    /// The epoch of the leader that wrote the record. A row that the program has selected from its database has none.
     pub leader_epoch: Option<i32>,
     /// This consumer or another member of its group had processed the same offset before.
     pub is_repeated: bool,
@@ -156,13 +162,11 @@ impl ClientRecords {
 
     /// Replaces all but the newest received records with counts, and returns them.
     fn take_older_received(&mut self) -> Vec<Received> {
-        let older: Vec<_> = self
-            .received
-            .drain(..self.received.len().saturating_sub(RECENT_RECORDS))
-            .collect();
-        older
-            .iter()
-            .for_each(|record| self.older.entry(record.partition.topic.clone()).or_default().received += 1);
+        let older_count = self.received.len().saturating_sub(RECENT_RECORDS);
+        let older: Vec<_> = self.received.drain(..older_count).collect();
+        for record in &older {
+            self.older.entry(record.partition.topic.clone()).or_default().received += 1;
+        }
         older
     }
 }
@@ -180,7 +184,7 @@ impl ClientHistory {
         }
     }
 
-    /// The topic's offsets start again.
+    /// Forgets the offsets of a topic that was created again.
     pub(super) fn forget_offsets(&mut self, topic: &str) {
         let ClientRecords { received_offsets, processed_offsets, missed, .. } = &mut self.records;
         missed.retain(|missed| missed.partition.topic != topic);
@@ -193,7 +197,7 @@ impl ClientHistory {
         self.closing.is_some()
     }
 
-    /// The others of the `count` records are only counted.
+    /// Adds `count` received records. Only the `newest` are kept, and the others are counted.
     pub(super) fn receive_newest(&mut self, topic: &str, count: usize, newest: &[ConsumerRecord]) {
         self.records.older.entry(topic.to_owned()).or_default().received += count.saturating_sub(newest.len());
         newest.iter().for_each(|record| self.receive(record));
@@ -205,6 +209,7 @@ impl ClientHistory {
         // The fetch may have moved it further, past markers or compacted offsets.
         let position = self.positions.entry(partition.clone()).or_default();
         *position = offset.saturating_add(1).max(*position);
+
         let offsets = self.records.received_offsets.entry(*leader_epoch).or_default();
         self.records.received.push(Received {
             is_repeated: !offsets.entry(partition.clone()).or_default().insert(*offset),
@@ -217,29 +222,23 @@ impl ClientHistory {
 impl History {
     /// Whether a client or a member of its group has processed an offset.
     pub fn is_processed(&self, client: usize, group: Option<&str>, record: &Received) -> bool {
-        let own = self
+        let has_record = |processed: &ProcessedOffsets| {
+            processed
+                .get(&record.partition)
+                .is_some_and(|offsets| offsets.contains(record.offset))
+        };
+        let by_client = self
             .clients
             .get(client)
             .map(|client| &client.records.processed_offsets);
-        let mut sets = own
-            .into_iter()
-            .chain(group.and_then(|group| self.group_processed.get(group)));
-        sets.any(|offsets| {
-            offsets
-                .get(&record.partition)
-                .is_some_and(|offsets| offsets.contains(record.offset))
-        })
+        let by_group = group.and_then(|group| self.group_processed.get(group));
+        by_client.is_some_and(has_record) || by_group.is_some_and(has_record)
     }
 
-    /// Adds the clients up to this one.
+    /// Adds the experiment's clients up to the index `last`.
     pub(super) fn add_clients(&mut self, lab: &Lab, last: usize) {
-        for client in lab
-            .experiment()
-            .clients
-            .iter()
-            .take(last + 1)
-            .skip(self.clients.len())
-        {
+        let declared = lab.experiment().clients.iter();
+        for client in declared.take(last + 1).skip(self.clients.len()) {
             self.clients
                 .push(ClientHistory { client_id: client.name.clone(), ..ClientHistory::default() });
             self.configure(self.clients.len() - 1, &client.config);
@@ -250,10 +249,9 @@ impl History {
         let Some(client) = self.clients.get_mut(client) else { return };
         client.set_acks(config);
         client.transactional_id = config.get("transactional.id").cloned();
-        config
-            .get("client.id")
-            .into_iter()
-            .for_each(|id| client.client_id.clone_from(id));
+        if let Some(id) = config.get("client.id") {
+            client.client_id.clone_from(id);
+        }
     }
 
     pub(super) fn restart(&mut self, client: usize) {
@@ -262,6 +260,7 @@ impl History {
         for id in sends.into_values() {
             self.sends.set_pending_state(&[id], SendState::Abandoned);
         }
+
         let restarts = restarts + 1;
         *client = ClientHistory {
             is_active: true,
@@ -281,6 +280,7 @@ impl History {
         {
             self.command(client, *call, command, event.at, !recording.has_direct_control(ordinal));
         }
+
         for (index, effect) in (0..).zip(event.effects()) {
             match &effect.kind {
                 // A request's bytes are the effect after its note.
@@ -296,12 +296,11 @@ impl History {
         client.is_active |= !command.is_internal();
         match command {
             Command::Send(record) => {
-                let id = self.sends.add(
-                    Some(Sender::Client(index)),
-                    record,
-                    client.acks == -1,
-                    is_scripted && !self.is_summarized,
-                );
+                let acks_all = client.acks == -1;
+                let match_by_value = is_scripted && !self.is_summarized;
+                let id = self
+                    .sends
+                    .add(Some(Sender::Client(index)), record, SendOptions { acks_all, match_by_value });
                 self.sends.has_acks_zero |= client.acks == 0;
                 client.sends.insert(call, id);
                 client.records.meters.add(&record.topic, at, 1);
@@ -310,9 +309,11 @@ impl History {
             Command::Assign { partitions } => client.assigned = partitions.clone(),
             Command::Subscribe { .. } | Command::Unsubscribe => client.assigned.clear(),
             Command::Configure { keys, .. } => client.set_acks(keys),
-            Command::Transaction(TransactionCommand::Begin) => client.transaction_call = Some((call, true)),
+            Command::Transaction(TransactionCommand::Begin) => {
+                client.transaction_call = Some(TransactionCall::Begin(call))
+            }
             Command::Transaction(TransactionCommand::Commit | TransactionCommand::Abort) => {
-                client.transaction_call = Some((call, false))
+                client.transaction_call = Some(TransactionCall::End(call));
             }
             _ => {}
         }
@@ -345,11 +346,10 @@ impl History {
             }
             Note::PositionSet { partition, offset } => {
                 let Some(previous) = client.positions.insert(partition.clone(), *offset) else { return };
-                let log_start = self
-                    .partitions
-                    .get(partition)
-                    .and_then(PartitionHistory::log_start)
-                    .unwrap_or(0);
+
+                // The consumer has missed the offsets that it moved past and that are below the log's start.
+                let log_start = self.partitions.get(partition).and_then(PartitionHistory::log_start);
+                let log_start = log_start.unwrap_or(0);
                 let offsets = previous..log_start.min(*offset);
                 let missed = &mut client.records.missed;
                 if !offsets.is_empty() {
@@ -374,9 +374,8 @@ impl History {
                 self.sends.set_pending_state(send, SendState::Failed);
             }
             Reply::Produced(RawResponse::Answered { error_code, .. }) => {
-                client.error = Some(ErrorCode(*error_code))
-                    .filter(|code| code.is_error())
-                    .map(ErrorCode::name);
+                let error = ErrorCode(*error_code);
+                client.error = error.is_error().then(|| error.name());
             }
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
                 self.consumed += records.len() as u64;
@@ -392,9 +391,12 @@ impl History {
             Reply::Offsets(_) => client.error = None,
             Reply::Done => {
                 client.is_closed |= client.closing == Some(call);
-                match (&client.transactional_id, client.transaction_call.filter(|(last, _)| *last == call)) {
-                    (Some(id), Some((_, true))) => _ = self.begun_transactions.insert(id.clone()),
-                    (Some(id), Some((_, false))) => _ = self.begun_transactions.remove(id),
+                let Some(id) = &client.transactional_id else { return };
+                match client.transaction_call {
+                    Some(TransactionCall::Begin(last)) if last == call => {
+                        _ = self.begun_transactions.insert(id.clone())
+                    }
+                    Some(TransactionCall::End(last)) if last == call => _ = self.begun_transactions.remove(id),
                     _ => {}
                 }
             }
@@ -402,7 +404,7 @@ impl History {
         }
     }
 
-    /// A note of a group coordinator.
+    /// Applies a note of a group coordinator to the client that it is about.
     pub(super) fn member_note(&mut self, note: &Note) {
         for client in &mut self.clients {
             match note {
@@ -419,9 +421,10 @@ impl History {
 
     pub(super) fn add_processed(&mut self, Processing { client, group, records: new, .. }: &Processing) {
         let Some(ClientHistory { records, .. }) = self.clients.get_mut(*client) else { return };
-        let mut of_group = group
+        let mut group_offsets = group
             .clone()
             .map(|group| self.group_processed.entry(group).or_default());
+
         for record in new {
             let record = ProcessedRecord { key: kept(&record.key), value: kept(&record.value), ..record.clone() };
             let insert = |offsets: &mut ProcessedOffsets| {
@@ -430,16 +433,19 @@ impl History {
                     .or_default()
                     .insert(record.offset)
             };
-            let is_new = if self.partitions.contains_key(&record.partition) || !is_user_topic(&record.partition.topic) {
-                insert(&mut records.processed_offsets) & of_group.as_deref_mut().is_none_or(insert)
+            let is_from_log =
+                self.partitions.contains_key(&record.partition) || !is_user_topic(&record.partition.topic);
+            let is_new = if is_from_log {
+                let is_new_to_client = insert(&mut records.processed_offsets);
+                let is_new_to_group = group_offsets.as_deref_mut().is_none_or(insert);
+                is_new_to_client && is_new_to_group
             } else {
                 // The offset of a database row is its index in one select, which changes when another row is deleted.
                 let row = (&record.partition, &record.key, &record.value);
-                !records
-                    .processed
-                    .iter()
-                    .any(|Processed { record: of, .. }| (&of.partition, &of.key, &of.value) == row)
+                let mut earlier = records.processed.iter().map(|processed| &processed.record);
+                !earlier.any(|earlier| (&earlier.partition, &earlier.key, &earlier.value) == row)
             };
+
             let source = records.unprocessed.iter().chain(&records.received).rfind(|source| {
                 source.offset == record.offset && source.partition == record.partition && source.value == record.value
             });
@@ -455,15 +461,18 @@ impl History {
         for client in self.undeclared.values_mut() {
             client.records.take_older_received();
         }
+
         for (index, client) in lab.experiment().clients.iter().enumerate().take(self.clients.len()) {
             let ClientRecords { processed, unprocessed, older, .. } = &mut self.clients[index].records;
-            for Processed { record, is_repeated, .. } in
-                processed.drain(..processed.len().saturating_sub(RECENT_RECORDS))
-            {
+            let older_count = processed.len().saturating_sub(RECENT_RECORDS);
+            for Processed { record, is_repeated, .. } in processed.drain(..older_count) {
                 let older = older.entry(record.partition.topic).or_default();
                 older.processed += 1;
-                older.repeated += usize::from(is_repeated);
+                if is_repeated {
+                    older.repeated += 1;
+                }
             }
+
             let mut candidates = std::mem::take(unprocessed);
             candidates.extend(self.clients[index].records.take_older_received());
             if lab.programs().handles_records(index) {

@@ -14,7 +14,7 @@ pub(crate) struct Meter {
     /// When it counted its first record.
     pub since: Option<Instant>,
     last_second: u64,
-    /// By second, modulo its length.
+    /// The count of each recent second, at the index that [`slot`] gives.
     recent: [u64; SECONDS as usize],
 }
 
@@ -32,8 +32,9 @@ impl Meter {
         for passed in (self.last_second + 1..second + 1).take(SECONDS as usize) {
             self.recent[slot(passed)] = 0;
         }
+
         self.recent[slot(second)] += records;
-        self.total = self.total + records;
+        self.total += records;
         self.last_second = second;
         self.since = self.since.or(Some(at));
     }
@@ -44,7 +45,8 @@ impl Meter {
         let records: u64 = (first..self.last_second + 1)
             .map(|second| self.recent[slot(second)])
             .sum();
-        records as f64 * SECOND_US as f64 / (now.0 - first * SECOND_US).max(SECOND_US) as f64
+        let elapsed_us = (now.0 - first * SECOND_US).max(SECOND_US);
+        records as f64 * SECOND_US as f64 / elapsed_us as f64
     }
 }
 

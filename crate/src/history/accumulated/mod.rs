@@ -41,7 +41,7 @@ const DETAILED_RECORDS_MAX: u64 = 2_000;
 /// A summarized history forgets a lost or held frame after so many events.
 const FRAME_FAULT_EVENTS: u64 = 20_000;
 
-/// More than a view shows of a key or value.
+/// How much of a key or value is kept. It is more than a view shows.
 pub(crate) const KEPT_BYTES_MAX: usize = 1_024;
 
 /// A fold over the events of a run.
@@ -55,13 +55,13 @@ pub(crate) struct History {
     pub is_summarized: bool,
     pub sends: Sends,
     pub shares: Shares,
-    /// Without the internal topics.
+    /// The partitions of all topics but the internal ones.
     pub partitions: BTreeMap<TopicPartition, PartitionHistory>,
     /// Parallel to the experiment's clients, up to the last one that has had an event.
     pub clients: Vec<ClientHistory>,
     /// Real clients, and those of console tools.
     pub undeclared: BTreeMap<Sender, ClientHistory>,
-    /// In the order in which they have started.
+    /// The clients of console tools, in the order in which they have started.
     pub tools: Vec<ToolClient>,
     /// The groups for which a console tool has received records.
     pub groups_read_by_tools: BTreeSet<String>,
@@ -71,7 +71,7 @@ pub(crate) struct History {
     pub consumed: u64,
     /// How each process last went down.
     pub went_down: BTreeMap<ProcessId, Status>,
-    /// Each with its lower process id first.
+    /// The two ends of each cut link, with the lower process id first.
     pub cut_links: Vec<(ProcessId, ProcessId)>,
     /// The newest epoch of the metadata quorum, and its leader.
     pub quorum: (i32, Option<i32>),
@@ -80,26 +80,23 @@ pub(crate) struct History {
     /// The transactional ids whose producer has begun a transaction that the coordinator does not know of yet.
     pub begun_transactions: BTreeSet<String>,
     terminals: BTreeMap<ProcessId, TerminalHistory>,
-    /// By group.
+    /// The offsets that each group has processed.
     group_processed: BTreeMap<String, ProcessedOffsets>,
-    /// By node: the end of the metadata that its broker has applied.
+    /// The end of the metadata that each node's broker has applied.
     metadata_ends: BTreeMap<i32, i64>,
-    /// By topic: the brokers that have reported its creation.
+    /// The brokers that have reported the creation of each topic.
     creations: BTreeMap<String, Vec<i32>>,
 }
 
 impl History {
-    /// As [`state::groups`], with the progress of share groups, which a group coordinator does not have.
+    /// The groups of [`state::groups`], with the progress of share groups, which a group coordinator does not have.
     pub fn groups(&self, lab: &Lab) -> Vec<GroupView> {
         let mut groups = state::groups(lab);
         for share in &self.shares.partitions {
             let partition = share.partition.clone();
-            let Some(group) = groups
-                .iter_mut()
-                .find(|group| group.id == share.group && group.is_share_group())
-            else {
-                continue;
-            };
+            let is_its_group = |group: &&mut GroupView| group.id == share.group && group.is_share_group();
+            let Some(group) = groups.iter_mut().find(is_its_group) else { continue };
+
             let lag = latest_leader(lab, &partition.topic, partition.partition)
                 .map(|(_, ends)| share.lag(ends.high_watermark));
             group.offsets.retain(|offset| offset.partition != partition);
@@ -108,10 +105,11 @@ impl History {
                 .offsets
                 .insert(index, OffsetView { partition, committed: Some(share.start_offset), pending: None, lag });
         }
+
         groups
     }
 
-    /// Before the warm-up, which has `first_event` events.
+    /// The history before the warm-up, which has `first_event` events.
     pub fn new(first_event: u64) -> History {
         History { first_event, ..History::default() }
     }
@@ -123,13 +121,15 @@ impl History {
         if let Some(client) = client {
             self.add_clients(lab, client);
         }
+
         match (&event.what, client) {
             (EventKind::Fault(fault), _) => self.fault(event, *fault, lab, recording),
             (EventKind::Lost { write, why, .. }, _) => {
-                if let Some(write) = WriteId::of(*write)
-                    && (self.sends.leave_network(write) || *why == LostWhy::Cut)
-                {
-                    self.frame_faults.insert(write);
+                if let Some(write) = WriteId::of(*write) {
+                    let is_produce = self.sends.leave_network(write);
+                    if is_produce || *why == LostWhy::Cut {
+                        self.frame_faults.insert(write);
+                    }
                 }
             }
             (EventKind::Handled { process, .. }, Some(client)) => {
@@ -146,6 +146,7 @@ impl History {
             }
             _ => {}
         }
+
         for processing in recording.processing(event.id.ordinal) {
             self.add_clients(lab, processing.client);
             self.add_processed(processing);
@@ -174,7 +175,9 @@ impl History {
         let ordered = |(a, b): (ProcessId, ProcessId)| (a.min(b), a.max(b));
         match fault {
             Fault::Start { process, .. } => {
-                if let Some(client) = client_of(lab, process).filter(|_| self.went_down.contains_key(&process)) {
+                if let Some(client) = client_of(lab, process)
+                    && self.went_down.contains_key(&process)
+                {
                     self.restart(client);
                 }
             }
@@ -183,6 +186,7 @@ impl History {
             Fault::Frame { write, action: FrameAction::Hold(_) } => _ = self.frame_faults.insert(write),
             _ => {}
         }
+
         let Some((process, status)) = fault.process().zip(Appearance::of(&fault).status) else { return };
         self.went_down.insert(process, status);
         if let Some(client) = client_of(lab, process).and_then(|client| self.clients.get_mut(client)) {
@@ -191,13 +195,14 @@ impl History {
                 _ => None,
             };
         }
+
         if fault.disk_loss().is_some() {
             let node = node_of(lab, process);
-            for leader in self
+            let last_leaders = self
                 .partitions
                 .values_mut()
-                .filter_map(|partition| partition.last_leader.as_mut())
-            {
+                .filter_map(|partition| partition.last_leader.as_mut());
+            for leader in last_leaders {
                 leader.lost_data |= Some(leader.node) == node;
             }
         }
@@ -207,6 +212,7 @@ impl History {
         if let Some(request) = frame_read(event, recording) {
             self.sends.leave_network(request);
         }
+
         for effect in event.effects() {
             let EffectKind::Note(note) = &effect.kind else { continue };
             self.shares.server_note(node, note, event.at);
@@ -218,8 +224,10 @@ impl History {
                     }
                 }
                 Note::QuorumLeader { leader, epoch } => {
-                    let has_resigned = self.quorum == (*epoch, Some(node));
-                    if *epoch > self.quorum.0 || has_resigned || (*epoch == self.quorum.0 && *leader == Some(node)) {
+                    let (known_epoch, known_leader) = self.quorum;
+                    let has_resigned = *epoch == known_epoch && known_leader == Some(node);
+                    let is_elected = *epoch == known_epoch && *leader == Some(node);
+                    if *epoch > known_epoch || has_resigned || is_elected {
                         self.quorum = (*epoch, *leader);
                     }
                 }

@@ -18,18 +18,21 @@ fn locate(offset: i64) -> (i64, usize, u64) {
 }
 
 impl OffsetSet {
-    /// Returns whether it is new.
+    /// Adds an offset, and returns whether it is new.
     pub fn insert(&mut self, offset: i64) -> bool {
         let (first, word, bit) = locate(offset);
-        let index = self
-            .0
-            .binary_search_by_key(&first, |(first, _)| *first)
-            .unwrap_or_else(|index| {
+        let index = match self.0.binary_search_by_key(&first, |(first, _)| *first) {
+            Ok(index) => index,
+            Err(index) => {
                 self.0.insert(index, (first, Arc::new([0; _])));
                 index
-            });
+            }
+        };
+
         let word = &mut Arc::make_mut(&mut self.0[index].1)[word];
-        std::mem::replace(word, *word | bit) & bit == 0
+        let is_new = *word & bit == 0;
+        *word |= bit;
+        is_new
     }
 
     pub fn contains(&self, offset: i64) -> bool {
@@ -57,13 +60,18 @@ impl OffsetSet {
 
     /// Words with their first offset, ascending, and without the bits outside `range`.
     fn words(&self, Range { start, end }: Range<i64>) -> impl Iterator<Item = (i64, u64)> {
-        let below = |end: i64, first: i64| ((1_u128 << end.saturating_sub(first).clamp(0, 64)) - 1) as u64;
         let blocks = self
             .0
             .iter()
             .filter(move |(first, _)| *first < end && start < first + BLOCK_OFFSETS);
         let words =
             blocks.flat_map(|(first, block)| (0..).zip(block.iter()).map(move |(at, word)| (first + 64 * at, word)));
-        words.map(move |(first, word)| (first, word & below(end, first) & !below(start, first)))
+        words.map(move |(first, word)| (first, word & bits_below(end, first) & !bits_below(start, first)))
     }
+}
+
+/// The mask of the offsets below `end`, in the word whose first offset is `first`.
+fn bits_below(end: i64, first: i64) -> u64 {
+    let count = end.saturating_sub(first).clamp(0, 64);
+    ((1_u128 << count) - 1) as u64
 }

@@ -20,7 +20,7 @@ pub(crate) const TAIL_OFFSETS: i64 = 32;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct PartitionHistory {
-    /// The newest that a broker has applied.
+    /// The newest leadership that a broker has applied.
     pub leadership: Option<Leadership>,
     /// The end of some committed metadata that has the partition.
     pub listed_at: i64,
@@ -33,9 +33,9 @@ pub(crate) struct PartitionHistory {
     /// What leaders have appended, without transaction markers.
     pub meter: Meter,
     pub append_times: AppendTimes,
-    /// By node.
+    /// The replica on each node.
     pub replicas: BTreeMap<i32, ReplicaHistory>,
-    /// By leader epoch.
+    /// The offsets that were written in each leader epoch.
     pub epochs: BTreeMap<i32, EpochOffsets>,
     /// The sends of the batches that leaders appended, by leader epoch and base offset.
     pub(super) appends: BTreeMap<(i32, i64), Arc<[usize]>>,
@@ -51,7 +51,7 @@ pub(crate) struct Leadership {
 }
 
 impl Leadership {
-    /// `None` unless the note is a [`Note::PartitionChanged`].
+    /// The leadership that a [`Note::PartitionChanged`] reports. Any other note has none.
     pub fn of(note: &Note) -> Option<Self> {
         match note {
             Note::PartitionChanged {
@@ -77,7 +77,7 @@ impl Leadership {
 pub(crate) struct LastLeader {
     pub node: i32,
     pub epoch: i32,
-    /// It has had a power cut or lost its disk since it became the leader.
+    /// Whether the node has had a power cut or lost its disk since it became the leader.
     pub lost_data: bool,
 }
 
@@ -100,7 +100,7 @@ pub(crate) struct ReplicaHistory {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct EpochOffsets {
     pub markers: OffsetSet,
-    /// Of the sends that are only counted; likewise the next two.
+    /// This set and the next two have only the offsets of sends that are no longer kept one by one.
     pub acknowledged: OffsetSet,
     pub acknowledged_by_all: OffsetSet,
     pub duplicates: OffsetSet,
@@ -110,15 +110,12 @@ impl ReplicaHistory {
     /// The offsets below `end` that the log has, or has had and deleted, from the leader of this epoch.
     pub fn ranges_of(&self, leader_epoch: i32, end: i64) -> impl Iterator<Item = Range<i64>> {
         let ends = self.epochs.iter().skip(1).map(|(first, _)| *first).chain([end]);
-        let runs = self
-            .epochs
-            .iter()
-            .zip(ends)
-            .filter(move |((_, of), _)| of.is_none_or(|of| of == leader_epoch));
+        let runs = self.epochs.iter().zip(ends);
+        let runs = runs.filter(move |((_, epoch), _)| epoch.is_none_or(|epoch| epoch == leader_epoch));
         runs.map(move |((first, _), next)| *first..next.min(end))
     }
 
-    /// `None` for an offset that the replica skipped.
+    /// The leader epoch of an offset, unless the replica skipped that offset.
     pub fn epoch_at(&self, offset: i64) -> Option<i32> {
         self.epochs.iter().rfind(|(first, _)| *first <= offset)?.1
     }
@@ -130,6 +127,12 @@ impl ReplicaHistory {
             .iter()
             .filter(is_below)
             .eq(other.epochs.iter().filter(is_below))
+    }
+
+    /// Whether the log has this append, or has had it and deleted it.
+    fn has_append(&self, append: &Append) -> bool {
+        self.ranges_of(append.leader_epoch, self.end)
+            .any(|offsets| offsets.contains(&append.offset))
     }
 
     /// Truncates the log to `end`, or skips ahead to it.
@@ -149,12 +152,16 @@ impl ReplicaHistory {
 
     fn append(&mut self, offsets: Range<i64>, leader_epoch: i32) {
         // A gap within one epoch belongs to it.
-        let continues =
-            offsets.start >= self.end && self.epochs.last().is_some_and(|(_, of)| *of == Some(leader_epoch));
+        let continues = offsets.start >= self.end
+            && self
+                .epochs
+                .last()
+                .is_some_and(|(_, last)| *last == Some(leader_epoch));
         if !continues {
             self.set_end(offsets.start);
             self.begin_epoch(Some(leader_epoch));
         }
+
         self.end = offsets.end;
         self.truncated_bytes = 0;
         self.is_truncated = false;
@@ -162,7 +169,7 @@ impl ReplicaHistory {
 }
 
 impl PartitionHistory {
-    /// Of the last leader.
+    /// The log start offset of the last leader.
     pub(super) fn log_start(&self) -> Option<i64> {
         Some(self.replicas.get(&self.last_leader?.node)?.start)
     }
@@ -178,26 +185,22 @@ impl PartitionHistory {
 
     /// The mark of a record whose send is only counted.
     pub fn older_mark(&self, leader_epoch: i32, offset: i64) -> Option<RecordMark> {
-        self.epochs
-            .get(&leader_epoch)?
-            .duplicates
-            .contains(offset)
-            .then_some(RecordMark::Duplicate)
+        let is_duplicate = self.epochs.get(&leader_epoch)?.duplicates.contains(offset);
+        is_duplicate.then_some(RecordMark::Duplicate)
     }
 
     /// Keeps the offsets of a send that is only counted from now on.
     pub(super) fn add_older(&mut self, send: &Send) {
         let leader = self.last_leader.and_then(|leader| self.replicas.get(&leader.node));
-        let mut kept = send.appends.iter().filter(|append| {
-            leader.is_some_and(|log| {
-                log.ranges_of(append.leader_epoch, log.end)
-                    .any(|of| of.contains(&append.offset))
-            })
-        });
-        if let Some(first) = kept
-            .next()
-            .or(send.appends.last())
-            .filter(|_| send.state == SendState::Acknowledged)
+        let mut kept = send
+            .appends
+            .iter()
+            .filter(|append| leader.is_some_and(|log| log.has_append(append)));
+
+        // The first copy in the leader's log is the record. Without such a copy, its last append stands for it.
+        let first = kept.next().or(send.appends.last());
+        if send.state == SendState::Acknowledged
+            && let Some(first) = first
         {
             let offsets = self.epochs.entry(first.leader_epoch).or_default();
             offsets.acknowledged.insert(first.offset);
@@ -205,12 +208,10 @@ impl PartitionHistory {
                 offsets.acknowledged_by_all.insert(first.offset);
             }
         }
+
         for copy in kept {
-            self.epochs
-                .entry(copy.leader_epoch)
-                .or_default()
-                .duplicates
-                .insert(copy.offset);
+            let offsets = self.epochs.entry(copy.leader_epoch).or_default();
+            offsets.duplicates.insert(copy.offset);
         }
     }
 }
@@ -219,11 +220,11 @@ impl History {
     /// The send that a replica has or has had at an offset, unless it is only counted.
     pub fn send_in_replica(&self, partition: &TopicPartition, node: i32, offset: i64) -> Option<&Send> {
         let partition = self.partitions.get(partition)?;
-        self.sends
-            .get(partition.send_at(partition.replicas.get(&node)?.epoch_at(offset)?, offset)?)
+        let leader_epoch = partition.replicas.get(&node)?.epoch_at(offset)?;
+        self.sends.get(partition.send_at(leader_epoch, offset)?)
     }
 
-    /// `effect` is the note of an append.
+    /// Records an append by a leader or a follower. `effect` is its note.
     pub(super) fn append(&mut self, node: i32, event: &Event, effect: &Effect, recording: &Recording) -> Option<()> {
         let EffectKind::Note(Note::Appended { partition: name, base_offset, last_offset, leader_epoch, size }) =
             &effect.kind
@@ -233,11 +234,8 @@ impl History {
         let offsets = *base_offset..last_offset + 1;
         let leader_epoch = *leader_epoch;
         let partition = user_partition(&mut self.partitions, name)?;
-        partition
-            .replicas
-            .entry(node)
-            .or_default()
-            .append(offsets.clone(), leader_epoch);
+        let replica = partition.replicas.entry(node).or_default();
+        replica.append(offsets.clone(), leader_epoch);
 
         // The request was read in this event, or in an earlier one if the append had to wait.
         let earlier = effect
@@ -251,12 +249,14 @@ impl History {
         let mut batches = requests.flat_map(|request| self.sends.batches_in(request));
         let batch = batches.find(|batch| batch.partition == *name && batch.sends.len() as i64 == count);
         let sends: Option<Arc<[usize]>> = batch.map(|batch| batch.sends.as_slice().into());
+
         let is_leader = partition
             .last_leader
             .is_some_and(|last| (last.node, last.epoch) == (node, leader_epoch));
         if is_leader {
             partition.end = offsets.end;
         }
+
         let is_produce =
             |note: &Note| matches!(note, Note::RequestReceived { api_key, .. } if ApiKey(*api_key) == ApiKey::PRODUCE);
         if let Some(sends) = sends {
@@ -269,14 +269,11 @@ impl History {
         } else if !is_leader {
             return None;
         } else if *size == MARKER_BYTES && !reads.flat_map(|event| event.notes()).any(is_produce) {
-            partition
-                .epochs
-                .entry(leader_epoch)
-                .or_default()
-                .markers
-                .insert(offsets.start);
+            let epoch = partition.epochs.entry(leader_epoch).or_default();
+            epoch.markers.insert(offsets.start);
             return None;
         }
+
         self.produced += count.unsigned_abs();
         partition.meter.add(event.at, count.unsigned_abs());
         if is_leader {
@@ -291,11 +288,8 @@ impl History {
             Note::TopicCreated { topic, .. } => self.create_topic(node, topic),
             Note::PartitionChanged { partition, partition_epoch, .. } => {
                 let partition = user_partition(&mut self.partitions, partition)?;
-                if partition
-                    .leadership
-                    .as_ref()
-                    .is_none_or(|known| known.partition_epoch < *partition_epoch)
-                {
+                let known = partition.leadership.as_ref();
+                if known.is_none_or(|known| known.partition_epoch < *partition_epoch) {
                     partition.listed_at = self.metadata_ends.get(&node).copied().unwrap_or(i64::MAX);
                     partition.leadership = Leadership::of(note);
                 }
@@ -334,6 +328,7 @@ impl History {
             Note::HighWatermark { partition, offset } => self.replica(partition, node)?.high_watermark = *offset,
             _ => {}
         }
+
         Some(())
     }
 
@@ -345,27 +340,24 @@ impl History {
             self.partitions.retain(|name, _| name.topic != topic);
             self.sends.make_obsolete(topic);
             self.shares.partitions.retain(|share| share.partition.topic != topic);
-            let processed = self.group_processed.values_mut();
-            processed.for_each(|processed| processed.retain(|name, _| name.topic != topic));
-            self.clients
-                .iter_mut()
-                .chain(self.undeclared.values_mut())
-                .for_each(|client| client.forget_offsets(topic));
+            for processed in self.group_processed.values_mut() {
+                processed.retain(|name, _| name.topic != topic);
+            }
+            for client in self.clients.iter_mut().chain(self.undeclared.values_mut()) {
+                client.forget_offsets(topic);
+            }
         }
+
         reporters.push(node);
     }
 
     fn replica(&mut self, partition: &TopicPartition, node: i32) -> Option<&mut ReplicaHistory> {
-        Some(
-            user_partition(&mut self.partitions, partition)?
-                .replicas
-                .entry(node)
-                .or_default(),
-        )
+        let partition = user_partition(&mut self.partitions, partition)?;
+        Some(partition.replicas.entry(node).or_default())
     }
 }
 
-/// `None` for an internal topic.
+/// The history of a partition, which is created if it is missing. An internal topic has none.
 fn user_partition<'a>(
     partitions: &'a mut BTreeMap<TopicPartition, PartitionHistory>,
     name: &TopicPartition,

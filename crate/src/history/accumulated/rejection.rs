@@ -16,7 +16,7 @@ use crate::wire::{ErrorCode, RequestFrame};
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Rejection {
-    /// Of its first record.
+    /// The sequence number of the batch's first record.
     pub sequence: i32,
     /// The offset of the batch that it repeats. `None` if it was out of order.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -24,7 +24,7 @@ pub(crate) struct Rejection {
 }
 
 impl Rejection {
-    /// `None` for any other note, or unless the event has read a request with one batch for that partition index.
+    /// The rejection that a note reports, if the event has read a request with just one batch for that partition index.
     pub(super) fn of(note: &Note, event: &Event, recording: &Recording) -> Option<Rejection> {
         let (partition, duplicate_of) = match note {
             Note::DuplicateBatch { partition, base_offset } => (partition, Some(*base_offset)),
@@ -35,13 +35,20 @@ impl Rejection {
             }
             _ => return None,
         };
+
         let write = frame_read(event, recording)?;
         let sent = recording.event(write.ordinal)?;
         let bytes = sent_bytes(sent, Cause { event: sent.id, effect: Some(write.effect) })?;
         let request: ProduceRequest = RequestFrame::new(without_prefix(&bytes)).ok()?.read()?;
+
         let batches = request.topic_data.into_iter().flat_map(|topic| topic.partition_data);
-        let mut own = batches.filter(|data| data.index == partition.partition);
-        let records = own.next().filter(|_| own.next().is_none())?.records?;
-        Some(Rejection { sequence: Batch::new(records.to_bytes().ok()?).ok()?.base_sequence(), duplicate_of })
+        let mut matching = batches.filter(|data| data.index == partition.partition);
+        let data = matching.next()?;
+        if matching.next().is_some() {
+            return None;
+        }
+
+        let records = data.records?.to_bytes().ok()?;
+        Some(Rejection { sequence: Batch::new(records).ok()?.base_sequence(), duplicate_of })
     }
 }

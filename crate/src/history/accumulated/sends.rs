@@ -17,17 +17,19 @@ const RECENT_SENDS: usize = 128;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Sends {
-    /// By id. Shared with checkpoints.
+    /// The sends that are kept one by one, in the order of their ids. They are shared with checkpoints.
     recent: Vec<Arc<Send>>,
-    /// Including those that are only counted.
+    /// The number of sends, including those that are only counted.
     count: usize,
-    /// How many of them have `is_extra_attempt`.
+    /// How many sends have `is_extra_attempt`.
     extra_attempts: usize,
-    /// How many of those that are only counted were acknowledged, and how many failed.
-    older: (usize, usize),
+    /// How many of the sends that are only counted were acknowledged.
+    older_acknowledged: usize,
+    /// How many of the sends that are only counted failed.
+    older_failed: usize,
     /// How many acknowledged sends that are only counted never reached a log, and how many of those had acks=all.
     pub never_appended: (usize, usize),
-    /// Whether one had acks=0, so that its success is no acknowledgement.
+    /// Whether any send had acks=0, so that its success is no acknowledgement.
     pub has_acks_zero: bool,
     /// The first send of each value, key and topic.
     originals: BTreeMap<(Option<Bytes>, Option<Bytes>, String), usize>,
@@ -39,7 +41,7 @@ pub(crate) struct Sends {
 pub(crate) struct Send {
     /// Sends are numbered from 0.
     pub id: usize,
-    /// `None` for a host's own client. Its keys and values are not known.
+    /// The client that sent the record. `None` for a host's own client, whose keys and values are not known.
     pub sender: Option<Sender>,
     pub topic: String,
     pub key: Option<Bytes>,
@@ -48,7 +50,7 @@ pub(crate) struct Send {
     pub bytes: usize,
     /// Whether the record names its partition.
     pub has_partition: bool,
-    /// Which of its client's retries was its last, from 1, or else 0.
+    /// The number, from 1, of its client's retry that last included this send. It is 0 if none did.
     pub last_retry: usize,
     /// The first send with the same topic, key and value. It differs if a scripted program sent the record again, or a real
     /// client retried it in another partition or after its acknowledgement.
@@ -59,9 +61,9 @@ pub(crate) struct Send {
     pub is_extra_attempt: bool,
     pub acks_all: bool,
     pub state: SendState,
-    /// Known once it is in a batch.
+    /// The partition, which is known once the record is in a batch.
     pub partition: Option<TopicPartition>,
-    /// Oldest first. There are several if its batch was retried.
+    /// Where leaders appended the record, oldest first. There are several if its batch was retried.
     pub appends: Vec<Append>,
     /// The last request that carried it has neither arrived nor been lost.
     pub in_network: bool,
@@ -71,9 +73,9 @@ pub(crate) struct Send {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Sender {
-    /// By its index in the experiment.
+    /// A client of the experiment, by its index.
     Client(usize),
-    /// By its gateway, and its index there.
+    /// A real client, by its gateway and its index there.
     Real(ProcessId, usize),
     /// The latest producer of one terminal.
     ToolProducer(ProcessId),
@@ -101,6 +103,13 @@ pub(crate) enum SendState {
     Abandoned,
 }
 
+#[derive(Clone, Copy, Default)]
+pub(super) struct SendOptions {
+    pub acks_all: bool,
+    /// Whether a record that equals an earlier one counts as a copy of it.
+    pub match_by_value: bool,
+}
+
 #[derive(Debug, Clone)]
 pub(super) struct ProducerBatch {
     pub partition: TopicPartition,
@@ -115,7 +124,7 @@ impl Send {
 }
 
 impl Sends {
-    /// All of them, unless the history is summarized.
+    /// The sends that are kept one by one. That is all of them, unless the history is summarized.
     pub fn recent(&self) -> &[Arc<Send>] {
         &self.recent
     }
@@ -132,14 +141,14 @@ impl Sends {
                 .filter(|send| send.state == state && !send.is_extra_attempt)
                 .count()
         };
-        (self.older.0 + in_state(SendState::Acknowledged), self.older.1 + in_state(SendState::Failed))
+        (self.older_acknowledged + in_state(SendState::Acknowledged), self.older_failed + in_state(SendState::Failed))
     }
 
     pub fn pending(&self) -> usize {
         self.recent.iter().filter(|send| send.is_pending()).count()
     }
 
-    /// Its index in [`Sends::recent`].
+    /// The index of a send in [`Sends::recent`].
     pub fn index_of(&self, id: usize) -> Option<usize> {
         numbered::index_of(&self.recent, id, |send| send.id)
     }
@@ -162,22 +171,19 @@ impl Sends {
         }
     }
 
-    /// Returns its id. With `match_by_value`, a record that equals an earlier one counts as a copy of it.
-    pub(super) fn add(
-        &mut self,
-        sender: Option<Sender>,
-        record: &ProducerRecord,
-        acks_all: bool,
-        match_by_value: bool,
-    ) -> usize {
+    /// Adds a send, and returns its id.
+    pub(super) fn add(&mut self, sender: Option<Sender>, record: &ProducerRecord, options: SendOptions) -> usize {
         let id = self.count;
         let ProducerRecord { topic, key, value, .. } = record;
-        let original = match_by_value.then(|| {
+        let original = if options.match_by_value {
             *self
                 .originals
                 .entry((value.clone(), key.clone(), topic.clone()))
                 .or_insert(id)
-        });
+        } else {
+            id
+        };
+
         let headers = record
             .headers
             .iter()
@@ -192,10 +198,10 @@ impl Sends {
             bytes: one_record_size_upper_bound(key.as_deref(), value.as_deref(), headers),
             has_partition: record.partition.is_some(),
             last_retry: 0,
-            original: original.unwrap_or(id),
+            original,
             observed_id: None,
             is_extra_attempt: false,
-            acks_all,
+            acks_all: options.acks_all,
             state: SendState::Buffered,
             partition: None,
             appends: Vec::new(),
@@ -210,13 +216,15 @@ impl Sends {
         if record.is_retry && self.get(id).is_some_and(|send| send.observed_id.is_none()) {
             let earlier = self.observed(gateway, record.id);
             let original = earlier.map_or(id, |send| send.original);
-            let extra = earlier
-                .filter(|send| send.state != SendState::Acknowledged)
-                .map_or(id, |send| send.id);
+            let extra = match earlier {
+                Some(earlier) if earlier.state != SendState::Acknowledged => earlier.id,
+                _ => id,
+            };
             self.update(&[id], |send| send.original = original);
             self.update(&[extra], |send| send.is_extra_attempt = true);
             self.extra_attempts += 1;
         }
+
         self.update(&[id], |send| {
             send.sender = Some(Sender::Real(gateway, client));
             send.observed_id = Some(record.id);
@@ -230,13 +238,16 @@ impl Sends {
         self.recent.iter().map(Arc::as_ref).rfind(|send| {
             send.observed_id == Some(record)
                 && !send.is_extra_attempt
-                && matches!(send.sender, Some(Sender::Real(of, _)) if of == gateway)
+                && matches!(send.sender, Some(Sender::Real(process, _)) if process == gateway)
         })
     }
 
     pub(super) fn add_to_batch(&mut self, id: usize, batch: &mut ProducerBatch) {
         batch.sends.push(id);
-        self.update(&[id], |send| (send.partition, send.state) = (Some(batch.partition.clone()), SendState::Buffered));
+        self.update(&[id], |send| {
+            send.partition = Some(batch.partition.clone());
+            send.state = SendState::Buffered;
+        });
     }
 
     /// Changes the state of those sends whose callback has not run.
@@ -250,12 +261,15 @@ impl Sends {
 
     pub(super) fn enter_network(&mut self, request: WriteId, batches: Vec<ProducerBatch>) {
         for batch in &batches {
-            self.update(&batch.sends, |send| (send.state, send.in_network) = (SendState::InFlight, true));
+            self.update(&batch.sends, |send| {
+                send.state = SendState::InFlight;
+                send.in_network = true;
+            });
         }
         self.requests.insert(request, batches.into());
     }
 
-    /// A frame has arrived or is lost. Returns whether it is a Produce request.
+    /// Records that a frame has arrived or is lost. Returns whether it is a Produce request.
     pub(super) fn leave_network(&mut self, request: WriteId) -> bool {
         self.update(&self.ids_in(request), |send| send.in_network = false);
         self.requests.contains_key(&request)
@@ -275,12 +289,10 @@ impl Sends {
     }
 
     pub(super) fn make_obsolete(&mut self, topic: &str) {
-        for send in self
-            .recent
-            .iter_mut()
-            .filter(|send| send.topic == topic && !send.appends.is_empty())
-        {
-            Arc::make_mut(send).is_obsolete = true;
+        for send in &mut self.recent {
+            if send.topic == topic && !send.appends.is_empty() {
+                Arc::make_mut(send).is_obsolete = true;
+            }
         }
     }
 }
@@ -293,33 +305,49 @@ impl History {
 
     /// Replaces the older sends that are complete with counts in their client and offsets in their partition.
     pub(super) fn summarize_sends(&mut self) {
-        let newest = self.sends.count.saturating_sub(RECENT_SENDS);
+        let first_recent = self.sends.count.saturating_sub(RECENT_SENDS);
+        self.count_older_sends(first_recent);
+        self.sends.originals.clear();
+        self.forget_closed_batches(first_recent);
+    }
+
+    /// Counts and removes the sends below the id `first_recent`, except those that are pending or at the end of a log.
+    fn count_older_sends(&mut self, first_recent: usize) {
         self.sends.recent.retain(|send| {
-            let partition = send
-                .partition
-                .as_ref()
-                .and_then(|partition| self.partitions.get_mut(partition));
-            let partition = partition.filter(|_| !send.is_obsolete && !send.appends.is_empty());
-            let is_in_tail = partition
-                .as_ref()
-                .zip(send.appends.last())
-                .is_some_and(|(partition, append)| {
+            let is_in_log = !send.is_obsolete && !send.appends.is_empty();
+            let partition = match &send.partition {
+                Some(name) if is_in_log => self.partitions.get_mut(name),
+                _ => None,
+            };
+            let is_in_tail = match (&partition, send.appends.last()) {
+                (Some(partition), Some(append)) => {
                     (partition.end - TAIL_OFFSETS..partition.end + TAIL_OFFSETS).contains(&append.offset)
-                });
-            if send.id >= newest || send.is_pending() || send.in_network || is_in_tail {
+                }
+                _ => false,
+            };
+            if send.id >= first_recent || send.is_pending() || send.in_network || is_in_tail {
                 return true;
             }
+
             if let Some(partition) = partition {
                 partition.add_older(send);
             } else if send.state == SendState::Acknowledged && send.appends.is_empty() && is_user_topic(&send.topic) {
-                self.sends.never_appended.0 += 1;
-                self.sends.never_appended.1 += usize::from(send.acks_all);
+                let (total, with_acks_all) = &mut self.sends.never_appended;
+                *total += 1;
+                if send.acks_all {
+                    *with_acks_all += 1;
+                }
             }
+
             if send.is_extra_attempt {
                 return false;
             }
-            self.sends.older.0 += usize::from(send.state == SendState::Acknowledged);
-            self.sends.older.1 += usize::from(send.state == SendState::Failed);
+            match send.state {
+                SendState::Acknowledged => self.sends.older_acknowledged += 1,
+                SendState::Failed => self.sends.older_failed += 1,
+                _ => {}
+            }
+
             let client = send.sender.and_then(|sender| match sender {
                 Sender::Client(client) => self.clients.get_mut(client),
                 _ => Some(self.undeclared.entry(sender).or_default()),
@@ -329,15 +357,19 @@ impl History {
             }
             false
         });
-        self.sends.originals.clear();
+    }
+
+    /// Forgets the requests, batches and appends whose sends are all complete.
+    fn forget_closed_batches(&mut self, first_recent: usize) {
         let mut requests = std::mem::take(&mut self.sends.requests);
         // An append can wait for a transaction's verification, even after a send with acks=0 is complete.
         let is_open = |id: &usize| {
             self.sends
                 .get(*id)
-                .is_some_and(|send| send.is_pending() || send.in_network || send.id >= newest)
+                .is_some_and(|send| send.is_pending() || send.in_network || send.id >= first_recent)
         };
         requests.retain(|_, batches| batches.iter().flat_map(|batch| &batch.sends).any(is_open));
+
         for client in &mut self.clients {
             client.sends.retain(|_, id| is_open(id));
             client.batches.retain(|_, batch| batch.sends.iter().any(is_open));
@@ -346,6 +378,7 @@ impl History {
             terminal.batches.retain(|_, entry| entry.0.sends.iter().any(is_open));
         }
         self.sends.requests = requests;
+
         for partition in self.partitions.values_mut() {
             partition
                 .appends

@@ -11,13 +11,13 @@ use crate::wire::{ApiKey, RequestFrame};
 
 /// How many ranges below a start offset a summarized history keeps. The leader limits the others.
 const FINISHED_RANGES_MAX: usize = 64;
-/// Of more members, those with the oldest heartbeats are forgotten.
+/// Beyond this many members, those with the oldest heartbeats are forgotten.
 const MEMBERS_MAX: usize = 256;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Shares {
     pub partitions: Vec<SharePartitionHistory>,
-    /// In the order of their last heartbeats.
+    /// The members of all share groups, in the order of their last heartbeats.
     pub members: Vec<ShareMember>,
 }
 
@@ -36,7 +36,7 @@ pub(crate) struct SharePartitionHistory {
     pub start_offset: i64,
     /// The broker that loaded the state last. A former leader's locks still expire, without any effect.
     leader: i32,
-    /// Ascending and disjoint.
+    /// The state of each range of offsets. The ranges are ascending and disjoint.
     ranges: Vec<(Range<i64>, DeliveryState)>,
 }
 
@@ -83,14 +83,13 @@ impl SharePartitionHistory {
     /// Splits the range that spans `offset`, and returns how many ranges lie below it.
     fn split_at(&mut self, offset: i64) -> usize {
         let index = self.ranges.partition_point(|(offsets, _)| offsets.end <= offset);
-        let Some((offsets, state)) = self
-            .ranges
-            .get_mut(index)
-            .filter(|(offsets, _)| offsets.start < offset)
-        else {
+        let Some((offsets, state)) = self.ranges.get_mut(index) else { return index };
+        if offsets.start >= offset {
             return index;
-        };
-        let below = (std::mem::replace(&mut offsets.start, offset)..offset, state.clone());
+        }
+
+        let below = (offsets.start..offset, state.clone());
+        offsets.start = offset;
         self.ranges.insert(index, below);
         index + 1
     }
@@ -100,30 +99,34 @@ impl SharePartitionHistory {
         if offsets.is_empty() {
             return;
         }
+
         let lock = transition.lock.map(|lock| (transition.member_id.clone(), now + lock));
         let state = DeliveryState { state: transition.state, delivery_count: transition.delivery_count, lock };
         let mut first = self.split_at(offsets.start);
         let mut end = self.split_at(offsets.end);
-        if let Some((before, _)) = self.ranges[..first]
-            .last()
-            .filter(|(of, same)| of.end == offsets.start && *same == state)
+
+        // A neighbour in the same state is merged into the new range.
+        if let Some((before, before_state)) = self.ranges[..first].last()
+            && before.end == offsets.start
+            && *before_state == state
         {
             offsets.start = before.start;
-            first = first - 1;
+            first -= 1;
         }
-        if let Some((after, _)) = self
-            .ranges
-            .get(end)
-            .filter(|(of, same)| of.start == offsets.end && *same == state)
+        if let Some((after, after_state)) = self.ranges.get(end)
+            && after.start == offsets.end
+            && *after_state == state
         {
             offsets.end = after.end;
-            end = end + 1;
+            end += 1;
         }
+
         self.ranges.drain(first..end);
         self.ranges.insert(first, (offsets, state));
     }
 
-    /// A leader may crash before it reports how a record ended. That record's state is then unknown.
+    /// Moves the start offset. A leader may crash before it reports how a record ended, so unfinished states below the
+    /// new start are forgotten.
     fn set_start_offset(&mut self, offset: i64) {
         self.start_offset = offset;
         self.split_at(offset);
@@ -169,27 +172,31 @@ impl Shares {
             }
             _ => {}
         }
+
         Some(())
     }
 
     fn load(&mut self, leader: i32, group: &str, partition: &TopicPartition, start_offset: i64) {
-        let Some(known) = self
-            .index_of(group, partition)
-            .and_then(|index| self.partitions.get_mut(index))
-        else {
-            let group = group.to_owned();
-            let partition = partition.clone();
-            let ranges = Vec::new();
-            return self
-                .partitions
-                .push(SharePartitionHistory { group, partition, start_offset, leader, ranges });
+        let Some(index) = self.index_of(group, partition) else {
+            self.partitions.push(SharePartitionHistory {
+                group: group.to_owned(),
+                partition: partition.clone(),
+                start_offset,
+                leader,
+                ranges: Vec::new(),
+            });
+            return;
         };
+
+        let known = &mut self.partitions[index];
+
         known.leader = leader;
         known.set_start_offset(start_offset);
         known.ranges.retain(|(offsets, _)| offsets.start < start_offset);
     }
 
-    /// Only its heartbeats tell which process a member is: console tools, for one, all have the same `client.id`.
+    /// Learns which process each member is from its heartbeats. A `client.id` does not tell, because all console tools
+    /// have the same one.
     pub(super) fn client_event(&mut self, process: ProcessId, event: &Event) {
         for request in event.effects().iter().filter_map(|effect| heartbeat(&effect.kind)) {
             self.members.retain(|member| member.id != request.member_id);
@@ -212,7 +219,9 @@ impl Shares {
 fn heartbeat(effect: &EffectKind) -> Option<ShareGroupHeartbeatRequest> {
     let EffectKind::Send { chunks, .. } = effect else { return None };
     let Slice::Bytes(frame) = chunks.first()? else { return None };
-    let frame =
-        Some(without_prefix(frame)).filter(|frame| frame.starts_with(&ApiKey::SHARE_GROUP_HEARTBEAT.0.to_be_bytes()));
-    RequestFrame::new(frame?).ok()?.read()
+    let frame = without_prefix(frame);
+    if !frame.starts_with(&ApiKey::SHARE_GROUP_HEARTBEAT.0.to_be_bytes()) {
+        return None;
+    }
+    RequestFrame::new(frame).ok()?.read()
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::sends::ProducerBatch;
+use super::sends::{ProducerBatch, SendOptions};
 use super::{History, SendState, Sender};
 use crate::history::story::sent_bytes;
 use crate::node::{CallId, EffectKind, Input, Note, Observation, ProducerRecord};
@@ -17,7 +17,7 @@ use crate::wire::messages::produce::ProduceRequest;
 pub(super) struct TerminalHistory {
     pub(super) sends: BTreeMap<CallId, usize>,
     last_call: Option<CallId>,
-    /// Each with the calls of its sends. Shared with checkpoints.
+    /// Each open batch, with the calls of its sends. They are shared with checkpoints.
     pub(super) batches: BTreeMap<u64, Arc<(ProducerBatch, Vec<CallId>)>>,
 }
 
@@ -28,6 +28,7 @@ impl History {
             let pending: Vec<usize> = std::mem::take(terminal).sends.into_values().collect();
             self.sends.set_pending_state(&pending, SendState::Abandoned);
         }
+
         self.tool_event(process, event);
         let terminal = self.terminals.entry(process).or_default();
         for (index, effect) in (0..).zip(event.effects()) {
@@ -43,11 +44,12 @@ impl History {
                     let record = ProducerRecord { topic: batch.partition.topic.clone(), ..ProducerRecord::default() };
                     let id = *terminal.sends.entry(*call).or_insert_with(|| {
                         // A real producer may retry a send that seemed complete.
-                        let earlier = (Some(*call) <= terminal.last_call).then(|| self.sends.observed(process, call.0));
-                        earlier
-                            .flatten()
-                            .map(|send| send.id)
-                            .unwrap_or_else(|| self.sends.add(None, &record, false, false))
+                        if Some(*call) <= terminal.last_call
+                            && let Some(earlier) = self.sends.observed(process, call.0)
+                        {
+                            return earlier.id;
+                        }
+                        self.sends.add(None, &record, SendOptions::default())
                     });
                     terminal.last_call = terminal.last_call.max(Some(*call));
                     self.sends.add_to_batch(id, batch);
@@ -62,9 +64,9 @@ impl History {
                         .iter()
                         .filter_map(|batch| Some(terminal.batches.get(batch)?.0.clone()))
                         .collect();
-                    batches
-                        .iter()
-                        .for_each(|batch| self.sends.update(&batch.sends, |send| send.acks_all = acks_all));
+                    for batch in &batches {
+                        self.sends.update(&batch.sends, |send| send.acks_all = acks_all);
+                    }
                     self.sends.enter_network(request, batches);
                 }
                 Note::BatchCompleted { batch, .. }
@@ -73,9 +75,11 @@ impl History {
                     let Some(entry) = terminal.batches.remove(batch) else { continue };
                     let (ProducerBatch { sends, .. }, calls) = &*entry;
                     let is_ok = matches!(note, Note::BatchCompleted { .. });
-                    self.sends
-                        .set_pending_state(sends, if is_ok { SendState::Acknowledged } else { SendState::Failed });
-                    calls.iter().for_each(|call| _ = terminal.sends.remove(call));
+                    let state = if is_ok { SendState::Acknowledged } else { SendState::Failed };
+                    self.sends.set_pending_state(sends, state);
+                    for call in calls {
+                        terminal.sends.remove(call);
+                    }
                 }
                 Note::Observed(Observation::Batch { client, batch, partition, records, .. }) => {
                     let ids = terminal.batches.get(batch).map_or(&[][..], |entry| &entry.0.sends);
@@ -85,10 +89,8 @@ impl History {
                     let client = self.undeclared.entry(Sender::Real(process, *client)).or_default();
                     let retries = records.iter().filter(|record| record.is_retry).count();
                     client.retries += retries;
-                    client
-                        .records
-                        .meters
-                        .add(&partition.topic, event.at, (records.len() - retries) as u64);
+                    let first_attempts = (records.len() - retries) as u64;
+                    client.records.meters.add(&partition.topic, event.at, first_attempts);
                 }
                 Note::Observed(
                     Observation::Fetched { client, partition, records, newest, .. }
@@ -112,10 +114,6 @@ impl History {
 /// The `acks` of the Produce request that an effect sends.
 fn requested_acks(event: &Event, effect: u32) -> Option<i16> {
     let bytes = sent_bytes(event, Cause { event: event.id, effect: Some(effect) })?;
-    Some(
-        RequestFrame::new(without_prefix(&bytes))
-            .ok()?
-            .read::<ProduceRequest>()?
-            .acks,
-    )
+    let request: ProduceRequest = RequestFrame::new(without_prefix(&bytes)).ok()?.read()?;
+    Some(request.acks)
 }

@@ -1,5 +1,6 @@
 //! The producers and consumers of console tools.
 
+use super::sends::SendOptions;
 use super::{ClientHistory, History, SendState, Sender};
 use crate::experiment::ClientKind;
 use crate::node::{Input, Instant, Note, ProducerRecord, ToolNote};
@@ -27,11 +28,11 @@ impl ToolClient {
 impl History {
     pub(super) fn tool_event(&mut self, terminal: ProcessId, event: &Event) {
         if matches!(event.what, EventKind::Handled { input: Input::Started, .. }) {
-            self.tools
-                .iter_mut()
-                .filter(|tool| tool.terminal == terminal)
-                .for_each(|tool| tool.is_latest = false);
+            for tool in self.tools.iter_mut().filter(|tool| tool.terminal == terminal) {
+                tool.is_latest = false;
+            }
         }
+
         let mut polled = 0;
         for note in event.notes() {
             match note {
@@ -60,7 +61,7 @@ impl History {
         self.undeclared.insert(sender, ClientHistory::default());
     }
 
-    /// `polled` is the number of records of the last poll.
+    /// Applies a note of the tool in a terminal. `polled` is the number of records of its last poll.
     fn tool_note(&mut self, terminal: ProcessId, note: &ToolNote, at: Instant, polled: usize) {
         let new = |kind| ToolClient {
             terminal,
@@ -82,20 +83,23 @@ impl History {
             }
             ToolNote::Sent { call, topic, key, value, partition } => {
                 let record = ProducerRecord { topic, key, value, partition, ..ProducerRecord::default() };
-                sends.insert(
-                    call,
-                    self.sends
-                        .add(Some(Sender::ToolProducer(terminal)), &record, false, false),
-                );
+                let id = self
+                    .sends
+                    .add(Some(Sender::ToolProducer(terminal)), &record, SendOptions::default());
+                sends.insert(call, id);
             }
-            ToolNote::SendFailed(call) => self
-                .sends
-                .set_pending_state(sends.get(&call).copied().as_slice(), SendState::Failed),
+            ToolNote::SendFailed(call) => {
+                if let Some(id) = sends.get(&call) {
+                    self.sends.set_pending_state(&[*id], SendState::Failed);
+                }
+            }
             ToolNote::Polled(newest) => {
                 let sender = Sender::ToolConsumer(terminal);
                 let tool = self.tools.iter().find(|tool| tool.sender() == sender);
-                self.groups_read_by_tools
-                    .extend(tool.and_then(|tool| tool.group.clone()));
+                if let Some(group) = tool.and_then(|tool| tool.group.clone()) {
+                    self.groups_read_by_tools.insert(group);
+                }
+
                 let Some((consumer, first)) = self.undeclared.get_mut(&sender).zip(newest.first()) else { return };
                 consumer.receive_newest(&first.partition.topic, polled, &newest);
             }

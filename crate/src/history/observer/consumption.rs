@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::Observer;
 use crate::experiment::ClientKind;
-use crate::history::accumulated::{Missed, Processed, Received};
+use crate::history::accumulated::{ClientHistory, Missed, Processed, Received};
 use crate::history::state::{GroupView, MemberView};
 use crate::history::status::Status;
 use crate::node::TopicPartition;
@@ -13,7 +13,8 @@ use crate::ordered::{BTreeMap, BTreeSet};
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Consumed<'a> {
     Processed(&'a Processed),
-    /// Returned by a poll before a crash or a close, processed by no member, and below the committed offset.
+    /// A record that a poll returned before a crash or a close, that no member processed, and that is now below the
+    /// committed offset.
     Skipped(&'a Received),
 }
 
@@ -31,17 +32,19 @@ impl<'a> Observer<'a> {
         self.group(self.config(client).get("group.id")?)
     }
 
-    /// A consumer that has crashed is a member until its session times out.
+    /// The group member that a consumer is. A consumer that has crashed is a member until its session times out.
     pub fn member(&self, client: usize) -> Option<&MemberView> {
         let history = self.history.clients.get(client)?;
         let instance_id = self.config(client).remove("group.instance.id");
         let mut members = self.group_of(client).into_iter().flat_map(|group| &group.members);
-        // Two Java programs have the same default `client.id`, by which the history finds a member.
+
+        // The history finds a member by `client.id`, but two Java programs have the same default one.
         let lab = self.snapshot.lab;
-        let own = lab
-            .consumer_state(client)
-            .filter(|_| lab.programs().is_started_by_program(client));
-        let member_id = own.map_or_else(|| history.member_id.clone(), |own| own.member_id);
+        let member_id = match lab.consumer_state(client) {
+            Some(consumer) if lab.programs().is_started_by_program(client) => consumer.member_id,
+            _ => history.member_id.clone(),
+        };
+
         members.find(|member| {
             member_id.as_ref() == Some(&member.id) || (instance_id.is_some() && member.instance_id == instance_id)
         })
@@ -60,29 +63,26 @@ impl<'a> Observer<'a> {
             .collect()
     }
 
-    /// In each partition of its assignment. A consumer that has crashed has none.
+    /// A consumer's position in each partition of its assignment. A consumer that has crashed has none.
     pub fn positions(&self, client: usize) -> Vec<(TopicPartition, i64)> {
-        let kind = self
-            .snapshot
-            .lab
-            .experiment()
-            .clients
-            .get(client)
-            .map(|client| client.kind);
-        let reads = kind == Some(ClientKind::Consumer) && self.client_status(client) != Status::Crashed;
-        let Some(history) = self.history.clients.get(client).filter(|_| reads) else { return Vec::new() };
+        let declared = self.snapshot.lab.experiment().clients.get(client);
+        let is_consumer = declared.is_some_and(|declared| declared.kind == ClientKind::Consumer);
+        if !is_consumer || self.client_status(client) == Status::Crashed {
+            return Vec::new();
+        }
+
+        let Some(history) = self.history.clients.get(client) else { return Vec::new() };
         let position = |partition| history.positions.get(&partition).map(|offset| (partition, *offset));
         self.assignment(client).into_iter().filter_map(position).collect()
     }
 
     /// The deleted offsets that its position has passed, and that neither it nor a member of its group has received.
     pub fn missed(&self, client: usize) -> &[Missed] {
-        let of_all = || {
-            (0..self.history.clients.len())
-                .map(|client| self.find_missed(client))
-                .collect()
-        };
-        self.missed.get_or_init(of_all).get(client).map_or(&[], Vec::as_slice)
+        let clients = 0..self.history.clients.len();
+        let by_client = self
+            .missed
+            .get_or_init(|| clients.map(|client| self.find_missed(client)).collect());
+        by_client.get(client).map_or(&[], Vec::as_slice)
     }
 
     fn find_missed(&self, client: usize) -> Vec<Missed> {
@@ -90,12 +90,14 @@ impl<'a> Observer<'a> {
         if passed.is_empty() {
             return Vec::new();
         }
+
         let group_of = |client| self.config(client).remove("group.id");
         let group = group_of(client);
         let clients = self.history.clients.iter().enumerate();
         let readers: Vec<_> = clients
             .filter(|(other, _)| *other == client || (group.is_some() && group_of(*other) == group))
             .collect();
+
         let unread = |missed: &Missed| {
             // What lies between received offsets are markers and compacted records.
             let Missed { partition, offsets, .. } = missed;
@@ -106,6 +108,7 @@ impl<'a> Observer<'a> {
             let offsets = last.map_or(offsets.start, |last| last + 1)..offsets.end;
             (!offsets.is_empty()).then(|| Missed { offsets, ..missed.clone() })
         };
+
         passed.iter().filter_map(unread).collect()
     }
 
@@ -113,6 +116,7 @@ impl<'a> Observer<'a> {
     pub fn missed_offsets(&self, clients: &[usize]) -> BTreeMap<TopicPartition, Vec<Range<i64>>> {
         let mut missed: Vec<_> = clients.iter().flat_map(|client| self.missed(*client)).collect();
         missed.sort_by_key(|missed| missed.offsets.start);
+
         let mut merged: BTreeMap<TopicPartition, Vec<Range<i64>>> = BTreeMap::new();
         for Missed { partition, offsets, .. } in missed {
             let ranges = merged.entry(partition.clone()).or_default();
@@ -121,46 +125,60 @@ impl<'a> Observer<'a> {
                 None => ranges.push(offsets.clone()),
             }
         }
+
         merged
     }
 
-    /// In the order of processing, with skipped records where they would have been. `None` without `handle`.
-    /// Records that are only counted are left out.
+    /// The records that a client has processed, in order, with skipped records where they would have been. Records that
+    /// are only counted are left out. Returns `None` for a program without `handle`.
     pub fn consumed(&self, client: usize) -> Option<Vec<Consumed<'a>>> {
-        let history = self
-            .history
-            .clients
-            .get(client)
-            .filter(|_| self.snapshot.lab.programs().handles_records(client))?;
-        let records = &history.records;
-        let group_id = self.config(client).remove("group.id");
-        let processed = records
-            .processed
-            .iter()
-            .map(|processed| (processed.record.run, Consumed::Processed(processed)));
-
-        let has_ended = matches!(self.client_status(client), Status::Crashed | Status::Closed);
-        // A share group delivers a record until a member acknowledges it or it is archived.
-        let offsets = self
-            .group_of(client)
-            .filter(|group| !group.is_share_group())
-            .map_or(&[][..], |group| &group.offsets);
-        let mut seen = BTreeSet::new();
-        let skipped = records.unprocessed.iter().chain(&records.received).filter(|record| {
-            let partition = &record.partition;
-            let offset = record.offset;
-            (has_ended || record.restarts < history.restarts)
-                && offsets
-                    .iter()
-                    .any(|of| of.partition == *partition && of.committed > Some(offset))
-                && !self.history.is_processed(client, group_id.as_deref(), record)
-                && seen.insert((partition, offset))
-        });
+        let history = self.history.clients.get(client)?;
+        if !self.snapshot.lab.programs().handles_records(client) {
+            return None;
+        }
 
         let mut by_run: BTreeMap<u32, Vec<Consumed<'a>>> = BTreeMap::new();
-        for (run, record) in processed.chain(skipped.map(|record| (record.restarts, Consumed::Skipped(record)))) {
-            by_run.entry(run).or_default().push(record);
+        for processed in &history.records.processed {
+            by_run
+                .entry(processed.record.run)
+                .or_default()
+                .push(Consumed::Processed(processed));
+        }
+        for record in self.skipped(client, history) {
+            by_run
+                .entry(record.restarts)
+                .or_default()
+                .push(Consumed::Skipped(record));
         }
         Some(by_run.into_values().flatten().collect())
+    }
+
+    /// The records that are [`Consumed::Skipped`], each once.
+    fn skipped(&self, client: usize, history: &'a ClientHistory) -> Vec<&'a Received> {
+        let group_id = self.config(client).remove("group.id");
+        let has_ended = matches!(self.client_status(client), Status::Crashed | Status::Closed);
+        // A share group skips nothing: it delivers a record until a member acknowledges it or it is archived.
+        let offsets = match self.group_of(client) {
+            Some(group) if !group.is_share_group() => group.offsets.as_slice(),
+            _ => &[],
+        };
+        let is_committed = |record: &Received| {
+            offsets
+                .iter()
+                .any(|known| known.partition == record.partition && known.committed > Some(record.offset))
+        };
+
+        let mut seen = BTreeSet::new();
+        let mut skipped = Vec::new();
+        for record in history.records.unprocessed.iter().chain(&history.records.received) {
+            let has_run_ended = has_ended || record.restarts < history.restarts;
+            let is_skipped = has_run_ended
+                && is_committed(record)
+                && !self.history.is_processed(client, group_id.as_deref(), record);
+            if is_skipped && seen.insert((&record.partition, record.offset)) {
+                skipped.push(record);
+            }
+        }
+        skipped
     }
 }

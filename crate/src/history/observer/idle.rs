@@ -13,7 +13,7 @@ use crate::wire::ErrorCode;
 
 pub(crate) struct Idle {
     pub why: Message,
-    /// `None` if new records would not reach it.
+    /// Where the consumer waits for records. `None` if new records would not reach it.
     pub reads: Option<Subscription>,
 }
 
@@ -28,21 +28,34 @@ impl From<Message> for Idle {
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Subscription {
-    /// Each with its assigned partitions.
+    /// Each topic with its assigned partitions.
     topics: Vec<(String, Vec<i32>)>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pattern: Option<String>,
-    /// It has partitions, and a position in each, so it will not skip a new record.
+    /// Whether the consumer has partitions, and a position in each, so that it will not skip a new record.
     has_positions: bool,
+}
+
+/// The offsets that bound what a consumer can read of a partition.
+struct ReadableOffsets {
+    log_start: i64,
+    last_stable: i64,
+    high_watermark: i64,
+}
+
+impl ReadableOffsets {
+    fn has_records(&self) -> bool {
+        self.log_start < self.high_watermark
+    }
 }
 
 impl Subscription {
     fn of(ConsumerState { topics, pattern, positions, .. }: &ConsumerState) -> Subscription {
         let assigned = |topic: &String| {
-            positions
-                .iter()
-                .filter(|(of, _)| of.topic == *topic)
-                .map(|(of, _)| of.partition)
+            let partitions = positions.iter().map(|(partition, _)| partition);
+            partitions
+                .filter(|name| name.topic == *topic)
+                .map(|name| name.partition)
                 .collect()
         };
         Subscription {
@@ -54,7 +67,7 @@ impl Subscription {
 }
 
 impl Observer<'_> {
-    /// `None` unless the client is a running producer whose sends make no progress.
+    /// Why the sends of a running producer make no progress, if they make none.
     pub fn why_stalled(&self, sender: Sender, now: Instant) -> Option<Message> {
         let history = self.history_of(sender)?;
         let blocked = |why: Message, limit_ms: i64| message!("stall-blocked", why, ms = limit_ms);
@@ -79,8 +92,8 @@ impl Observer<'_> {
         })
     }
 
-    /// `None` unless the client is a running consumer that gets no records, and will not by itself. Once it has received
-    /// some, being at the end of the log needs no reason.
+    /// Why a running consumer gets no records, if it will not get any by itself. Once it has received some, being at the
+    /// end of the log needs no reason.
     pub fn why_idle(&self, sender: Sender) -> Option<Idle> {
         let history = self.history_of(sender)?;
         let client = self.running(sender)?;
@@ -89,6 +102,7 @@ impl Observer<'_> {
             .received
             .last()
             .is_some_and(|record| record.restarts == history.restarts);
+
         let idle = match client.consumer_state() {
             Some(consumer) => self.why_consumer_idle(sender, consumer),
             None => self.why_share_consumer_idle(&client.share_consumer_state()?.group?),
@@ -96,21 +110,21 @@ impl Observer<'_> {
         idle.filter(|idle| !has_received || idle.why.has_any(ids!["idle-no-partition", "idle-open-transaction"]))
     }
 
-    /// One that matches its pattern, and that it has not subscribed to yet.
+    /// A topic that matches the consumer's pattern, and that it has not subscribed to yet.
     pub fn undiscovered_topic(&self, consumer: &ConsumerState) -> Option<&String> {
-        let mut unknown = self
-            .history
-            .partitions
-            .keys()
-            .filter(|it| !consumer.topics.contains(&it.topic))
-            .peekable();
-        unknown.peek()?;
+        let is_unknown = |name: &&TopicPartition| !consumer.topics.contains(&name.topic);
+        let unknown: Vec<_> = self.history.partitions.keys().filter(is_unknown).collect();
+        if unknown.is_empty() {
+            return None;
+        }
+
         let source = consumer.pattern.as_ref()?;
         // The state does not say whether the client or the coordinator evaluates the pattern.
         let pattern = whole_name_regex(source).or_else(|_| re2::compile(source)).ok()?;
-        unknown
-            .find(|it| pattern.is_match(&it.topic) && self.ends(it).is_some())
-            .map(|it| &it.topic)
+        let found = unknown
+            .into_iter()
+            .find(|name| pattern.is_match(&name.topic) && self.ends(name).is_some())?;
+        Some(&found.topic)
     }
 
     fn why_consumer_idle(&self, sender: Sender, consumer: ConsumerState) -> Option<Idle> {
@@ -118,90 +132,109 @@ impl Observer<'_> {
         if let Some(topic) = self.undiscovered_topic(&consumer) {
             return Some(Idle { why: message!("idle-undiscovered", topic), reads });
         }
+
         let ConsumerState { topics, positions, paused, member_id, group, is_read_committed, starts_at_end, .. } =
             consumer;
         let group = group.as_deref().unwrap_or("");
         let is_tool = matches!(sender, Sender::ToolConsumer(_));
+        if !state::servers(self.snapshot.lab).any(|(node, _)| self.is_up(node)) {
+            return Some(message!("idle-no-broker").into());
+        }
+
         let mut partitions = self
             .history
             .partitions
             .keys()
             .filter(|partition| topics.contains(&partition.topic));
-        if !state::servers(self.snapshot.lab).any(|(node, _)| self.is_up(node)) {
-            return Some(message!("idle-no-broker").into());
-        } else if !partitions.any(|partition| self.ends(partition).is_some_and(|(start, _, end)| start < end)) {
-            return (!topics.is_empty() || member_id.is_some()).then(|| Idle { why: no_records(topics.iter()), reads });
-        } else if positions.is_empty() {
-            let is_member = |id: &String| member_id.as_ref() == Some(id);
-            let of = self.group(group).filter(|of| of.state == GroupState::Stable);
-            let member = of.and_then(|of| of.members.iter().find(|member| is_member(&member.id)));
-            return Some(match member.is_some_and(|member| member.target_assignment.is_empty()) {
-                true => message!("idle-no-partition", group).into(),
-                false => message!("idle-joining", group).into(),
-            });
-        } else if paused == positions.len() {
+        if !partitions.any(|partition| self.ends(partition).is_some_and(|ends| ends.has_records())) {
+            let is_subscribed = !topics.is_empty() || member_id.is_some();
+            return is_subscribed.then(|| Idle { why: no_records(topics.iter()), reads });
+        }
+        if positions.is_empty() {
+            return Some(self.why_unassigned(group, member_id.as_ref()).into());
+        }
+        if paused == positions.len() {
             return Some(message!("idle-paused").into());
         }
-        let mut skipped = false;
+
+        let mut is_past_records = false;
         let mut is_held_back = false;
         for (partition, position) in &positions {
-            let (start, stable, end) = self.ends(partition)?;
+            let ends = self.ends(partition)?;
             let position = (*position)?;
-            if position < if is_read_committed { stable } else { end } {
+            let readable_end = if is_read_committed { ends.last_stable } else { ends.high_watermark };
+            if position < readable_end {
                 return None;
             }
-            skipped = skipped || start < position;
-            is_held_back = is_held_back || position < end;
+            is_past_records |= ends.log_start < position;
+            is_held_back |= position < ends.high_watermark;
         }
-        let why = match (is_held_back, skipped) {
-            (true, _) => return Some(message!("idle-open-transaction").into()),
-            (_, false) => message!("idle-empty-partitions"),
-            _ if starts_at_end && !self.has_group_received(group) => match is_tool {
-                true => message!("idle-tool-latest"),
-                false => message!("idle-latest"),
-            },
-            _ if member_id.is_some() && is_tool => message!("idle-tool-committed", group),
-            _ if member_id.is_some() => message!("idle-committed", group),
-            _ if is_tool => message!("idle-tool-at-end"),
-            _ => message!("idle-at-end"),
+        if is_held_back {
+            return Some(message!("idle-open-transaction").into());
+        }
+
+        let why = if !is_past_records {
+            message!("idle-empty-partitions")
+        } else if starts_at_end && !self.has_group_received(group) {
+            if is_tool { message!("idle-tool-latest") } else { message!("idle-latest") }
+        } else if member_id.is_some() {
+            if is_tool { message!("idle-tool-committed", group) } else { message!("idle-committed", group) }
+        } else if is_tool {
+            message!("idle-tool-at-end")
+        } else {
+            message!("idle-at-end")
         };
         Some(Idle { why, reads })
     }
 
+    /// Why a consumer has no partitions: its stable group has given it none, or it is still joining.
+    fn why_unassigned(&self, group: &str, member_id: Option<&String>) -> Message {
+        let stable = self.group(group).filter(|view| view.state == GroupState::Stable);
+        let member = stable.and_then(|view| view.members.iter().find(|member| member_id == Some(&member.id)));
+        if member.is_some_and(|member| member.target_assignment.is_empty()) {
+            message!("idle-no-partition", group)
+        } else {
+            message!("idle-joining", group)
+        }
+    }
+
     fn why_share_consumer_idle(&self, group: &str) -> Option<Idle> {
         let group = self.group(group)?;
-        let starts = group
-            .offsets
-            .iter()
-            .map(|offset| Some((offset.committed?, self.ends(&offset.partition)?)));
-        let starts: Vec<_> = starts.collect::<Option<_>>()?;
-        let why = if starts.is_empty() || starts.iter().any(|(start, (.., end))| start < end) {
+        if group.offsets.is_empty() {
             return None;
-        } else if starts.iter().all(|(_, (start, _, end))| start == end) {
-            no_records(
-                group
-                    .offsets
-                    .first()
-                    .map(|offset| &offset.partition.topic)
-                    .into_iter(),
-            )
+        }
+
+        let mut are_logs_empty = true;
+        for offset in &group.offsets {
+            let start_offset = offset.committed?;
+            let ends = self.ends(&offset.partition)?;
+            if start_offset < ends.high_watermark {
+                return None;
+            }
+            are_logs_empty &= ends.log_start == ends.high_watermark;
+        }
+
+        let why = if are_logs_empty {
+            no_records(group.offsets.iter().take(1).map(|offset| &offset.partition.topic))
         } else {
             message!("idle-share-start", group = group.id)
         };
+
         let topics =
             topics::indexes_by_topic(group.offsets.iter().map(|offset| &offset.partition), |name, all| (name, all));
         Some(Idle { why, reads: Some(Subscription { topics, pattern: None, has_positions: true }) })
     }
 
-    /// The log start offset, the last stable offset and the high watermark.
-    fn ends(&self, TopicPartition { topic, partition }: &TopicPartition) -> Option<(i64, i64, i64)> {
+    fn ends(&self, TopicPartition { topic, partition }: &TopicPartition) -> Option<ReadableOffsets> {
         let lab = self.snapshot.lab;
         let (node, ends) = state::latest_leader(lab, topic, *partition)?;
         let (_, server) = state::servers(lab).find(|(id, _)| *id == node)?;
-        let stable = server
-            .partition_transactions(topic, *partition)
-            .map(|known| known.last_stable_offset);
-        Some((ends.log_start_offset, stable.unwrap_or(ends.high_watermark), ends.high_watermark))
+        let transactions = server.partition_transactions(topic, *partition);
+        Some(ReadableOffsets {
+            log_start: ends.log_start_offset,
+            last_stable: transactions.map_or(ends.high_watermark, |known| known.last_stable_offset),
+            high_watermark: ends.high_watermark,
+        })
     }
 
     fn has_group_received(&self, group: &str) -> bool {
@@ -214,7 +247,7 @@ impl Observer<'_> {
     }
 }
 
-/// A pattern that matches nothing has no topics.
+/// Says that the topics have no records. The list is empty for a pattern that matches nothing.
 fn no_records<'a>(topics: impl Iterator<Item = &'a String>) -> Message {
     let topics: Vec<Message> = topics.map(|topic| Message::verbatim(format!("`{topic}`"))).collect();
     if topics.is_empty() {

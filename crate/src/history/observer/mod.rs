@@ -31,14 +31,21 @@ pub(crate) struct Observer<'a> {
     logs: OnceCell<Logs<'a>>,
     groups: OnceCell<Vec<GroupView>>,
     batches: OnceCell<Vec<FetchedBatch>>,
-    /// By client.
+    /// The offsets that each client has missed.
     missed: OnceCell<Vec<Vec<Missed>>>,
 }
 
 impl<'a> Observer<'a> {
     pub fn new(snapshot: Snapshot<'a>) -> Observer<'a> {
-        let (logs, groups, batches, missed) = Default::default();
-        Observer { snapshot, history: snapshot.history, opened: None, logs, groups, batches, missed }
+        Observer {
+            snapshot,
+            history: snapshot.history,
+            opened: None,
+            logs: OnceCell::new(),
+            groups: OnceCell::new(),
+            batches: OnceCell::new(),
+            missed: OnceCell::new(),
+        }
     }
 
     pub fn logs(&self) -> &Logs<'a> {
@@ -46,12 +53,12 @@ impl<'a> Observer<'a> {
             .get_or_init(|| Logs::read(self.snapshot.lab, self.history, self.opened.as_ref()))
     }
 
-    /// `None` if only their ends are read.
+    /// The logs, unless the history is summarized and only their ends are read.
     pub fn whole_logs(&self) -> Option<&Logs<'a>> {
         (!self.history.is_summarized).then(|| self.logs())
     }
 
-    /// Those of every partition's leader. `None` if only the logs' ends are read.
+    /// The batches of every partition's leader, unless only the logs' ends are read.
     pub fn leader_batches(&self) -> Option<&[FetchedBatch]> {
         let logs = self.whole_logs()?;
         Some(self.batches.get_or_init(|| {
@@ -88,14 +95,16 @@ impl<'a> Observer<'a> {
         }
     }
 
-    /// `None` unless it is running.
+    /// The state machine of a client, if that client is running.
     pub fn running(&self, sender: Sender) -> Option<&'a Client> {
         let lab = self.snapshot.lab;
         if let Sender::Client(client) = sender {
-            return lab
-                .running_client(client)
-                .filter(|_| self.client_status(client) == Status::Running);
+            if self.client_status(client) != Status::Running {
+                return None;
+            }
+            return lab.running_client(client);
         }
+
         let tool = self
             .history
             .tools
@@ -130,30 +139,26 @@ impl<'a> Observer<'a> {
         let process = self.snapshot.lab.servers().get(&node)?;
         let has_restarted = self.snapshot.lab.world().runs(*process).len() > 1;
         let serves = matches!(self.node_status(node)?, Status::Running | Status::Paused);
-        self.history
-            .went_down
-            .get(process)
-            .copied()
-            .filter(|_| has_restarted && serves)
+        if !has_restarted || !serves {
+            return None;
+        }
+        self.history.went_down.get(process).copied()
     }
 
     pub fn client_status(&self, client: usize) -> Status {
         let lab = self.snapshot.lab;
-        let process = lab
-            .clients()
-            .get(client)
-            .filter(|process| !lab.world().runs(**process).is_empty());
-        if process.is_none() && lab.programs().is_started_by_program(client) {
+        let process = lab.clients().get(client);
+        let has_run = process.is_some_and(|process| !lab.world().runs(*process).is_empty());
+        if !has_run && lab.programs().is_started_by_program(client) {
             return Status::Idle;
         }
-        let is_down = lab
-            .clients()
-            .get(client)
-            .is_some_and(|process| lab.world().state(*process) == ProcessState::Down);
+
+        let is_process_down = process.is_some_and(|process| lab.world().state(*process) == ProcessState::Down);
         // A run ends with its programs, so before the kill if the last of them ends with `crash`.
         // Stepping stops before the kill too.
-        let is_down =
-            is_down || ((lab.programs().ended() || self.snapshot.is_live()) && lab.programs().is_down(client));
+        let may_stop_before_kill = lab.programs().ended() || self.snapshot.is_live();
+        let is_down = is_process_down || (may_stop_before_kill && lab.programs().is_down(client));
+
         match self.history.clients.get(client) {
             Some(history) if history.is_closed => Status::Closed,
             _ if is_down => Status::Crashed,

@@ -25,10 +25,10 @@ impl State {
     }
 }
 
-/// Each is the state right after an event. A few temporary ones follow the position, where replaying is slow.
+/// Each keyframe is the state right after an event. A few temporary ones follow the position, where replaying is slow.
 #[derive(Clone)]
 pub(super) struct Keyframes {
-    /// In order. There is at least one.
+    /// The permanent keyframes, oldest first. There is at least one.
     permanent: VecDeque<State>,
     /// The last one that was passed is first. A replay on demand adds to them.
     temporary: RefCell<VecDeque<State>>,
@@ -72,12 +72,13 @@ impl Keyframes {
         let stored = candidates.fold(&self.permanent[index.saturating_sub(1)], |nearest, state| {
             if state.ordinal() > nearest.ordinal() { state } else { nearest }
         });
+
         current
             .filter(|state| is_before(state) && state.ordinal() >= stored.ordinal())
             .unwrap_or_else(|| stored.clone())
     }
 
-    /// Keeps those whose number of events passes the test.
+    /// Keeps the keyframes whose number of events passes the test.
     pub fn retain(&mut self, is_kept: impl Fn(u64) -> bool) {
         self.permanent.retain(|state| is_kept(state.ordinal()));
         self.temporary.get_mut().retain(|state| is_kept(state.ordinal()));

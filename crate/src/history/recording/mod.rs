@@ -55,11 +55,11 @@ struct RecordedAction {
 
 #[derive(Clone)]
 pub(crate) struct Recording {
-    /// Consecutive, up to the frontier.
+    /// The stored events. They are consecutive, and reach up to the frontier.
     events: VecDeque<Event>,
     processing: Vec<Processing>,
     java_notes: Vec<JavaNote>,
-    /// By client: how many records its program has processed at the frontier.
+    /// How many records each client's program has processed at the frontier.
     processed_counts: Vec<usize>,
     actions: Vec<RecordedAction>,
     keyframes: Keyframes,
@@ -95,7 +95,7 @@ fn last_notes(lab: &Lab) -> impl Iterator<Item = JavaNote> {
 }
 
 impl Recording {
-    /// `events` are those that led to `lab`.
+    /// Starts a recording at `lab`. `events` are the events that led to it.
     pub fn new(lab: Lab, events: Vec<Event>) -> Recording {
         Recording {
             events: events.into(),
@@ -122,7 +122,7 @@ impl Recording {
         &self.frontier
     }
 
-    /// With [`Recording::reached`]. After a change to it, only the frontier can be read.
+    /// The frontier, and [`Recording::reached`]. After a change to the frontier, no other position can be read.
     pub fn frontier_mut(&mut self) -> (&mut Lab, Instant) {
         (&mut self.frontier, self.reached)
     }
@@ -167,9 +167,10 @@ impl Recording {
     }
 
     pub fn processing(&self, ordinal: u64) -> &[Processing] {
-        let from = &self.processing[self
+        let first = self
             .processing
-            .partition_point(|processing| processing.event < ordinal)..];
+            .partition_point(|processing| processing.event < ordinal);
+        let from = &self.processing[first..];
         &from[..from.partition_point(|processing| processing.event == ordinal)]
     }
 
@@ -198,6 +199,7 @@ impl Recording {
         let at_limit = self.events.iter().rev().take_while(|event| event.at == limit);
         let is_full = events_max < usize::MAX && at_limit.count() >= events_max;
         let bound = if is_full { Instant(limit.0.saturating_sub(1)) } else { limit };
+
         let has_advanced = self.frontier.step_until(bound, &mut self.events);
         if has_advanced {
             self.finish_event();
@@ -218,11 +220,13 @@ impl Recording {
         let computed = self.computed();
         self.idle_until = None;
         self.reached = self.reached.max(lab.now());
+
         if computed.is_multiple_of(CHECK_EVERY) {
             self.checks.push((computed, lab.state_hash()));
         }
         self.java_notes.extend(last_notes(lab));
-        self.pass(lab, self.actions.len());
+        self.add_temporary_keyframe(lab, self.actions.len());
+
         self.processed_counts.resize(lab.clients().len(), 0);
         for (client, count) in self.processed_counts.iter_mut().enumerate() {
             let total = lab.programs().processed_count(client);
@@ -253,9 +257,8 @@ impl Recording {
     /// Moves to just after the last computed event and the last action at or before `at`.
     pub fn seek(&mut self, at: Instant) -> Result<(), ReplayDiverged> {
         let at = at.max(self.earliest().at);
-        self.go_to(
-            self.position_at(self.first_stored() + self.events.partition_point(|event| event.at <= at) as u64, at),
-        )
+        let ordinal = self.first_stored() + self.events.partition_point(|event| event.at <= at) as u64;
+        self.go_to(self.position_at(ordinal, at))
     }
 
     /// Moves to where `ordinal` events have happened, or as close as possible.
@@ -265,23 +268,22 @@ impl Recording {
         self.go_to(self.position_at(ordinal, last.map_or(self.earliest().at, |event| event.at)))
     }
 
-    /// Moves to just before an action. False if that is before the earliest position.
+    /// Moves to just before an action. Returns false if that is before the earliest position.
     pub fn seek_before_action(&mut self, index: usize) -> Result<bool, ReplayDiverged> {
-        let Some(taken) = self.actions.get(index).filter(|_| index >= self.earliest().actions) else {
+        if index < self.earliest().actions {
             return Ok(false);
-        };
-        self.go_to(Position { ordinal: taken.ordinal, actions: index, at: taken.at })
-            .map(|()| true)
+        }
+        let Some(taken) = self.actions.get(index) else { return Ok(false) };
+
+        self.go_to(Position { ordinal: taken.ordinal, actions: index, at: taken.at })?;
+        Ok(true)
     }
 
     fn position_at(&self, ordinal: u64, at: Instant) -> Position {
-        Position {
-            ordinal,
-            at,
-            actions: self
-                .actions
-                .partition_point(|taken| (taken.ordinal, taken.at) <= (ordinal, at)),
-        }
+        let actions = self
+            .actions
+            .partition_point(|taken| (taken.ordinal, taken.at) <= (ordinal, at));
+        Position { ordinal, actions, at }
     }
 
     fn go_to(&mut self, position: Position) -> Result<(), ReplayDiverged> {
@@ -290,6 +292,7 @@ impl Recording {
         if self.is_at_frontier() {
             return Ok(());
         }
+
         let (state, result) = self.replay(previous);
         self.state = OnceCell::from(state);
         result
@@ -301,26 +304,25 @@ impl Recording {
         let mut state = self.keyframes.nearest(ordinal, actions, previous);
         loop {
             let here = state.lab.next_ordinal();
-            for taken in self.actions[state.actions..actions]
-                .iter()
-                .take_while(|taken| taken.ordinal == here)
-            {
+            let remaining = &self.actions[state.actions..actions];
+            for taken in remaining.iter().take_while(|taken| taken.ordinal == here) {
                 taken.apply(&mut state.lab);
                 state.actions += 1;
             }
+
             if here >= ordinal {
                 return (state, Ok(()));
             }
             if !state.lab.step_until(Instant(u64::MAX), &mut NoTrace) || !self.passes_check(&state.lab) {
                 return (state, Err(ReplayDiverged { branch: 0, ordinal: here + 1 }));
             }
-            self.pass(&state.lab, state.actions);
+            self.add_temporary_keyframe(&state.lab, state.actions);
         }
     }
 
-    /// `lab` is right after an event. Only Java is so slow to replay that a step back needs temporary keyframes. In other
-    /// runs, copying them costs more than it saves.
-    fn pass(&self, lab: &Lab, actions: usize) {
+    /// Keeps a copy of `lab`, which is right after an event, if one is due. Only Java is so slow to replay that a step
+    /// back needs temporary keyframes. In other runs, copying them costs more than it saves.
+    fn add_temporary_keyframe(&self, lab: &Lab, actions: usize) {
         if !self.java_notes.is_empty() {
             self.keyframes.pass(lab, actions);
         }
@@ -328,8 +330,12 @@ impl Recording {
 
     fn passes_check(&self, lab: &Lab) -> bool {
         let ordinal = lab.next_ordinal();
-        let check = || self.checks.get(self.checks.partition_point(|(at, _)| *at < ordinal));
-        !ordinal.is_multiple_of(CHECK_EVERY) || check() == Some(&(ordinal, lab.state_hash()))
+        if !ordinal.is_multiple_of(CHECK_EVERY) {
+            return true;
+        }
+
+        let check = self.checks.get(self.checks.partition_point(|(at, _)| *at < ordinal));
+        check == Some(&(ordinal, lab.state_hash()))
     }
 
     /// Makes the position the frontier.
@@ -340,6 +346,7 @@ impl Recording {
             self.idle_until = self.idle_until.min(Some(at));
             return;
         }
+
         let previous = self.state.take();
         let lab = self.replay(previous).0.lab;
         self.events.truncate((ordinal - self.first_stored()) as usize);
@@ -352,6 +359,7 @@ impl Recording {
         self.keyframes.retain(|events| events <= ordinal);
         self.checks.retain(|(at, _)| *at <= ordinal);
         self.frontier = lab;
+
         self.idle_until = None;
     }
 
@@ -361,6 +369,7 @@ impl Recording {
         // The order of the world's queue must not depend on how far the first run had looked ahead.
         let before = (at <= self.reached).then(|| Instant(at.0.saturating_sub(1)));
         let taken = RecordedAction { ordinal, at, idle_until: self.idle_until.take().max(before), action };
+
         taken.apply(&mut self.frontier);
         self.actions.push(taken);
         self.position.actions = self.actions.len();

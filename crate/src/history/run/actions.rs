@@ -17,7 +17,7 @@ pub(crate) enum Intervention {
 }
 
 impl Intervention {
-    /// `None` for a frame without a name.
+    /// The same action as a journal stores it. A fault of a frame without a name has no such form.
     pub(crate) fn user_action(&self, frame_name: impl FnOnce(WriteId) -> Option<String>) -> Option<UserAction> {
         Some(match self.clone() {
             Intervention::Reconfigure(Setting { client, key, value }) => UserAction::Reconfigure { client, key, value },
@@ -38,16 +38,17 @@ impl Intervention {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Placement {
     Named(Entry),
-    /// From a version 1 link: when this many events have happened.
+    /// An action from a version 1 link, which is taken when this many events have happened.
     AtOrdinal(u64, Intervention),
 }
 
+/// An action that has been taken in this run.
 #[derive(Clone)]
 pub(super) struct Taken {
     /// How many events had happened.
     ordinal: u64,
     intervention: Intervention,
-    /// `None` for a frame without a name.
+    /// Its entry in the journal. A fault of a frame without a name has none.
     entry: Option<Entry>,
     /// The event in which it takes effect, once that has been computed.
     event: Option<u64>,
@@ -55,8 +56,10 @@ pub(super) struct Taken {
 
 impl Taken {
     pub(super) fn observe(&mut self, event: &Event) {
-        let is_it = match (&self.intervention, &event.what) {
-            (Intervention::FrameFault(write, _), EventKind::Fault(Fault::Frame { write: of, .. })) => write == of,
+        let is_effect = match (&self.intervention, &event.what) {
+            (Intervention::FrameFault(write, _), EventKind::Fault(Fault::Frame { write: affected, .. })) => {
+                write == affected
+            }
             (Intervention::Reconfigure(_), EventKind::Handled { input: Input::Command(_, command), .. }) => {
                 matches!(command, Command::Configure { .. })
             }
@@ -64,7 +67,7 @@ impl Taken {
             (Intervention::Control(_), EventKind::Woke { token }) => *token == CONTROL_TOKEN,
             _ => false,
         };
-        if is_it && event.id.ordinal >= self.ordinal {
+        if is_effect && event.id.ordinal >= self.ordinal {
             self.event.get_or_insert(event.id.ordinal);
         }
     }
@@ -79,11 +82,13 @@ impl Run {
         let entry = intervention
             .user_action(|write| self.frame_name(write))
             .map(|action| Entry { position, action });
+
         self.taken.truncate(self.actions_taken());
         self.discard_future();
         if let Intervention::Control(Control::RunJava { name, files }) = &intervention {
             schedule_generation(files, &self.lab().experiment().java_config(name));
         }
+
         self.recording.act(match intervention.clone() {
             Intervention::Reconfigure(setting) => Action::Set(setting),
             Intervention::FrameFault(write, action) => Action::Fault(Fault::Frame { write, action }),
@@ -121,15 +126,24 @@ impl Run {
 
     /// Whether enough has been computed for [`Run::locate`].
     pub fn has_reached(&self, placement: &Placement) -> bool {
+        if self.is_computed() {
+            return true;
+        }
+        if !self.is_story_current() {
+            return false;
+        }
+
         let story = self.story();
-        let is_computed = || match placement {
+        match placement {
             Placement::AtOrdinal(ordinal, _) => story.next_ordinal() >= *ordinal,
-            Placement::Named(Entry { position, action }) => {
-                story.end > position.us
-                    && !matches!(action, UserAction::FrameFault { frame, .. } | UserAction::FrameError { frame, .. } if self.frame_named(frame).is_none())
-            }
-        };
-        self.is_computed() || self.is_story_current() && is_computed()
+            Placement::Named(Entry { position, .. }) if story.end <= position.us => false,
+            Placement::Named(Entry { action, .. }) => match action {
+                UserAction::FrameFault { frame, .. } | UserAction::FrameError { frame, .. } => {
+                    self.frame_named(frame).is_some()
+                }
+                _ => true,
+            },
+        }
     }
 
     /// Moves to where an action is to be taken. `None` if it has no counterpart in this run, or is refused.
@@ -153,6 +167,7 @@ impl Run {
                 intervention
             }
         };
+
         let is_possible = match &intervention {
             Intervention::Reconfigure(setting) => self.lab().check(setting).is_ok(),
             Intervention::FrameFault(write, _) => self.is_in_flight(*write),

@@ -62,7 +62,7 @@ pub(super) struct Checkpoint {
 }
 
 impl Checkpoint {
-    /// Before the warm-up.
+    /// The checkpoint before the warm-up.
     pub fn first(history: &History, builder: &mut StoryBuilder) -> Checkpoint {
         Checkpoint { history: history.clone(), story: Some(builder.checkpoint()), bytes: 0 }
     }
@@ -73,32 +73,46 @@ impl Checkpoint {
 }
 
 impl Run {
-    /// Call this after each event that is added to the story.
+    /// Adds a keyframe or a checkpoint if one is due. Call this after each event that is added to the story.
     pub(super) fn update_checkpoints(&mut self) {
         let ordinal = self.history.events;
         let event_bytes = self.event(ordinal - 1).map_or(0, Event::estimated_bytes);
         self.bytes_since_keyframe += event_bytes;
-        if !self.is_live() {
+
+        if self.is_live() {
+            self.update_live_checkpoints(ordinal);
+        } else {
             self.scripted_bytes += event_bytes;
-            if self.is_keyframe_due(KEYFRAME_EVERY) && self.recording.add_keyframe(ordinal) {
-                let lab = self.recording.frontier();
-                self.bytes_since_keyframe = 0;
-                self.scripted_bytes += lab.disk_usage().0 * KEYFRAME_BYTES_PER_FILE + lab.programs().clone_bytes();
-            }
-            if self.is_story_current() {
-                self.recording.limit_history(self.scripted_bytes);
-            }
-            // These grow with the run, so their distance does too.
-            let last = self.checkpoint_at(ordinal).ordinal();
-            if ordinal - last >= CHECKPOINT_EVERY.max(ordinal / 8) {
-                self.checkpoints
-                    .push(Checkpoint { history: self.history.clone(), story: None, bytes: 0 });
-            }
+            self.update_scripted_checkpoints(ordinal);
+        }
+    }
+
+    fn update_scripted_checkpoints(&mut self, ordinal: u64) {
+        if self.is_keyframe_due(KEYFRAME_EVERY) && self.recording.add_keyframe(ordinal) {
+            let lab = self.recording.frontier();
+            let (files, _) = lab.disk_usage();
+            self.bytes_since_keyframe = 0;
+            self.scripted_bytes += files * KEYFRAME_BYTES_PER_FILE + lab.programs().clone_bytes();
+        }
+        if self.is_story_current() {
+            self.recording.limit_history(self.scripted_bytes);
+        }
+
+        // Checkpoints grow with the run, so their distance does too.
+        let last = self.checkpoint_at(ordinal).ordinal();
+        if ordinal - last >= CHECKPOINT_EVERY.max(ordinal / 8) {
+            self.checkpoints
+                .push(Checkpoint { history: self.history.clone(), story: None, bytes: 0 });
+        }
+    }
+
+    fn update_live_checkpoints(&mut self, ordinal: u64) {
+        let is_due = self.is_keyframe_due(CHECKPOINT_EVERY) || self.bytes_since_keyframe > CHECKPOINT_BYTES_MAX;
+        if !is_due || self.is_checkpoint_too_costly() || !self.is_story_current() {
             return;
         }
-        let is_due = self.is_keyframe_due(CHECKPOINT_EVERY) || self.bytes_since_keyframe > CHECKPOINT_BYTES_MAX;
-        if is_due && !self.is_checkpoint_too_costly() && self.is_story_current() && self.recording.add_keyframe(ordinal)
-        {
+
+        if self.recording.add_keyframe(ordinal) {
             self.add_live_checkpoint();
             self.shrink_window();
         }
@@ -121,12 +135,10 @@ impl Run {
     /// Whether the horizon is further ahead than the last checkpoint is behind.
     fn is_far_from_horizon(&self) -> bool {
         let ordinal = self.history.events;
-        let events = self
-            .event(self.checkpoint_at(ordinal).ordinal())
-            .zip(self.event(ordinal - 1));
-        events
-            .zip(self.horizon)
-            .is_some_and(|((first, last), horizon)| last.at + last.at.since(first.at) < self.instant(horizon.us))
+        let Some(horizon) = self.horizon else { return false };
+        let Some(first) = self.event(self.checkpoint_at(ordinal).ordinal()) else { return false };
+        let Some(last) = self.event(ordinal - 1) else { return false };
+        last.at + last.at.since(first.at) < self.instant(horizon.us)
     }
 
     /// Whether the story's length is a multiple of `every`, and enough has happened since the last keyframe.
@@ -139,6 +151,7 @@ impl Run {
         let lab = self.recording.frontier();
         self.history.summarize(lab);
         self.builder.prune();
+
         let (files, disk_bytes) = lab.disk_usage();
         let replicas: usize = self
             .history
@@ -151,13 +164,16 @@ impl Run {
             + files * KEYFRAME_BYTES_PER_FILE
             + replicas * KEYFRAME_BYTES_PER_REPLICA
             + self.history.sends.recent().len() * CHECKPOINT_BYTES_PER_SEND;
+
         self.checkpoints.push(Checkpoint {
             history: self.history.clone(),
             story: Some(self.builder.checkpoint()),
             bytes,
         });
+
         // A host ends its recording at limits of its own.
-        self.limit = exceeded_limit(files, disk_bytes, self.history.sends.pending()).filter(|_| !lab.is_hosted());
+        self.limit =
+            if lab.is_hosted() { None } else { exceeded_limit(files, disk_bytes, self.history.sends.pending()) };
     }
 
     /// Discards the oldest events until the rest fit, but keeps those since the last checkpoint but one.
@@ -171,10 +187,11 @@ impl Run {
             bytes <= WINDOW_BYTES_MAX
         });
         let first = self.checkpoints.len().saturating_sub(fitting.count().max(2));
-        let Some(Checkpoint { story: Some(story), history, .. }) = self.checkpoints.get(first).filter(|_| first > 0)
-        else {
+        if first == 0 {
             return;
-        };
+        }
+        let Some(Checkpoint { story: Some(story), history, .. }) = self.checkpoints.get(first) else { return };
+
         self.builder.story.discard_before(story);
         self.recording
             .discard_before(history.events, self.checkpoints[first - 1].ordinal());
@@ -193,6 +210,7 @@ impl Run {
             self.builder.restore(story);
             self.history = history.clone();
         }
+
         self.bytes_since_keyframe = 0;
         self.scripted_bytes = 0;
         self.history_at_position.take();
@@ -204,7 +222,7 @@ impl Run {
         &self.checkpoints[0].history
     }
 
-    /// The last one at or before `ordinal`.
+    /// The last checkpoint at or before `ordinal`.
     fn checkpoint_at(&self, ordinal: u64) -> &Checkpoint {
         let after = self
             .checkpoints
@@ -223,11 +241,10 @@ impl Run {
     /// Keeps the history of the previous position if it is nearer than a checkpoint.
     pub(super) fn move_history(&mut self) {
         let nearer = self.checkpoint_at(self.ordinal()).ordinal()..=self.ordinal();
-        let previous = self
-            .history_at_position
-            .take()
-            .filter(|history| nearer.contains(&history.events));
-        if let Some(history) = previous.filter(|_| self.ordinal() != self.history.events) {
+        if let Some(history) = self.history_at_position.take()
+            && nearer.contains(&history.events)
+            && self.ordinal() != self.history.events
+        {
             self.history_at_position = self.fold(history).into();
         }
     }

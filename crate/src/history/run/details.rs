@@ -11,7 +11,7 @@ use crate::node::TopicPartition;
 const OFFSETS_MAX: usize = 10_000;
 
 impl Run {
-    /// With the size prefix.
+    /// The bytes of a frame, with the size prefix.
     pub fn frame_bytes(&self, frame: &FrameRow) -> Option<Bytes> {
         frame.sent_bytes(&self.recording)
     }
@@ -34,13 +34,13 @@ impl Run {
                 .partitions
                 .get(&TopicPartition { topic, partition: *partition })?;
             let log = history.replicas.get(&history.last_leader?.node)?;
-            Some(
-                offsets
-                    .clone()
-                    .map(move |offset| history.send_at(log.epoch_at(offset)?, offset)),
-            )
+            let send_at = move |offset| history.send_at(log.epoch_at(offset)?, offset);
+            Some(offsets.clone().map(send_at))
         });
-        ranges.flatten().take(OFFSETS_MAX).flatten().collect()
+
+        // The limit counts offsets, including those without a known send.
+        let send_of_each_offset = ranges.flatten().take(OFFSETS_MAX);
+        send_of_each_offset.flatten().collect()
     }
 
     /// The records that programs processed during an event.

@@ -22,22 +22,23 @@ const JAVA_DRIFT_US_MAX: i64 = 2_000;
 pub(super) struct FrameNames {
     /// How many of the story's frames have been considered.
     seen: usize,
-    /// Sorted by write.
+    /// Each frame's write and name, sorted by write.
     names: Vec<(WriteId, String)>,
     /// Indices into `names`.
     by_name: BTreeMap<String, usize>,
-    /// By name without its number.
+    /// How many requests have had each name, without its number.
     counts: BTreeMap<String, usize>,
     /// By connection and correlation id: the index of the request's name, then of its response's.
     exchanges: BTreeMap<(u64, i32), usize>,
-    /// By connection. An incremental Fetch omits the offsets that have not changed.
+    /// The last subject of a Fetch on each connection. An incremental Fetch omits the offsets that have not changed.
     fetch_subjects: BTreeMap<u64, String>,
 }
 
 impl FrameNames {
     /// Names the frames that the story has gained.
     fn update(&mut self, story: &Story, events: &dyn Events) {
-        for frame in &story.frames[std::mem::replace(&mut self.seen, story.frames.len())..] {
+        let first_new = std::mem::replace(&mut self.seen, story.frames.len());
+        for frame in &story.frames[first_new..] {
             let Some(write) = frame.write().and_then(WriteId::of) else { continue };
             let exchange = (frame.conn, frame.correlation_id);
             let name = match (frame.kind, self.exchanges.get(&exchange)) {
@@ -46,6 +47,7 @@ impl FrameNames {
                 (FrameKind::Response, None) => continue,
                 _ => self.request_name(frame, story, events),
             };
+
             self.exchanges.insert(exchange, self.names.len());
             self.by_name.insert(name.clone(), self.names.len());
             self.names.push((write, name));
@@ -66,6 +68,7 @@ impl FrameNames {
                 (first, last) => format!("_{first}-{last}"),
             }
         };
+
         // Counted separately, so that a change to the warm-up renames nothing after t = 0.
         let phase = if frame.sent < 0 { "_warm-up" } else { "" };
         let from = &story.lanes[frame.from].name;
@@ -77,7 +80,7 @@ impl FrameNames {
     }
 }
 
-/// `None` if the request lists no partition.
+/// The part of a Fetch's name that tells its highest offset. A request that lists no partition has none.
 fn fetch_subject(frame: &FrameRow, events: &dyn Events) -> Option<String> {
     let request: FetchRequest = RequestFrame::new(frame.payload(events)?).ok()?.read()?;
     if request.topics.first()?.topic_id == Uuid::METADATA_TOPIC {
@@ -87,7 +90,7 @@ fn fetch_subject(frame: &FrameRow, events: &dyn Events) -> Option<String> {
     Some(format!("_{}", partitions.map(|partition| partition.fetch_offset).max()?))
 }
 
-/// `None` for a frame that no process wrote.
+/// A frame's name in a live run. A frame that no process wrote has none.
 fn timed_name(story: &Story, id: usize) -> Option<String> {
     let frame = story
         .frame(id)
@@ -100,6 +103,7 @@ fn timed_name(story: &Story, id: usize) -> Option<String> {
     let same = earlier
         .take_while(|earlier| earlier.sent == frame.sent)
         .filter(|earlier| route_of(earlier) == route_of(frame));
+
     let from = &story.lanes[frame.from].name;
     let to = &story.lanes[frame.to].name;
     Some(format!("{from}.{to}.{}.at{}.{}", ApiKey(frame.api_key).name(), frame.sent, same.count() + 1))
@@ -121,14 +125,21 @@ fn moved_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
     let mut near = story.numbered_frames().filter(|(id, frame)| {
         frame.sent.abs_diff(sent) <= drift_us.unsigned_abs() && timed_name(story, *id).is_some_and(has_route)
     });
-    let (Some((_, frame)), None) = (near.next(), near.next()) else { return None };
+    let (_, frame) = near.next()?;
+    if near.next().is_some() {
+        return None;
+    }
+
     // In a loop the drift adds up, and may have put this frame in the place of its neighbour.
     let is_earlier = |other: &&FrameRow| other.sent < frame.sent && route_of(other) == route_of(frame);
     let earlier = Vec::from_iter(story.numbered_frames().map(|(_, other)| other).filter(is_earlier));
     let is_distinct = earlier
         .last()
         .is_none_or(|last| frame.sent - last.sent > drift_us * earlier.len() as i64);
-    WriteId::of(frame.write().filter(|_| is_distinct)?)
+    if !is_distinct {
+        return None;
+    }
+    WriteId::of(frame.write()?)
 }
 
 fn route_of(frame: &FrameRow) -> impl PartialEq + use<> {
@@ -152,21 +163,26 @@ impl Run {
         if self.is_live() {
             return timed_name(self.story(), self.story().frame_of(write)?);
         }
+
         self.update_names();
         let names = &self.names.borrow().names;
-        Some(
-            names[names.binary_search_by_key(&write, |(write, _)| *write).ok()?]
-                .1
-                .clone(),
-        )
+        let index = names.binary_search_by_key(&write, |(write, _)| *write).ok()?;
+        Some(names[index].1.clone())
     }
 
     pub fn frame_named(&self, name: &str) -> Option<WriteId> {
-        let moved = || moved_write(self.story(), name, self.frame_drift_us()?);
-        timed_write(self.story(), name).or_else(moved).or_else(|| {
-            self.update_names();
-            let names = self.names.borrow();
-            Some(names.names[*names.by_name.get(name)?].0)
-        })
+        if let Some(write) = timed_write(self.story(), name) {
+            return Some(write);
+        }
+        if let Some(drift_us) = self.frame_drift_us()
+            && let Some(write) = moved_write(self.story(), name, drift_us)
+        {
+            return Some(write);
+        }
+
+        self.update_names();
+        let names = self.names.borrow();
+        let (write, _) = &names.names[*names.by_name.get(name)?];
+        Some(*write)
     }
 }

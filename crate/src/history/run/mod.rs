@@ -45,12 +45,12 @@ pub(crate) struct WarmUp {
 }
 
 impl WarmUp {
-    /// `seed` replaces the experiment's own.
+    /// Creates the experiment's lab. `seed` replaces the experiment's own.
     pub fn new(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<WarmUp, RunError> {
         Ok(WarmUp::of(Lab::create(experiment, seed).map_err(RunError::Config)?))
     }
 
-    /// The lab has had no event yet.
+    /// Starts from a lab that has had no event yet.
     pub fn of(lab: Lab) -> WarmUp {
         WarmUp { lab, events: Vec::new(), reached: Instant::ZERO }
     }
@@ -69,7 +69,7 @@ impl WarmUp {
         }
     }
 
-    /// For a host that keeps it in real time. Returns whether [`WarmUp::advance`] has a result.
+    /// Simulates up to `limit`, for a host that runs in real time. Returns whether [`WarmUp::advance`] has a result.
     pub fn advance_until(&mut self, limit: Instant) -> bool {
         let is_over = |lab: &Lab| lab.begun().is_some() || !lab.programs().measures().failures.is_empty();
         while !is_over(&self.lab) && self.lab.step_until(limit, &mut self.events) {}
@@ -86,6 +86,7 @@ impl WarmUp {
         if self.lab.step_warm_up(&mut self.events).map_err(RunError::WarmUp)? {
             return Ok(None);
         }
+
         let lab = &self.lab;
         let begun = lab.begun().unwrap_or(lab.now());
         let mut builder = StoryBuilder::new(lab, begun);
@@ -115,9 +116,9 @@ pub(crate) struct Run {
     /// t = 0.
     begun: Instant,
     pub(crate) builder: StoryBuilder,
-    /// Of the same events as the story.
+    /// The history of the same events as the story.
     history: History,
-    /// Computed on demand. Unused while the position is the end of the story.
+    /// The history at the position, computed on demand. Unused while the position is the end of the story.
     history_at_position: OnceCell<History>,
     /// Oldest first. There is at least one.
     checkpoints: Vec<Checkpoint>,
@@ -125,12 +126,12 @@ pub(crate) struct Run {
     bytes_since_keyframe: usize,
     /// The estimated memory of all events and keyframes, unless the run is live.
     scripted_bytes: usize,
-    /// Updated on demand.
+    /// The names of frames, updated on demand.
     names: RefCell<FrameNames>,
     samples: Samples,
     /// The reader's actions, oldest first.
     taken: Vec<Taken>,
-    /// Set if the run is live.
+    /// How far a live run is computed. Any other run has none.
     horizon: Option<TimePosition>,
     /// Whether the run has reached its end or its horizon.
     is_computed: bool,
@@ -145,9 +146,11 @@ impl Run {
         if self.is_story_current() && !self.compute() {
             return false;
         }
+
         let Some(event) = self.recording.event(ordinal) else { return false };
         let lab = self.recording.frontier();
         self.builder.is_live = self.is_live();
+
         self.builder
             .observe(event, lab, &self.recording, self.recording.processing(ordinal));
         self.builder.observe_java(self.recording.java_notes(ordinal));
@@ -155,29 +158,30 @@ impl Run {
         if let Some(taken) = self.taken.last_mut() {
             taken.observe(event);
         }
+
         self.update_checkpoints();
         true
     }
 
     fn compute(&mut self) -> bool {
-        let has_advanced = match self.horizon.filter(|_| self.is_live()) {
+        let has_advanced = match self.horizon {
             Some(_) if self.limit.is_some() => false,
             Some(TimePosition { us, events }) => self.recording.compute_until(self.instant(us), events),
             None => self.recording.compute(),
         };
         self.is_computed = !has_advanced;
-        if has_advanced {
-            let lab = self.recording.frontier();
-            self.samples.update(lab, &self.history);
-            if let Some(event) = self
-                .recording
-                .event(self.recording.computed() - 1)
-                .filter(|_| !self.is_live())
-            {
-                self.samples.update_peaks(event, lab, &self.history);
-            }
+        if !has_advanced {
+            return false;
         }
-        has_advanced
+
+        let lab = self.recording.frontier();
+        self.samples.update(lab, &self.history);
+        if !self.is_live()
+            && let Some(event) = self.recording.event(self.recording.computed() - 1)
+        {
+            self.samples.update_peaks(event, lab, &self.history);
+        }
+        true
     }
 
     /// Makes the run live, and sets how far [`Run::advance`] computes it.
@@ -201,7 +205,7 @@ impl Run {
         self.is_computed
     }
 
-    /// Never true of a live run.
+    /// Whether the run has reached its end. A live run never does.
     pub fn has_ended(&self) -> bool {
         self.is_computed && !self.is_live()
     }
@@ -209,7 +213,8 @@ impl Run {
     /// The clients whose programs have failed so far or were cut off at the time limit, each with the reason.
     pub(crate) fn failures(&self) -> Vec<(String, Message)> {
         let programs = self.frontier().programs();
-        if programs.ended() || !self.has_ended() {
+        let is_cut_off = self.has_ended() && !programs.ended();
+        if !is_cut_off {
             let clients = programs
                 .measures()
                 .failures
@@ -217,6 +222,7 @@ impl Run {
                 .map(|failure| failure.client.clone());
             return clients.zip(programs.failure_messages().iter().cloned()).collect();
         }
+
         let reason = message!("run-program-cut-off", seconds = RUN_MAX.as_ms() / 1000);
         programs
             .unfinished()
@@ -252,12 +258,12 @@ impl Run {
         Snapshot::new(self, self.lab(), self.position_history())
     }
 
-    /// The story must be current.
+    /// The snapshot after the last simulated event. The story must be current.
     pub fn frontier_snapshot(&self) -> Snapshot<'_> {
         Snapshot::new(self, self.frontier(), &self.history)
     }
 
-    /// `None` if it has not been computed, or has been discarded.
+    /// An event, unless it has not been computed yet or has been discarded.
     pub fn event(&self, ordinal: u64) -> Option<&Event> {
         self.recording.event(ordinal)
     }
@@ -305,7 +311,7 @@ impl Run {
         self.seek_unclamped(at.min(self.end()))
     }
 
-    /// As [`Run::seek`], but the clock may pass the last event.
+    /// Moves as [`Run::seek`] does, but the clock may pass the last event.
     pub fn seek_unclamped(&mut self, at: i64) -> Result<(), ReplayDiverged> {
         let result = self.recording.seek(self.instant(at));
         self.move_history();
@@ -357,10 +363,12 @@ impl Run {
         if self.story().next_ordinal() > self.ordinal() {
             self.restore_checkpoint();
         }
+
         if self.is_live() {
             self.horizon = Some(TimePosition { us: self.at(), events: 0 });
             while !self.is_story_current() && self.advance() {}
         }
+
         self.is_computed = false;
         self.limit = None;
     }

@@ -23,7 +23,7 @@ pub(crate) struct Sample {
     pub produced: u64,
     /// The records that polls had returned before `us`.
     pub consumed: u64,
-    /// By group, for those that have committed an offset.
+    /// The lag of each group that has committed an offset.
     pub lag: Vec<(String, i64)>,
 }
 
@@ -38,11 +38,11 @@ struct Peak {
 #[derive(Clone, Default)]
 pub(super) struct Samples {
     regular: VecDeque<Sample>,
-    /// Only until the run is live.
+    /// The peaks, which are only added until the run is live.
     peaks: Vec<Peak>,
 }
 
-/// By group, for those that have committed an offset.
+/// The lag of each group that has committed an offset.
 fn lags(lab: &Lab, history: &History) -> Vec<(String, i64)> {
     let lag = |group: GroupView| {
         let lag = group.lag()?;
@@ -52,7 +52,7 @@ fn lags(lab: &Lab, history: &History) -> Vec<(String, i64)> {
 }
 
 impl Samples {
-    /// Call this after each new event, before it is added to `history`.
+    /// Takes a sample if one is due. Call this after each new event, before it is added to `history`.
     pub fn update(&mut self, lab: &Lab, history: &History) {
         let us = lab.elapsed().0 as i64 / SAMPLE_EVERY_US * SAMPLE_EVERY_US;
         if self.regular.back().is_some_and(|last| last.us == us) {
@@ -61,6 +61,7 @@ impl Samples {
         if self.regular.len() == SAMPLES_MAX {
             self.regular.pop_front();
         }
+
         let produced = history.produced;
         let consumed = history.consumed;
         let lag = lags(lab, history);
@@ -68,18 +69,15 @@ impl Samples {
             .push_back(Sample { event: lab.next_ordinal() - 1, us, produced, consumed, lag });
     }
 
-    /// As [`Samples::update`], for the peaks between two samples.
+    /// Records the lags that exceed all earlier ones, which may come between two samples. Call this after each new event.
     pub fn update_peaks(&mut self, event: &Event, lab: &Lab, history: &History) {
         if !event.notes().any(|note| matches!(note, Note::HighWatermark { .. })) {
             return;
         }
+
         for (group, lag) in lags(lab, history) {
-            if self
-                .peaks
-                .iter()
-                .rfind(|peak| peak.group == group)
-                .is_none_or(|peak| peak.lag < lag)
-            {
+            let highest = self.peaks.iter().rfind(|peak| peak.group == group);
+            if highest.is_none_or(|peak| peak.lag < lag) {
                 self.peaks.push(Peak { event: event.id.ordinal, group, lag });
             }
         }
@@ -104,7 +102,7 @@ impl Run {
         samples.filter_map(move |sample| Some((sample.us, sample.lag.iter().find(|(id, _)| id == group)?.1)))
     }
 
-    /// In the first `ordinal` events. A live run has only its samples.
+    /// A group's highest lag in the first `ordinal` events. A live run has only its samples.
     pub(crate) fn peak_lag(&self, group: &str, ordinal: u64) -> Option<i64> {
         let peak = self
             .samples

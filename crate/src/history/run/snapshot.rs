@@ -29,7 +29,7 @@ impl<'a> Snapshot<'a> {
         self.run.is_live()
     }
 
-    /// With the size prefix.
+    /// The bytes of a frame, with the size prefix.
     pub fn frame_bytes(&self, frame: &FrameRow) -> Option<Bytes> {
         self.run.frame_bytes(frame)
     }
@@ -45,6 +45,6 @@ impl<'a> Snapshot<'a> {
 
     /// An event that has happened, unless a live run has discarded it.
     pub fn event(&self, ordinal: u64) -> Option<&'a Event> {
-        self.run.event(ordinal).filter(|_| ordinal < self.ordinal)
+        if ordinal < self.ordinal { self.run.event(ordinal) } else { None }
     }
 }

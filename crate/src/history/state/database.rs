@@ -11,7 +11,7 @@ use crate::runner::DatabaseWrite;
 pub struct RowView {
     pub table: String,
     pub key: String,
-    /// `None` for an uncommitted delete.
+    /// The row's value, or `None` for an uncommitted delete.
     pub value: Option<String>,
 }
 

@@ -20,7 +20,7 @@ pub struct GroupView {
     /// `classic`, `consumer` for KIP-848, or `share`.
     pub protocol: &'static str,
     pub state: GroupState,
-    /// `None` until the members have chosen one, or if they leave the choice to the broker.
+    /// The assignor's name. `None` until the members have chosen one, or if they leave the choice to the broker.
     pub assignor: Option<String>,
     /// The generation of a classic group, or the epoch of a consumer group.
     pub generation: i32,
@@ -75,7 +75,7 @@ impl GroupView {
     }
 }
 
-/// Sorted by id.
+/// The groups of all coordinators, sorted by id.
 pub(crate) fn groups(lab: &Lab) -> Vec<GroupView> {
     let snapshots = servers(lab).flat_map(|(node, server)| server.groups().into_iter().map(move |group| (node, group)));
     let mut groups: Vec<_> = snapshots
@@ -111,9 +111,14 @@ fn offsets(lab: &Lab, group: &GroupSnapshot) -> Vec<OffsetView> {
         .iter()
         .chain(&group.pending_offsets)
         .map(|(partition, _)| partition);
+
     let view = |partition: &TopicPartition| {
-        let find =
-            |offsets: &[(TopicPartition, i64)]| offsets.iter().find(|(of, _)| of == partition).map(|found| found.1);
+        let find = |offsets: &[(TopicPartition, i64)]| {
+            offsets
+                .iter()
+                .find(|(name, _)| name == partition)
+                .map(|(_, offset)| *offset)
+        };
         let committed = find(&group.offsets);
         let end = latest_leader(lab, &partition.topic, partition.partition).map(|(_, ends)| ends.high_watermark);
         let lag = end
@@ -121,10 +126,7 @@ fn offsets(lab: &Lab, group: &GroupSnapshot) -> Vec<OffsetView> {
             .map(|(end, committed)| end.saturating_sub(committed));
         OffsetView { partition: partition.clone(), committed, pending: find(&group.pending_offsets), lag }
     };
-    assigned
-        .chain(stored)
-        .collect::<BTreeSet<_>>()
-        .into_iter()
-        .map(view)
-        .collect()
+
+    let partitions: BTreeSet<_> = assigned.chain(stored).collect();
+    partitions.into_iter().map(view).collect()
 }

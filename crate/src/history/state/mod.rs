@@ -42,7 +42,7 @@ pub(crate) fn servers(lab: &Lab) -> impl Iterator<Item = (i32, &Server<MemoryDis
         .filter_map(|(node, process)| Some((*node, lab.world().machine(*process)?.as_server()?)))
 }
 
-/// Of the brokers that consider themselves the partition's leader, the one with the highest leader epoch.
+/// The broker with the highest leader epoch among those that consider themselves the partition's leader.
 pub(crate) fn latest_leader<'a>(lab: &'a Lab, topic: &str, partition: i32) -> Option<(i32, PartitionEnds<'a>)> {
     servers(lab)
         .filter_map(|(node, server)| Some((node, server.partition_ends(topic, partition)?)))
@@ -50,12 +50,13 @@ pub(crate) fn latest_leader<'a>(lab: &'a Lab, topic: &str, partition: i32) -> Op
         .max_by_key(|(_, ends)| ends.registration.leader_epoch)
 }
 
-/// `node` as the coordinator of `id`, or `None` if another broker has replaced it.
+/// Describes `node` as the coordinator of `id`, unless another broker has replaced it.
 fn coordinator(lab: &Lab, node: i32, id: &str, topic: &str, partitions: BrokerKey<i32>) -> Option<CoordinatorView> {
     let process = *lab.servers().get(&node)?;
     let partition = partition_for(id, lab.world().machine(process)?.as_server()?.config().get(partitions));
     let running = lab.world().state(process) == ProcessState::Running;
-    (latest_leader(lab, topic, partition)?.0 == node).then_some(CoordinatorView { node, partition, running })
+    let (leader, _) = latest_leader(lab, topic, partition)?;
+    (leader == node).then_some(CoordinatorView { node, partition, running })
 }
 
 pub(crate) fn client_of(lab: &Lab, process: ProcessId) -> Option<usize> {

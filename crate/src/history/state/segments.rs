@@ -19,7 +19,7 @@ pub(crate) struct Segment<'a> {
     len: u64,
 }
 
-/// In offset order.
+/// The segments of a partition's log on a server, in offset order.
 pub(crate) fn segments<'a>(server: &'a Server<MemoryDisk>, topic: &str, partition: i32) -> Vec<Segment<'a>> {
     let name = log_directory_name(topic, partition);
     let disk = server.disk();
@@ -28,9 +28,11 @@ pub(crate) fn segments<'a>(server: &'a Server<MemoryDisk>, topic: &str, partitio
         .log_dirs
         .iter()
         .map(|log_dir| format!("{log_dir}/{name}"));
-    let mut directories = std::iter::once(name.clone()).chain(in_other_log_dirs);
+    let directories = std::iter::once(name.clone()).chain(in_other_log_dirs);
     let files = directories
-        .find_map(|directory| Some(disk.lengths_in(&directory, LOG_SUFFIX)).filter(|files| !files.is_empty()));
+        .map(|directory| disk.lengths_in(&directory, LOG_SUFFIX))
+        .find(|files| !files.is_empty());
+
     let segment = |(path, len): (&'a str, u64)| {
         Some(Segment { base_offset: offset_of(path.rsplit('/').next()?, LOG_SUFFIX)?, disk, path, len })
     };
@@ -65,14 +67,17 @@ impl Segment<'_> {
         if offset <= self.base_offset || self.len < INDEX_INTERVAL_BYTES {
             return 0;
         }
+
         let path = format!("{}.index", self.path.trim_end_matches(LOG_SUFFIX));
         let index = self
             .disk
             .peek(&path, 0, self.len / INDEX_INTERVAL_BYTES * INDEX_ENTRY_BYTES as u64);
         let entries = index.as_chunks::<INDEX_ENTRY_BYTES>().0.iter().map(|entry| {
+            // An entry is the offset relative to the segment's base, and then the position, in 32 bits each.
             let entry = u64::from_be_bytes(*entry);
             (self.base_offset + (entry >> 32) as i64, entry & u64::from(u32::MAX))
         });
+
         // The unused rest of the file is zeros.
         let found = entries
             .rev()

@@ -39,7 +39,7 @@ pub struct MarkerView {
     pub leader_epoch: i32,
 }
 
-/// Sorted by id.
+/// The transactional ids of all coordinators, sorted by id.
 pub(crate) fn transactions(lab: &Lab) -> Vec<TransactionView> {
     let partitions = broker_key!("transaction.state.log.num.partitions" as i32);
     let mut views = Vec::new();
@@ -75,13 +75,14 @@ pub(in crate::history) fn marker_at(
     })
 }
 
-/// `None` unless it is a control batch with a marker.
+/// The marker in a batch, if that is a control batch with one.
 pub(crate) fn marker(batch: &Batch<Bytes>) -> Option<MarkerView> {
+    if !batch.is_control_batch() {
+        return None;
+    }
+
     Some(MarkerView {
-        committed: batch
-            .is_control_batch()
-            .then(|| EndTransactionMarker::of(batch))??
-            .committed,
+        committed: EndTransactionMarker::of(batch)?.committed,
         offset: batch.base_offset(),
         producer_id: batch.producer_id(),
         producer_epoch: batch.producer_epoch(),

@@ -12,8 +12,8 @@ use crate::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, ShareG
 use crate::wire::{self, ApiKey, Message, RequestFrame};
 
 impl StoryBuilder {
-    /// APIs outside the experiment's focus, unless a console tool calls them, and fetches and heartbeats that change
-    /// nothing. A request and its response are classified together.
+    /// Whether an exchange is background traffic. That holds for APIs outside the experiment's focus, unless a console
+    /// tool calls them, and for fetches and heartbeats that change nothing.
     pub(super) fn is_background(&self, request: &Frame, response: Option<&Frame>, events: &dyn Events) -> bool {
         let Some(header) = request.header else { return false };
         let is_from_tool = self.is_terminal(request.from);
@@ -25,11 +25,13 @@ impl StoryBuilder {
             }
             // A reader can add a share consumer to any experiment, so a focus on fetches includes its requests.
             key @ (ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE) if in_focus(key) || in_focus(ApiKey::FETCH) => {
-                payload(request, events)
+                let acknowledges = payload(request, events)
                     .and_then(ShareRecords::acknowledged)
-                    .is_none()
-                    && (key == ApiKey::SHARE_ACKNOWLEDGE
-                        || decode(response, events).as_ref().is_none_or(is_empty_share_fetch))
+                    .is_some();
+                if acknowledges {
+                    return false;
+                }
+                key == ApiKey::SHARE_ACKNOWLEDGE || decode(response, events).as_ref().is_none_or(is_empty_share_fetch)
             }
             key @ ApiKey::SHARE_GROUP_HEARTBEAT if in_focus(key) || in_focus(ApiKey::CONSUMER_GROUP_HEARTBEAT) => {
                 is_idle_share_heartbeat(request, response, events).unwrap_or(false)
@@ -44,32 +46,24 @@ impl StoryBuilder {
 
     fn is_idle_fetch(&self, request: &Frame, response: Option<&Frame>, events: &dyn Events) -> bool {
         // An experiment that configures long polling needs its empty responses shown.
-        if ["fetch.max.wait.ms", "fetch.min.bytes"]
-            .iter()
-            .any(|key| self.sets(request.from, key))
-        {
+        if self.sets(request.from, "fetch.max.wait.ms") || self.sets(request.from, "fetch.min.bytes") {
             return false;
         }
+
         // At the present of a live run, every follower and consumer has a fetch that is still waiting.
         let Some(response) = decode::<FetchResponse>(response, events) else { return self.is_live };
+
         // An idle quorum replicates a no-op record twice a second.
-        let shows_quorum = !self.is_live
-            || self
-                .experiment
-                .focus
-                .apis
-                .iter()
-                .any(|api| api == ApiKey::VOTE.name());
-        let topics = response
-            .responses
-            .iter()
-            .filter(|it| shows_quorum || it.topic_id != wire::Uuid::METADATA_TOPIC);
-        topics.flat_map(|topic| &topic.partitions).all(|partition| {
-            partition.error_code == 0
-                && partition
-                    .records
-                    .as_ref()
-                    .is_none_or(|records| records.size_in_bytes() == 0)
+        let focus = &self.experiment.focus.apis;
+        let shows_quorum = !self.is_live || focus.iter().any(|api| api == ApiKey::VOTE.name());
+        let topics = response.responses.iter();
+        let shown = topics.filter(|topic| shows_quorum || topic.topic_id != wire::Uuid::METADATA_TOPIC);
+        shown.flat_map(|topic| &topic.partitions).all(|partition| {
+            let is_empty = partition
+                .records
+                .as_ref()
+                .is_none_or(|records| records.size_in_bytes() == 0);
+            partition.error_code == 0 && is_empty
         })
     }
 }
@@ -110,9 +104,6 @@ fn is_empty_share_fetch(response: &ShareFetchResponse) -> bool {
 
 fn decode<M: Message>(response: Option<&Frame>, events: &dyn Events) -> Option<M> {
     let response = response?;
-    Some(
-        wire::decode_response(&payload(response, events)?, response.header?.api_version)
-            .ok()?
-            .1,
-    )
+    let (_, message) = wire::decode_response(&payload(response, events)?, response.header?.api_version).ok()?;
+    Some(message)
 }

@@ -41,9 +41,9 @@ pub(crate) struct StoryBuilder {
     pub(super) partitions: Vec<PartitionState>,
     /// The outages of processes that are paused now.
     pub(super) paused: Vec<usize>,
-    /// By client: the event of its first call.
+    /// The event of each client's first call.
     pub(super) first_calls: BTreeMap<usize, u64>,
-    /// By client: the settings with which a Java program has created it last.
+    /// The settings with which a Java program has last created each client.
     pub(super) created_configs: BTreeMap<usize, BTreeMap<String, String>>,
     pub(super) records: RecordIndex,
     pub(super) rows: FrameState,
@@ -87,17 +87,15 @@ impl StoryBuilder {
         }
         self.story.events.end = ordinal + 1;
         self.story.end = at;
+
         self.frames.absorb(event);
         self.invariants.observe(event);
-        for violation in self
-            .invariants
-            .take_violations()
-            .into_iter()
-            .take(VIOLATIONS_MAX - self.story.broken.len())
-        {
+        let room = VIOLATIONS_MAX - self.story.broken.len();
+        for violation in self.invariants.take_violations().into_iter().take(room) {
             self.story.broken.push(violation);
             self.story.violation_times.push(at);
         }
+
         self.observe_process(event, lab);
         self.observe_partitions(event);
         self.observe_outages(event);
@@ -105,16 +103,15 @@ impl StoryBuilder {
         self.observe_marks(event, lab);
         self.mark_processed(processing);
         self.observe_frames(event, events);
-        // A real client can have thousands in flight. Its story is read only after `Session::simulate`, which does this.
+        // A real client can have thousands of frames in flight. Its story is read only after `Session::simulate`, which
+        // extends them once.
         if !lab.is_hosted() {
             self.extend_frames_in_flight();
         }
+
         if let EventKind::Line { program, line } = event.what {
-            self.story
-                .lines
-                .entry(program as usize)
-                .or_default()
-                .push(LineChange { event: ordinal, line });
+            let lines = self.story.lines.entry(program as usize).or_default();
+            lines.push(LineChange { event: ordinal, line });
         }
     }
 

@@ -30,23 +30,27 @@ impl StoryBuilder {
     pub(crate) fn checkpoint(&mut self) -> StoryCheckpoint {
         let story = std::mem::take(&mut self.story);
         let builder = StoryBuilder { story: story.outline(), ..self.clone() };
+
         let open = self
             .frames
             .all()
             .iter()
             .filter_map(|frame| story.frame_written(frame.write));
         let open_frames = open.filter_map(|id| Some((id, *story.frame(id)?))).collect();
+
         let checkpoint = StoryCheckpoint { builder, counts: story.counts(), open_frames };
         self.story = story;
         checkpoint
     }
 
-    /// `checkpoint` must be of this story, and not before its first event.
+    /// Takes the builder back to `checkpoint`, which must be of this story, and not before its first event.
     pub(in crate::history) fn restore(&mut self, checkpoint: &StoryCheckpoint) {
         let later = std::mem::replace(self, checkpoint.builder.clone()).story;
+        // The outline comes from the checkpoint, and the rows from the later story.
         let Story { lanes, lanes_added, partitions, outages, start, end, events, .. } = std::mem::take(&mut self.story);
         let events = later.events.start.max(events.start)..events.end;
         self.story = Story { lanes, lanes_added, partitions, outages, start, end, events, ..later };
+
         self.story.truncate(checkpoint.counts);
         self.story.reopen_records(self.frames.count());
         for (id, row) in &checkpoint.open_frames {
@@ -80,11 +84,13 @@ impl Story {
         self.mark_rows.truncate(counts.marks - self.discarded.marks);
         self.records.truncate(counts.records - self.discarded.records);
         self.strings.truncate(counts.strings - self.discarded.strings);
+
         self.writes.retain(|(_, frame)| *frame < counts.frames);
         self.decisions.retain(|decision| decision.event < ordinal);
         self.stops.retain(|stop| stop.event < ordinal);
         self.broken.retain(|violation| violation.event.ordinal < ordinal);
         self.violation_times.truncate(self.broken.len());
+
         self.lines.retain(|_, lines| {
             lines.retain(|change| change.event < ordinal);
             !lines.is_empty()
@@ -106,7 +112,9 @@ impl Story {
             record.failed.take_if(|(event, _)| *event >= ordinal);
             record.lost.take_if(|event| *event >= ordinal);
             record.carried_by.retain(|frame| *frame < frames);
-            record.partition.take_if(|_| record.carried_by.is_empty());
+            if record.carried_by.is_empty() {
+                record.partition = None;
+            }
             record.landings.retain_mut(|landing| {
                 landing.gone.take_if(|event| *event >= ordinal);
                 landing.event < ordinal
@@ -123,6 +131,7 @@ impl Story {
         self.mark_rows.drain(..counts.marks - self.discarded.marks);
         self.records.drain(..counts.records - self.discarded.records);
         self.strings.drain(..counts.strings - self.discarded.strings);
+
         self.writes.retain(|(_, frame)| *frame >= counts.frames);
         self.decisions.retain(|decision| decision.event >= ordinal);
         self.stops.retain(|stop| stop.event >= ordinal);
@@ -131,12 +140,10 @@ impl Story {
         }
         // The last earlier call tells whether the client is blocked.
         for calls in self.calls.values_mut() {
-            calls.drain(
-                ..calls
-                    .partition_point(|(called, _)| *called < ordinal)
-                    .saturating_sub(1),
-            );
+            let earlier = calls.partition_point(|(called, _)| *called < ordinal);
+            calls.drain(..earlier.saturating_sub(1));
         }
+
         self.discarded = counts;
         self.events.start = ordinal;
     }

@@ -15,6 +15,16 @@ pub(super) struct Label {
     pub(super) background: bool,
 }
 
+impl Label {
+    pub(super) fn shown(what: MarkEvent) -> Label {
+        Label { what, background: false }
+    }
+
+    pub(super) fn hidden(what: MarkEvent) -> Label {
+        Label { what, background: true }
+    }
+}
+
 /// Which of a call's replies get a mark.
 #[derive(Clone, Copy)]
 struct MarkedReplies {
@@ -32,11 +42,11 @@ enum Completion {
 /// Makes labels from the commands and effects of a run, given in order.
 #[derive(Clone, Default)]
 pub(super) struct Labeler {
-    /// By member id: its client id, or the name of a real client's card.
+    /// The name of each member id: its client id, or the name of a real client's card.
     member_names: BTreeMap<String, String>,
-    /// By group.
+    /// The offsets that each group has committed.
     committed: BTreeMap<String, BTreeMap<TopicPartition, i64>>,
-    /// By lane.
+    /// The replies to mark, by lane and call.
     calls: BTreeMap<(usize, CallId), MarkedReplies>,
 }
 
@@ -50,6 +60,7 @@ impl Labeler {
         };
         let failure = text.is_some() || matches!(command, Command::Poll { .. });
         self.calls.insert((lane, call), MarkedReplies { failure, completion });
+
         // Without a group, a seek is usually how `drain` starts reading.
         let background = matches!(command, Command::Seek { .. }) && !in_group;
         Some(Label { what: MarkEvent::Called { call: text? }, background })
@@ -147,7 +158,7 @@ fn removal(reason: RemovalReason, member: String) -> MarkEvent {
     }
 }
 
-/// `None` for commands that have their own marks or only read state.
+/// A command as a Java call. Commands that have their own marks or only read state have none.
 fn java_call(command: &Command) -> Option<String> {
     Some(match command {
         Command::Subscribe { to: SubscribeTo::Topics(topics), .. } => format!("subscribe({})", topics.join(", ")),
@@ -183,7 +194,7 @@ fn reply_label(marked: MarkedReplies, reply: &Reply) -> Option<Label> {
         }
         _ => return None,
     };
-    Some(Label { what, background: false })
+    Some(Label::shown(what))
 }
 
 impl StoryBuilder {
@@ -198,20 +209,22 @@ impl StoryBuilder {
             TransitionCause::SessionClosed => MarkEvent::ShareSessionClosed,
             TransitionCause::Loaded | TransitionCause::Gap => return,
         };
+
         let ShareTransition { partition, first_offset, last_offset, delivery_count, member_id, .. } = transition;
         let delivery = ShareDelivery {
             member: self.labeler.member_name(member_id, lab).clone(),
             range: RecordSpan { partition: name(partition), first: *first_offset, last: *last_offset },
             delivery_count: *delivery_count,
         };
-        self.mark(lane, variant(delivery.clone()), false);
+        self.mark(lane, Label::shown(variant(delivery.clone())));
+
         let is_rejected = transition.cause == TransitionCause::Acknowledged(AcknowledgeType::Reject);
         if transition.state == RecordState::Archived && !is_rejected {
-            self.mark(lane, MarkEvent::Archived(delivery), false);
+            self.mark(lane, Label::shown(MarkEvent::Archived(delivery)));
         }
     }
 
-    /// One mark for each range of consecutive offsets that a program processes in the latest event.
+    /// Adds a mark for each range of consecutive offsets that a program processes in the latest event.
     pub(super) fn mark_processed(&mut self, processing: &[Processing]) {
         for Processing { client, records, .. } in processing {
             for range in records.chunk_by(|a, b| a.partition == b.partition && a.offset + 1 == b.offset) {
@@ -219,7 +232,7 @@ impl StoryBuilder {
                 let first = range[0].offset;
                 let last = range[range.len() - 1].offset;
                 let range = RecordSpan { partition: name(&range[0].partition), first, last };
-                self.mark(lane, MarkEvent::Processed { range }, false);
+                self.mark(lane, Label::shown(MarkEvent::Processed { range }));
             }
         }
     }

@@ -56,7 +56,7 @@ pub struct FrameRow {
 impl FrameRow {
     /// The event in which it arrived, unless it is lost or still in flight.
     pub(crate) fn delivered_in(&self) -> Option<u64> {
-        self.ended.filter(|_| self.outcome == DELIVERED)
+        if self.outcome == DELIVERED { self.ended } else { None }
     }
 
     /// The effect that sent it. `None` for a TCP control segment.
@@ -67,13 +67,13 @@ impl FrameRow {
         }
     }
 
-    /// With the size prefix.
+    /// The frame's bytes, with the size prefix.
     pub(crate) fn sent_bytes(&self, events: &dyn Events) -> Option<Bytes> {
         let FrameSource::Written { bytes, .. } = self.source else { return None };
         sent_bytes(events.get(bytes.event)?, bytes)
     }
 
-    /// Without the size prefix.
+    /// The frame's bytes, without the size prefix.
     pub(crate) fn payload(&self, events: &dyn Events) -> Option<Bytes> {
         Some(without_prefix(&self.sent_bytes(events)?))
     }
@@ -90,11 +90,11 @@ const NO_CONNECTION: u64 = u64::MAX >> 12;
 pub(super) struct FrameState {
     /// How many of the world's frames have been considered for a row.
     seen: usize,
-    /// By index into the world's frames: the id of its row, if it has one.
+    /// The frames in flight, by index into the world's frames, each with the id of its row if it has one.
     in_flight: BTreeMap<usize, Option<usize>>,
     /// The process at each end, for segments that name only the connection.
     ends: BTreeMap<ConnId, ProcessId>,
-    /// By process: the peer that refused its latest connection attempt.
+    /// The peer that refused each process's latest connection attempt.
     refusers: BTreeMap<ProcessId, ProcessId>,
 }
 
@@ -107,11 +107,13 @@ impl FrameState {
 
 impl StoryBuilder {
     pub(super) fn observe_frames(&mut self, event: &Event, events: &dyn Events) {
-        for index in std::mem::replace(&mut self.rows.seen, self.frames.count())..self.rows.seen {
+        let first_new = std::mem::replace(&mut self.rows.seen, self.frames.count());
+        for index in first_new..self.rows.seen {
             let row = self.add_row(index);
             self.rows.in_flight.insert(index, row);
             self.update_background(index, events);
         }
+
         match event.what {
             // A lost frame takes its duplicate with it.
             EventKind::Lost { .. } => {
@@ -120,12 +122,13 @@ impl StoryBuilder {
                 }
             }
             EventKind::Handled { input: Input::Bytes { .. }, .. } => {
-                event
-                    .cause
-                    .and_then(|write| self.complete(self.frames.index_of(write)?, events));
+                if let Some(index) = event.cause.and_then(|write| self.frames.index_of(write)) {
+                    self.complete(index, events);
+                }
             }
             _ => {}
         }
+
         self.add_control_row(event, events);
     }
 
@@ -139,7 +142,7 @@ impl StoryBuilder {
         }
     }
 
-    /// Returns the row's id.
+    /// Adds the row of one of the world's frames, if both its ends have a lane. Returns the row's id.
     fn add_row(&mut self, index: usize) -> Option<usize> {
         let frame = self.frames.get(index)?;
         let from = self.lane(frame.from)?;
@@ -150,12 +153,13 @@ impl StoryBuilder {
             .copy_of
             .and_then(|write| self.frames.index_of(write))
             .unwrap_or(index);
+
         self.story.writes.push((frame.write, id));
         self.story.frames.push(FrameRow {
             source: FrameSource::Written { write: frame.write, bytes: frame.copy_of.unwrap_or(frame.write) },
             event: frame.write.event.ordinal,
             ended: None,
-            conn: frame.conns.0.0 / 2,
+            conn: connection_number(frame.conns.0),
             from,
             to,
             sent: since(self.begun, frame.sent_at),
@@ -179,17 +183,15 @@ impl StoryBuilder {
             Outcome::Delivered { event, .. } => (DELIVERED, event.ordinal),
             Outcome::Lost { event, .. } => (LOST, event.ordinal),
         };
+
         let now = self.story.end;
-        if let Some(row) = self
-            .rows
-            .in_flight
-            .remove(&index)?
-            .and_then(|id| self.story.frame_mut(id))
-        {
+        let id = self.rows.in_flight.remove(&index)?;
+        if let Some(row) = id.and_then(|id| self.story.frame_mut(id)) {
             row.end = now;
             row.outcome = outcome;
             row.ended = Some(ended);
         }
+
         if outcome == LOST {
             self.mark_records_lost(index, ended);
         }
@@ -202,12 +204,16 @@ impl StoryBuilder {
         let Some(frame) = self.frames.get(index) else { return };
         let Some(row) = self.story.frame_written(frame.write) else { return };
         let request = frame.header.and_then(|header| self.frames.by_write(header.answers?));
-        let background = self.is_background(request.unwrap_or(frame), request.and(Some(frame)), events);
+        let background = match request {
+            Some(request) => self.is_background(request, Some(frame), events),
+            None => self.is_background(frame, None, events),
+        };
+
         let request_row = request.and_then(|request| self.story.frame_written(request.write));
         for row in std::iter::once(row).chain(request_row) {
             let has_idle_end = self.story.frame(row).is_some_and(|frame| self.has_idle_end(frame));
             if let Some(frame) = self.story.frame_mut(row) {
-                frame.background = background && frame.outcome != LOST || has_idle_end;
+                frame.background = (background && frame.outcome != LOST) || has_idle_end;
             }
         }
     }
@@ -216,29 +222,34 @@ impl StoryBuilder {
         self.is_idle(frame.from, frame.event) || self.is_idle(frame.to, frame.event)
     }
 
-    /// Connection attempts, refusals, resets and orderly closes. Each becomes known when it arrives.
+    /// Adds the row of a connection attempt, a refusal, a reset or an orderly close. Each becomes known when it arrives.
     fn add_control_row(&mut self, event: &Event, events: &dyn Events) -> Option<()> {
         let cause = events.get(event.cause?.event)?;
-        let (from, to, conn, kind, background) = match &event.what {
+        let (from, to, conn, kind) = match &event.what {
             EventKind::Handled { process, input: Input::Opened { conn, by, .. }, .. } => {
                 self.rows.ends.insert(*conn, *process);
-                let opener = cause.process().filter(|_| matches!(by, OpenedBy::Listener(_)))?;
-                (opener, *process, conn.0 / 2, FrameKind::Syn, true)
+                if !matches!(by, OpenedBy::Listener(_)) {
+                    return None;
+                }
+                (cause.process()?, *process, connection_number(*conn), FrameKind::Syn)
             }
             EventKind::ConnectRefused { process, by } => {
                 self.rows.refusers.insert(*by, *process);
-                (*by, *process, NO_CONNECTION, FrameKind::Syn, true)
+                (*by, *process, NO_CONNECTION, FrameKind::Syn)
             }
             EventKind::Handled { process, input: Input::ConnectFailed { why: CloseReason::Refused, .. }, .. } => {
-                (self.rows.refusers.remove(process)?, *process, NO_CONNECTION, FrameKind::Rst, true)
+                (self.rows.refusers.remove(process)?, *process, NO_CONNECTION, FrameKind::Rst)
             }
             EventKind::Handled { process, input: Input::Closed { conn, why }, .. } => {
                 let peer = *self.rows.ends.get(&peer_of(*conn))?;
-                let reset = *why == CloseReason::Reset;
-                (peer, *process, conn.0 / 2, if reset { FrameKind::Rst } else { FrameKind::Fin }, !reset)
+                let kind = if *why == CloseReason::Reset { FrameKind::Rst } else { FrameKind::Fin };
+                (peer, *process, connection_number(*conn), kind)
             }
             _ => return None,
         };
+
+        // Of all control segments, only the reset of an open connection is shown by default.
+        let background = kind != FrameKind::Rst || conn == NO_CONNECTION;
         let row = FrameRow {
             source: FrameSource::Control,
             event: cause.id.ordinal,
@@ -262,6 +273,11 @@ impl StoryBuilder {
             .push(FrameRow { background: background || self.has_idle_end(&row), ..row });
         Some(())
     }
+}
+
+/// The number that both ends of a connection share.
+fn connection_number(end: ConnId) -> u64 {
+    end.0 / 2
 }
 
 /// A frame without its size prefix.

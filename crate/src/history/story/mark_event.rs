@@ -46,7 +46,7 @@ pub(crate) enum MarkEvent {
         record_id: usize,
         exception: &'static str,
         message: String,
-        /// Of the exception's whole text, among the story's strings.
+        /// The id of the exception's whole text, among the story's strings.
         #[serde(skip)]
         text_id: usize,
     },
@@ -116,7 +116,7 @@ pub(crate) enum MarkEvent {
     HighWatermark {
         offset: i64,
     },
-    /// Recovery truncated the bytes.
+    /// `bytes` is how much recovery truncated.
     LogLoaded {
         log_end_offset: i64,
         bytes: u64,
@@ -198,7 +198,7 @@ pub(crate) enum MarkEvent {
     LockRenewed(ShareDelivery),
     LockExpired(ShareDelivery),
     ShareSessionClosed(ShareDelivery),
-    /// At the delivery limit.
+    /// The records have reached the delivery limit.
     Archived(ShareDelivery),
     StartOffset {
         group: String,
@@ -267,7 +267,7 @@ impl MarkEvent {
         }
     }
 
-    /// If it is about one record.
+    /// The record that the mark is about, if it is about one.
     pub fn record_id(&self) -> Option<usize> {
         match *self {
             Self::SendCalled { record_id } | Self::Ok { record_id, .. } | Self::WaitingForMetadata { record_id } => {

@@ -5,7 +5,7 @@ use super::{MarkEvent, MarkRow, StoryBuilder};
 use crate::history::fault::{Appearance, FaultEvent, NamedError, lane_process};
 use crate::history::kinds::MarkKind;
 use crate::lab::Lab;
-use crate::node::{CallId, Command, EffectKind, Input, Note, Reply, TopicPartition};
+use crate::node::{CallId, Command, Effect, EffectKind, Input, Note, Reply, TopicPartition};
 use crate::sim::{Event, EventKind, Fault, WriteId};
 
 impl StoryBuilder {
@@ -28,6 +28,7 @@ impl StoryBuilder {
             _ => event.process(),
         };
         let Some(lane) = process.and_then(|process| self.lane(process)) else { return };
+
         match &event.what {
             // A terminal starts and kills its process for each command, which is not a failure.
             EventKind::Fault(fault) if fault.process().is_some() && self.terminals.contains(&lane) => {}
@@ -39,31 +40,32 @@ impl StoryBuilder {
                     self.mark_command(lane, *call, command, self.sets(*process, "group.id"));
                 }
                 for effect in effects {
-                    if let Some(Label { what, background }) = self.labeler.effect(lane, &effect.kind, lab) {
-                        self.mark(lane, what, background);
-                    }
-                    match &effect.kind {
-                        EffectKind::Note(Note::ShareTransition(transition)) => {
-                            self.mark_transition(lane, transition, lab)
-                        }
-                        EffectKind::Note(note) => {
-                            self.mark_note(lane, note);
-                            self.mark_log(lane, note, self.marker(note, lab));
-                        }
-                        EffectKind::Reply(call, reply) if self.client(lane).is_some() => {
-                            self.mark_reply(lane, *call, reply)
-                        }
-                        _ => {}
-                    }
+                    self.mark_effect(lane, effect, lab);
                 }
             }
             _ => {}
         }
     }
 
+    fn mark_effect(&mut self, lane: usize, effect: &Effect, lab: &Lab) {
+        if let Some(label) = self.labeler.effect(lane, &effect.kind, lab) {
+            self.mark(lane, label);
+        }
+
+        match &effect.kind {
+            EffectKind::Note(Note::ShareTransition(transition)) => self.mark_transition(lane, transition, lab),
+            EffectKind::Note(note) => {
+                self.mark_note(lane, note);
+                self.mark_log(lane, note, self.marker(note, lab));
+            }
+            EffectKind::Reply(call, reply) if self.client(lane).is_some() => self.mark_reply(lane, *call, reply),
+            _ => {}
+        }
+    }
+
     /// Adds a mark for the latest event.
-    pub(super) fn mark(&mut self, lane: usize, what: MarkEvent, background: bool) {
-        self.add_mark(lane, what, None, background);
+    pub(super) fn mark(&mut self, lane: usize, label: Label) {
+        self.add_mark(lane, label.what, None, label.background);
     }
 
     fn add_mark(&mut self, lane: usize, what: MarkEvent, partition: Option<usize>, background: bool) {
@@ -72,6 +74,7 @@ impl StoryBuilder {
             MarkKind::Started => self.closed[lane] = false,
             _ => {}
         }
+
         let event = self.story.events.end - 1;
         let at = self.story.end;
         let background = background || self.is_idle(lane, event);
@@ -84,18 +87,23 @@ impl StoryBuilder {
         let kind = Appearance::of(fault).mark;
         let fault = FaultEvent::of(fault, |process| self.lane(process));
         // A `restart` after `close` kills a client that is already closed. That is not shown as a crash.
-        self.mark(lane, MarkEvent::Fault { fault, kind, real_sender }, kind == MarkKind::Killed && self.closed[lane]);
+        let background = kind == MarkKind::Killed && self.closed[lane];
+        self.mark(lane, Label { what: MarkEvent::Fault { fault, kind, real_sender }, background });
     }
 
     fn mark_command(&mut self, lane: usize, call: CallId, command: &Command, in_group: bool) {
-        if let Some(Label { what, background }) = self.labeler.command(lane, call, command, in_group) {
-            self.mark(lane, what, background);
+        if let Some(label) = self.labeler.command(lane, call, command, in_group) {
+            self.mark(lane, label);
         }
+
         match command {
             Command::Send(_) => {
-                self.mark(lane, MarkEvent::SendCalled { record_id: self.records.sent_by(lane, call) }, true)
+                let record_id = self.records.sent_by(lane, call);
+                self.mark(lane, Label::hidden(MarkEvent::SendCalled { record_id }));
             }
-            Command::Configure { set, .. } => self.mark(lane, MarkEvent::Configured { setting: set.clone() }, false),
+            Command::Configure { set, .. } => {
+                self.mark(lane, Label::shown(MarkEvent::Configured { setting: set.clone() }))
+            }
             _ => {}
         }
     }
@@ -105,29 +113,23 @@ impl StoryBuilder {
         match reply {
             Reply::Acked(metadata) => {
                 let offset = (metadata.offset >= 0).then_some(metadata.offset);
-                self.mark(lane, MarkEvent::Ok { record_id, offset }, false);
+                self.mark(lane, Label::shown(MarkEvent::Ok { record_id, offset }));
             }
             Reply::Failed(exception) | Reply::Threw(exception) => {
                 let Some(record_id) = record_id else { return };
                 let text_id = self.exception_text(exception);
-                self.mark(
-                    lane,
-                    MarkEvent::Failed {
-                        record_id,
-                        exception: exception.class,
-                        message: exception.message.clone(),
-                        text_id,
-                    },
-                    false,
-                );
+                let message = exception.message.clone();
+                let what = MarkEvent::Failed { record_id, exception: exception.class, message, text_id };
+                self.mark(lane, Label::shown(what));
             }
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
                 let offset = records.first().map(|record| record.offset);
-                self.mark(lane, MarkEvent::Polled { records: records.len(), offset }, records.is_empty());
+                let what = MarkEvent::Polled { records: records.len(), offset };
+                self.mark(lane, Label { what, background: records.is_empty() });
             }
             Reply::Done => {
                 if let Some(what) = self.labeler.completion(lane, call) {
-                    self.mark(lane, what, false);
+                    self.mark(lane, Label::shown(what));
                 }
             }
             _ => {}
@@ -135,30 +137,33 @@ impl StoryBuilder {
     }
 
     fn mark_note(&mut self, lane: usize, note: &Note) {
-        let (what, background) = match *note {
+        let label = match *note {
             Note::WaitingForMetadata { call, .. } => {
-                (MarkEvent::WaitingForMetadata { record_id: self.records.sent_by(lane, call) }, false)
+                Label::shown(MarkEvent::WaitingForMetadata { record_id: self.records.sent_by(lane, call) })
             }
-            Note::BatchExpired { records, age_ms, .. } => (MarkEvent::BatchExpired { records, ms: age_ms }, false),
+            Note::BatchExpired { records, age_ms, .. } => Label::shown(MarkEvent::BatchExpired { records, ms: age_ms }),
             Note::BatchRetried { attempt, error_code, .. } => {
-                (MarkEvent::BatchRetried { attempt, error: NamedError(error_code) }, false)
+                Label::shown(MarkEvent::BatchRetried { attempt, error: NamedError(error_code) })
             }
-            Note::Rebootstrapped => (MarkEvent::Rebootstrapped, false),
-            Note::Disconnected { .. } => (MarkEvent::Disconnected, true),
-            Note::ConnectionFailed { node_id, .. } => (MarkEvent::ConnectionFailed { node_id }, true),
-            Note::TopicCreated { ref topic, partitions }
-                if self
-                    .partition(&TopicPartition { topic: topic.clone(), partition: 0 })
-                    .is_some() =>
-            {
-                (MarkEvent::TopicCreated { partitions }, true)
+            Note::Rebootstrapped => Label::shown(MarkEvent::Rebootstrapped),
+            Note::Disconnected { .. } => Label::hidden(MarkEvent::Disconnected),
+            Note::ConnectionFailed { node_id, .. } => Label::hidden(MarkEvent::ConnectionFailed { node_id }),
+            Note::TopicCreated { ref topic, partitions } if self.shows_topic(topic) => {
+                Label::hidden(MarkEvent::TopicCreated { partitions })
             }
-            Note::Serving { .. } => (MarkEvent::Serving, false),
-            Note::ConnectionRefused { .. } => (MarkEvent::ConnectionRefused, false),
-            Note::ProducerIdAssigned { producer_id, .. } => (MarkEvent::ProducerIdAssigned { producer_id }, true),
+            Note::Serving { .. } => Label::shown(MarkEvent::Serving),
+            Note::ConnectionRefused { .. } => Label::shown(MarkEvent::ConnectionRefused),
+            Note::ProducerIdAssigned { producer_id, .. } => {
+                Label::hidden(MarkEvent::ProducerIdAssigned { producer_id })
+            }
             _ => return,
         };
-        self.mark(lane, what, background);
+        self.mark(lane, label);
+    }
+
+    fn shows_topic(&self, topic: &str) -> bool {
+        self.partition(&TopicPartition { topic: topic.to_owned(), partition: 0 })
+            .is_some()
     }
 
     /// Adds a mark for a note about a shown partition. `marker` is `Some(is_commit)` for a transaction marker.
@@ -187,6 +192,7 @@ impl StoryBuilder {
             }
             _ => return,
         };
+
         let Some(partition) = self.partition(partition) else { return };
         let state = &mut self.partitions[partition];
         let background = match note {

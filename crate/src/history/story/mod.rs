@@ -72,7 +72,7 @@ pub struct Decision {
     pub at: i64,
     /// Index into the shown partitions.
     pub partition: usize,
-    /// −1 while there is none.
+    /// The leader's node id, or −1 while there is none.
     pub leader: i32,
     pub leader_epoch: i32,
     pub in_sync_replicas: Vec<i32>,
@@ -100,36 +100,37 @@ pub(crate) struct Stop {
 pub struct Story {
     pub lanes: Vec<Lane>,
     pub partitions: Vec<ShownPartition>,
-    /// In the order in which they became known. `Viewer` and `Story::tell` sort them by the instant of sending.
+    /// The frames, in the order in which they became known. `Viewer` and `Story::tell` sort them by the instant of
+    /// sending.
     pub frames: Vec<FrameRow>,
-    /// By event. The released form of `mark_rows`.
+    /// The released form of `mark_rows`.
     pub marks: Vec<Mark>,
-    /// In the order of the sends.
+    /// The records, in the order of their sends.
     pub records: Vec<RecordStory>,
     pub outages: Vec<Outage>,
-    /// Only for replicated partitions. Includes the warm-up.
+    /// The decisions about replicated partitions, including those of the warm-up.
     pub decisions: Vec<Decision>,
     /// The invariant violations.
     pub broken: Vec<InvariantViolation>,
     /// The texts that marks refer to: exceptions, settings, names and calls.
     pub strings: Vec<String>,
-    /// By client of the experiment.
+    /// The line changes of each program, by the index of its client in the experiment.
     pub lines: BTreeMap<usize, Vec<LineChange>>,
-    /// By client: the events in which each call of its program began and returned.
+    /// The events in which each call of a program began and returned, by the index of its client.
     pub calls: BTreeMap<usize, Vec<(u64, Option<u64>)>>,
     pub start: i64,
     pub end: i64,
-    /// By event.
+    /// The stops of Java programs, in the order of their events.
     pub(crate) stops: Vec<Stop>,
     /// The ordinals of its events.
     events: Range<u64>,
     /// The frame id of each write, sorted by write.
     pub(crate) writes: Vec<(Cause, usize)>,
-    /// By event.
+    /// The marks, in the order of their events.
     pub(crate) mark_rows: Vec<MarkRow>,
     /// Parallel to `lanes`: when each was added, or 0.
     lanes_added: Vec<i64>,
-    /// Parallel to `broken`.
+    /// Parallel to `broken`: the instant of each violation.
     violation_times: Vec<i64>,
     discarded: RowCounts,
 }
@@ -149,14 +150,19 @@ pub fn since(begun: Instant, at: Instant) -> i64 {
 }
 
 impl Story {
-    /// The line of its first file, from 1, at which a Java program last ended before an event, apart from `later_ends`.
+    /// The line of a Java program's first file, from 1, at which that program last ended before `event`. The newest
+    /// `later_ends` ends are skipped.
     pub(crate) fn line_before_end(&self, client: usize, event: u64, later_ends: usize) -> Option<u32> {
         let past = &self.stops[..self.stops.partition_point(|stop| stop.event < event)];
-        let mut own = past.iter().rev().filter(|stop| stop.client == client);
-        own.by_ref().filter(|stop| stop.at.is_none()).nth(later_ends)?;
-        own.map_while(|stop| stop.at)
-            .find(|at| at.source == 0 && at.line > 0)
-            .map(|at| at.line)
+        let mut newest_first = past.iter().rev().filter(|stop| stop.client == client);
+
+        // A stop without a location is an end. The stops of that run lie between it and the previous end.
+        newest_first
+            .by_ref()
+            .filter(|stop| stop.at.is_none())
+            .nth(later_ends)?;
+        let mut locations = newest_first.map_while(|stop| stop.at);
+        locations.find(|at| at.source == 0 && at.line > 0).map(|at| at.line)
     }
 
     /// How many events of the run it covers.
@@ -164,7 +170,7 @@ impl Story {
         self.events.end
     }
 
-    /// Including the discarded rows, so each is the id of the next row.
+    /// The numbers of rows, including the discarded ones. So each is the id of the next row.
     fn counts(&self) -> RowCounts {
         RowCounts {
             frames: self.discarded.frames + self.frames.len(),
@@ -201,7 +207,7 @@ impl Story {
             .map(String::as_str)
     }
 
-    /// Returns its id.
+    /// Adds a text, and returns its id.
     fn add_string(&mut self, text: String) -> usize {
         self.strings.push(text);
         self.counts().strings - 1
@@ -236,6 +242,7 @@ impl Story {
                 beats.insert(index, at);
             }
         };
+
         for frame in self.frames.iter().filter(|frame| shown(frame.background)) {
             while let Some(mark) = marks.next_if(|mark| mark.at <= frame.sent) {
                 add(mark.at);
@@ -247,15 +254,17 @@ impl Story {
         beats
     }
 
-    /// By lane: its span with background traffic, and without.
+    /// The first and last instant at which each lane has something drawn: with background traffic, and without.
     pub(crate) fn spans(&self) -> Vec<[Option<(i64, i64)>; 2]> {
         let mut spans = vec![[None; 2]; self.lanes.len()];
         let mut extend = |lane: usize, from: i64, to: i64, background: bool| {
-            for span in &mut spans[lane][..if background { 1 } else { 2 }] {
+            let affected = if background { 1 } else { 2 };
+            for span in &mut spans[lane][..affected] {
                 let (first, last) = span.unwrap_or((from, to));
                 *span = Some((from.min(first), to.max(last)));
             }
         };
+
         for frame in &self.frames {
             extend(frame.from, frame.sent, frame.end, frame.background);
             extend(frame.to, frame.sent, frame.end, frame.background);
@@ -274,14 +283,12 @@ impl Story {
 
     /// The id of the frame that a process wrote.
     pub(crate) fn frame_of(&self, write: WriteId) -> Option<usize> {
-        let key = |(of, _): &(Cause, usize)| (of.event.ordinal, of.effect);
-        Some(
-            self.writes[self
-                .writes
-                .binary_search_by_key(&(write.ordinal, Some(write.effect)), key)
-                .ok()?]
-            .1,
-        )
+        let key = |(cause, _): &(Cause, usize)| (cause.event.ordinal, cause.effect);
+        let at = self
+            .writes
+            .binary_search_by_key(&(write.ordinal, Some(write.effect)), key)
+            .ok()?;
+        Some(self.writes[at].1)
     }
 
     /// The request that a response belongs to. A request is its own, and a duplicated one stands for its original.
@@ -294,10 +301,8 @@ impl Story {
             .checked_sub(self.discarded.frames)?;
         let nearest = self.frames.get(..=index)?.iter().rfind(is_request)?;
         let FrameSource::Written { bytes: original, .. } = nearest.source else { return None };
-        self.frame_written(original)
-            .and_then(|id| self.frame(id))
-            .filter(is_request)
-            .or(Some(nearest))
+        let original = self.frame_written(original).and_then(|id| self.frame(id));
+        Some(original.filter(is_request).unwrap_or(nearest))
     }
 
     pub(crate) fn partition_of(&self, mark: &MarkRow) -> Option<&ShownPartition> {

@@ -5,10 +5,11 @@ use serde::{Serialize, Serializer};
 use crate::history::fault::FaultEvent;
 use crate::sim::Verb;
 
-/// `a` and `b`. Those that have a name are serialized, as the map `quantities`.
+/// The numbers `a` and `b`. Those that have a name are serialized, as the map `quantities`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Numbers(pub [Number; 2]);
 
+/// A value, and its name if it is serialized.
 pub(crate) type Number = (Option<&'static str>, i64);
 
 pub(crate) const UNUSED: Number = (None, -1);
@@ -33,7 +34,7 @@ pub(crate) fn named(name: &'static str, value: impl Into<i64>) -> Number {
     (Some(name), value.into())
 }
 
-/// A negative value stands for none, and has no name.
+/// A number that has its name only if it is not negative, because a negative value stands for none.
 pub(crate) fn optional(name: &'static str, value: i64) -> Number {
     ((value >= 0).then_some(name), value)
 }
@@ -47,9 +48,13 @@ pub(crate) fn record(id: Option<usize>) -> Number {
 }
 
 pub(crate) fn fault_parameter(fault: &FaultEvent) -> Number {
-    match (fault.error, fault.ms) {
-        (Some(error), _) => named("errorCode", error.0),
-        (_, Some(ms)) => ((fault.verb != Verb::SendAgain).then_some("ms"), ms as i64),
-        _ => optional("peerLane", index(fault.peer_lane)),
+    if let Some(error) = fault.error {
+        return named("errorCode", error.0);
+    }
+
+    match fault.ms {
+        Some(ms) if fault.verb == Verb::SendAgain => (None, ms as i64),
+        Some(ms) => named("ms", ms as i64),
+        None => optional("peerLane", index(fault.peer_lane)),
     }
 }

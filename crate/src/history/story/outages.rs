@@ -11,12 +11,14 @@ impl StoryBuilder {
         for outage in &self.paused {
             self.story.outages[*outage].dead = at;
         }
+
         let process = event.process().filter(|process| !self.is_terminal(*process));
         let Some(lane) = process.and_then(|process| self.lane(process)) else { return };
         let is_client = self.client(lane).is_some();
         let outages = &mut self.story.outages;
         let last = outages.iter().rposition(|outage| outage.lane == lane);
         let new = Outage { lane, dying: at, dead: at, start: None, serving: None };
+
         match (&event.what, last) {
             (EventKind::Fault(Fault::Die { .. }), _) => outages.push(new),
             (EventKind::Fault(Fault::Stop(_)), _) => {

@@ -71,9 +71,9 @@ struct Call {
 /// Maps the ids in events to the story's records.
 #[derive(Clone, Default)]
 pub(super) struct RecordIndex {
-    /// By lane.
+    /// The calls, by lane and call id.
     calls: BTreeMap<(usize, CallId), Call>,
-    /// By lane and batch id. A restarted client uses the ids again.
+    /// The batches, by lane and batch id. A restarted client uses the ids again.
     batches: BTreeMap<(usize, u64), Batch>,
     /// The batches in each Produce request, by index into the world's frames.
     carried: BTreeMap<usize, Vec<Batch>>,
@@ -101,10 +101,12 @@ impl RecordIndex {
             let last = last_calls.entry(*lane).or_insert(0);
             *last = call.called.max(*last);
         }
+
         self.calls.retain(|(lane, _), call| {
             let is_stored = call.called >= story.events.start || last_calls.get(lane) == Some(&call.called);
-            call.called >= recent || !call.is_complete && is_stored
+            call.called >= recent || (!call.is_complete && is_stored)
         });
+
         let is_open = |id: &usize| {
             story
                 .record(*id)
@@ -139,8 +141,9 @@ impl StoryBuilder {
         }
         if matches!(input, Input::Started) && self.is_terminal(*process) {
             // Each tool uses the same call ids.
-            self.records.calls.retain(|(of, _), _| Some(*of) != lane);
+            self.records.calls.retain(|(caller, _), _| Some(*caller) != lane);
         }
+
         for effect in effects {
             match (&effect.kind, lane) {
                 (EffectKind::Note(Note::BecameLeader { partition, .. }), _) => {
@@ -162,6 +165,7 @@ impl StoryBuilder {
         if command.is_internal() || matches!(command, Command::Configure { .. } | Command::ListenerReturned) {
             return;
         }
+
         let record = matches!(command, Command::Send(_)).then_some(self.story.counts().records);
         self.records
             .calls
@@ -178,16 +182,19 @@ impl StoryBuilder {
     fn add_reply(&mut self, ordinal: u64, lane: usize, call: CallId, reply: &Reply) -> Option<()> {
         let client = self.client(lane)?;
         let call = self.records.calls.get_mut(&(lane, call))?;
+
         let has_returned = !matches!(reply, Reply::Acked(_) | Reply::Printed(_) | Reply::Rebalance { .. });
         call.is_complete |= match reply {
             Reply::Acked(_) | Reply::Failed(_) | Reply::Threw(_) => true,
             _ => has_returned && call.record.is_none(),
         };
+
         let Call { called, record, .. } = *call;
         let calls = self.story.calls.get_mut(&client)?;
         if has_returned && let Ok(index) = calls.binary_search_by_key(&called, |(called, _)| *called) {
             calls[index].1.get_or_insert(ordinal);
         }
+
         let record = record?;
         match reply {
             Reply::Acked(metadata) => self.story.record_mut(record)?.ok = Some((ordinal, metadata.offset)),
@@ -203,11 +210,12 @@ impl StoryBuilder {
     /// The id of an exception's text. The records of a batch share one.
     pub(super) fn exception_text(&mut self, exception: &Exception) -> usize {
         let text = format!("{}: {}", exception.class, exception.message);
-        *self
+        let id = self
             .records
             .exceptions
             .entry(text.clone())
-            .or_insert_with(|| self.story.add_string(text))
+            .or_insert_with(|| self.story.add_string(text));
+        *id
     }
 
     fn observe_batches(&mut self, event: EventId, lane: usize, note: &Note) {
@@ -226,12 +234,8 @@ impl StoryBuilder {
                     self.add_tool_record(event.ordinal, lane, *call);
                 }
                 let record = self.records.sent_by(lane, *call);
-                self.records
-                    .batches
-                    .entry((lane, *batch))
-                    .or_default()
-                    .records
-                    .extend(record);
+                let batch = self.records.batches.entry((lane, *batch)).or_default();
+                batch.records.extend(record);
             }
             Note::RequestSent { conn, correlation_id, batches, .. } if !batches.is_empty() => {
                 let Some(frame) = self.frame_sent(event, *conn, *correlation_id) else { return };
@@ -252,7 +256,7 @@ impl StoryBuilder {
         }
     }
 
-    /// A console tool's calls stay inside its process, so its record begins when it is first put into a batch.
+    /// Adds a console tool's record when it is first put into a batch, because the tool's calls stay inside its process.
     fn add_tool_record(&mut self, ordinal: u64, lane: usize, call: CallId) {
         if !self.records.has_call(lane, call) {
             let record = Some(self.story.counts().records);
@@ -265,7 +269,7 @@ impl StoryBuilder {
         }
     }
 
-    /// `note` is the batch's result.
+    /// Gives the records of a console tool's batch their result, which `note` reports.
     fn complete_tool_batch(&mut self, ordinal: u64, lane: usize, batch: u64, note: &Note) {
         let Some(batch) = self.records.batches.remove(&(lane, batch)) else { return };
         let result = match note {
@@ -275,6 +279,7 @@ impl StoryBuilder {
             }
             _ => Err(self.story.add_string("TimeoutException".to_owned())),
         };
+
         for (index, id) in (0..).zip(batch.records) {
             let Some(record) = self.story.record_mut(id) else { continue };
             match result {
@@ -285,7 +290,7 @@ impl StoryBuilder {
         }
     }
 
-    /// `frame` is the index of a lost frame in the world's frames.
+    /// Marks the records whose last request was a lost frame. `frame` is its index in the world's frames.
     pub(super) fn mark_records_lost(&mut self, frame: usize, ordinal: u64) {
         for record in self.records.records_in(frame) {
             let Some(record) = self.story.record_mut(record) else { continue };
@@ -304,10 +309,10 @@ impl StoryBuilder {
             .iter_mut()
             .filter(|record| record.partition == Some(shown));
         for landing in records.flat_map(|record| &mut record.landings) {
-            if !self
+            let is_kept = self
                 .invariants
-                .has(leader, partition, landing.offset, landing.leader_epoch)
-            {
+                .has(leader, partition, landing.offset, landing.leader_epoch);
+            if !is_kept {
                 landing.gone.get_or_insert(ordinal);
             }
         }
@@ -318,6 +323,7 @@ impl StoryBuilder {
             return;
         };
         let Some(shown) = self.partition(partition) else { return };
+
         let frames = self.causing_frames(event, effect, events);
         let mut batches = frames.iter().flat_map(|frame| self.records.batches_in(*frame));
         let Some(batch) = batches.find(|batch| batch.partition == Some(shown)) else { return };
@@ -329,17 +335,16 @@ impl StoryBuilder {
         }
     }
 
-    /// If the note is the append of a transaction marker to a shown partition: whether the marker commits.
+    /// Whether a transaction marker commits, if the note is the append of a marker to a shown partition.
     pub(super) fn marker(&self, note: &Note, lab: &Lab) -> Option<bool> {
         let Note::Appended { partition, base_offset, leader_epoch, size, .. } = note else { return None };
         // The note does not identify a control batch, so the log is read.
         let may_be_marker =
             self.records.has_transactions && *size == MARKER_BYTES && self.partition(partition).is_some();
-        Some(
-            may_be_marker
-                .then(|| marker_at(lab, partition, *base_offset, *leader_epoch))??
-                .committed,
-        )
+        if !may_be_marker {
+            return None;
+        }
+        Some(marker_at(lab, partition, *base_offset, *leader_epoch)?.committed)
     }
 
     /// The frames whose arrival caused an effect, as indices into the world's frames.
@@ -359,9 +364,7 @@ impl StoryBuilder {
             .rev()
             .take_while(|frame| frame.write.event == event);
         let is_request = |header: Header| header.correlation_id == correlation_id && header.answers.is_none();
-        self.frames.index_of(
-            sent.find(|frame| frame.conns.0 == conn && frame.header.is_some_and(is_request))?
-                .write,
-        )
+        let request = sent.find(|frame| frame.conns.0 == conn && frame.header.is_some_and(is_request))?;
+        self.frames.index_of(request.write)
     }
 }

@@ -11,7 +11,7 @@ pub struct Mark {
     pub at: i64,
     pub lane: usize,
     pub kind: MarkKind,
-    /// See [`MarkKind`]; likewise `b`. −1 if unused.
+    /// [`MarkKind`] says what `a` and `b` mean. Each is −1 if it is unused.
     pub a: i64,
     pub b: i64,
     /// Whether it is hidden by default.
@@ -27,7 +27,7 @@ impl Story {
 }
 
 impl MarkEvent {
-    /// `text_id` is that of [`MarkEvent::released_text`] among the story's strings.
+    /// The mark's `a` and `b`. `text_id` is the id of [`MarkEvent::released_text`] among the story's strings.
     pub(crate) fn numbers(&self, text_id: Option<usize>) -> Numbers {
         let text = (None, index(text_id));
         Numbers(match *self {
@@ -84,13 +84,15 @@ impl MarkEvent {
             }
             Self::TransactionState { producer_epoch, .. } => [named("producerEpoch", producer_epoch), text],
             Self::TransactionTimedOut { ms, .. } => [named("ms", ms), text],
-            Self::Acquired(ref of) | Self::Archived(ref of) => [named("deliveryCount", of.delivery_count), text],
-            Self::Accepted(ref of)
-            | Self::Released(ref of)
-            | Self::Rejected(ref of)
-            | Self::LockRenewed(ref of)
-            | Self::LockExpired(ref of)
-            | Self::ShareSessionClosed(ref of) => [(None, of.delivery_count.into()), text],
+            Self::Acquired(ref delivery) | Self::Archived(ref delivery) => {
+                [named("deliveryCount", delivery.delivery_count), text]
+            }
+            Self::Accepted(ref delivery)
+            | Self::Released(ref delivery)
+            | Self::Rejected(ref delivery)
+            | Self::LockRenewed(ref delivery)
+            | Self::LockExpired(ref delivery)
+            | Self::ShareSessionClosed(ref delivery) => [(None, delivery.delivery_count.into()), text],
             Self::StartOffset { offset, .. } => [optional("offset", offset), text],
         })
     }
@@ -118,20 +120,20 @@ impl MarkEvent {
             Self::MemberAssigned { member, partitions, .. } => format!("{member} ← [{}]", partitions.join(", ")),
             Self::TransactionState { transactional_id, state, .. } => format!("{transactional_id}: {state}"),
             Self::StartOffset { group, partition, .. } => format!("{group}: {partition}"),
-            Self::Acquired(of)
-            | Self::Accepted(of)
-            | Self::Released(of)
-            | Self::Rejected(of)
-            | Self::LockRenewed(of)
-            | Self::LockExpired(of)
-            | Self::ShareSessionClosed(of)
-            | Self::Archived(of) => format!("{} ← [{}]", of.member, range_text(&of.range)),
+            Self::Acquired(delivery)
+            | Self::Accepted(delivery)
+            | Self::Released(delivery)
+            | Self::Rejected(delivery)
+            | Self::LockRenewed(delivery)
+            | Self::LockExpired(delivery)
+            | Self::ShareSessionClosed(delivery)
+            | Self::Archived(delivery) => format!("{} ← [{}]", delivery.member, range_text(&delivery.range)),
             _ => return None,
         })
     }
 }
 
-/// `orders-0 @3–5`.
+/// A range of records as text, such as `orders-0 @3–5`.
 fn range_text(RecordSpan { partition, first, last }: &RecordSpan) -> String {
     if last > first { format!("{partition} @{first}–{last}") } else { format!("{partition} @{first}") }
 }

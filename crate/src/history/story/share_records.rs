@@ -14,14 +14,14 @@ const TYPE_NAMES: [&str; 5] = ["GAP", "ACCEPT", "RELEASE", "REJECT", "RENEW"];
 
 #[derive(Default)]
 pub(crate) struct ShareRecords {
-    /// Each with its topic id and partition.
+    /// Each range of offsets, after its topic id and partition.
     pub(in crate::history) ranges: Vec<(Uuid, i32, RangeInclusive<i64>)>,
-    /// Of a request: its distinct acknowledge types.
+    /// The distinct acknowledge types of a request.
     types: Vec<&'static str>,
 }
 
 impl ShareRecords {
-    /// `None` if the frame has none.
+    /// The records that a frame acquires or acknowledges, if there are any.
     pub fn of(frame: &FrameRow, events: &dyn Events) -> Option<ShareRecords> {
         let payload = || frame.payload(events);
         match (ApiKey(frame.api_key), frame.kind) {
@@ -37,6 +37,7 @@ impl ShareRecords {
             ApiKey::SHARE_FETCH => request.read::<ShareFetchRequest>()?.topics,
             _ => request.read::<ShareAcknowledgeRequest>()?.topics,
         };
+
         let mut found = ShareRecords::default();
         for topic in &topics {
             for partition in &topic.partitions {
@@ -55,7 +56,11 @@ impl ShareRecords {
 
     fn add_type(&mut self, code: i8) {
         let name = usize::try_from(code).ok().and_then(|code| TYPE_NAMES.get(code));
-        self.types.extend(name.filter(|name| !self.types.contains(name)));
+        if let Some(name) = name
+            && !self.types.contains(name)
+        {
+            self.types.push(name);
+        }
     }
 
     fn acquired(response: &ShareFetchResponse) -> Option<ShareRecords> {
@@ -74,7 +79,7 @@ impl ShareRecords {
         (!found.ranges.is_empty()).then_some(found)
     }
 
-    /// `ACCEPT`, or `ACCEPT/RELEASE` for several types. `None` for a response.
+    /// A request's acknowledge types, such as `ACCEPT` or `ACCEPT/RELEASE`. A response has none.
     pub fn acknowledgement(&self) -> Option<String> {
         (!self.types.is_empty()).then(|| self.types.join("/"))
     }

@@ -40,6 +40,7 @@ impl Story {
         let frames = self.frames.iter().filter(|frame| !(fold && frame.background));
         let frames = frames.flat_map(|frame| std::iter::once(frame.event).chain(frame.ended));
         let marks = self.mark_rows.iter().filter(|mark| !mark.background);
+
         match kind {
             StepKind::Event if fold => frames.chain(marks.map(|mark| mark.event)).for_each(visit),
             StepKind::Event => {
@@ -50,10 +51,9 @@ impl Story {
             }
             StepKind::Frame => frames.for_each(visit),
             StepKind::Line => {
-                let scripts = self
-                    .lines
-                    .iter()
-                    .filter(|(client, _)| self.stops.iter().all(|stop| stop.client != **client));
+                // A Java program has stops, which replace its line changes.
+                let is_script = |client: usize| self.stops.iter().all(|stop| stop.client != client);
+                let scripts = self.lines.iter().filter(|(client, _)| is_script(**client));
                 let changes = scripts.flat_map(|(_, lines)| lines).map(|change| change.event);
                 changes
                     .chain(self.stops.iter().map(|stop| stop.event))

@@ -12,12 +12,23 @@ pub(super) struct PartitionState {
     pub(super) is_replicated: bool,
     /// The lane that became its leader last.
     pub(super) leader: Option<usize>,
-    /// Of the last decision.
+    /// The partition epoch of the last decision.
     partition_epoch: Option<i32>,
 }
 
+/// The lane name of a process without a program: a real client, a host's own client, or a console.
+fn terminal_name(lab: &Lab, process: ProcessId) -> Option<String> {
+    if let Some(frames) = lab.frame_observer(process) {
+        return Some(frames.client_id().to_owned());
+    }
+    if let Some(index) = lab.host_client(process) {
+        return Some(format!("steplog-{}", index + 1));
+    }
+    Some(lab.world().spec(process)?.name.clone())
+}
+
 impl StoryBuilder {
-    /// The experiment's clients come first, then its nodes.
+    /// Adds the lanes of the experiment's clients, and then those of its nodes.
     pub(super) fn add_declared_lanes(&mut self, lab: &Lab) {
         for process in lab.clients().iter().chain(lab.servers().values()) {
             self.add_process(*process, lab, 0);
@@ -26,9 +37,8 @@ impl StoryBuilder {
 
     /// A process that is added during the run gets its lane with its first event.
     pub(super) fn observe_process(&mut self, event: &Event, lab: &Lab) {
-        if let Some(process) = event
-            .process()
-            .filter(|process| !self.processes.contains_key(process))
+        if let Some(process) = event.process()
+            && !self.processes.contains_key(&process)
         {
             self.experiment = lab.experiment().clone();
             self.add_process(process, lab, self.at(event));
@@ -39,24 +49,19 @@ impl StoryBuilder {
     fn add_process(&mut self, process: ProcessId, lab: &Lab, at: i64) {
         let client = client_of(lab, process);
         let focus = &lab.experiment().focus.nodes;
-        let name = match (client, node_of(lab, process)) {
-            (Some(client), _) => lab
-                .experiment()
-                .clients
-                .get(client)
+        let name = if let Some(client) = client {
+            let declared = lab.experiment().clients.get(client);
+            declared
                 .map(|client| client.name.clone())
-                .filter(|name| name != ADMIN),
-            (_, Some(id)) => (self.is_live || focus.is_empty() || focus.contains(&id)).then(|| id.to_string()),
-            _ => {
-                self.terminals.push(self.story.lanes.len());
-                let real = lab
-                    .frame_observer(process)
-                    .map(|frames| frames.client_id().to_owned());
-                let of_host = lab.host_client(process).map(|index| format!("steplog-{}", index + 1));
-                real.or(of_host)
-                    .or_else(|| Some(lab.world().spec(process)?.name.clone()))
-            }
+                .filter(|name| name != ADMIN)
+        } else if let Some(node) = node_of(lab, process) {
+            let is_shown = self.is_live || focus.is_empty() || focus.contains(&node);
+            is_shown.then(|| node.to_string())
+        } else {
+            self.terminals.push(self.story.lanes.len());
+            terminal_name(lab, process)
         };
+
         self.processes
             .insert(process, name.is_some().then_some(self.story.lanes.len()));
         if let Some(name) = name {
@@ -70,7 +75,7 @@ impl StoryBuilder {
         self.lane(process).is_some_and(|lane| self.terminals.contains(&lane))
     }
 
-    /// The experiment's own topics come first, in its order.
+    /// Adds the partitions of the experiment's own topics, in its order.
     pub(super) fn add_declared_partitions(&mut self) {
         for topic in &self.experiment.clone().topics {
             let is_replicated = topic.replication_factor > 1 || topic.assignment.iter().any(|nodes| nodes.len() > 1);
@@ -80,11 +85,11 @@ impl StoryBuilder {
         }
     }
 
-    /// The partition's index, or `None` if its topic is not in focus.
+    /// Adds a partition if it is new, and returns its index. Returns `None` if its topic is not in focus.
     fn add_partition(&mut self, partition: &TopicPartition, is_replicated: bool) -> Option<usize> {
         let focus = &self.experiment.focus.topics;
         let shows_all = focus.is_empty() || self.is_live;
-        let in_focus = focus.contains(&partition.topic) || shows_all && !partition.topic.starts_with("__");
+        let in_focus = focus.contains(&partition.topic) || (shows_all && !partition.topic.starts_with("__"));
         if in_focus && self.partition(partition).is_none() {
             self.partition_index.insert(partition.clone(), self.partitions.len());
             self.partitions

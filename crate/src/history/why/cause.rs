@@ -66,7 +66,7 @@ pub enum WhyReason {
     BatchRepeated { is_idempotent: bool },
     /// The application sent it again.
     SentTwice,
-    /// As `SentTwice`, by a program that reads its input in a group and uses no transaction.
+    /// The application sent it again, from a program that reads its input in a group and uses no transaction.
     SentTwiceWithoutTransaction,
     /// A producer with another `transactional.id` had sent it.
     NotFenced { first: String },

@@ -25,7 +25,7 @@ pub(crate) struct Logs<'a> {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Presence {
-    /// Not acknowledged, or still in flight.
+    /// The record is not acknowledged, or is still in flight.
     Absent,
     /// The offset of its first copy.
     InLog(i64),
@@ -38,7 +38,7 @@ pub(crate) enum Presence {
 pub(crate) struct Metadata {
     pub leadership: Leadership,
     pub replicas: Vec<i32>,
-    /// During a reassignment.
+    /// The replicas that a reassignment is adding, and those that it is removing.
     pub adding: Vec<i32>,
     pub removing: Vec<i32>,
     pub last_known_elr: Vec<i32>,
@@ -47,7 +47,7 @@ pub(crate) struct Metadata {
 
 pub(crate) struct PartitionLog {
     pub metadata: Metadata,
-    /// In the order of the assignment.
+    /// The replicas' logs, in the order of the assignment.
     pub replicas: Vec<ReplicaLog>,
     /// The replica that records are looked for in; see [`PartitionLog::read`].
     reference: usize,
@@ -55,21 +55,21 @@ pub(crate) struct PartitionLog {
     is_undecided: bool,
     /// Offsets before this one are shown only as a gap. It is 0 unless the history is summarized.
     pub shown_from: i64,
-    /// One for each offset that was read of the reference log.
+    /// An entry for each offset that was read from the reference log.
     pub entries: Vec<Entry>,
 }
 
 /// The records of a log, without transaction markers.
 pub(crate) struct RecordCount {
     pub in_log: usize,
-    /// By retention, compaction or DeleteRecords.
+    /// The records that retention, compaction or DeleteRecords has removed.
     pub deleted: usize,
 }
 
 /// Counts of the records in all logs.
 #[derive(Default)]
 pub(crate) struct LogTotals {
-    /// Without transaction markers.
+    /// The records in the logs, without transaction markers.
     pub in_log: usize,
     pub deleted: usize,
     pub lost: usize,
@@ -78,35 +78,41 @@ pub(crate) struct LogTotals {
 }
 
 impl Metadata {
-    /// `None` if the partition does not exist.
+    /// Reads the newest metadata of a partition. Returns `None` if the partition does not exist.
     pub fn read(lab: &Lab, history: &History, name: &TopicPartition) -> Option<Metadata> {
         let images = servers(lab).filter_map(|(_, server)| Some((server.metadata()?, server.config())));
         let newest = images.max_by_key(|(image, _)| image.end_offset);
         let registration = newest.and_then(|(image, _)| image.topic(&name.topic)?.partitions.get(&name.partition));
+
         // While every node is down or still replaying the metadata log, earlier events are more recent.
         let known = history.partitions.get(name);
         let is_current = |known: &PartitionHistory| newest.is_some_and(|(image, _)| image.end_offset > known.listed_at);
         if registration.is_none() && known.is_some_and(is_current) {
             return None;
         }
-        let candidates = known
-            .and_then(|known| known.leadership.clone())
-            .into_iter()
-            .chain(registration.map(leadership));
+
+        let reported = known.and_then(|known| known.leadership.clone());
+        let candidates = reported.into_iter().chain(registration.map(leadership));
         let mut leadership = candidates.max_by_key(|leadership| leadership.partition_epoch)?;
         leadership.isr.shared_sort();
         leadership.elr.shared_sort();
+
         let replicas = match registration {
             Some(registration) => registration.replicas.clone(),
             None => known?.replicas.keys().copied().collect(),
         };
         let min_isr =
             newest.map_or(1, |(image, config)| image.topic_configs(&name.topic, config).min_insync_replicas());
-        let lists =
-            registration.map(|it| [&it.adding_replicas, &it.removing_replicas, &it.last_known_elr].map(Vec::clone));
-        let [adding, removing, last_known_elr] = lists.unwrap_or_default();
-        let min_isr = min_isr.try_into().unwrap_or(1);
-        Some(Metadata { leadership, replicas, adding, removing, last_known_elr, min_isr })
+        let list =
+            |field: fn(&PartitionRegistration) -> &Vec<i32>| registration.map(field).cloned().unwrap_or_default();
+        Some(Metadata {
+            leadership,
+            replicas,
+            adding: list(|partition| &partition.adding_replicas),
+            removing: list(|partition| &partition.removing_replicas),
+            last_known_elr: list(|partition| &partition.last_known_elr),
+            min_isr: min_isr.try_into().unwrap_or(1),
+        })
     }
 }
 
@@ -120,37 +126,40 @@ fn leadership(registration: &PartitionRegistration) -> Leadership {
     }
 }
 
+/// The node whose log is the reference: a newly elected leader, or else the last leader, unless that has lost data.
+fn reference_leader(current: &Leadership, history: &PartitionHistory) -> Option<i32> {
+    let last = history.last_leader;
+    let is_newer = last.is_none_or(|last| last.epoch < current.leader_epoch);
+    if is_newer && current.leader.is_some() {
+        return current.leader;
+    }
+    last.filter(|last| !last.lost_data).map(|last| last.node)
+}
+
 impl PartitionLog {
-    /// The reference log is the leader's. Without a leader it is the last leader's, or the longest if that one has lost
-    /// data.
+    /// Reads the log of each replica. The reference log is the leader's. Without a leader it is the last leader's, or
+    /// the longest if that leader has lost data.
     fn read(lab: &Lab, history: &History, name: &TopicPartition, opened: Option<i64>) -> Option<PartitionLog> {
         let metadata = Metadata::read(lab, history, name)?;
         let is_summarized = history.is_summarized;
         let history = history.partitions.get(name)?;
         let tail = if is_summarized { history.end - TAIL_OFFSETS } else { 0 };
         let shown_from = opened.map_or(tail, |opened| opened.min(tail)).max(0);
+
         // One offset more, so that a gap is never a single offset.
         let read = |node: i32| ReplicaLog::read(lab, history, name, node, shown_from - 1);
-        let current = &metadata.leadership;
-        let last = history.last_leader;
-        let elected = current
-            .leader
-            .filter(|_| last.is_none_or(|last| last.epoch < current.leader_epoch));
-        let leader = elected.or(last.filter(|last| !last.lost_data).map(|last| last.node));
+        let leader = reference_leader(&metadata.leadership, history);
         let leaders_log = leader
             .filter(|leader| metadata.replicas.contains(leader))
             .and_then(read);
-        let followers = metadata
-            .replicas
-            .iter()
-            .filter(|node| Some(**node) != leader)
-            .filter_map(|node| {
-                leaders_log
-                    .as_ref()
-                    .and_then(|log| log.prefix_on(lab, history, name, *node))
-                    .or_else(|| read(*node))
-            });
-        let mut replicas: Vec<_> = followers.collect();
+
+        let mut replicas = Vec::new();
+        for &node in metadata.replicas.iter().filter(|node| Some(**node) != leader) {
+            let prefix = leaders_log
+                .as_ref()
+                .and_then(|log| log.prefix_on(lab, history, name, node));
+            replicas.extend(prefix.or_else(|| read(node)));
+        }
         if let Some(log) = leaders_log {
             let index = metadata
                 .replicas
@@ -159,17 +168,12 @@ impl PartitionLog {
                 .unwrap_or(0);
             replicas.insert(index.min(replicas.len()), log);
         }
-        let of_leader = replicas.iter().position(|replica| Some(replica.node) == leader);
-        let longest = || {
-            replicas
-                .iter()
-                .enumerate()
-                .max_by_key(|(_, replica)| replica.end)
-                .map(|(index, _)| index)
-        };
-        let reference = of_leader.or_else(longest)?;
+
+        let leader_index = replicas.iter().position(|replica| Some(replica.node) == leader);
+        let longest = || (0..replicas.len()).max_by_key(|index| replicas[*index].end);
+        let reference = leader_index.or_else(longest)?;
         let entries = replicas.get(reference)?.entries(history);
-        Some(PartitionLog { metadata, replicas, reference, is_undecided: of_leader.is_none(), shown_from, entries })
+        Some(PartitionLog { metadata, replicas, reference, is_undecided: leader_index.is_none(), shown_from, entries })
     }
 
     pub fn reference(&self) -> &ReplicaLog {
@@ -187,15 +191,19 @@ impl PartitionLog {
             .get(usize::try_from(offset - self.reference().read_from).ok()?)
     }
 
-    /// Of the reference log, including the part that was not read.
+    /// Counts the records of the reference log, including the part that was not read.
     pub fn count(&self, lab: &Lab, history: &PartitionHistory, name: &TopicPartition) -> RecordCount {
         let no_record = [RecordMark::CommitMarker, RecordMark::AbortMarker, RecordMark::Compacted].map(Some);
         let log = self.reference();
         let read = self.entries.iter().filter(|entry| !no_record.contains(&entry.mark));
         let in_log = read.count() + log.unread_records(lab, history, name);
-        let removed_to = if history.is_compacted { log.end } else { log.start };
-        let kept = log.markers(history, 0..removed_to) + if history.is_compacted { in_log } else { 0 };
-        RecordCount { in_log, deleted: (removed_to as usize).saturating_sub(kept) }
+
+        let deleted = if history.is_compacted {
+            (log.end as usize).saturating_sub(log.markers(history, 0..log.end) + in_log)
+        } else {
+            (log.start as usize).saturating_sub(log.markers(history, 0..log.start))
+        };
+        RecordCount { in_log, deleted }
     }
 
     /// Looks up one copy of a record in the reference log.
@@ -203,10 +211,13 @@ impl PartitionLog {
         let Append { leader_epoch, offset, .. } = *append;
         let log = self.reference();
         match self.entry_at(offset) {
-            Some(entry) if entry.mark != Some(RecordMark::Compacted) => match entry.leader_epoch == leader_epoch {
-                true => Presence::InLog(offset),
-                false => Presence::Absent,
-            },
+            Some(entry) if entry.mark != Some(RecordMark::Compacted) => {
+                if entry.leader_epoch == leader_epoch {
+                    Presence::InLog(offset)
+                } else {
+                    Presence::Absent
+                }
+            }
             _ if !log.has_had(leader_epoch, offset) => Presence::Absent,
             None if offset >= log.start => Presence::InLog(offset),
             _ => Presence::Deleted,
@@ -223,17 +234,19 @@ impl PartitionLog {
         if replica.is_prefix || replica.node == self.reference().node {
             return self.entries[..self.entries.partition_point(|entry| entry.offset < replica.end)].to_vec();
         }
+
         let mut entries = replica.entries(history);
-        for entry in entries
-            .iter_mut()
-            .filter(|entry| entry.mark != Some(RecordMark::Compacted))
-        {
+        for entry in &mut entries {
+            if entry.mark == Some(RecordMark::Compacted) {
+                continue;
+            }
+
             let Entry { leader_epoch, offset, .. } = *entry;
             let was_acknowledged = || {
                 history
                     .epochs
                     .get(&leader_epoch)
-                    .is_some_and(|of| of.acknowledged.contains(offset))
+                    .is_some_and(|epoch| epoch.acknowledged.contains(offset))
             };
             entry.mark = match self.entry(leader_epoch, offset) {
                 Some(same) if same.mark != Some(RecordMark::Compacted) => same.mark,
@@ -242,19 +255,23 @@ impl PartitionLog {
                 _ => Some(RecordMark::Diverged),
             };
         }
+
         entries
     }
 }
 
 impl<'a> Logs<'a> {
-    /// `opened` is an offset from which a log is read even if the history is summarized.
+    /// Reads all logs. `opened` is an offset from which a log is read even if the history is summarized.
     pub fn read(lab: &Lab, history: &'a History, opened: Option<&(TopicPartition, i64)>) -> Logs<'a> {
         let read = |name: &TopicPartition| {
-            let opened = opened.filter(|(of, _)| of == name).map(|(_, offset)| *offset);
+            let opened = opened
+                .filter(|(partition, _)| partition == name)
+                .map(|(_, offset)| *offset);
             Some((name.clone(), PartitionLog::read(lab, history, name, opened)?))
         };
         let partitions = history.partitions.keys().filter_map(read).collect();
         let mut logs = Logs { history, partitions, presence: Vec::new(), duplicates: 0 };
+
         logs.presence = history.sends.recent().iter().map(|send| logs.find(send)).collect();
         logs.mark_duplicates();
         logs.mark_reordered_and_written();
@@ -262,52 +279,56 @@ impl<'a> Logs<'a> {
     }
 
     fn log_of(&self, send: &Send) -> Option<&PartitionLog> {
-        self.partitions
-            .get(send.partition.as_ref()?)
-            .filter(|_| !send.is_obsolete)
+        if send.is_obsolete {
+            return None;
+        }
+        self.partitions.get(send.partition.as_ref()?)
     }
 
     fn find(&self, send: &Send) -> Presence {
         let is_lost = send.state == SendState::Acknowledged && !send.in_network;
         let missing = if is_lost { Presence::Lost } else { Presence::Absent };
         let Some(log) = self.log_of(send) else {
-            return match send.appends.is_empty() {
-                // Internal topics are not tracked.
-                true if send.topic.starts_with("__") => Presence::Absent,
-                true => missing,
-                false => Presence::Deleted,
-            };
+            if !send.appends.is_empty() {
+                return Presence::Deleted;
+            }
+            // Internal topics are not tracked.
+            return if send.topic.starts_with("__") { Presence::Absent } else { missing };
         };
+
         let copies = || send.appends.iter().map(|append| log.presence(append));
-        let in_other_replica = || {
-            let is_kept = |of: &&Append| {
-                log.candidates()
-                    .iter()
-                    .any(|log| log.has_had(of.leader_epoch, of.offset))
-            };
-            send.appends
+        if let Some(in_log) = copies().find(|copy| matches!(copy, Presence::InLog(_))) {
+            return in_log;
+        }
+        if copies().any(|copy| copy == Presence::Deleted) {
+            return Presence::Deleted;
+        }
+
+        // While any replica may still be elected, a copy in any of them counts.
+        let is_in_candidate = |append: &&Append| {
+            log.candidates()
                 .iter()
-                .find(is_kept)
-                .filter(|_| log.is_undecided)
-                .map(|of| Presence::InLog(of.offset))
+                .any(|replica| replica.has_had(append.leader_epoch, append.offset))
         };
-        let in_log = copies().find(|copy| matches!(copy, Presence::InLog(_)));
-        in_log
-            .or_else(|| copies().find(|copy| *copy == Presence::Deleted))
-            .or_else(in_other_replica)
-            .unwrap_or(missing)
+        if log.is_undecided
+            && let Some(append) = send.appends.iter().find(is_in_candidate)
+        {
+            return Presence::InLog(append.offset);
+        }
+        missing
     }
 
     /// A record is a duplicate if its topic has an earlier copy, not counting open and aborted transactions.
     fn mark_duplicates(&mut self) {
         let sends = &self.history.sends;
-        if sends
+        let has_copies = sends
             .recent()
             .iter()
-            .all(|send| send.appends.len() < 2 && send.original == send.id)
-        {
+            .any(|send| send.appends.len() > 1 || send.original != send.id);
+        if !has_copies {
             return;
         }
+
         let mut copies = Vec::new();
         // Parallel to the recent sends: the earliest copy of each original.
         let mut first: Vec<Option<&Append>> = vec![None; sends.recent().len()];
@@ -323,34 +344,38 @@ impl<'a> Logs<'a> {
                 }
             }
         }
-        for (_, send, append) in copies
-            .into_iter()
-            .filter(|(original, _, append)| first[*original] < Some(*append))
-        {
+
+        for (original, send, append) in copies {
+            if first[original] >= Some(append) {
+                continue;
+            }
+
             self.duplicates += 1;
             let log = send
                 .partition
                 .as_ref()
                 .and_then(|partition| self.partitions.get_mut(partition));
-            let entries = log.map_or(&mut [][..], |log| &mut log.entries);
-            if let Ok(index) = entries.binary_search_by_key(&append.offset, |entry| entry.offset) {
-                entries[index].mark = Some(RecordMark::Duplicate);
+            if let Some(log) = log
+                && let Ok(index) = log.entries.binary_search_by_key(&append.offset, |entry| entry.offset)
+            {
+                log.entries[index].mark = Some(RecordMark::Duplicate);
             }
         }
     }
 
     fn mark_reordered_and_written(&mut self) {
         for log in self.partitions.values_mut() {
-            // By client: its latest send so far in this log.
+            // The latest send of each client so far in this log.
             let mut latest = BTreeMap::new();
             for entry in &mut log.entries {
                 let Some(send) = entry.send.and_then(|id| self.history.sends.get(id)) else { continue };
                 let Some(latest) = send.sender.map(|sender| latest.entry(sender).or_insert(0)) else { continue };
                 let order = send.observed_id.unwrap_or(send.id as u64);
-                let reordered = (order < *latest).then_some(RecordMark::Reordered);
-                let written =
-                    (send.state == SendState::Failed && !send.is_extra_attempt).then_some(RecordMark::Written);
-                entry.mark = entry.mark.or(written).or(reordered);
+                if send.state == SendState::Failed && !send.is_extra_attempt {
+                    entry.mark.get_or_insert(RecordMark::Written);
+                } else if order < *latest {
+                    entry.mark.get_or_insert(RecordMark::Reordered);
+                }
                 *latest = order.max(*latest);
             }
         }
@@ -361,7 +386,7 @@ impl<'a> Logs<'a> {
         self.partitions.values().flat_map(|log| &log.entries)
     }
 
-    /// `None` for a send that is only counted.
+    /// Whether and where a send's record is in its log. Returns `None` for a send that is only counted.
     pub fn presence(&self, send: usize) -> Option<Presence> {
         self.presence.get(self.history.sends.index_of(send)?).copied()
     }
@@ -374,23 +399,22 @@ impl<'a> Logs<'a> {
         matches!(self.presence(send), Some(Presence::InLog(_)))
     }
 
-    /// Including the sends that are only counted, and the parts of the logs that were not read.
+    /// Counts the records, including the sends that are only counted, and the parts of the logs that were not read.
     pub fn totals(&self, lab: &Lab) -> LogTotals {
         let (lost, lost_with_acks_all) = self.history.sends.never_appended;
         let mut totals = LogTotals { in_log: 0, deleted: 0, lost, lost_with_acks_all, duplicates: self.duplicates };
-        for (send, _) in self
-            .history
-            .sends
-            .recent()
-            .iter()
-            .zip(&self.presence)
-            .filter(|(_, is)| **is == Presence::Lost)
-        {
-            totals.lost += 1;
-            totals.lost_with_acks_all += usize::from(send.acks_all);
+        for (send, presence) in self.history.sends.recent().iter().zip(&self.presence) {
+            if *presence == Presence::Lost {
+                totals.lost += 1;
+                if send.acks_all {
+                    totals.lost_with_acks_all += 1;
+                }
+            }
         }
+
         for (name, log) in &self.partitions {
-            let (Some(history), reference) = (self.history.partitions.get(name), log.reference()) else { continue };
+            let Some(history) = self.history.partitions.get(name) else { continue };
+            let reference = log.reference();
             let count = log.count(lab, history, name);
             totals.in_log += count.in_log;
             totals.deleted += count.deleted;
@@ -404,12 +428,14 @@ impl<'a> Logs<'a> {
                 let missing = kept.map(|range| range.end).max().unwrap_or(0)..i64::MAX;
                 totals.lost += offsets.acknowledged.count(missing.clone());
                 totals.lost_with_acks_all += offsets.acknowledged_by_all.count(missing);
+
                 let in_log = reference
                     .ranges_of(*epoch)
                     .map(|range| range.start.max(reference.start)..range.end);
                 totals.duplicates += in_log.map(|range| offsets.duplicates.count(range)).sum::<usize>();
             }
         }
+
         totals
     }
 }

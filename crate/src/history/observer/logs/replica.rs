@@ -23,7 +23,7 @@ pub(crate) struct ReplicaLog {
     pub high_watermark: i64,
     /// The first offset that was read. It is `start` unless the history is summarized.
     pub read_from: i64,
-    /// From `read_from` on.
+    /// The batches from `read_from` on.
     pub batches: Vec<Batch<Bytes>>,
     /// Whether it is the leader's log up to some offset, and was therefore not read from its own disk.
     pub(super) is_prefix: bool,
@@ -33,9 +33,9 @@ pub(crate) struct ReplicaLog {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Entry {
     pub offset: i64,
-    /// −1 for a compacted offset that the replica never had.
+    /// The epoch of the leader that wrote it, or −1 for a compacted offset that the replica never had.
     pub leader_epoch: i32,
-    /// `None` for a transaction marker, a compacted offset, or a raw client's record.
+    /// The id of its send. A transaction marker, a compacted offset and a raw client's record have none.
     pub send: Option<usize>,
     pub mark: Option<RecordMark>,
 }
@@ -43,12 +43,10 @@ pub(crate) struct Entry {
 /// A record's offset, key and value.
 pub(crate) type Decoded = (i64, Option<Bytes>, Option<Bytes>);
 
-/// Visits none of a control batch, or of one that cannot be read.
+/// Visits the records of a batch, unless it is a control batch or cannot be read.
 pub(crate) fn visit_records(batch: &Batch<Bytes>, visit: &mut dyn FnMut(Record<'_>)) {
-    if let Some(bytes) = batch
-        .decompressed_records(DECOMPRESSED_BYTES_MAX)
-        .ok()
-        .filter(|_| !batch.is_control_batch())
+    if !batch.is_control_batch()
+        && let Ok(bytes) = batch.decompressed_records(DECOMPRESSED_BYTES_MAX)
     {
         batch.records_in(&bytes).map_while(Result::ok).for_each(visit);
     }
@@ -68,6 +66,25 @@ fn remaining_offsets(batch: &Batch<Bytes>) -> Option<Vec<i64>> {
     is_compacted.then(|| decode(batch).into_iter().map(|(offset, ..)| offset).collect())
 }
 
+/// The mark that a batch's records get from their transaction. The caller passes the newest batch first. `commits`
+/// tells for each producer id whether its next marker is a commit.
+fn transaction_mark(batch: &Batch<Bytes>, commits: &mut BTreeMap<i64, bool>) -> Option<RecordMark> {
+    if batch.is_control_batch() {
+        let is_commit = EndTransactionMarker::of(batch).is_some_and(|marker| marker.committed);
+        commits.insert(batch.producer_id(), is_commit);
+        return Some(if is_commit { RecordMark::CommitMarker } else { RecordMark::AbortMarker });
+    }
+    if !batch.is_transactional() {
+        return None;
+    }
+
+    match commits.get(&batch.producer_id()) {
+        None => Some(RecordMark::Open),
+        Some(false) => Some(RecordMark::Aborted),
+        Some(true) => None,
+    }
+}
+
 impl ReplicaLog {
     /// Reads at least the batches from `offset` on.
     pub fn read(
@@ -84,6 +101,7 @@ impl ReplicaLog {
         let last = segments.last().map_or(0, |segment| segment.base_offset);
         let mut batches: Vec<_> = batches_from(&segments, offset).collect();
         let end = batches.last().map_or(last, Batch::next_offset).max(last);
+
         // A crashed server still has its last state. One that has shut down or is starting has none.
         let open = server
             .partition_ends(&name.topic, name.partition)
@@ -92,6 +110,7 @@ impl ReplicaLog {
             Some(ends) => (ends.log_start_offset, ends.high_watermark),
             None => (history.start, history.high_watermark),
         };
+
         let start = start.clamp(first, end);
         let wanted = offset.clamp(start, end);
         batches.retain(|batch| batch.next_offset() > wanted);
@@ -99,6 +118,7 @@ impl ReplicaLog {
             .first()
             .map_or(wanted, |batch| batch.base_offset().clamp(start, wanted));
         let high_watermark = high_watermark.clamp(start, end);
+
         Some(ReplicaLog { node, start, end, high_watermark, read_from, batches, is_prefix: false, history })
     }
 
@@ -113,11 +133,12 @@ impl ReplicaLog {
         let log = ReplicaLog::read(lab, &history, name, node, 0)?;
         let entries = log.entries(&history);
         let end = log.last_stable_offset();
+
         let is_aborted = |offset: i64| {
-            entries
-                .get((offset - log.read_from) as usize)
-                .is_some_and(|it| it.mark.is_some())
+            let entry = entries.get((offset - log.read_from) as usize);
+            entry.is_some_and(|entry| entry.mark.is_some())
         };
+
         for batch in &log.batches {
             visit_records(batch, &mut |record| {
                 if (log.start..end).contains(&record.offset) && !is_aborted(record.offset) {
@@ -136,23 +157,21 @@ impl ReplicaLog {
         name: &TopicPartition,
         node: i32,
     ) -> Option<ReplicaLog> {
-        let process = lab
-            .servers()
-            .get(&node)
-            .filter(|process| lab.world().state(**process) == ProcessState::Running)?;
-        let ends = lab
-            .world()
-            .machine(*process)?
-            .as_server()?
-            .partition_ends(&name.topic, name.partition)?;
+        let process = *lab.servers().get(&node)?;
+        if lab.world().state(process) != ProcessState::Running {
+            return None;
+        }
+        let server = lab.world().machine(process)?.as_server()?;
+        let ends = server.partition_ends(&name.topic, name.partition)?;
+
         let start = ends.log_start_offset;
         let end = ends.log_end_offset;
-        let own = history.replicas.get(&node)?;
+        let follower = history.replicas.get(&node)?;
         let is_prefix = ends.active_segment.is_some()
             && !history.is_compacted
             && start == self.start
             && (self.read_from..=self.end).contains(&end)
-            && own.agrees_with(&self.history, end);
+            && follower.agrees_with(&self.history, end);
         is_prefix.then(|| ReplicaLog {
             node,
             start,
@@ -161,7 +180,7 @@ impl ReplicaLog {
             read_from: self.read_from,
             batches: self.batches[..self.batches.partition_point(|batch| batch.next_offset() <= end)].to_vec(),
             is_prefix,
-            history: own.clone(),
+            history: follower.clone(),
         })
     }
 
@@ -189,7 +208,7 @@ impl ReplicaLog {
         self.ranges_of(leader_epoch).any(|range| range.contains(&offset))
     }
 
-    /// One for each offset that was read, with the marks that come from transactions and compaction.
+    /// An entry for each offset that was read, with the marks that come from transactions and compaction.
     pub fn entries(&self, history: &PartitionHistory) -> Vec<Entry> {
         let compacted = |offset| Entry {
             offset,
@@ -197,39 +216,31 @@ impl ReplicaLog {
             send: None,
             mark: Some(RecordMark::Compacted),
         };
+
+        // The log is read backwards, so that a transaction's marker comes before its records.
         let mut entries = Vec::new();
         let mut next = self.end;
-        // By producer id: whether its next marker is a commit.
         let mut commits = BTreeMap::new();
         for batch in self.batches.iter().rev() {
             entries.extend((batch.next_offset()..next).rev().map(compacted));
-            let mark = if batch.is_control_batch() {
-                let is_commit = EndTransactionMarker::of(batch).is_some_and(|marker| marker.committed);
-                commits.insert(batch.producer_id(), is_commit);
-                Some(if is_commit { RecordMark::CommitMarker } else { RecordMark::AbortMarker })
-            } else {
-                match commits.get(&batch.producer_id()) {
-                    None if batch.is_transactional() => Some(RecordMark::Open),
-                    Some(false) if batch.is_transactional() => Some(RecordMark::Aborted),
-                    _ => None,
-                }
-            };
+            let mark = transaction_mark(batch, &mut commits);
+
             let leader_epoch = batch.partition_leader_epoch();
             let remaining = remaining_offsets(batch);
             next = batch.base_offset().max(self.read_from);
-            entries.extend((next..batch.next_offset()).rev().map(|offset| {
-                if remaining
+            for offset in (next..batch.next_offset()).rev() {
+                let is_removed = remaining
                     .as_ref()
-                    .is_some_and(|remaining| remaining.binary_search(&offset).is_err())
-                {
-                    return compacted(offset);
+                    .is_some_and(|remaining| remaining.binary_search(&offset).is_err());
+                if is_removed {
+                    entries.push(compacted(offset));
+                } else {
+                    let send = if batch.is_control_batch() { None } else { history.send_at(leader_epoch, offset) };
+                    entries.push(Entry { offset, leader_epoch, send, mark });
                 }
-                let send = history
-                    .send_at(leader_epoch, offset)
-                    .filter(|_| !batch.is_control_batch());
-                Entry { offset, leader_epoch, send, mark }
-            }));
+            }
         }
+
         entries.extend((self.read_from..next).rev().map(compacted));
         entries.reverse();
         entries
@@ -250,16 +261,20 @@ impl ReplicaLog {
                 .map_or((0, &[][..]), |(last, rest)| (last.base_offset, rest));
             from = active.clamp(self.start, self.read_from);
             for batch in batches_from(closed, self.start).take_while(|batch| batch.base_offset() < from) {
-                records += match batch.base_offset() < self.start || batch.is_control_batch() {
-                    true => decode(&batch)
+                records += if batch.base_offset() < self.start || batch.is_control_batch() {
+                    decode(&batch)
                         .iter()
                         .filter(|(offset, ..)| *offset >= self.start)
-                        .count(),
-                    false => usize::try_from(batch.record_count()).unwrap_or(0),
+                        .count()
+                } else {
+                    usize::try_from(batch.record_count()).unwrap_or(0)
                 };
             }
         }
-        (records + (self.read_from - from) as usize).saturating_sub(self.markers(history, from..self.read_from))
+
+        // From `from` on, every offset has a record or a marker.
+        let uncompacted_offsets = (self.read_from - from) as usize;
+        (records + uncompacted_offsets).saturating_sub(self.markers(history, from..self.read_from))
     }
 
     /// How many transaction markers it has, or has had and deleted, at these offsets.
@@ -285,6 +300,7 @@ impl ReplicaLog {
                 open.entry(batch.producer_id()).or_insert(batch.base_offset());
             }
         }
+
         open.into_values()
             .min()
             .unwrap_or(self.high_watermark)
