@@ -26,40 +26,17 @@ impl Context for Observer<'_> {
     }
 
     fn ids(&self, ids: Ids) -> Option<Vec<i64>> {
-        let sends = &self.history.sends;
-        let copies = || self.logs().entries().filter_map(|entry| Some(entry.send? as i64));
-        // A record that the application sent again counts as its first send.
-        let duplicates = || {
-            let entries = self
-                .logs()
-                .entries()
-                .filter(|entry| entry.mark == Some(RecordMark::Duplicate));
-            entries.filter_map(|entry| Some(sends.get(entry.send?)?.original as i64))
-        };
-        let sends_where = |wanted: &dyn Fn(&Send) -> bool| {
-            sends
-                .recent()
-                .iter()
-                .filter(|send| wanted(send))
-                .map(|send| send.id as i64)
-                .collect()
-        };
-        // A send that is only counted has the id −1.
-        let padded = |ids: Vec<i64>, count: fn(LogTotals) -> usize| {
-            let older = count(self.logs().totals(self.snapshot.lab)).saturating_sub(ids.len());
-            std::iter::repeat_n(-1, older).chain(ids).collect()
-        };
         Some(match ids {
             Ids::Log | Ids::Landed | Ids::FailedButLanded if self.history.is_summarized => return None,
-            Ids::Log => copies().collect(),
+            Ids::Log => self.ids_in_logs().collect(),
             Ids::Landed => {
                 let mut seen = BTreeSet::new();
-                copies().filter(|id| seen.insert(*id)).collect()
+                self.ids_in_logs().filter(|id| seen.insert(*id)).collect()
             }
-            Ids::LandedTwice => padded(duplicates().collect(), |totals| totals.duplicates),
-            Ids::Lost => padded(sends_where(&|send| self.logs().is_lost(send.id)), |totals| totals.lost),
+            Ids::LandedTwice => padded(self.duplicate_ids(), self.log_totals().duplicates),
+            Ids::Lost => padded(self.ids_of_sends(&|send| self.logs().is_lost(send.id)), self.log_totals().lost),
             Ids::FailedButLanded => {
-                sends_where(&|send| send.state == SendState::Failed && self.logs().is_in_log(send.id))
+                self.ids_of_sends(&|send| send.state == SendState::Failed && self.logs().is_in_log(send.id))
             }
             _ => return Context::ids(self.measures(), ids),
         })
@@ -67,12 +44,8 @@ impl Context for Observer<'_> {
 
     fn texts(&self, texts: Texts) -> Option<Vec<String>> {
         let records = || {
-            Some(
-                self.whole_logs()?
-                    .partitions
-                    .values()
-                    .flat_map(|log| log.reference().records()),
-            )
+            let logs = self.whole_logs()?.partitions.values();
+            Some(logs.flat_map(|log| log.reference().records()))
         };
         match texts {
             Texts::Printed => Context::texts(self.measures(), texts),
@@ -95,6 +68,7 @@ impl Context for Observer<'_> {
             Argument::Party(party) => Some(party),
             _ => None,
         });
+
         match (observation, arguments) {
             (Observation::Now, _) => number(self.snapshot.lab.elapsed().as_ms()),
             (Observation::Status, _) => {
@@ -131,14 +105,10 @@ impl Context for Observer<'_> {
                 Value::List(ids) => self.sends_value(wanted, &ids),
                 _ => None,
             },
-            (Observation::RowValues, [Name(table)]) => Some(Value::Texts(
-                self.measures()
-                    .tables
-                    .get(table)?
-                    .iter()
-                    .map(|(_, value)| value.clone())
-                    .collect(),
-            )),
+            (Observation::RowValues, [Name(table)]) => {
+                let rows = self.measures().tables.get(table)?;
+                Some(Value::Texts(rows.iter().map(|(_, value)| value.clone()).collect()))
+            }
             (Observation::Events, [MarkKind(kind), ..]) => self.count_marks(*kind, party),
             (Observation::Requests, [ApiKey(api), ..]) => self.count_frames(FrameKind::Request, *api, party),
             (Observation::Responses, [ApiKey(api), ..]) => self.count_frames(FrameKind::Response, *api, party),
@@ -148,6 +118,33 @@ impl Context for Observer<'_> {
 }
 
 impl Observer<'_> {
+    /// The id of each record's send, in the order of the logs.
+    fn ids_in_logs(&self) -> impl Iterator<Item = i64> {
+        self.logs().entries().filter_map(|entry| Some(entry.send? as i64))
+    }
+
+    /// The id of each duplicate in the logs. A record that the application sent again counts as its first send.
+    fn duplicate_ids(&self) -> Vec<i64> {
+        let duplicates = self
+            .logs()
+            .entries()
+            .filter(|entry| entry.mark == Some(RecordMark::Duplicate));
+        let sends = duplicates.filter_map(|entry| self.history.sends.get(entry.send?));
+        sends.map(|send| send.original as i64).collect()
+    }
+
+    fn ids_of_sends(&self, is_wanted: &dyn Fn(&Send) -> bool) -> Vec<i64> {
+        let sends = self.history.sends.recent().iter();
+        sends
+            .filter(|send| is_wanted(send))
+            .map(|send| send.id as i64)
+            .collect()
+    }
+
+    fn log_totals(&self) -> LogTotals {
+        self.logs().totals(self.snapshot.lab)
+    }
+
     fn client(&self, party: &Party) -> Option<usize> {
         let clients = &self.snapshot.lab.experiment().clients;
         clients
@@ -171,17 +168,14 @@ impl Observer<'_> {
     }
 
     fn quorum_field(&self, field: Field) -> Option<Value> {
-        let nodes = |voters: bool| {
-            let nodes = self.snapshot.lab.experiment().cluster.nodes.iter();
-            nodes
-                .filter(move |node| node.roles.contains(&Role::Controller) == voters)
-                .map(|node| node.id)
-        };
+        let nodes = &self.snapshot.lab.experiment().cluster.nodes;
+        let voters = nodes.iter().filter(|node| node.roles.contains(&Role::Controller));
+        let observers = nodes.iter().filter(|node| !node.roles.contains(&Role::Controller));
         match field {
             Field::Controller => number(self.active_controller().unwrap_or(-1)),
             Field::ControllerEpoch => number(self.history.quorum.0),
-            Field::Voters => list(nodes(true)),
-            Field::Observers => list(nodes(false).filter(|node| self.is_up(*node))),
+            Field::Voters => list(voters.map(|node| node.id)),
+            Field::Observers => list(observers.map(|node| node.id).filter(|node| self.is_up(*node))),
             _ => None,
         }
     }
@@ -211,7 +205,7 @@ impl Observer<'_> {
         let mut offsets = group
             .offsets
             .iter()
-            .filter(|offset| partition.is_none_or(|of| offset.partition == *of));
+            .filter(|offset| partition.is_none_or(|wanted| offset.partition == *wanted));
         match wanted {
             GroupObservation::Committed => number(offsets.next()?.committed?),
             GroupObservation::Pending => number(offsets.next()?.pending?),
@@ -227,7 +221,7 @@ impl Observer<'_> {
         }
     }
 
-    /// The lists are empty until the group has fetched from the partition.
+    /// A value of a share group in one partition. The lists are empty until the group has fetched from that partition.
     fn share_value(
         &self,
         wanted: ShareObservation,
@@ -243,18 +237,14 @@ impl Observer<'_> {
             .into_iter();
         match (wanted, last) {
             (ShareObservation::StartOffset, _) => number(share?.start_offset),
-            (ShareObservation::Offsets(state), _) => list(
-                states
-                    .filter(|(_, of)| of.state == state)
-                    .flat_map(|(offsets, _)| offsets),
-            ),
+            (ShareObservation::Offsets(state), _) => {
+                let ranges = states.filter(|(_, delivery)| delivery.state == state);
+                list(ranges.flat_map(|(offsets, _)| offsets))
+            }
             (ShareObservation::DeliveryCount, Argument::Value(offset)) => {
                 let Value::Int(offset) = offset.evaluate(self)? else { return None };
-                number(
-                    states
-                        .find(|(offsets, _)| offsets.contains(&offset))
-                        .map_or(0, |(_, of)| of.delivery_count),
-                )
+                let found = states.find(|(offsets, _)| offsets.contains(&offset));
+                number(found.map_or(0, |(_, delivery)| delivery.delivery_count))
             }
             _ => None,
         }
@@ -271,31 +261,20 @@ impl Observer<'_> {
         }
     }
 
-    fn client_value(&self, wanted: ClientObservation, client: usize, of: Option<&TopicPartition>) -> Option<Value> {
+    fn client_value(
+        &self,
+        wanted: ClientObservation,
+        client: usize,
+        partition: Option<&TopicPartition>,
+    ) -> Option<Value> {
         let history = self.history.clients.get(client)?;
+
         let sends = |state: SendState| {
-            let sends = self
-                .history
-                .sends
-                .recent()
-                .iter()
-                .filter(|send| send.sender == Some(Sender::Client(client)) && send.state == state);
+            let sends = self.history.sends.recent().iter();
+            let sends = sends.filter(|send| send.sender == Some(Sender::Client(client)) && send.state == state);
             sends.map(|send| text(&send.value)).collect()
         };
-        let consumed = || {
-            let values = self
-                .consumed(client)?
-                .into_iter()
-                .filter_map(|record| match (wanted, record) {
-                    (ClientObservation::Processed, Consumed::Processed(of)) => Some(text(&of.record.value)),
-                    (ClientObservation::Repeated, Consumed::Processed(of)) if of.is_repeated => {
-                        Some(text(&of.record.value))
-                    }
-                    (ClientObservation::Skipped, Consumed::Skipped(record)) => Some(text(&record.value)),
-                    _ => None,
-                });
-            Some(values.collect())
-        };
+
         Some(Value::Texts(match wanted {
             ClientObservation::Buffered => sends(SendState::Buffered),
             ClientObservation::InFlight => sends(SendState::InFlight),
@@ -305,13 +284,19 @@ impl Observer<'_> {
                 .iter()
                 .map(|record| text(&record.value))
                 .collect(),
-            ClientObservation::Processed | ClientObservation::Skipped | ClientObservation::Repeated => consumed()?,
-            ClientObservation::Assigned => self
-                .assignment(client)
-                .iter()
-                .map(|of| format!("{}-{}", of.topic, of.partition))
+            ClientObservation::Processed | ClientObservation::Skipped | ClientObservation::Repeated => self
+                .consumed(client)?
+                .into_iter()
+                .filter_map(|record| consumed_value(wanted, record))
                 .collect(),
-            ClientObservation::Position => return number(*history.positions.get(of?)?),
+            ClientObservation::Assigned => {
+                let assignment = self.assignment(client);
+                assignment
+                    .iter()
+                    .map(|name| format!("{}-{}", name.topic, name.partition))
+                    .collect()
+            }
+            ClientObservation::Position => return number(*history.positions.get(partition?)?),
             ClientObservation::Restarts => return number(history.restarts),
             ClientObservation::Error => return Some(Value::Text(history.error.unwrap_or_default().to_string())),
         }))
@@ -320,6 +305,7 @@ impl Observer<'_> {
     fn sends_value(&self, wanted: SendObservation, ids: &[i64]) -> Option<Value> {
         let ids = || ids.iter().filter_map(|id| usize::try_from(*id).ok());
         let sends = ids().filter_map(|id| self.history.sends.get(id));
+
         let marked = |mark| {
             let entries = self.logs().entries().filter(|entry| entry.mark == Some(mark));
             list(entries.filter_map(|entry| Some(entry.send? as i64)))
@@ -329,11 +315,8 @@ impl Observer<'_> {
                 // A send is in `sent` a few events before its producer has it.
                 let before_the_call = |id| Some(display_text(self.measures().sends.get::<usize>(id)?.value.as_bytes()));
                 let value = |id| self.history.sends.get(id).map(|send| text(&send.value));
-                Some(Value::Texts(
-                    ids()
-                        .filter_map(|id| value(id).or_else(|| before_the_call(id)))
-                        .collect(),
-                ))
+                let values = ids().filter_map(|id| value(id).or_else(|| before_the_call(id)));
+                Some(Value::Texts(values.collect()))
             }
             SendObservation::Keys => Some(Value::Texts(sends.map(|send| text(&send.key)).collect())),
             SendObservation::Partitions => list(sends.filter_map(|send| Some(send.partition.as_ref()?.partition))),
@@ -347,19 +330,21 @@ impl Observer<'_> {
         }
     }
 
-    /// `Some(None)` without a party; `None` if the party has no lane.
+    /// The lane of an optional party. It is `Some(None)` without a party, and `None` if the party has no lane.
     pub(crate) fn lane(&self, party: Option<&Party>) -> Option<Option<usize>> {
-        let (lab, Some(party)) = (self.snapshot.lab, party) else { return Some(None) };
+        let Some(party) = party else { return Some(None) };
+        let lab = self.snapshot.lab;
         let process = match party {
             Party::Node(node) => lab.servers().get(node)?,
             client => lab.clients().get(self.client(client)?)?,
         };
-        self.snapshot
+        let lane = self
+            .snapshot
             .story
             .lanes
             .iter()
-            .position(|lane| lane.process == *process)
-            .map(Some)
+            .position(|lane| lane.process == *process)?;
+        Some(Some(lane))
     }
 
     fn count_marks(&self, kind: u8, party: Option<&Party>) -> Option<Value> {
@@ -386,11 +371,31 @@ impl Observer<'_> {
     }
 }
 
+/// Fills a list of ids up to `total` with −1, which is the id of each send that is only counted.
+fn padded(ids: Vec<i64>, total: usize) -> Vec<i64> {
+    let older = total.saturating_sub(ids.len());
+    std::iter::repeat_n(-1, older).chain(ids).collect()
+}
+
+/// The value of a consumed record, if it is of the kind that is wanted.
+fn consumed_value(wanted: ClientObservation, record: Consumed<'_>) -> Option<String> {
+    let value = match (wanted, record) {
+        (ClientObservation::Processed, Consumed::Processed(processed)) => &processed.record.value,
+        (ClientObservation::Repeated, Consumed::Processed(processed)) if processed.is_repeated => {
+            &processed.record.value
+        }
+        (ClientObservation::Skipped, Consumed::Skipped(record)) => &record.value,
+        _ => return None,
+    };
+    Some(text(value))
+}
+
 fn log_value(wanted: LogObservation, log: &ReplicaLog) -> Option<Value> {
     match wanted {
         LogObservation::Start => number(log.start),
         LogObservation::End => number(log.end),
         LogObservation::HighWatermark => number(log.high_watermark),
+        // The other values need the whole log, of which a summarized run has read only the end.
         _ if log.read_from > log.start => None,
         LogObservation::LastStableOffset => number(log.last_stable_offset()),
         LogObservation::Bytes => number(log.batches.iter().map(Batch::size_in_bytes).sum::<u64>()),

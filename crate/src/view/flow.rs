@@ -7,13 +7,13 @@ use crate::history::accumulated::{ClientHistory, Sender};
 use crate::history::observer::Observer;
 use crate::history::run::Snapshot;
 use crate::history::status::Status;
-use crate::history::story::since;
+use crate::history::story::{Lane, since};
 use crate::node::{GroupState, Instant, TopicPartition, earliest};
 
 #[derive(Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub struct Flow {
-    /// By name, without the internal ones.
+    /// The topics by name, without the internal ones.
     topics: Vec<FlowTopic>,
     clients: Vec<FlowClients>,
 }
@@ -24,13 +24,13 @@ pub struct Flow {
 pub(crate) struct FlowTopic {
     name: String,
     partitions: usize,
-    /// How many of them have no leader.
+    /// How many of the partitions have no leader.
     offline: usize,
     /// What the leaders have appended, without transaction markers.
     records: u64,
     /// Records per second.
     rate: f64,
-    /// By retention, compaction or DeleteRecords.
+    /// How many records retention, compaction or DeleteRecords has removed.
     deleted: usize,
     /// When its first record was appended.
     first_us: Option<i64>,
@@ -42,7 +42,7 @@ pub(crate) struct FlowTopic {
 pub(crate) enum FlowKind {
     Producer,
     Group,
-    /// Without a group.
+    /// A consumer without a group.
     Consumer,
 }
 
@@ -56,7 +56,7 @@ pub(crate) struct FlowClients {
     /// A group's members now, or the clients that are connected.
     active: usize,
     state: Option<GroupState>,
-    /// The last error of a connected one, until its next success.
+    /// The last error of a connected client, until its next success.
     error: Option<&'static str>,
     /// The names of their cards, including former members.
     cards: Vec<String>,
@@ -72,7 +72,7 @@ pub(crate) struct FlowLink {
     records: u64,
     /// Records per second.
     rate: f64,
-    /// `None` unless a group has committed an offset.
+    /// The group's lag in this topic, once it has committed an offset.
     lag: Option<i64>,
 }
 
@@ -90,10 +90,19 @@ struct Client<'a> {
 
 impl FlowClients {
     fn new(kind: FlowKind, name: String) -> FlowClients {
-        let (cards, lanes, links) = Default::default();
-        FlowClients { kind, name, active: 0, state: None, error: None, cards, lanes, links }
+        FlowClients {
+            kind,
+            name,
+            active: 0,
+            state: None,
+            error: None,
+            cards: Vec::new(),
+            lanes: Vec::new(),
+            links: Vec::new(),
+        }
     }
 
+    /// The link to a topic, which is added if it is new.
     fn link(&mut self, topic: &str) -> &mut FlowLink {
         let index = self
             .links
@@ -110,12 +119,18 @@ impl FlowClients {
     fn add(&mut self, client: &Client<'_>, now: Instant) {
         self.cards.push(client.card.to_owned());
         self.lanes.push(client.lane);
-        self.active += usize::from(client.is_connected && self.kind != FlowKind::Group);
-        self.error = self.error.or(client.error.filter(|_| client.is_connected));
-        client
-            .assignment
-            .iter()
-            .for_each(|partition| _ = self.link(&partition.topic));
+        if client.is_connected {
+            // A group's coordinator knows how many members it has.
+            if self.kind != FlowKind::Group {
+                self.active += 1;
+            }
+            self.error = self.error.or(client.error);
+        }
+
+        // An assigned topic has a link before its first record.
+        for partition in &client.assignment {
+            self.link(&partition.topic);
+        }
         for (topic, meter) in client.history.iter().flat_map(|history| &history.records.meters.0) {
             let link = self.link(topic);
             link.records += meter.total;
@@ -137,6 +152,7 @@ impl Snapshot<'_> {
                 (_, Some(group)) => (FlowKind::Group, group),
                 (_, None) => (FlowKind::Consumer, client_id),
             };
+
             let index = nodes
                 .iter()
                 .position(|node| node.kind == kind && node.name == *name)
@@ -146,6 +162,7 @@ impl Snapshot<'_> {
             }
             nodes[index].add(&client, now);
         }
+
         Flow { topics: topics(&observer, now), clients: nodes }
     }
 }
@@ -158,7 +175,9 @@ fn groups(observer: &Observer<'_>) -> Vec<FlowClients> {
         node.state = Some(group.state);
         for offset in &group.offsets {
             let link = node.link(&offset.partition.topic);
-            link.lag = offset.lag.map(|lag| lag.max(0) + link.lag.unwrap_or(0)).or(link.lag);
+            if let Some(lag) = offset.lag {
+                *link.lag.get_or_insert(0) += lag.max(0);
+            }
         }
         nodes.push(node);
     }
@@ -169,13 +188,9 @@ fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
     let Snapshot { lab, story, .. } = observer.snapshot;
     let history = observer.history;
     let mut clients = Vec::new();
-    for (lane, of) in story.lanes.iter().enumerate() {
-        for (index, client) in lab
-            .frame_observer(of.process)
-            .map_or(&[][..], |frames| frames.clients())
-            .iter()
-            .enumerate()
-        {
+    for (lane, &Lane { process, client: declared, .. }) in story.lanes.iter().enumerate() {
+        let real_clients = lab.frame_observer(process).map_or(&[][..], |frames| frames.clients());
+        for (index, client) in real_clients.iter().enumerate() {
             clients.push(Client {
                 lane,
                 card: &client.name,
@@ -184,15 +199,12 @@ fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
                 is_connected: !client.connections.is_empty(),
                 error: client.error.map(|(_, error)| error.name()),
                 assignment: client.assignment.iter().collect(),
-                history: history.undeclared.get(&Sender::Real(of.process, index)),
+                history: history.undeclared.get(&Sender::Real(process, index)),
             });
         }
-        let Some((index, client)) = of
-            .client
-            .and_then(|index| Some((index, lab.experiment().clients.get(index)?)))
-        else {
-            continue;
-        };
+
+        let Some(index) = declared else { continue };
+        let Some(client) = lab.experiment().clients.get(index) else { continue };
         let history = history.clients.get(index);
         clients.push(Client {
             lane,
@@ -217,8 +229,11 @@ fn topics(observer: &Observer<'_>, now: Instant) -> Vec<FlowTopic> {
         let Some(history) = observer.history.partitions.get(name) else { continue };
         let same = topics.pop_if(|last| last.name == name.topic);
         let mut topic = same.unwrap_or_else(|| FlowTopic { name: name.topic.clone(), ..FlowTopic::default() });
+
         topic.partitions += 1;
-        topic.offline += usize::from(log.metadata.leadership.leader.is_none());
+        if log.metadata.leadership.leader.is_none() {
+            topic.offline += 1;
+        }
         topic.records += history.meter.total;
         topic.rate += history.meter.rate(now);
         topic.deleted += log.count(lab, history, name).deleted;
@@ -227,6 +242,7 @@ fn topics(observer: &Observer<'_>, now: Instant) -> Vec<FlowTopic> {
             .since
             .map(|at| since(lab.begun().unwrap_or_default(), at));
         topic.first_us = earliest(&[first_us, topic.first_us]);
+
         topics.push(topic);
     }
     topics

@@ -14,6 +14,12 @@ pub(super) fn with_labels(expression: &Expr, value: &Value, presentation: &Prese
         Value::Text(name) => std::slice::from_ref(name),
         _ => return None,
     };
+
+    let has_label = names.iter().any(|name| presentation.label(name).is_some());
+    if !has_label || !expression.calls(&[Observation::Group(GroupObservation::Members)]) {
+        return None;
+    }
+
     let format = |language: Language| {
         let label = |name: &String| {
             presentation
@@ -23,9 +29,7 @@ pub(super) fn with_labels(expression: &Expr, value: &Value, presentation: &Prese
         };
         format_value(&Value::Texts(names.iter().map(label).collect()))
     };
-    let has_label = names.iter().any(|name| presentation.label(name).is_some());
-    (has_label && expression.calls(&[Observation::Group(GroupObservation::Members)]))
-        .then(|| Text { en: format(Language::English).en, zh: format(Language::Chinese).zh })
+    Some(Text { en: format(Language::English).en, zh: format(Language::Chinese).zh })
 }
 
 /// A value as it reads in a sentence.
@@ -35,6 +39,7 @@ pub(super) fn format_value(value: &Value) -> Text {
         Value::Texts(texts) => texts.clone(),
         other => vec![other.to_string()],
     };
+
     let message = match items.as_slice() {
         [] => message!("narration-empty-list"),
         [first, .., last] if items.len() > LIST_ITEMS_MAX => Message::verbatim(format!("{first} … {last}")),

@@ -62,7 +62,18 @@ pub const RECORD_FIELDS: [&str; 13] = [
     "header_value",
 ];
 
-/// `bytes` are a frame with its size prefix.
+// The indexes in `RECORD_FIELDS`. The field after each length prefix has the data.
+const LENGTH: usize = 0;
+const ATTRIBUTES: usize = 1;
+const TIMESTAMP_DELTA: usize = 2;
+const OFFSET_DELTA: usize = 3;
+const KEY_LENGTH: usize = 4;
+const VALUE_LENGTH: usize = 6;
+const HEADERS_COUNT: usize = 8;
+const HEADER_KEY_LENGTH: usize = 9;
+const HEADER_VALUE_LENGTH: usize = 11;
+
+/// Decodes a frame. `bytes` include its size prefix.
 pub(crate) fn tree(bytes: &Bytes, row: &FrameRow) -> Tree {
     let body = bytes.slice(SIZE_PREFIX_BYTES.min(bytes.len())..);
     match row.kind {
@@ -74,13 +85,11 @@ pub(crate) fn tree(bytes: &Bytes, row: &FrameRow) -> Tree {
 /// The typed value of one of a frame's fields. `None` for the size prefix, and inside a batch.
 pub(super) fn leaf<'a>(tree: &'a Tree, field: &Field) -> Option<&'a Leaf> {
     let position = (field.depth, field.start.checked_sub(SIZE_PREFIX_BYTES)?, field.end - SIZE_PREFIX_BYTES);
-    Some(
-        &tree
-            .nodes
-            .iter()
-            .find(|node| (node.depth, node.start as usize, node.end as usize) == position)?
-            .value,
-    )
+    let node = tree
+        .nodes
+        .iter()
+        .find(|node| (node.depth, node.start as usize, node.end as usize) == position)?;
+    Some(&node.value)
 }
 
 /// The bytes of one of the story's frames, with their fields.
@@ -164,12 +173,14 @@ fn add_batches(fields: &mut Vec<Field>, bytes: &Bytes, start: usize, end: usize,
     }
 }
 
-/// The fields of a batch's header, as far as `bytes` go.
+/// Adds the fields of a batch's header, as far as `bytes` go.
 pub(super) fn add_batch_header(fields: &mut Vec<Field>, bytes: &[u8], at: usize, depth: u8) {
     for (name, offset, length) in BATCH_HEADER {
         let Some(number) = bytes.get(offset..offset + length).map(signed) else { return };
-        let value = if name == "crc" { i64::from(number as u32) } else { number }.to_string();
-        fields.push(Field { name: name.to_owned(), value, start: at + offset, end: at + offset + length, depth });
+        // The CRC is the only unsigned field.
+        let number = if name == "crc" { i64::from(number as u32) } else { number };
+        let start = at + offset;
+        fields.push(Field { name: name.to_owned(), value: number.to_string(), start, end: start + length, depth });
     }
 }
 
@@ -190,6 +201,7 @@ pub(super) fn add_batch(
         depth,
     });
     add_batch_header(fields, bytes, at, depth + 1);
+
     // Compressed records have no byte ranges of their own.
     if batch.compression_type() != CompressionType::None {
         fields.push(Field {
@@ -201,6 +213,7 @@ pub(super) fn add_batch(
         });
         return;
     }
+
     let mut rest = bytes.get(RECORD_BATCH_OVERHEAD..).unwrap_or_default();
     for index in 0..batch.record_count().min(records_max) {
         let start = at + bytes.len() - rest.len();
@@ -221,6 +234,7 @@ pub(super) fn signed(bytes: &[u8]) -> i64 {
 fn add_record(fields: &mut Vec<Field>, rest: &mut &[u8], mut start: usize, index: i32, depth: u8) -> Option<()> {
     let (record, after) = split_record(rest)?;
     *rest = after;
+
     let name = format!("record [{index}]");
     let size = record.len();
     fields.push(Field { name, value: format!("{size} B"), start, end: start + size, depth });
@@ -245,15 +259,16 @@ type FieldVisitor<'f> = &'f mut dyn FnMut(usize, &[u8], Option<i64>);
 /// Visits the fields of a record in order. `None` if it stops at an invalid one.
 pub(super) fn visit_fields(record: &[u8], visit: FieldVisitor<'_>) -> Option<()> {
     let mut reader = RecordReader { rest: record, visit };
-    reader.number(0, read_varint)?;
-    reader.number(1, |rest| rest.split_off_first().copied())?;
-    reader.number(2, read_varlong)?;
-    reader.number(3, read_varint)?;
-    reader.data(4)?;
-    reader.data(6)?;
-    for _ in 0..reader.number(8, read_varint)? {
-        reader.data(9)?;
-        reader.data(11)?;
+    reader.number(LENGTH, read_varint)?;
+    reader.number(ATTRIBUTES, |rest| rest.split_off_first().copied())?;
+    reader.number(TIMESTAMP_DELTA, read_varlong)?;
+    reader.number(OFFSET_DELTA, read_varint)?;
+    reader.data(KEY_LENGTH)?;
+    reader.data(VALUE_LENGTH)?;
+
+    for _ in 0..reader.number(HEADERS_COUNT, read_varint)? {
+        reader.data(HEADER_KEY_LENGTH)?;
+        reader.data(HEADER_VALUE_LENGTH)?;
     }
     Some(())
 }
@@ -281,7 +296,7 @@ impl RecordReader<'_, '_> {
     }
 }
 
-/// Quoted if it is printable UTF-8, otherwise hex.
+/// Data in quotes if it is printable UTF-8, and otherwise in hex.
 fn text(data: &[u8]) -> String {
     match std::str::from_utf8(data) {
         Ok(text) if !text.chars().any(char::is_control) => format!("\"{text}\""),

@@ -13,7 +13,7 @@ use crate::java::{Completion, Source};
 pub struct JavaCompletions(Vec<Completion>);
 
 impl JavaCompletions {
-    /// `offset` counts UTF-16 code units in the program's text.
+    /// The completions at `offset`, which counts UTF-16 code units in the program's text.
     pub fn at(mut sources: Vec<Source>, offset: usize) -> JavaCompletions {
         JavaCompletions(completions(&needed(&mut sources), offset))
     }

@@ -3,6 +3,7 @@
 use super::inspect::{RECORD_FIELDS, split_record, visit_fields};
 use crate::record::{Batch, CompressionType, RecordError, decompressed_bytes_max};
 
+// Indexes in `RECORD_FIELDS`.
 const KEY: usize = 5;
 const VALUE: usize = 7;
 const HEADER_KEY_LENGTH: usize = 9;
@@ -57,6 +58,7 @@ impl BatchSizes {
         for record in batch.records_in(&decompressed) {
             record?;
         }
+
         let mut sizes = BatchSizes {
             base_offset: batch.base_offset(),
             last_offset: batch.last_offset(),
@@ -66,6 +68,7 @@ impl BatchSizes {
             packed: batch.compressed_records().len() as u64,
             fields: [FieldSize::default(); RECORD_FIELDS.len()],
         };
+
         let mut rest = decompressed.as_ref();
         // The records were validated above, so this stops only at the end.
         while let Some((record, after)) = split_record(rest) {

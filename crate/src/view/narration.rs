@@ -25,7 +25,7 @@ pub struct StepView {
     /// The last event that has happened.
     pub event: u64,
     pub us: u64,
-    /// With `**bold**` and `` `code` `` markup. Markup characters in values are escaped with a backslash.
+    /// The text, with `**bold**` and `` `code` `` markup. Markup characters in values are escaped with a backslash.
     pub text: Text,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub view: Option<Tab>,
@@ -41,7 +41,7 @@ pub struct StepView {
     pub topics: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub question: Option<QuestionView>,
-    /// What it begins with.
+    /// The action with which the step begins.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) action: Option<StepAction>,
 }
@@ -71,26 +71,16 @@ impl Narrator {
         Narrator { presentation: presentation.clone(), ..Narrator::default() }
     }
 
-    /// Call this at t = 0 and after each event.
+    /// Records the next step if the run has reached it. Call this at t = 0 and after each event.
     pub fn observe(&mut self, snapshot: &Snapshot<'_>) {
         let is_reached = match self.next_step().map(|step| &step.when) {
             Some(Anchor::Start) => true,
             Some(Anchor::When(condition)) => {
-                let metadata = servers(snapshot.lab)
-                    .filter_map(|(_, server)| Some(server.metadata()?.end_offset))
-                    .max();
-                let last = snapshot
-                    .ordinal
-                    .checked_sub(1)
-                    .and_then(|ordinal| snapshot.event(ordinal));
-                let counts_traffic =
-                    [Observation::Now, Observation::Requests, Observation::Responses, Observation::Events];
-                if self.evaluated_at == metadata
-                    && last.is_some_and(is_only_traffic)
-                    && !condition.calls(&counts_traffic)
-                {
+                let metadata = newest_metadata_end(snapshot);
+                if self.evaluated_at == metadata && is_unaffected_by_last_event(condition, snapshot) {
                     return;
                 }
+
                 let condition = condition.clone();
                 self.evaluated_at = metadata;
                 holds(&condition, &Observer::new(*snapshot))
@@ -102,16 +92,18 @@ impl Narrator {
         }
     }
 
-    /// Call this after the last event has been observed.
+    /// Records the steps that are anchored at the end. Call this after the last event has been observed.
     pub fn finish(&mut self, snapshot: &Snapshot<'_>) {
         while self.next_step().is_some_and(|step| step.when == Anchor::End) {
             self.reach(snapshot);
         }
+
         if self.next_step().is_some() {
             let problem = message!("narration-never-reached");
             self.problems
                 .push(message!("narration-step", number = self.steps.len() + 1, problem));
         }
+
         if self.outcome.is_none() {
             self.outcome = Some(snapshot.outcome(&self.presentation));
         }
@@ -127,7 +119,7 @@ impl Narrator {
         self.answer
     }
 
-    /// At the last step, or at the end of a run that does not reach one.
+    /// The outcome at the last step, or at the end of a run that does not reach one.
     pub fn outcome(&self) -> Option<&Outcome> {
         self.outcome.as_ref()
     }
@@ -141,43 +133,59 @@ impl Narrator {
         self.presentation.steps.get(self.steps.len())
     }
 
+    /// Records the next step at this snapshot, with the problems that it shows.
     fn reach(&mut self, snapshot: &Snapshot<'_>) {
         let observer = Observer::new(*snapshot);
-        let Some(step) = self.presentation.steps.get(self.steps.len()) else { return };
+        let Some(step) = self.next_step() else { return };
+
         let mut problems = Vec::new();
-        if let Some(check) = &step.check {
-            problems.extend(check_problem(check, &observer));
+        let view = self.step_view(step, &observer, &mut problems);
+        self.steps.push(view);
+        self.evaluated_at = None;
+
+        let number = self.steps.len();
+        for problem in &problems {
+            self.problems.push(message!("narration-step", number, problem));
         }
-        if let Some(Err(problem)) = step
-            .files
-            .as_ref()
-            .map(|focus| files::narration::check(&observer, focus))
+
+        if number == self.presentation.steps.len() {
+            self.answer_question(&observer);
+            self.outcome = Some(observer.outcome(&self.presentation));
+        }
+    }
+
+    fn step_view(&self, step: &NarrationStep, observer: &Observer<'_>, problems: &mut Vec<Message>) -> StepView {
+        let snapshot = &observer.snapshot;
+        if let Some(check) = &step.check {
+            problems.extend(check_problem(check, observer));
+        }
+        if let Some(focus) = &step.files
+            && let Err(problem) = files::narration::check(observer, focus)
         {
             problems.push(message!("narration-key", key = "files", problem));
         }
-        let frame = step.frame.as_ref().and_then(|focus| {
-            step_frame::select(&observer, focus)
-                .map_err(|problem| problems.push(message!("narration-key", key = "frame", problem)))
-                .ok()
-        });
-        let count = snapshot.lab.programs().output().len();
-        let is_printed = |line: &&u32| count <= OUTPUT_LINES_MAX && (1..=count).contains(&(**line as usize));
-        if let Some(line) = step.lines.iter().find(|line| !is_printed(line)) {
-            let problem = message!("narration-no-line", line, count, max = OUTPUT_LINES_MAX);
+
+        let mut frame = None;
+        if let Some(focus) = &step.frame {
+            match step_frame::select(observer, focus) {
+                Ok(selected) => frame = Some(selected),
+                Err(problem) => problems.push(message!("narration-key", key = "frame", problem)),
+            }
+        }
+        if let Some(problem) = lines_problem(&step.lines, snapshot) {
             problems.push(message!("narration-key", key = "lines", problem));
         }
-        let en = fill(&step.text.en, &observer, &self.presentation, "en", |text| text.en, &mut problems);
-        let zh = fill(&step.text.zh, &observer, &self.presentation, "zh", |text| text.zh, &mut problems);
-        let earlier_topics = self
-            .steps
-            .last()
-            .map(|step| &step.topics)
-            .filter(|_| step.topics.is_empty());
-        let first_event = self
-            .steps
-            .last()
-            .map_or(snapshot.history.first_event, |step| step.event + 1);
-        self.steps.push(StepView {
+
+        let en = fill(&step.text.en, observer, &self.presentation, "en", |text| text.en, problems);
+        let zh = fill(&step.text.zh, observer, &self.presentation, "zh", |text| text.zh, problems);
+
+        let previous = self.steps.last();
+        let topics = match previous {
+            Some(previous) if step.topics.is_empty() => &previous.topics,
+            _ => &step.topics,
+        };
+        let first_event = previous.map_or(snapshot.history.first_event, |previous| previous.event + 1);
+        StepView {
             event: snapshot.ordinal.saturating_sub(1),
             us: snapshot.lab.elapsed().0,
             text: Text { en, zh },
@@ -185,33 +193,53 @@ impl Narrator {
             files: step.files.clone(),
             frame,
             lines: step.lines.clone(),
-            topics: earlier_topics.unwrap_or(&step.topics).clone(),
+            topics: topics.clone(),
             question: step
                 .question
                 .as_ref()
-                .map(|asked| question(asked, &self.presentation)),
+                .map(|prediction| question(prediction, &self.presentation)),
             action: step_action::of(snapshot, &self.presentation, first_event),
-        });
-        self.evaluated_at = None;
-        let number = self.steps.len();
-        self.problems.extend(
-            problems
-                .iter()
-                .map(|problem| message!("narration-step", number, problem)),
-        );
-        if number == self.presentation.steps.len() {
-            let mut steps = self.presentation.steps.iter().enumerate();
-            if let Some((index, question)) = steps.find_map(|(index, step)| Some((index, step.question.as_ref()?))) {
-                match answer(question, &observer) {
-                    Ok(answer) => self.answer = Some(answer),
-                    Err(problem) => self
-                        .problems
-                        .push(message!("narration-step", number = index + 1, problem)),
-                }
-            }
-            self.outcome = Some(observer.outcome(&self.presentation));
         }
     }
+
+    /// Finds the right choice of the lesson's question, if it has one.
+    fn answer_question(&mut self, observer: &Observer<'_>) {
+        let mut steps = self.presentation.steps.iter().enumerate();
+        let Some((index, question)) = steps.find_map(|(index, step)| Some((index, step.question.as_ref()?))) else {
+            return;
+        };
+
+        match answer(question, observer) {
+            Ok(answer) => self.answer = Some(answer),
+            Err(problem) => self
+                .problems
+                .push(message!("narration-step", number = index + 1, problem)),
+        }
+    }
+}
+
+/// Describes the first of a step's lines that the scene's output does not have.
+fn lines_problem(lines: &[u32], snapshot: &Snapshot<'_>) -> Option<Message> {
+    let count = snapshot.lab.programs().output().len();
+    let is_printed = |line: &&u32| count <= OUTPUT_LINES_MAX && (1..=count).contains(&(**line as usize));
+    let line = lines.iter().find(|line| !is_printed(line))?;
+    Some(message!("narration-no-line", line, count, max = OUTPUT_LINES_MAX))
+}
+
+fn newest_metadata_end(snapshot: &Snapshot<'_>) -> Option<i64> {
+    servers(snapshot.lab)
+        .filter_map(|(_, server)| Some(server.metadata()?.end_offset))
+        .max()
+}
+
+/// Whether the last event was only traffic, and the condition reads neither traffic nor the clock.
+fn is_unaffected_by_last_event(condition: &Expr, snapshot: &Snapshot<'_>) -> bool {
+    let last = snapshot
+        .ordinal
+        .checked_sub(1)
+        .and_then(|ordinal| snapshot.event(ordinal));
+    let traffic = [Observation::Now, Observation::Requests, Observation::Responses, Observation::Events];
+    last.is_some_and(is_only_traffic) && !condition.calls(&traffic)
 }
 
 /// Whether an event only moves frames or the clock. Most events do, and they cannot change a log, a group or a client.
@@ -219,16 +247,20 @@ fn is_only_traffic(event: &Event) -> bool {
     let is_traffic = |effect: &EffectKind| match effect {
         EffectKind::Note(Note::RequestSent { batches, .. }) => batches.is_empty(),
         EffectKind::Note(note) => {
+            // API key 0 is Produce.
             matches!(note, Note::FollowerFetched { .. } | Note::RequestReceived { api_key: 1.., .. })
         }
         EffectKind::Send { .. } => true,
         _ => false,
     };
-    matches!(&event.what, EventKind::Handled { input: Input::Bytes { .. } | Input::Written { .. } | Input::Tick, effects, .. }
-        if effects.iter().all(|effect| is_traffic(&effect.kind)))
+
+    let EventKind::Handled { input, effects, .. } = &event.what else { return false };
+    matches!(input, Input::Bytes { .. } | Input::Written { .. } | Input::Tick)
+        && effects.iter().all(|effect| is_traffic(&effect.kind))
 }
 
-/// Stops at the first false operand of `and`, so that a cheap test can guard one that reads the logs.
+/// Whether a condition is true. It stops at the first false operand of `and`, so that a cheap test can guard one that
+/// reads the logs.
 fn holds(condition: &Expr, observer: &Observer<'_>) -> bool {
     match condition {
         Expr::Binary(Operator::And, left, right) => holds(left, observer) && holds(right, observer),
@@ -242,11 +274,13 @@ fn check_problem(check: &Expr, observer: &Observer<'_>) -> Option<Message> {
         side.evaluate(observer)
             .map_or_else(|| message!("narration-no-value"), Message::verbatim)
     };
+
     let conjuncts = check.conjuncts();
     let (index, failed) = conjuncts
         .iter()
         .enumerate()
         .find(|(_, part)| !holds(part, observer))?;
+
     let part = if conjuncts.len() > 1 {
         message!("narration-check-part", number = index + 1)
     } else {
@@ -266,6 +300,7 @@ fn check_problem(check: &Expr, observer: &Observer<'_>) -> Option<Message> {
     })
 }
 
+/// A step's text in one language, with the value of each placeholder. `select` takes that language from a value's text.
 fn fill(
     fragments: &[Fragment],
     observer: &Observer<'_>,
@@ -288,7 +323,9 @@ fn fill(
                     problems.push(message!("narration-empty-placeholder", number = placeholders, language));
                 }
                 for character in value.as_deref().unwrap_or("?").chars() {
-                    text.extend(matches!(character, '\\' | '*' | '`').then_some('\\'));
+                    if matches!(character, '\\' | '*' | '`') {
+                        text.push('\\');
+                    }
                     text.push(character);
                 }
             }

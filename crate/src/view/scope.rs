@@ -14,31 +14,26 @@ use crate::wire::{ApiKey, RequestFrame};
 pub struct Scope {
     topics: Vec<String>,
     groups: Vec<String>,
-    /// Those of its clients. The nodes belong to every scope.
+    /// The lanes of its clients. The nodes belong to every scope.
     lanes: Vec<usize>,
 }
 
 impl Scope {
-    /// Without the exchanges of other clients, and those about only other topics or groups.
+    /// Removes the exchanges of other clients, and those about only other topics or groups.
     pub(super) fn retain_frames(&self, run: &Run, frames: &mut Vec<usize>) {
         let story = run.story();
         let mut excluded = BTreeSet::new();
         let exchange = |frame: &FrameRow| (frame.conn, frame.correlation_id);
         frames.retain(|id| {
             let Some(frame) = story.frame(*id) else { return false };
-            // One event of a broker can concern many requests, so the requester's is read.
-            let event = match frame.kind {
-                FrameKind::Request if !is_node(run, frame.from) => Some(frame.event),
-                FrameKind::Response => frame.delivered_in(),
-                _ => None,
-            };
             let has_lanes = self.has_lane(run, frame.from) && self.has_lane(run, frame.to);
-            let is_other = || event.is_some_and(|event| !self.has_event(run, event)) || !self.has_request(run, frame);
-            if has_lanes && is_other() {
+            if has_lanes && self.is_about_others(run, frame) {
                 excluded.insert(exchange(frame));
             }
             has_lanes
         });
+
+        // A request and its response are removed together.
         frames.retain(|id| {
             story
                 .frame(*id)
@@ -46,32 +41,49 @@ impl Scope {
         });
     }
 
+    /// Whether a frame is only about other topics or groups.
+    fn is_about_others(&self, run: &Run, frame: &FrameRow) -> bool {
+        // One event of a broker can concern many requests, so the requester's is read.
+        let event = match frame.kind {
+            FrameKind::Request if !is_node(run, frame.from) => Some(frame.event),
+            FrameKind::Response => frame.delivered_in(),
+            _ => None,
+        };
+        event.is_some_and(|event| !self.has_event(run, event)) || !self.has_request(run, frame)
+    }
+
     pub(super) fn has_mark(&self, run: &Run, mark: &MarkRow) -> bool {
-        self.has_lane(run, mark.lane)
-            && match run.story().partition_of(mark) {
-                Some(partition) => self.topics.contains(&partition.topic),
-                None => self.has_event(run, mark.event),
-            }
+        if !self.has_lane(run, mark.lane) {
+            return false;
+        }
+        match run.story().partition_of(mark) {
+            Some(partition) => self.topics.contains(&partition.topic),
+            None => self.has_event(run, mark.event),
+        }
     }
 
     fn has_lane(&self, run: &Run, lane: usize) -> bool {
         self.lanes.contains(&lane) || is_node(run, lane)
     }
 
-    /// False for a client's request that names only other topics or groups. A lane can have several clients.
+    /// Whether a frame is in the scope by what it names. Only a client's request that names only other topics or groups
+    /// is not. The lane does not tell, because it can have several clients.
     fn has_request(&self, run: &Run, frame: &FrameRow) -> bool {
-        // The events tell the topics of these, at less cost.
+        // The events tell the topics of a Produce or a Fetch, at less cost.
         let has_records = [ApiKey::PRODUCE, ApiKey::FETCH].contains(&ApiKey(frame.api_key));
-        let is_read = frame.kind == FrameKind::Request && !is_node(run, frame.from) && !has_records;
-        let Some(request) = is_read.then(|| RequestFrame::new(run.payload(frame)?).ok()).flatten() else { return true };
+        if frame.kind != FrameKind::Request || is_node(run, frame.from) || has_records {
+            return true;
+        }
+        let Some(request) = run.payload(frame).and_then(|payload| RequestFrame::new(payload).ok()) else { return true };
+
         let resources = Resources::of_request(&request);
         let topics = resources.topic_names(&|id| Some(run.lab().metadata()?.topic_by_id(id)?.name.clone()));
-        [(topics, &self.topics), (resources.groups, &self.groups)]
-            .iter()
-            .all(|(named, own)| named.is_empty() || own.iter().any(|name| named.contains(name)))
+        let has_topic = topics.is_empty() || self.topics.iter().any(|topic| topics.contains(topic));
+        let has_group = resources.groups.is_empty() || self.groups.iter().any(|group| resources.groups.contains(group));
+        has_topic && has_group
     }
 
-    /// False if the event is only about other topics or groups.
+    /// Whether an event is in the scope. It is, unless it is only about other topics or groups.
     fn has_event(&self, run: &Run, event: u64) -> bool {
         let notes = run.event(event).into_iter().flat_map(|event| event.notes());
         notes
@@ -80,7 +92,7 @@ impl Scope {
             .unwrap_or(true)
     }
 
-    /// `None` if the note is about no user topic or group.
+    /// Whether a note's topic or group is in the scope. Returns `None` if it is about no user topic or group.
     fn has_subject(&self, note: &Note) -> Option<bool> {
         match note {
             Note::Appended { partition, .. } if partition.topic.starts_with("__") => None,

@@ -19,7 +19,7 @@ pub struct SequenceView {
     pub us: i64,
     /// The last event that has happened.
     pub event: u64,
-    /// By the instant of sending.
+    /// The frames, in the order in which they were sent.
     pub frames: Vec<FrameView>,
     pub marks: Vec<MarkView>,
 }
@@ -29,24 +29,24 @@ pub struct SequenceView {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct FrameView {
-    /// Stable until the next action or branch switch.
+    /// The frame's id, which is stable until the next action or branch switch.
     pub id: usize,
-    /// As in share links. Absent if no fault can affect it.
+    /// The frame's name in share links. It has none if no fault can affect it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// A lane; likewise `to`.
+    /// The lanes of its sender and its receiver.
     pub from: usize,
     pub to: usize,
     pub sent_us: i64,
     /// When it arrives or is lost, which may be after the position.
     pub end_us: i64,
-    /// At `end_us`.
+    /// What has become of it at `end_us`.
     pub outcome: FrameOutcome,
     pub kind: FrameKind,
-    /// Empty for a TCP segment without a payload.
+    /// The API's name, which is empty for a TCP segment without a payload.
     pub api: String,
     pub api_version: i16,
-    /// In bytes, with the size prefix.
+    /// The size in bytes, with the size prefix.
     pub size: u64,
     /// The values of its first record and, if it has several, its last.
     pub records: Vec<String>,
@@ -61,7 +61,7 @@ pub struct FrameView {
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum FrameOutcome {
-    /// At the last computed event.
+    /// It is still in flight at the last computed event.
     InFlight,
     Delivered,
     Lost,
@@ -71,7 +71,7 @@ pub enum FrameOutcome {
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct MarkView {
-    /// Into the story's marks.
+    /// Its index in the story's marks.
     #[serde(skip)]
     pub index: usize,
     pub event: u64,
@@ -82,7 +82,7 @@ pub struct MarkView {
     /// The record's value, for a mark about one record.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,
-    /// `orders-0`, for a mark about a log.
+    /// The partition's name, such as `orders-0`, for a mark about a log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub partition: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -106,20 +106,27 @@ fn record_value(run: &Run, record: i64) -> Option<String> {
     Some(
         record
             .value
-            .as_ref()
-            .map_or_else(|| "null".to_owned(), |value| display_text(value)),
+            .as_deref()
+            .map_or_else(|| "null".to_owned(), display_text),
     )
 }
 
 fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
-    let write = frame.write().and_then(WriteId::of).filter(|_| frame.sent >= 0);
+    // No fault can affect a frame of the warm-up.
+    let write = if frame.sent >= 0 { frame.write().and_then(WriteId::of) } else { None };
     let shared = run.share_records(frame).unwrap_or_default();
     let sends = run.sends_of(&shared);
-    let (first, last) = sends
-        .first()
-        .zip(sends.last())
-        .map_or(frame.records, |(first, last)| (*first as i64, *last as i64));
-    let records = std::iter::once(first).chain((last != first).then_some(last));
+    let (first, last) = match (sends.first(), sends.last()) {
+        (Some(first), Some(last)) => (*first as i64, *last as i64),
+        _ => frame.records,
+    };
+
+    let mut records = Vec::from_iter(record_value(run, first));
+    if last != first {
+        records.extend(record_value(run, last));
+    }
+    let api = if frame.source == FrameSource::Control { "" } else { ApiKey(frame.api_key).name() };
+
     FrameView {
         id,
         name: write.and_then(|write| run.frame_name(write)),
@@ -133,21 +140,19 @@ fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
             _ => FrameOutcome::Lost,
         },
         kind: frame.kind,
-        api: if frame.source == FrameSource::Control { "" } else { ApiKey(frame.api_key).name() }.to_owned(),
+        api: api.to_owned(),
         api_version: frame.api_version,
         size: frame.size,
-        records: records.filter_map(|record| record_value(run, record)).collect(),
+        records,
         acknowledgement: shared.acknowledgement(),
         background: frame.background,
     }
 }
 
-/// In a lane of real clients: the one whose request a fault affects, or that sends a batch.
+/// The name of the real client in a mark's lane whose request a fault affects, or that sends a batch.
 fn real_client(run: &Run, mark: &MarkRow) -> Option<String> {
-    let clients = run
-        .lab()
-        .frame_observer(run.story().lanes.get(mark.lane)?.process)?
-        .clients();
+    let process = run.story().lanes.get(mark.lane)?.process;
+    let clients = run.lab().frame_observer(process)?.clients();
     let event = run.event(mark.event)?;
     let index = match mark.what {
         MarkEvent::Fault { real_sender, .. } => real_sender,
@@ -160,22 +165,23 @@ fn real_client(run: &Run, mark: &MarkRow) -> Option<String> {
 }
 
 fn is_in_share_group(run: &Run, mark: &MarkRow) -> bool {
-    run.event(mark.event)
-        .into_iter()
-        .flat_map(|event| event.notes())
-        .any(|note| match note {
-            Note::GroupStateChanged { group, .. }
-            | Note::MemberJoined { group, .. }
-            | Note::MemberRemoved { group, .. }
-            | Note::OffsetDeleted { group, .. } => run
-                .snapshot()
-                .history
-                .shares
-                .members
-                .iter()
-                .any(|member| member.group == *group),
-            _ => false,
-        })
+    let Some(event) = run.event(mark.event) else { return false };
+    let is_share_group = |group: &String| {
+        run.snapshot()
+            .history
+            .shares
+            .members
+            .iter()
+            .any(|member| member.group == *group)
+    };
+
+    event.notes().any(|note| match note {
+        Note::GroupStateChanged { group, .. }
+        | Note::MemberJoined { group, .. }
+        | Note::MemberRemoved { group, .. }
+        | Note::OffsetDeleted { group, .. } => is_share_group(group),
+        _ => false,
+    })
 }
 
 fn mark_view(run: &Run, index: usize) -> MarkView {
@@ -215,6 +221,7 @@ pub(crate) fn sequence(run: &Run, steps: &[StepView], scope: Option<&Scope>, fro
         selected.any(|other| (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id))
     };
     let is_folded = |frame: &FrameRow| fold && frame.background && !is_selected(frame);
+
     let frames = story
         .numbered_frames()
         .filter(|(_, frame)| frame.event < run.ordinal() && frame.end >= from_us && !is_folded(frame));
@@ -223,9 +230,11 @@ pub(crate) fn sequence(run: &Run, steps: &[StepView], scope: Option<&Scope>, fro
         scope.retain_frames(run, &mut frames);
     }
     let frames = story.in_sending_order(frames).into_iter();
+
     let marks = story.mark_rows.partition_point(|mark| mark.at < from_us)..mark_count(run);
     let marks = marks.filter(|index| !(fold && story.mark_rows[*index].background));
     let marks = marks.filter(|index| scope.is_none_or(|scope| scope.has_mark(run, &story.mark_rows[*index])));
+
     SequenceView {
         us: run.at(),
         event: run.last_event(),
@@ -239,13 +248,11 @@ pub(crate) fn sequence(run: &Run, steps: &[StepView], scope: Option<&Scope>, fro
 /// The marks of the last event since t = 0 that has any, without background ones.
 pub(crate) fn latest_marks(run: &Run) -> Vec<MarkView> {
     let marks = &run.story().mark_rows[..mark_count(run)];
-    let Some(last) = marks
-        .iter()
-        .rfind(|mark| !mark.background)
-        .filter(|mark| mark.at >= 0)
-    else {
+    let Some(last) = marks.iter().rfind(|mark| !mark.background) else { return Vec::new() };
+    if last.at < 0 {
         return Vec::new();
-    };
+    }
+
     let latest = marks.partition_point(|mark| mark.event < last.event)..marks.len();
     latest
         .filter(|index| !marks[*index].background)

@@ -15,15 +15,15 @@ use crate::ordered::BTreeSet;
 use crate::record::payload::{display_text, value_text};
 use crate::sim::Verb;
 
-/// More sends are only counted.
+/// How many of a step's sends are listed. Further ones are only counted.
 const RECORDS_MAX: usize = 3;
 
-/// A card is a client's name or a node id.
+/// An action, with the cards that it concerns. A card is a client's name or a node id.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub(crate) enum StepAction {
-    /// All of that client's sends in the step.
+    /// A client sends records. They are all its sends in the step.
     Send {
         cards: Vec<String>,
         records: Vec<RecordView>,
@@ -39,8 +39,8 @@ pub(crate) enum StepAction {
     },
 }
 
-/// The step has the events from `first_event` to the snapshot. A fault or a new member counts even after other events,
-/// because it is then what the step is about.
+/// The action of the step that has the events from `first_event` to the snapshot. A fault or a new member counts even
+/// after other events, because it is then what the step is about.
 pub(crate) fn of(snapshot: &Snapshot<'_>, presentation: &Presentation, first_event: u64) -> Option<StepAction> {
     let index = |ordinal| snapshot.story.mark_rows.partition_point(|mark| mark.event < ordinal);
     let step = Step { snapshot, presentation, marks: index(first_event)..index(snapshot.ordinal) };
@@ -59,18 +59,17 @@ impl Step<'_, '_> {
         self.snapshot.story.mark_rows[indices].iter()
     }
 
-    /// `None` unless the mark's lane is drawn.
+    /// The card of a mark's lane, if that lane is drawn.
     fn card(&self, mark: &MarkRow) -> Option<String> {
         let lab = self.snapshot.lab;
         let lane = self.snapshot.story.lanes.get(mark.lane)?;
-        let is_broker = |id| {
-            lab.experiment()
-                .cluster
-                .nodes
+        let nodes = &lab.experiment().cluster.nodes;
+        let is_drawn = match node_of(lab, lane.process) {
+            Some(id) => nodes
                 .iter()
-                .any(|node| node.id == id && node.roles.contains(&Role::Broker))
+                .any(|node| node.id == id && node.roles.contains(&Role::Broker)),
+            None => self.presentation.clients.contains(&lane.name),
         };
-        let is_drawn = node_of(lab, lane.process).map_or(self.presentation.clients.contains(&lane.name), is_broker);
         is_drawn.then(|| lane.name.clone())
     }
 
@@ -82,40 +81,51 @@ impl Step<'_, '_> {
         experiment.is_created_by_program(name) && !experiment.faults.iter().any(kills_it)
     }
 
-    /// The first that ends a process, or else the first.
+    /// Whether the mark at `index` is a real fault, and not just how a program starts or ends a client.
+    fn is_fault(&self, index: usize, mark: &MarkRow, verb: Verb) -> bool {
+        let in_lane = self.marks(0..index).filter(|earlier| earlier.lane == mark.lane);
+        let mut earlier = in_lane.map(|earlier| earlier.what.kind());
+        match verb {
+            Verb::Kill if self.ends_by_itself(mark) => false,
+            // A program's `restart` also kills a client that it has closed.
+            Verb::Kill => {
+                earlier.rfind(|kind| matches!(kind, MarkKind::Closed | MarkKind::Started)) != Some(MarkKind::Closed)
+            }
+            // A Java program starts its clients itself.
+            Verb::Restart => earlier.next().is_some(),
+            _ => true,
+        }
+    }
+
+    /// The step's first fault that ends a process, or else its first fault.
     fn fault(&self) -> Option<StepAction> {
         let mut faults = Vec::new();
         for (index, mark) in self.marks.clone().zip(self.marks(self.marks.clone())) {
             let MarkEvent::Fault { fault: FaultEvent { verb, ms: None, error: None, .. }, .. } = &mark.what else {
                 continue;
             };
-            let mut earlier = self
-                .marks(0..index)
-                .filter(|own| own.lane == mark.lane)
-                .map(|own| own.what.kind());
-            let is_fault = match verb {
-                Verb::Kill if self.ends_by_itself(mark) => false,
-                // A program's `restart` also kills a client that it has closed.
-                Verb::Kill => {
-                    earlier.rfind(|kind| matches!(kind, MarkKind::Closed | MarkKind::Started)) != Some(MarkKind::Closed)
-                }
-                // A Java program starts its clients itself.
-                Verb::Restart => earlier.next().is_some(),
-                _ => true,
-            };
-            faults.extend(self.card(mark).filter(|_| is_fault).map(|card| (*verb, card)));
+            if self.is_fault(index, mark, *verb)
+                && let Some(card) = self.card(mark)
+            {
+                faults.push((*verb, card));
+            }
         }
+
         let ends_process = |verb: Verb| matches!(verb, Verb::Kill | Verb::PowerCut | Verb::DiskLost);
-        let verb = faults
+        let &(verb, _) = faults
             .iter()
             .find(|(verb, _)| ends_process(*verb))
-            .or(faults.first())?
-            .0;
-        let cards = distinct(faults.into_iter().filter(|(of, _)| *of == verb).map(|(_, card)| card));
+            .or(faults.first())?;
+        let cards = distinct(
+            faults
+                .into_iter()
+                .filter(|(other, _)| *other == verb)
+                .map(|(_, card)| card),
+        );
         Some(StepAction::Fault { cards, verb })
     }
 
-    /// `None` if a result of something earlier comes first.
+    /// The sends with which the step begins, unless a result of something earlier comes first.
     fn send(&self) -> Option<StepAction> {
         use MarkEvent::{Appended, Failed, Ok, Polled, Processed, SendCalled, SessionTimedOut};
         let first = self.marks(self.marks.clone()).find(|mark| match mark.what {
@@ -129,6 +139,7 @@ impl Step<'_, '_> {
             _ => false,
         });
         let first = first.filter(|mark| matches!(mark.what, SendCalled { .. }))?;
+
         let send = |mark: &MarkRow| match mark.what {
             SendCalled { record_id } if mark.lane == first.lane => self.snapshot.history.sends.get(record_id?),
             _ => None,

@@ -16,11 +16,11 @@ use crate::wire::{ApiKey, ErrorCode};
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[non_exhaustive]
 pub struct StepFrame {
-    /// As in the sequence view.
+    /// The frame's id in the sequence view.
     pub id: usize,
     /// Names and values, in the step's order.
     pub fields: Vec<(String, String)>,
-    /// For `steplog explain`: `Fetch request, 2 → 1`.
+    /// The text that `steplog explain` prints, such as `Fetch request, 2 → 1`.
     #[serde(skip)]
     pub(crate) summary: String,
 }
@@ -33,19 +33,23 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
         Direction::Request => (FrameKind::Request, message!("narration-request", api = api.name())),
         Direction::Response => (FrameKind::Response, message!("narration-response", api = api.name())),
     };
+
     let matching = snapshot.story.numbered_frames().filter(|(_, frame)| {
         let is_end = |lane| frame.from == lane || frame.to == lane;
-        (frame.api_key, frame.kind) == (api.0, kind)
-            && (observer.history.first_event..snapshot.ordinal).contains(&frame.event)
-            && focus
+        let has_ends = || {
+            focus
                 .ends
                 .iter()
                 .all(|end| observer.lane(Some(end)).flatten().is_some_and(is_end))
+        };
+        let has_happened = (observer.history.first_event..snapshot.ordinal).contains(&frame.event);
+        frame.api_key == api.0 && frame.kind == kind && has_happened && has_ends()
     });
     let (id, frame) = matching.last().ok_or_else(|| message!("narration-no-frame", name))?;
     let bytes = snapshot
         .frame_bytes(frame)
         .ok_or_else(|| message!("narration-no-bytes", name))?;
+
     let inspected = inspect::frame(bytes, frame);
     let tree = inspect::tree(&inspected.bytes, frame);
     let mut fields = Vec::new();
@@ -58,6 +62,7 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
         }
         fields.push((path.clone(), values.join(", ")));
     }
+
     let lanes = &snapshot.story.lanes;
     Ok(StepFrame { id, fields, summary: format!("{name}, {} → {}", lanes[frame.from].name, lanes[frame.to].name) })
 }
@@ -65,6 +70,8 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
 /// Whether the last field's path ends with this dotted one. Array indices and `tagged_fields` are not part of a path.
 fn has_path(fields: &[Field], path: &str) -> bool {
     let is_named = |field: &Field| !field.name.ends_with(']') && field.name != "tagged_fields";
+
+    // A parent comes before its children, so going backwards, each field that is less deep is the next ancestor.
     let mut depth = u8::MAX;
     let mut ancestry = fields.iter().rev().filter(|field| {
         let is_ancestor = field.depth < depth;
@@ -89,14 +96,10 @@ fn value(frame: &Inspected, tree: &Tree, index: usize, api: ApiKey) -> String {
                 .unwrap_or_else(|| field.value.clone());
         }
     };
+
     let mut items = Vec::new();
-    for (at, child) in frame
-        .fields
-        .iter()
-        .enumerate()
-        .skip(index + 1)
-        .take_while(|(_, of)| of.depth > field.depth)
-    {
+    let later = frame.fields.iter().enumerate().skip(index + 1);
+    for (at, child) in later.take_while(|(_, later)| later.depth > field.depth) {
         if child.depth == field.depth + 1 && child.name != "tagged_fields" {
             let value = value(frame, tree, at, api);
             items.push(if is_array { value } else { format!("{}: {value}", child.name) });
@@ -113,26 +116,27 @@ fn decoded(frame: &Inspected, field: &Field, leaf: &Leaf, api: ApiKey) -> Option
         _ => return None,
     };
     let payload = frame.bytes.slice(field.end.checked_sub(length)?..field.end);
-    let mut names = Vec::new();
-    match api {
+
+    let names = match api {
         ApiKey::JOIN_GROUP => {
-            names = decode_versioned::<ConsumerProtocolSubscription>(&payload)
+            decode_versioned::<ConsumerProtocolSubscription>(&payload)
                 .ok()?
                 .topics
         }
         ApiKey::SYNC_GROUP => {
-            for of in decode_versioned::<ConsumerProtocolAssignment>(&payload)
-                .ok()?
-                .assigned_partitions
-            {
+            let assignment = decode_versioned::<ConsumerProtocolAssignment>(&payload).ok()?;
+            let mut names = Vec::new();
+            for assigned in &assignment.assigned_partitions {
                 names.extend(
-                    of.partitions
+                    assigned
+                        .partitions
                         .iter()
-                        .map(|partition| format!("{}-{partition}", of.topic)),
+                        .map(|partition| format!("{}-{partition}", assigned.topic)),
                 );
             }
+            names
         }
         _ => return None,
-    }
+    };
     Some(format!("[{}]", names.join(", ")))
 }

@@ -12,10 +12,10 @@ use crate::sim::EventKind;
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub struct Why {
-    /// Only for a record that is lost, duplicated, reordered, skipped, aborted, redelivered or archived.
+    /// The cause, for a record that is lost, duplicated, reordered, skipped, aborted, redelivered or archived.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<WhyCause>,
-    /// Empty if nothing is known yet.
+    /// The chain of causes, which is empty if nothing is known yet.
     pub steps: Vec<WhyStep>,
 }
 
@@ -40,22 +40,23 @@ pub struct WhyStep {
     pub(crate) what: LinkEvent,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub frame: Option<usize>,
-    /// `orders-0`, for an append.
+    /// The partition of an append, such as `orders-0`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub partition: Option<String>,
     /// The name of a real client's card. Several cards can share a lane.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
-    /// For a call of a Java program: the program's name, and the line from 1.
+    /// The program's name and the line from 1, for a call of a Java program.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub java_line: Option<(String, u32)>,
 }
 
-/// The event of a line is the cause of its call.
+/// The program and line of the Java call in an event.
 fn java_line(run: &Run, event: u64) -> Option<(String, u32)> {
-    let EventKind::Line { program, line } = run.event(run.event(event)?.cause?.event.ordinal)?.what else {
-        return None;
-    };
+    // The event of a line is the cause of its call.
+    let cause = run.event(event)?.cause?;
+    let EventKind::Line { program, line } = run.event(cause.event.ordinal)?.what else { return None };
+
     let programs = run.frontier().programs();
     programs
         .is_started_by_program(program as usize)
@@ -80,7 +81,7 @@ pub(crate) fn step(run: &Run, Link { event, at, lane, what, frame }: Link) -> Wh
     }
 }
 
-/// In a lane of real clients: the one that fetched or sent the record.
+/// The name of the real client in a link's lane that fetched or sent the record.
 fn real_client(run: &Run, link: &Link, query: &WhyQuery) -> Option<String> {
     let process = run.story().lanes.get(link.lane?)?.process;
     let clients = run.lab().frame_observer(process)?.clients();
@@ -94,24 +95,32 @@ fn real_client(run: &Run, link: &Link, query: &WhyQuery) -> Option<String> {
     | LinkEvent::LockExpired { .. }
     | LinkEvent::ShareSessionClosed { .. } = link.what
     {
-        let partition = query.partition.as_ref()?;
-        let offset = query.offset?;
-        let mut own = transitions(run.event(link.event)?)
-            .filter(|of| covers(of, query.group.as_ref().unwrap_or(&of.group), partition, offset));
-        // One event can release a record and then give it to another member.
-        let member_id = &own
-            .find(|of| of.lock.is_some() == matches!(link.what, LinkEvent::Acquired { .. }))?
-            .member_id;
-        return real_member(run.lab(), member_id).cloned();
+        return share_member(run, link, query);
     }
+
     match run.snapshot().history.sends.get(query.record?)?.sender? {
         Sender::Real(gateway, client) if gateway == process => Some(clients.get(client)?.name.clone()),
         _ => None,
     }
 }
 
+/// The name of the real share consumer whose delivery of the record a link is about.
+fn share_member(run: &Run, link: &Link, query: &WhyQuery) -> Option<String> {
+    let partition = query.partition.as_ref()?;
+    let offset = query.offset?;
+    let mut of_record = transitions(run.event(link.event)?).filter(|transition| {
+        let group = query.group.as_ref().unwrap_or(&transition.group);
+        covers(transition, group, partition, offset)
+    });
+
+    // One event can release a record and then give it to another member.
+    let is_acquisition = matches!(link.what, LinkEvent::Acquired { .. });
+    let transition = of_record.find(|transition| transition.lock.is_some() == is_acquisition)?;
+    real_member(run.lab(), &transition.member_id).cloned()
+}
+
 impl Why {
-    /// For one copy of a record, at the position.
+    /// Explains one copy of a record at the run's position.
     pub(crate) fn of(run: &Run, query: &WhyQuery) -> Why {
         let finding = explain(run, query);
         let named = |link| WhyStep { client: real_client(run, &link, query), ..step(run, link) };

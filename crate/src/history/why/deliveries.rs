@@ -27,17 +27,18 @@ struct Consumer<'b, 'a> {
     offset: i64,
 }
 
-/// `None` unless the client, or the client and another member of its group, had the record twice.
+/// Explains a record that a client had twice, or that the client and another member of its group both had.
 pub(super) fn repeated(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
     let polled_again = Consumer::new(past, client, query).and_then(|consumer| consumer.polled_again());
     polled_again.or_else(|| processed_again(past, client, query))
 }
 
-/// `None` unless the query names a real client that fetched the record twice. Its frames do not show why.
+/// Explains a record that the real client of the query fetched twice. Its frames do not show why.
 pub(super) fn fetched_again(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
     let name = query.client.as_ref()?;
     let queried = query.partition.as_ref()?;
     let offset = query.offset?;
+
     let fetches_record = |event: &&Event| {
         event.notes().any(|note| {
             let Note::Observed(Observation::Fetched { client, partition, fetch_offset, next_offset, .. }) = note else {
@@ -59,15 +60,19 @@ pub(super) fn fetched_again(past: &Past<'_>, query: &WhyQuery) -> Option<Finding
     Some(Finding::new(fetches.next()?, WhyReason::FetchedAgain, vec![fetches.next()?]))
 }
 
-/// `None` unless the client has skipped the record.
+/// Explains a record that a client has skipped.
 pub(super) fn skipped(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
     let consumer = Consumer::new(past, client, query)?;
     let position = (consumer.partition, consumer.offset);
-    let is_queried = |of: &Consumed<'_>| matches!(of, Consumed::Skipped(of) if (&of.partition, of.offset) == position);
-    past.observer.consumed(client)?.into_iter().find(is_queried)?;
+    let is_queried = |consumed: &Consumed<'_>| matches!(consumed, Consumed::Skipped(record) if (&record.partition, record.offset) == position);
+    if !past.observer.consumed(client)?.iter().any(is_queried) {
+        return None;
+    }
+
     let poll = consumer.polls().into_iter().rfind(|poll| poll.client == client)?;
-    let later = || between(past, poll.event.id.ordinal, u64::MAX);
-    let commit = later().find_map(|event| consumer.commit(event).filter(|commit| consumer.is_covered_by(commit)))?;
+    let mut commits = between(past, poll.event.id.ordinal, u64::MAX).filter_map(|event| consumer.commit(event));
+    let commit = commits.find(|commit| consumer.is_covered_by(commit))?;
+
     let is_commit_call = |event: &Event| {
         let owner = event.process().and_then(|process| client_of(past.lab(), process));
         owner.is_some_and(|owner| past.lab().programs().owner_of(owner) == client)
@@ -78,6 +83,7 @@ pub(super) fn skipped(past: &Past<'_>, client: usize, query: &WhyQuery) -> Optio
     };
     let is_auto_commit_on = consumer.is_auto_commit_on(client);
     let is_automatic = is_auto_commit_on && !between(past, poll.event.id.ordinal, commit.event).any(is_commit_call);
+
     let links = vec![past.link(poll.event, LinkEvent::Polled), commit];
     let reason = WhyReason::CommittedEarly { is_automatic, is_auto_commit_on };
     Some(Finding::new(first_stop(past, poll, u64::MAX)?, reason, links))
@@ -102,34 +108,36 @@ fn first_stop(past: &Past<'_>, delivery: Delivery<'_>, to: u64) -> Option<Link> 
 }
 
 pub(super) fn first_stop_of(past: &Past<'_>, process: ProcessId, from: u64, to: u64) -> Option<Link> {
-    let mut own = between(past, from, to).filter(|event| event.process() == Some(process));
-    own.find_map(|event| match (&event.what, command(event)) {
+    let mut events = between(past, from, to).filter(|event| event.process() == Some(process));
+    events.find_map(|event| match (&event.what, command(event)) {
         (EventKind::Fault(Fault::Kill(_)), _) => past.fault(event),
         (_, Some(Command::Close { .. })) => Some(past.link(event, LinkEvent::Closed)),
         _ => None,
     })
 }
 
-/// A row of the program's database, or a record that it polled once.
+/// Explains a second processing of a row of the program's database, or of a record that it polled once.
 fn processed_again(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
     let is_queried = |record: &&ProcessedRecord| match query.partition.as_ref().zip(query.offset) {
         Some(position) => position == (&record.partition, record.offset),
         None => record.value.as_deref().map(value_text) == query.value,
     };
+
     let process = *past.lab().clients().get(client)?;
     let mut deliveries = past.events().rev().flat_map(|event| {
-        let own = past
-            .run
-            .processing(event.id.ordinal)
-            .iter()
-            .filter(|processing| processing.client == client);
-        own.flat_map(|of| &of.records)
+        let processing = past.run.processing(event.id.ordinal).iter();
+        let records = processing
+            .filter(|processing| processing.client == client)
+            .flat_map(|processing| &processing.records);
+        records
             .filter(is_queried)
             .map(move |_| Delivery { client, process, event })
     });
+
     let second = deliveries.next()?;
     let first = deliveries.next()?;
-    let [first_link, second_link] = [first, second].map(|of| past.link_of(process, of.event, LinkEvent::Processed));
+    let first_link = past.link_of(process, first.event, LinkEvent::Processed);
+    let second_link = past.link_of(process, second.event, LinkEvent::Processed);
     let fault = first_stop(past, first, second.event.id.ordinal).unwrap_or_else(|| second_link.clone());
     Some(Finding::new(fault, WhyReason::ProcessedTwice, vec![second_link, first_link]))
 }
@@ -164,6 +172,7 @@ impl<'b, 'a> Consumer<'b, 'a> {
                 .iter()
                 .any(|record| record.offset == self.offset && record.partition == *self.partition)
         };
+
         let polls = self
             .past
             .events()
@@ -172,6 +181,7 @@ impl<'b, 'a> Consumer<'b, 'a> {
             let process = event.process()?;
             Some(Delivery { client: client_of(self.past.lab(), process)?, process, event })
         });
+
         let is_in_group = |client| self.group.is_some() && self.setting(client, "group.id") == self.group;
         polls
             .filter(|poll| poll.client == self.client || is_in_group(poll.client))
@@ -181,7 +191,7 @@ impl<'b, 'a> Consumer<'b, 'a> {
     /// The link of an event that commits an offset of the partition for the group, outside a transaction or in one.
     fn commit(&self, event: &Event) -> Option<Link> {
         event.notes().find_map(|note| match note {
-            Note::OffsetCommitted { group, partition, offset, .. } if self.is_own(group, partition) => Some(
+            Note::OffsetCommitted { group, partition, offset, .. } if self.is_queried(group, partition) => Some(
                 self.past
                     .link(event, LinkEvent::Committed { committed_offset: *offset }),
             ),
@@ -194,7 +204,8 @@ impl<'b, 'a> Consumer<'b, 'a> {
         matches!(commit.what, LinkEvent::Committed { committed_offset } if committed_offset > self.offset)
     }
 
-    fn is_own(&self, group: &str, partition: &TopicPartition) -> bool {
+    /// Whether these are the consumer's group and the record's partition.
+    fn is_queried(&self, group: &str, partition: &TopicPartition) -> bool {
         self.group.as_deref() == Some(group) && partition == self.partition
     }
 
@@ -203,15 +214,19 @@ impl<'b, 'a> Consumer<'b, 'a> {
         let last = polls.iter().rposition(|poll| poll.client == self.client)?;
         // A consumer that lost its partition can process a record after its successor has.
         let &[first, second] = polls[last.saturating_sub(1)..].first_chunk()?;
+
         let past = self.past;
         let from = first.event.id.ordinal;
         let to = second.event.id.ordinal;
         let mut links = vec![past.link(second.event, LinkEvent::Polled), past.link(first.event, LinkEvent::Polled)];
         let last_commit = between(past, 0, to).rev().find_map(|event| self.commit(event));
         let end = first_stop(past, first, to);
+
         let (fault, reason) = if let Some(seek) = self.seek(second, from) {
             links.push(seek.clone());
-            (end.filter(|end| end.event < seek.event).unwrap_or(seek), WhyReason::Sought)
+            // A close or a crash before the seek is why the application had to seek.
+            let fault = end.filter(|end| end.event < seek.event).unwrap_or(seek);
+            (fault, WhyReason::Sought)
         } else if let Some(reset) = self.reset(from, to) {
             (reset, WhyReason::OffsetReset)
         } else {
@@ -226,13 +241,13 @@ impl<'b, 'a> Consumer<'b, 'a> {
 
     /// The last seek in the partition from event `from` to a poll, by the process that made that poll.
     fn seek(&self, poll: Delivery<'_>, from: u64) -> Option<Link> {
-        let own = between(self.past, from, poll.event.id.ordinal).filter(|event| event.process() == Some(poll.process));
-        let mut since_start = own
+        let events =
+            between(self.past, from, poll.event.id.ordinal).filter(|event| event.process() == Some(poll.process));
+        let mut since_start = events
             .rev()
             .take_while(|event| !matches!(event.what, EventKind::Booted { .. }));
-        let seek = since_start.find(
-            |event| matches!(command(event), Some(Command::Seek { partition, .. }) if partition == self.partition),
-        )?;
+        let is_seek = |event: &&Event| matches!(command(event), Some(Command::Seek { partition, .. }) if partition == self.partition);
+        let seek = since_start.find(is_seek)?;
         Some(self.past.link(seek, LinkEvent::Sought))
     }
 
@@ -244,18 +259,19 @@ impl<'b, 'a> Consumer<'b, 'a> {
             for note in event.notes() {
                 let offset = match note {
                     Note::OffsetCommitted { group, partition, offset, producer_id: None }
-                        if self.is_own(group, partition) =>
+                        if self.is_queried(group, partition) =>
                     {
                         *offset
                     }
-                    Note::OffsetDeleted { group, partition } if self.is_own(group, partition) => -1,
+                    Note::OffsetDeleted { group, partition } if self.is_queried(group, partition) => -1,
                     _ => continue,
                 };
-                if std::mem::replace(&mut is_beyond, offset > self.offset) && !is_beyond {
-                    reset = Some(
-                        self.past
-                            .link(event, LinkEvent::OffsetReset { offset: (offset >= 0).then_some(offset) }),
-                    );
+
+                let was_beyond = is_beyond;
+                is_beyond = offset > self.offset;
+                if was_beyond && !is_beyond {
+                    let what = LinkEvent::OffsetReset { offset: (offset >= 0).then_some(offset) };
+                    reset = Some(self.past.link(event, what));
                 }
             }
         }
@@ -264,17 +280,14 @@ impl<'b, 'a> Consumer<'b, 'a> {
 
     /// The group and member id with which a client last joined before an event.
     fn membership(&self, client: usize, before: u64) -> Option<(&'a str, &'a str)> {
-        let own = self.past.observer.config(client).remove("client.id");
-        let own = own.as_deref().unwrap_or(self.past.client_name(client));
-        between(self.past, 0, before)
-            .rev()
-            .flat_map(Event::notes)
-            .find_map(|note| match note {
-                Note::MemberJoined { group, member_id, client_id } if client_id == own => {
-                    Some((&**group, &**member_id))
-                }
-                _ => None,
-            })
+        let configured_id = self.past.observer.config(client).remove("client.id");
+        let id = configured_id.as_deref().unwrap_or(self.past.client_name(client));
+
+        let mut notes = between(self.past, 0, before).rev().flat_map(Event::notes);
+        notes.find_map(|note| match note {
+            Note::MemberJoined { group, member_id, client_id } if client_id == id => Some((&**group, &**member_id)),
+            _ => None,
+        })
     }
 
     /// How a running client lost its membership between a poll and event `to`.
@@ -301,6 +314,7 @@ impl<'b, 'a> Consumer<'b, 'a> {
         if self.group.is_none() || joined.is_some_and(|joined| Some(joined) != self.group.as_deref()) {
             return Some(WhyReason::NoCommittedOffset);
         }
+
         let program = past.lab().programs();
         let is_transactional = (0..past.lab().clients().len()).any(|client| {
             program.owner_of(client) == poll.client && past.observer.config(client).contains_key("transactional.id")
@@ -308,9 +322,11 @@ impl<'b, 'a> Consumer<'b, 'a> {
         if is_transactional {
             return Some(WhyReason::TransactionNotCommitted);
         }
+
         if last_commit.is_some_and(|commit| self.is_covered_by(commit) && commit.event < fault.event) {
             return None;
         }
+
         let is_poll = |event: &&Event| {
             let polled = |effect: &EffectKind| matches!(effect, EffectKind::Reply(_, Reply::Polled { .. }));
             event.process() == Some(poll.process) && event.effects().iter().any(|effect| polled(&effect.kind))

@@ -25,7 +25,7 @@ pub(crate) enum LinkEvent {
         kind: WhyKind,
     },
     // --- producers ---
-    /// Without an id, it sent an earlier record that equals this one.
+    /// Without an id, the call sent an earlier record that equals this one.
     SendCalled {
         record_id: Option<usize>,
     },
@@ -58,7 +58,7 @@ pub(crate) enum LinkEvent {
     FrameSent,
     FrameDelivered,
     FrameLost,
-    /// The network lost it with its connection.
+    /// The network lost the frame with its connection.
     FrameCut,
     /// A connection ended without a fault.
     Disconnected,
@@ -76,7 +76,7 @@ pub(crate) enum LinkEvent {
     NewLeader {
         leader_epoch: i32,
     },
-    /// The lane is the leader's.
+    /// The ISR shrank to this many replicas. The link is in the leader's lane.
     IsrShrank {
         replicas: usize,
     },
@@ -90,7 +90,7 @@ pub(crate) enum LinkEvent {
     Truncated {
         log_end_offset: i64,
     },
-    /// After the position.
+    /// A truncation that comes after the position.
     WillTruncate {
         log_end_offset: i64,
     },
@@ -98,7 +98,7 @@ pub(crate) enum LinkEvent {
         log_start_offset: i64,
     },
     // --- consumers ---
-    /// It moved past deleted offsets.
+    /// The consumer's position moved past deleted offsets.
     PositionReset {
         offset: i64,
     },

@@ -4,7 +4,7 @@ use super::past::{Past, cuts};
 use super::{Finding, Link, LinkEvent, WhyReason};
 use crate::config::topic_key;
 use crate::history::accumulated::{Append, Leadership, Send};
-use crate::history::observer::logs::PartitionLog;
+use crate::history::observer::logs::{PartitionLog, ReplicaLog};
 use crate::history::state::{node_of, servers};
 use crate::node::{Note, Rule, TopicPartition};
 use crate::ordered::BTreeMap;
@@ -14,9 +14,9 @@ use crate::wire::ApiKey;
 /// A replica's copy of the record.
 #[derive(Clone, Copy)]
 enum RecordCopy<'a> {
-    /// With the disk fault since which the log has not been loaded.
+    /// The replica has the record. The event is a disk fault since which its log has not been loaded.
     Kept(Option<&'a Event>),
-    /// By this disk fault.
+    /// This disk fault destroyed the copy.
     Destroyed(&'a Event),
     Truncated,
 }
@@ -41,7 +41,7 @@ struct Replicas<'b, 'a> {
     past: &'b Past<'a>,
     partition: &'b TopicPartition,
     append: Append,
-    /// By node: those that ever had the record.
+    /// The copy of each node that ever had the record.
     copies: BTreeMap<i32, RecordCopy<'a>>,
     leadership: Option<Leadership>,
     last_leader: Option<i32>,
@@ -54,17 +54,14 @@ struct Replicas<'b, 'a> {
     links: Vec<Link>,
 }
 
-/// `None` if no leader appended the record.
+/// Explains what became of a record's copies. Returns `None` if no leader appended the record.
 pub(super) fn explain(past: &Past<'_>, send: &Send) -> Option<Finding> {
     let partition = send.partition.as_ref()?;
     let append = *send.appends.last()?;
     let log = past.observer.logs().partitions.get(partition)?;
-    let leadership = past
-        .run
-        .oldest_history()
-        .partitions
-        .get(partition)
-        .and_then(|known| known.leadership.clone());
+    let oldest = past.run.oldest_history().partitions.get(partition);
+    let leadership = oldest.and_then(|known| known.leadership.clone());
+
     let mut replicas = Replicas {
         past,
         partition,
@@ -78,6 +75,7 @@ pub(super) fn explain(past: &Past<'_>, send: &Send) -> Option<Finding> {
         loss: None,
         links: Vec::new(),
     };
+
     past.events().for_each(|event| replicas.observe(event));
     replicas.finish(log);
     let cause = replicas.cause(send, log);
@@ -98,6 +96,7 @@ impl<'a> Replicas<'_, 'a> {
         {
             *fault = Some(event);
         }
+
         let name = self.partition;
         let Append { offset, leader_epoch: epoch, .. } = self.append;
         for note in event.notes() {
@@ -117,10 +116,10 @@ impl<'a> Replicas<'_, 'a> {
                     if partition == name && *log_end <= offset && self.has_copy(node) =>
                 {
                     self.copies.insert(node, RecordCopy::Truncated);
-                    self.links.push(
-                        self.past
-                            .link(event, LinkEvent::Truncated { log_end_offset: *log_end }),
-                    );
+                    let link = self
+                        .past
+                        .link(event, LinkEvent::Truncated { log_end_offset: *log_end });
+                    self.links.push(link);
                 }
                 Note::PartitionChanged { partition, .. } if partition == name => {
                     if let Some(leadership) = Leadership::of(note) {
@@ -156,21 +155,20 @@ impl<'a> Replicas<'_, 'a> {
         }
         self.copies
             .insert(node, fault.map_or(RecordCopy::Truncated, RecordCopy::Destroyed));
-        self.links.push(
-            self.past
-                .link(event, LinkEvent::Recovered { log_end_offset: log_end, bytes: torn_bytes }),
-        );
+        let what = LinkEvent::Recovered { log_end_offset: log_end, bytes: torn_bytes };
+        self.links.push(self.past.link(event, what));
     }
 
     fn change(&mut self, event: &'a Event, new: Leadership) {
         // Every broker reports the same change, and reports it again after a restart.
-        if self
+        let is_known = self
             .leadership
             .as_ref()
-            .is_some_and(|known| known.partition_epoch >= new.partition_epoch)
-        {
+            .is_some_and(|known| known.partition_epoch >= new.partition_epoch);
+        if is_known {
             return;
         }
+
         let old = self.leadership.replace(new.clone()).unwrap_or_else(|| new.clone());
         let Some(leader) = new.leader else { return };
         if old.leader != new.leader {
@@ -182,26 +180,28 @@ impl<'a> Replicas<'_, 'a> {
                 is_requested: std::mem::take(&mut self.is_election_requested),
                 isr_shrank: self.isr_shrank.take(),
             });
-        } else if new.isr.len() != old.isr.len() {
+        } else if new.isr.len() < old.isr.len() {
             let what = LinkEvent::IsrShrank { replicas: new.isr.len() };
-            let link = self
+            self.isr_shrank = self
                 .process(leader)
                 .map(|leader| self.past.link_of(leader, event, what));
-            self.isr_shrank = link.filter(|_| new.isr.len() < old.isr.len());
+        } else if new.isr.len() > old.isr.len() {
+            self.isr_shrank = None;
         }
         self.last_leader = Some(leader);
     }
 
+    /// Applies an election. It is the loss if its leader is the first without the record.
     fn lead(&mut self, election: Election<'a>, event: &Event, leader_epoch: i32) {
         if event.id.ordinal < self.append.event || self.has_copy(election.leader) {
             self.loss = None;
         } else if self.loss.is_none()
             && let Some(leader) = self.process(election.leader)
         {
-            self.links.push(
-                self.past
-                    .link_of(leader, event, LinkEvent::NewLeader { leader_epoch }),
-            );
+            let link = self
+                .past
+                .link_of(leader, event, LinkEvent::NewLeader { leader_epoch });
+            self.links.push(link);
             let copy = self.copies.get(&election.leader).copied();
             self.loss = Some((election, copy));
         }
@@ -210,15 +210,14 @@ impl<'a> Replicas<'_, 'a> {
     /// Adds what no broker has reported yet: the effect of a disk fault, and the last election.
     fn finish(&mut self, log: &PartitionLog) {
         for (node, copy) in &mut self.copies {
+            let ends_before_record = |replica: &ReplicaLog| replica.node == *node && replica.end <= self.append.offset;
             if let RecordCopy::Kept(Some(fault)) = *copy
-                && log
-                    .replicas
-                    .iter()
-                    .any(|replica| replica.node == *node && replica.end <= self.append.offset)
+                && log.replicas.iter().any(ends_before_record)
             {
                 *copy = RecordCopy::Destroyed(fault);
             }
         }
+
         let is_commit = |note: &Note| matches!(note, Note::MetadataCommitted { .. });
         let mut events = self.past.events().rev();
         if let Some(event) = events.find(|event| event.notes().any(is_commit)) {
@@ -246,15 +245,9 @@ impl<'a> Replicas<'_, 'a> {
 
     /// Whether a fault stops a node, or separates it from another.
     fn affects(&self, fault: &Fault, node: i32) -> bool {
-        self.process(node).is_some_and(|process| {
-            fault.process() == Some(process)
-                || self
-                    .past
-                    .lab()
-                    .servers()
-                    .values()
-                    .any(|peer| cuts(fault, process, *peer))
-        })
+        let Some(process) = self.process(node) else { return false };
+        let mut peers = self.past.lab().servers().values();
+        fault.process() == Some(process) || peers.any(|peer| cuts(fault, process, *peer))
     }
 
     /// The last fault of each replica, and the ISR that they left.
@@ -275,18 +268,20 @@ impl<'a> Replicas<'_, 'a> {
 
     /// A record is lost with the election, but its copies stay until their replicas fetch from the new leader.
     fn upcoming_truncations(&self) -> Vec<Link> {
+        if self.loss.is_none() {
+            return Vec::new();
+        }
+
         let mut holders: Vec<i32> = self
             .copies
             .keys()
             .copied()
             .filter(|node| self.has_copy(*node))
             .collect();
+
         let run = self.past.run;
         let mut links = Vec::new();
-        for event in (run.ordinal()..)
-            .map_while(|ordinal| run.event(ordinal))
-            .take_while(|_| self.loss.is_some())
-        {
+        for event in (run.ordinal()..).map_while(|ordinal| run.event(ordinal)) {
             let node = event.process().and_then(|process| node_of(self.past.lab(), process));
             for note in event.notes() {
                 if let Note::Truncated { partition, log_end, .. } = note
@@ -295,10 +290,8 @@ impl<'a> Replicas<'_, 'a> {
                     && let Some(index) = holders.iter().position(|holder| Some(*holder) == node)
                 {
                     holders.remove(index);
-                    links.push(
-                        self.past
-                            .link(event, LinkEvent::WillTruncate { log_end_offset: *log_end }),
-                    );
+                    let what = LinkEvent::WillTruncate { log_end_offset: *log_end };
+                    links.push(self.past.link(event, what));
                 }
             }
         }
@@ -312,14 +305,27 @@ impl<'a> Replicas<'_, 'a> {
         });
         // Every copy was destroyed, so the election is not the cause.
         if destroyed.clone().count() == self.copies.len() {
-            let reason = match (log.metadata.replicas.len(), self.copies.len(), send.acks_all) {
-                (1, ..) => WhyReason::SingleReplica,
-                (_, 1, true) => WhyReason::AloneInIsr,
-                (_, 1, false) => WhyReason::NotReplicated { acks: self.acks(send), leader: None },
-                _ => WhyReason::AllCopiesLost,
-            };
-            return Some((self.past.fault(destroyed.max_by_key(|fault| fault.id.ordinal)?)?, reason));
+            let last_fault = destroyed.max_by_key(|fault| fault.id.ordinal)?;
+            return Some((self.past.fault(last_fault)?, self.destruction_reason(send, log)));
         }
+        self.election_cause(send, log)
+    }
+
+    /// Why disk faults could destroy every copy.
+    fn destruction_reason(&self, send: &Send, log: &PartitionLog) -> WhyReason {
+        if log.metadata.replicas.len() == 1 {
+            WhyReason::SingleReplica
+        } else if self.copies.len() != 1 {
+            WhyReason::AllCopiesLost
+        } else if send.acks_all {
+            WhyReason::AloneInIsr
+        } else {
+            WhyReason::NotReplicated { acks: self.acks(send), leader: None }
+        }
+    }
+
+    /// The fault that led to the election of a leader without the record, and what allowed that election.
+    fn election_cause(&self, send: &Send, log: &PartitionLog) -> Option<(Link, WhyReason)> {
         let (election, copy) = self.loss.as_ref()?;
         let leader = election.leader;
         let rules_off = &self.past.lab().experiment().cluster.rules_off;
@@ -329,6 +335,7 @@ impl<'a> Replicas<'_, 'a> {
         let allows_unclean = image
             .topic_configs(&self.partition.topic, config)
             .get(topic_key!("unclean.leader.election.enable" as bool));
+
         // With ELR, the last known leader is elected from outside the ISR whatever the setting.
         let is_unclean = election.is_unclean && (election.previous != Some(leader) || election.is_requested);
         let is_off = |rule| rules_off.contains(&rule);
@@ -354,6 +361,7 @@ impl<'a> Replicas<'_, 'a> {
             None if !send.acks_all => WhyReason::NotReplicated { acks: self.acks(send), leader: Some(leader) },
             _ => rule_off(rules_off.first()?)?,
         };
+
         let fault = match copy {
             Some(RecordCopy::Destroyed(fault)) if !is_unclean => self.past.fault(fault),
             _ => self.failover_fault(election),
@@ -365,21 +373,18 @@ impl<'a> Replicas<'_, 'a> {
     fn failover_fault(&self, election: &Election<'_>) -> Option<Link> {
         let previous = election.previous?;
         let outages = self.outages();
-        let own = outages
-            .iter()
-            .rfind(|(fault, _)| fault.process() == self.process(previous));
-        match own.or_else(|| outages.iter().rfind(|(fault, _)| self.affects(fault, previous))) {
+        let process = self.process(previous);
+        let of_process = outages.iter().rfind(|(fault, _)| fault.process() == process);
+        match of_process.or_else(|| outages.iter().rfind(|(fault, _)| self.affects(fault, previous))) {
             Some((_, event)) => self.past.fault(event),
-            None => Some(
-                self.past
-                    .link_of(self.process(previous)?, election.event, LinkEvent::LeaderMoved),
-            ),
+            None => Some(self.past.link_of(process?, election.event, LinkEvent::LeaderMoved)),
         }
     }
 
-    /// For a send without acks=all. Only with acks=0 does its callback have no offset.
+    /// The `acks` of a send without acks=all. Only with acks=0 does its callback have no offset.
     fn acks(&self, send: &Send) -> u8 {
         let callback = self.past.story().record(send.id).and_then(|record| record.ok);
-        u8::from(callback.is_none_or(|(_, offset)| offset >= 0))
+        let has_no_offset = callback.is_some_and(|(_, offset)| offset < 0);
+        if has_no_offset { 0 } else { 1 }
     }
 }

@@ -5,17 +5,19 @@ use super::{Finding, Link, LinkEvent, WhyQuery, WhyReason};
 use crate::node::{DeletionReason, Note, TopicPartition};
 use crate::sim::Event;
 
-/// `None` unless the client has missed the record.
+/// Explains a record that a client has missed.
 pub(super) fn explain(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
     let queried = query.partition.as_ref()?;
     let offset = query.offset?;
     let mut missed = past.observer.missed(client).iter();
     let missed = missed.find(|missed| missed.partition == *queried && missed.offsets.contains(&offset))?;
     let (deletion, deleted) = deletion(past, queried, offset)?;
+
     let is_retention = deletion.notes().any(|note| {
         matches!(note, Note::SegmentsDeleted { partition, reason, .. }
             if partition == queried && *reason != DeletionReason::LogStartOffset)
     });
+
     let reset = past.event(missed.event)?;
     let position = reset.notes().find_map(|note| match note {
         Note::PositionSet { partition, offset } if partition == queried => Some(*offset),

@@ -26,7 +26,7 @@ use crate::sorting::SharedSort;
 pub(crate) struct Finding {
     /// The fault, which is also one of the links, and what let it affect the record.
     pub cause: Option<(Link, WhyReason)>,
-    /// An effect comes before its causes.
+    /// The chain of events, in which an effect comes before its causes.
     pub links: Vec<Link>,
 }
 
@@ -43,14 +43,16 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
     let shared = shares::explain(&past, query).unwrap_or_default();
     // In a share group, a second delivery explains a duplicate. The rules of consumer groups do not apply.
     let is_explained = shared.cause.is_some() && query.group.is_some() && query.anomaly == Some(Anomaly::Duplicate);
-    let own = if is_explained { None } else { diagnose(&past, query) }.unwrap_or_default();
-    let mut cause = own.cause.or(shared.cause);
-    let mut found = own.links;
+    let diagnosis = if is_explained { Finding::default() } else { diagnose(&past, query).unwrap_or_default() };
+    let mut cause = diagnosis.cause.or(shared.cause);
+    let mut found = diagnosis.links;
     found.extend(shared.links);
+
     if let Some(marker) = abort_marker(&past, query) {
         found.push(marker.clone());
         cause.get_or_insert((marker, WhyReason::Aborted));
     }
+
     let mut links = query
         .record
         .map(|record| walk::of_record(&past, record))
@@ -58,6 +60,7 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
     if let Some((Link { what: LinkEvent::SentByApplication, event, .. }, _)) = cause {
         links.retain(|link| link.event != event || !matches!(link.what, LinkEvent::SendCalled { .. }));
     }
+
     // A lost request and the callback have separate causes. Any other chain goes back in time.
     let is_lost_request = matches!(links.first(), Some(Link { what: LinkEvent::FrameLost | LinkEvent::FrameCut, .. }));
     for link in found {
@@ -68,6 +71,7 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
     if !is_lost_request {
         links.shared_sort_by_key(|link| std::cmp::Reverse(link.event));
     }
+
     Finding { cause, links }
 }
 
@@ -76,8 +80,11 @@ fn abort_marker(past: &Past<'_>, query: &WhyQuery) -> Option<Link> {
     let queried = query.partition.as_ref()?;
     let offset = query.offset?;
     let log = past.observer.logs().partitions.get(queried)?;
-    log.entry_at(offset)
-        .filter(|entry| entry.mark == Some(RecordMark::Aborted) && entry.send == query.record)?;
+    let entry = log.entry_at(offset)?;
+    if entry.mark != Some(RecordMark::Aborted) || entry.send != query.record {
+        return None;
+    }
+
     let producer_id = log.reference().batch_at(offset)?.producer_id();
     let mut later = log
         .reference()
@@ -85,6 +92,7 @@ fn abort_marker(past: &Past<'_>, query: &WhyQuery) -> Option<Link> {
         .iter()
         .filter(|batch| batch.base_offset() > offset);
     let marker = later.find(|batch| batch.is_control_batch() && batch.producer_id() == producer_id)?;
+
     let position = (queried, marker.base_offset(), marker.partition_leader_epoch());
     let appends_marker = |note: &Note| {
         let Note::Appended { partition, base_offset, leader_epoch, .. } = note else { return false };
@@ -105,6 +113,7 @@ fn diagnose(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
             .as_ref()
             .is_none_or(|name| past.client_name(*client) == name)
     };
+
     match query.anomaly {
         Some(Anomaly::Duplicate) => {
             let in_log = || requests::duplicate(past, send?, query.offset?);

@@ -37,7 +37,7 @@ impl<'a> Past<'a> {
         self.observer.snapshot.event(ordinal)
     }
 
-    /// From the run's oldest history on. A live run has discarded the earlier ones.
+    /// The events from the run's oldest history on. A live run has discarded the earlier ones.
     pub fn events(&self) -> impl DoubleEndedIterator<Item = &'a Event> {
         (self.run.oldest_history().events..self.run.ordinal()).filter_map(|ordinal| self.event(ordinal))
     }

@@ -16,25 +16,26 @@ struct Attempt<'a> {
     failed: Option<(&'a Event, Option<i16>)>,
 }
 
-/// Oldest first.
+/// The requests that carried a record, oldest first.
 fn attempts<'a>(past: &Past<'a>, send: &Send) -> Option<Vec<Attempt<'a>>> {
     let record = past.story().record(send.id)?;
     let producer = past.story().lanes.get(record.lane)?.process;
     let events = past
         .events()
         .filter(|event| event.id.ordinal >= record.sent && event.process() == Some(producer));
+
     let mut attempts = Vec::<Attempt>::new();
-    let mut own = None;
+    let mut record_batch = None;
     // A restarted producer uses the batch ids again.
     for event in events.take_while(|event| !matches!(event.what, EventKind::Booted { .. })) {
         for (index, effect) in (0..).zip(event.effects()) {
             let EffectKind::Note(note) = &effect.kind else { continue };
             let (batch, error_code) = match note {
                 Note::RecordBatched { call, batch } if *call == record.call => {
-                    own = Some(*batch);
+                    record_batch = Some(*batch);
                     continue;
                 }
-                Note::RequestSent { batches, .. } if own.is_some_and(|own| batches.contains(&own)) => {
+                Note::RequestSent { batches, .. } if record_batch.is_some_and(|batch| batches.contains(&batch)) => {
                     // A request's bytes are the effect after its note.
                     let write = WriteId { ordinal: event.id.ordinal, effect: index + 1 };
                     attempts.push(Attempt { producer, write, failed: None });
@@ -46,7 +47,9 @@ fn attempts<'a>(past: &Past<'a>, send: &Send) -> Option<Vec<Attempt<'a>>> {
                 Note::BatchExpired { batch, .. } => (*batch, None),
                 _ => continue,
             };
-            if let Some(attempt) = attempts.last_mut().filter(|_| own == Some(batch)) {
+            if record_batch == Some(batch)
+                && let Some(attempt) = attempts.last_mut()
+            {
                 attempt.failed.get_or_insert((event, error_code));
             }
         }
@@ -61,47 +64,49 @@ impl Attempt<'_> {
         let id = story.frame_of(self.write)?;
         let request = story.frame(id)?;
         let broker = story.lanes.get(request.to)?.process;
+
         let affects_request = |event: &&Event| {
             let EventKind::Fault(Fault::Frame { write, action }) = event.what else { return false };
             let Some(affected) = story.frame_of(write).and_then(|frame| story.frame(frame)) else { return false };
-            affected.conn == request.conn
-                && match action {
-                    FrameAction::Hold(_) => affected.end >= request.sent,
-                    FrameAction::CutBefore(_) | FrameAction::CutAfter(_) => true,
-                    FrameAction::SendAgain | FrameAction::Error(_) => write == self.write,
-                }
+            if affected.conn != request.conn {
+                return false;
+            }
+            match action {
+                FrameAction::Hold(_) => affected.end >= request.sent,
+                FrameAction::CutBefore(_) | FrameAction::CutAfter(_) => true,
+                FrameAction::SendAgain | FrameAction::Error(_) => write == self.write,
+            }
         };
-        let of_connection = past
-            .events()
-            .take_while(|event| event.id.ordinal <= end)
-            .filter(affects_request)
-            .last();
-        let of_ends = || {
-            let mut outages = past.outages(self.write.ordinal, end).into_iter();
-            let is_end = |process| process == broker || process == self.producer;
-            let outage =
-                outages.rfind(|(fault, _)| fault.process().is_some_and(is_end) || cuts(fault, self.producer, broker));
-            outage.map(|(_, event)| event)
-        };
-        past.fault(of_connection.or_else(of_ends)?)
+
+        let events = past.events().take_while(|event| event.id.ordinal <= end);
+        if let Some(event) = events.filter(affects_request).last() {
+            return past.fault(event);
+        }
+
+        let is_end = |process| process == broker || process == self.producer;
+        let affects_ends = |fault: &Fault| fault.process().is_some_and(is_end) || cuts(fault, self.producer, broker);
+        let (_, event) = past
+            .outages(self.write.ordinal, end)
+            .into_iter()
+            .rfind(|(fault, _)| affects_ends(fault))?;
+        past.fault(event)
     }
 
     /// Why the producer retried it or gave up. Without that, the fault before event `end`.
     fn failure(&self, past: &Past<'_>, end: u64) -> Option<Link> {
         let Some((event, error_code)) = self.failed else { return self.fault(past, end) };
         let error = NamedError(error_code.unwrap_or(ErrorCode::REQUEST_TIMED_OUT.0));
-        Some(
-            self.fault(past, event.id.ordinal)
-                .unwrap_or_else(|| past.link(event, LinkEvent::RequestFailed { error })),
-        )
+        let fault = self.fault(past, event.id.ordinal);
+        Some(fault.unwrap_or_else(|| past.link(event, LinkEvent::RequestFailed { error })))
     }
 }
 
-/// A record that acks=0 reported as sent.
+/// Explains a record that acks=0 reported as sent, and that no leader appended.
 pub(super) fn never_appended(past: &Past<'_>, send: &Send) -> Option<Finding> {
     let attempt = attempts(past, send)?.pop()?;
     let request = past.story().frame(past.story().frame_of(attempt.write)?)?;
     let end = past.event(request.ended?)?;
+
     let rejection = end.notes().find_map(|note| match note {
         Note::Refused { partition, error_code } if Some(partition) == send.partition.as_ref() => {
             Some(past.link(end, LinkEvent::RequestFailed { error: NamedError(*error_code) }))
@@ -113,7 +118,7 @@ pub(super) fn never_appended(past: &Past<'_>, send: &Send) -> Option<Finding> {
     Some(Finding::new(fault, WhyReason::NeverAppended, Vec::new()))
 }
 
-/// The copy at `offset`, if it is a later one.
+/// Explains the copy at `offset`, if it is a later one.
 pub(super) fn duplicate(past: &Past<'_>, send: &Send, offset: i64) -> Option<Finding> {
     let log = past.observer.logs().partitions.get(send.partition.as_ref()?)?;
     let is_in_log = |append: &&Append| log.entry(append.leader_epoch, append.offset).is_some();
@@ -121,6 +126,7 @@ pub(super) fn duplicate(past: &Past<'_>, send: &Send, offset: i64) -> Option<Fin
     let Some(first) = send.appends.iter().find(is_in_log).filter(|first| *first < copy) else {
         return sent_twice(past, send).or_else(|| retried_separately(past, send, copy));
     };
+
     let attempts = attempts(past, send)?;
     // A delayed request can be appended after its retry.
     let sent_before = attempts.iter().filter(|attempt| attempt.write.ordinal < first.event);
@@ -138,14 +144,16 @@ fn is_idempotent(past: &Past<'_>, send: &Send, offset: i64) -> Option<bool> {
     Some(log.reference().batch_at(offset)?.producer_id() >= 0)
 }
 
-/// A record that a real client retried in another partition, or after its acknowledgement.
+/// The earlier send that a send repeats, if there is one.
+fn original_of<'a>(past: &Past<'a>, send: &Send) -> Option<&'a Send> {
+    let original = past.observer.history.sends.get(send.original)?;
+    (original.id != send.id).then_some(original)
+}
+
+/// Explains a record that a real client retried in another partition, or after its acknowledgement.
 fn retried_separately(past: &Past<'_>, send: &Send, copy: &Append) -> Option<Finding> {
-    let original = past
-        .observer
-        .history
-        .sends
-        .get(send.original)
-        .filter(|original| original.id != send.id)?;
+    let original = original_of(past, send)?;
+
     if send.observed_id.is_some() && original.state == SendState::Acknowledged {
         let retry = past.link(past.event(past.story().record(send.id)?.sent)?, LinkEvent::SentByApplication);
         return Some(Finding::new(retry, WhyReason::RetriedAfterAcknowledgement, Vec::new()));
@@ -154,29 +162,30 @@ fn retried_separately(past: &Past<'_>, send: &Send, copy: &Append) -> Option<Fin
     Some(Finding::new(fault, WhyReason::RetriedElsewhere, Vec::new()))
 }
 
-/// A send that equals an earlier one.
+/// Explains a send that equals an earlier one.
 fn sent_twice(past: &Past<'_>, send: &Send) -> Option<Finding> {
-    let original = past
-        .observer
-        .history
-        .sends
-        .get(send.original)
-        .filter(|original| original.id != send.id)?;
+    let original = original_of(past, send)?;
     let called = |send: &Send| past.event(past.story().record(send.id)?.sent);
     let first = called(original)?;
     let second = called(send)?;
     let (Sender::Client(first_client), Sender::Client(client)) = (original.sender?, send.sender?) else { return None };
-    let transactional_id = |client| past.observer.config(client).remove("transactional.id");
-    let crashes = past.outages(first.id.ordinal, second.id.ordinal);
-    let crash = crashes
-        .iter()
-        .rfind(|(fault, _)| second.process().is_some_and(|own| *fault == Fault::Kill(own)));
-    let crash = crash
-        .filter(|_| first_client == client)
-        .and_then(|(_, event)| past.fault(event));
+
+    // The crash of the producer between its two sends, if one producer made both.
+    let crash = if first_client == client {
+        let outages = past.outages(first.id.ordinal, second.id.ordinal);
+        let kill = second.process().map(Fault::Kill);
+        outages
+            .iter()
+            .rfind(|(fault, _)| Some(*fault) == kill)
+            .and_then(|(_, event)| past.fault(event))
+    } else {
+        None
+    };
+
     let owner = past.lab().programs().owner_of(client);
+    let transactional_id = |client| past.observer.config(client).remove("transactional.id");
     let reason = match (transactional_id(first_client), transactional_id(client)) {
-        (Some(one), Some(other)) if one != other => {
+        (Some(first_id), Some(second_id)) if first_id != second_id => {
             WhyReason::NotFenced { first: past.client_name(first_client).to_owned() }
         }
         (_, None) if crash.is_some() && past.observer.group_of(owner).is_some() => {
@@ -184,6 +193,7 @@ fn sent_twice(past: &Past<'_>, send: &Send) -> Option<Finding> {
         }
         _ => WhyReason::SentTwice,
     };
+
     let fault = match crash {
         // A producer that belongs to a consumer's program crashes with it.
         Some(crash) => Link { lane: past.lane(*past.lab().clients().get(owner)?), ..crash },
@@ -192,7 +202,7 @@ fn sent_twice(past: &Past<'_>, send: &Send) -> Option<Finding> {
     Some(Finding::new(fault, reason, vec![past.link(first, LinkEvent::SendCalled { record_id: None })]))
 }
 
-/// The record at `offset`, which follows one that was sent later.
+/// Explains the record at `offset`, which follows one that was sent later.
 pub(super) fn reordered(past: &Past<'_>, send: &Send, offset: i64) -> Option<Finding> {
     let append = send.appends.iter().rfind(|append| append.offset == offset)?;
     let attempts = attempts(past, send)?;

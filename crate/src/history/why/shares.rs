@@ -19,23 +19,18 @@ pub(crate) fn covers(transition: &ShareTransition, group: &str, partition: &Topi
         && (transition.first_offset..=transition.last_offset).contains(&offset)
 }
 
-/// In the query's group. Without one, in the first group that has a cause, or else in the last.
+/// Explains a record in the query's share group. If the query names neither a group nor a client, it takes the first
+/// group that has a cause, or else the last.
 pub(super) fn explain(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
     let partition = query.partition.as_ref()?;
     let offset = query.offset?;
-    let shares = past
-        .observer
-        .history
-        .shares
-        .partitions
-        .iter()
-        .filter(|share| share.partition == *partition);
-    let shares = shares.filter(|share| {
-        query
-            .group
-            .as_ref()
-            .map_or(query.client.is_none(), |id| *id == share.group)
-    });
+    let is_queried = |group: &String| match &query.group {
+        Some(queried) => queried == group,
+        None => query.client.is_none(),
+    };
+
+    let shares = past.observer.history.shares.partitions.iter();
+    let shares = shares.filter(|share| share.partition == *partition && is_queried(&share.group));
     let findings = shares.map(|share| deliveries(past, &share.group, partition, offset));
     findings.reduce(|first, next| if first.cause.is_some() { first } else { next })
 }
@@ -66,6 +61,7 @@ fn deliveries(past: &Past<'_>, group: &str, partition: &TopicPartition, offset: 
             }
         }
     }
+
     chain.finding.links.reverse();
     chain.finding
 }
@@ -73,7 +69,7 @@ fn deliveries(past: &Past<'_>, group: &str, partition: &TopicPartition, offset: 
 /// A fold over one record's transitions.
 #[derive(Default)]
 struct Chain {
-    /// The oldest link is first.
+    /// What is known so far, with the oldest link first.
     finding: Finding,
     /// The event of the current acquisition.
     acquired_in: Option<u64>,
@@ -107,19 +103,23 @@ impl Chain {
                 return;
             }
         };
+
         let is_acquired = transition.cause == TransitionCause::Fetched;
         let process = past.observer.history.shares.process_of(&transition.member_id);
         let lane = process.and_then(|process| past.lane(process));
         let link = Link { lane, ..past.link(event, what) };
         let acquired_in = std::mem::replace(&mut self.acquired_in, is_acquired.then_some(link.event));
+
+        // A member that did not acknowledge the record may have crashed or closed while it held it.
         let is_unacknowledged =
             matches!(transition.cause, TransitionCause::LockExpired | TransitionCause::SessionClosed);
-        let stop = process
-            .zip(acquired_in)
-            .filter(|_| is_unacknowledged)
-            .and_then(|(process, from)| first_stop_of(past, process, from, link.event));
+        let stop = match (process, acquired_in) {
+            (Some(process), Some(from)) if is_unacknowledged => first_stop_of(past, process, from, link.event),
+            _ => None,
+        };
         self.finding.links.extend(stop.iter().chain([&link]).cloned());
         let fault = stop.unwrap_or(link);
+
         match reason {
             Some(WhyReason::Rejected) => self.finding.cause = Some((fault, WhyReason::Rejected)),
             Some(_) if transition.state == RecordState::Archived => {

@@ -22,14 +22,15 @@ struct Walk<'b, 'a> {
 /// The links of a send, and of the other sends in which a real client tried the same record.
 pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<Link> {
     let sends = &past.observer.history.sends;
-    let Some(own) = sends.get(index).filter(|send| send.observed_id.is_some()) else { return of_send(past, index) };
+    let Some(queried) = sends.get(index).filter(|send| send.observed_id.is_some()) else { return of_send(past, index) };
+
     let mut links = Vec::new();
-    for send in sends
+    let attempts = sends
         .recent()
         .iter()
         .rev()
-        .filter(|send| send.original == own.original)
-    {
+        .filter(|send| send.original == queried.original);
+    for send in attempts {
         for link in of_send(past, send.id) {
             match link.what {
                 LinkEvent::Failed { .. } if send.is_extra_attempt => {}
@@ -47,9 +48,10 @@ pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<Link> {
 fn of_send(past: &Past<'_>, index: usize) -> Vec<Link> {
     let story = past.story();
     let Some(record) = story.record(index) else { return Vec::new() };
-    let lost = record.lost.filter(|_| record.landings.is_empty());
+    let lost = if record.landings.is_empty() { record.lost } else { None };
     let appends = record.landings.iter().rev().map(|landing| landing.event);
     let callback = [record.failed.map(|(event, _)| event), record.ok.map(|(event, _)| event)];
+
     let mut walk = Walk { past, story, record, index, seen: BTreeSet::new(), links: Vec::new() };
     for start in lost.into_iter().chain(appends).chain(callback.into_iter().flatten()) {
         if let Some(event) = past.event(start) {
@@ -60,32 +62,34 @@ fn of_send(past: &Past<'_>, index: usize) -> Vec<Link> {
 }
 
 impl Walk<'_, '_> {
+    /// Adds the links of an event and of its causes. `unrelated` counts the effects since the last one with a link.
     fn visit(&mut self, id: EventId, unrelated: u32) {
         if !self.seen.insert(id) {
             return;
         }
+
         let past = self.past;
         let Some(event) = past.get(id) else { return };
         let before = self.links.len();
         self.add_links(event);
         let added = self.links.get(before..).unwrap_or_default();
-        if added
+        let has_reached_call = added
             .iter()
-            .any(|link| matches!(link.what, LinkEvent::SendCalled { .. }))
-        {
+            .any(|link| matches!(link.what, LinkEvent::SendCalled { .. }));
+        if has_reached_call {
             return;
         }
+
         let unrelated = if added.is_empty() { unrelated + 1 } else { 0 };
         if unrelated > UNRELATED_CAUSES_MAX {
             return;
         }
+
         let is_fault = |event: &Event| matches!(event.what, EventKind::Fault(_));
         for cause in causes(past, event, |effect| self.is_about_record(effect)) {
             // A fault of the experiment has no further cause, and the warm-up explains nothing.
-            if past
-                .get(cause)
-                .is_some_and(|cause| past.at(cause) >= 0 && (!is_fault(event) || is_fault(cause)))
-            {
+            let is_relevant = |cause: &Event| past.at(cause) >= 0 && (!is_fault(event) || is_fault(cause));
+            if past.get(cause).is_some_and(is_relevant) {
                 self.visit(cause, unrelated);
             }
         }
@@ -99,14 +103,15 @@ impl Walk<'_, '_> {
         }
     }
 
-    /// If an effect appends the record.
+    /// The link event of an effect that appends the record.
     fn append(&self, effect: &EffectKind) -> Option<LinkEvent> {
         let EffectKind::Note(Note::Appended { partition, base_offset, last_offset, .. }) = effect else { return None };
         let index = self.record.partition?;
-        self.story
-            .partitions
-            .get(index)
-            .filter(|own| own.topic == partition.topic && own.partition == partition.partition)?;
+        let shown = self.story.partitions.get(index)?;
+        if shown.topic != partition.topic || shown.partition != partition.partition {
+            return None;
+        }
+
         let mut offsets = self.record.landings.iter().map(|landing| landing.offset);
         let offset = offsets.find(|offset| (*base_offset..=*last_offset).contains(offset))?;
         Some(LinkEvent::Appended { offset, partition_index: index })
@@ -116,7 +121,8 @@ impl Walk<'_, '_> {
         let record_id = self.index;
         let ordinal = event.id.ordinal;
         let lane = event.process().and_then(|process| self.past.lane(process));
-        let sender = lane == Some(self.record.lane);
+        let is_sender = lane == Some(self.record.lane);
+
         if let Some((ok, offset)) = self.record.ok
             && ok == ordinal
         {
@@ -128,6 +134,7 @@ impl Walk<'_, '_> {
             let exception = self.story.string(text_id as i64).unwrap_or_default().to_owned();
             self.link(event, lane, LinkEvent::Failed { record_id, exception, text_id }, None);
         }
+
         match &event.what {
             EventKind::Lost { write, why, .. } => {
                 let what = if *why == LostWhy::Cut { LinkEvent::FrameCut } else { LinkEvent::FrameLost };
@@ -140,7 +147,7 @@ impl Walk<'_, '_> {
                         self.link(event, lane, append, None);
                     }
                     match &effect.kind {
-                        EffectKind::Note(Note::BatchExpired { records, age_ms, .. }) if sender => {
+                        EffectKind::Note(Note::BatchExpired { records, age_ms, .. }) if is_sender => {
                             self.link(event, lane, LinkEvent::Timeout { records: *records, ms: *age_ms }, None);
                         }
                         EffectKind::Note(Note::WaitingForMetadata { call, .. }) if *call == self.record.call => {
@@ -149,7 +156,8 @@ impl Walk<'_, '_> {
                         _ => {}
                     }
                 }
-                self.sent(event, lane);
+
+                self.link_sent_frame(event, lane);
                 if ordinal == self.record.sent {
                     self.link(event, lane, LinkEvent::SendCalled { record_id: Some(record_id) }, None);
                 }
@@ -183,8 +191,8 @@ impl Walk<'_, '_> {
                 .is_some_and(|request| self.carries(request))
     }
 
-    /// The frame that this event sent with the record in it.
-    fn sent(&mut self, event: &Event, lane: Option<usize>) {
+    /// Adds the link of the frame that this event sent with the record in it, if it sent one.
+    fn link_sent_frame(&mut self, event: &Event, lane: Option<usize>) {
         let carries = |frame: &FrameRow| frame.event == event.id.ordinal && self.carries(frame);
         let frame = self
             .story
@@ -196,7 +204,7 @@ impl Walk<'_, '_> {
         }
     }
 
-    /// If no process handled the event, as for a lost frame, the link's lane is the frame's destination.
+    /// Adds a link. If no process handled the event, as for a lost frame, the link's lane is the frame's destination.
     fn link(&mut self, event: &Event, lane: Option<usize>, what: LinkEvent, frame: Option<usize>) {
         let lane = lane.or_else(|| Some(self.story.frame(frame?)?.to));
         self.links.push(Link { lane, frame, ..self.past.link(event, what) });

@@ -58,7 +58,8 @@ impl Layout {
     pub fn value(&self, entry: &[u8], name: &str) -> Option<i64> {
         let index = self.entry.iter().position(|(field, _)| *field == name)?;
         let (before, from) = self.entry.split_at(index);
-        Some(signed(entry.get(size_of(before)..)?.get(..from.first()?.1)?))
+        let (_, length) = from.first()?;
+        Some(signed(entry.get(size_of(before)..)?.get(..*length)?))
     }
 
     /// The offset that an entry refers to.

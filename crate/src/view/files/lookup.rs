@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::segment::visit_records;
-use super::{Directory, File, FileKind, entries, js_safe};
+use super::{Directory, File, js_safe};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -46,9 +46,9 @@ pub struct Lookup {
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[non_exhaustive]
 pub struct Found {
-    /// Of the batch.
+    /// The position of the batch.
     pub position: usize,
-    /// Larger than the requested offset if compaction has removed that one.
+    /// The offset that was found. It is larger than the requested one if compaction has removed that.
     pub offset: i64,
 }
 
@@ -60,6 +60,7 @@ impl Directory {
             .filter(|segment| segment.info.base_offset <= offset)
             .count()
             .checked_sub(1)?;
+
         self.segments().skip(first).find_map(|segment| {
             let index_entry = self.index_entry(segment, offset);
             let mut scan = segment
@@ -77,12 +78,13 @@ impl Directory {
         let segment = self
             .segments()
             .find(|segment| segment.scan(0).any(|(_, batch)| batch.max_timestamp() >= timestamp))?;
-        let time_index = self
-            .sibling(segment, FileKind::TimeIndex)
-            .map(entries::time_index)
-            .unwrap_or_default();
-        let time_index_entry = time_index.into_iter().rfind(|entry| entry.timestamp <= timestamp);
+
+        let time_index_entry = self
+            .time_index(segment)
+            .into_iter()
+            .rfind(|entry| entry.timestamp <= timestamp);
         let index_entry = self.index_entry(segment, time_index_entry.map_or(segment.info.base_offset, |at| at.offset));
+
         let mut scan = segment
             .scan(index_entry.map_or(0, |entry| entry.position))
             .enumerate();
@@ -97,9 +99,7 @@ impl Directory {
     }
 
     fn index_entry(&self, segment: &File, offset: i64) -> Option<IndexEntry> {
-        entries::index(self.sibling(segment, FileKind::Index)?)
-            .into_iter()
-            .rfind(|entry| entry.offset <= offset)
+        self.index(segment).into_iter().rfind(|entry| entry.offset <= offset)
     }
 }
 
@@ -111,7 +111,13 @@ impl Lookup {
         scanned: usize,
         found: Found,
     ) -> Lookup {
-        let (segment, base_offset) = (segment.info.name.clone(), segment.info.base_offset);
-        Lookup { segment, base_offset, time_index_entry, index_entry, scanned, found }
+        Lookup {
+            segment: segment.info.name.clone(),
+            base_offset: segment.info.base_offset,
+            time_index_entry,
+            index_entry,
+            scanned,
+            found,
+        }
     }
 }

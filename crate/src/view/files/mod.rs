@@ -16,6 +16,9 @@ pub use segment::{BatchInfo, Damage, DamageKind, RecordInfo, SegmentPage};
 use bytes::Bytes;
 use serde::Serialize;
 
+/// The name of a segment's file begins with its base offset, in this many digits.
+const OFFSET_DIGITS: usize = 20;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
@@ -38,7 +41,7 @@ pub struct FileInfo {
     /// A file of the broker's log directory, such as a checkpoint, starts with `../`.
     pub name: String,
     pub kind: FileKind,
-    /// From the name; 0 if it has none.
+    /// The offset in the file's name, or 0 if it has none.
     pub base_offset: i64,
     /// Whether the name ends in `.deleted`, `.cleaned` or `.swap`. Such a file is not part of the log.
     pub is_temporary: bool,
@@ -50,7 +53,8 @@ pub struct FileInfo {
 #[derive(Debug, Clone)]
 struct File {
     info: FileInfo,
-    /// Fewer than `size` for a large file that the reader has opened, and for an index without its preallocated zeros.
+    /// The file's first bytes. They are fewer than `size` for a large file that the reader has opened, and for an index
+    /// without its preallocated zeros.
     bytes: Bytes,
 }
 
@@ -67,21 +71,21 @@ impl Directory {
     }
 
     fn insert(&mut self, file: File) {
-        match self
+        let found = self
             .files
-            .binary_search_by(|other| other.info.name.cmp(&file.info.name))
-        {
+            .binary_search_by(|other| other.info.name.cmp(&file.info.name));
+        match found {
             Ok(index) => self.files[index] = file,
             Err(index) => self.files.insert(index, file),
         }
     }
 
-    /// Ordered by name.
+    /// The files, ordered by name.
     pub fn files(&self) -> Vec<FileInfo> {
         self.files.iter().map(|file| file.info.clone()).collect()
     }
 
-    /// A simulated index has further zeros, up to its size.
+    /// The bytes of a file. A simulated index has further zeros, up to its size.
     pub fn bytes(&self, name: &str) -> Option<&Bytes> {
         Some(&self.file(name)?.bytes)
     }
@@ -104,6 +108,20 @@ impl Directory {
             .iter()
             .find(|other| other.info.kind == kind && segment(&other.info) == segment(&file.info))
     }
+
+    /// The entries of a segment's offset index. A missing index has none.
+    fn index(&self, segment: &File) -> Vec<IndexEntry> {
+        self.sibling(segment, FileKind::Index)
+            .map(entries::index)
+            .unwrap_or_default()
+    }
+
+    /// The entries of a segment's time index. A missing index has none.
+    fn time_index(&self, segment: &File) -> Vec<TimeIndexEntry> {
+        self.sibling(segment, FileKind::TimeIndex)
+            .map(entries::time_index)
+            .unwrap_or_default()
+    }
 }
 
 impl FileInfo {
@@ -111,11 +129,11 @@ impl FileInfo {
         let original = [".deleted", ".cleaned", ".swap"]
             .iter()
             .find_map(|suffix| name.strip_suffix(suffix));
-        let kind = match original
+        let extension = original
             .unwrap_or(name)
             .rsplit_once('.')
-            .map(|(_, extension)| extension)
-        {
+            .map(|(_, extension)| extension);
+        let kind = match extension {
             Some("log") => FileKind::Log,
             Some("index") => FileKind::Index,
             Some("timeindex") => FileKind::TimeIndex,
@@ -123,16 +141,15 @@ impl FileInfo {
             Some("snapshot") => FileKind::Snapshot,
             _ => FileKind::Other,
         };
-        let base_offset = name
-            .get(..20)
-            .and_then(|digits| digits.parse().ok())
-            .map_or(0, js_safe);
+
+        let digits = name.get(..OFFSET_DIGITS);
+        let base_offset = digits.and_then(|digits| digits.parse().ok()).map_or(0, js_safe);
         let is_temporary = original.is_some();
         FileInfo { name: name.to_owned(), kind, base_offset, is_temporary, size, flushed }
     }
 }
 
-/// A damaged file can hold any number, and the page cannot receive one that JavaScript would round.
+/// Clamps a number to those that JavaScript does not round. A damaged file can hold any number.
 fn js_safe(number: i64) -> i64 {
     const MAX: i64 = (1 << 53) - 1;
     number.clamp(-MAX, MAX)

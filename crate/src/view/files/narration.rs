@@ -1,7 +1,7 @@
 //! What narration reads from a replica's files. `docs/reference/narration.md` describes each function.
 
 use super::segment::visit_records;
-use super::{Directory, File, FileKind, entries, replica};
+use super::{Directory, File, replica};
 use crate::experiment::FilesFocus;
 use crate::history::observer::Observer;
 use crate::log::log_directory_name;
@@ -18,6 +18,7 @@ pub(crate) fn directory(observer: &Observer<'_>, partition: &TopicPartition, bro
 pub(crate) fn observe(observer: &Observer<'_>, wanted: FileObservation, arguments: &[Argument]) -> Option<Value> {
     let [Argument::Partition(partition), rest @ ..] = arguments else { return None };
     let directory = directory(observer, partition, None)?;
+
     let number = || match rest {
         [Argument::Value(number)] => match number.evaluate(observer)? {
             Value::Int(number) => Some(number),
@@ -25,50 +26,55 @@ pub(crate) fn observe(observer: &Observer<'_>, wanted: FileObservation, argument
         },
         _ => None,
     };
-    let each = |of: &dyn Fn(&File) -> Vec<i64>| directory.segments().flat_map(of).collect::<Vec<_>>();
-    let sum = |of: &dyn Fn(&File) -> u64| Value::Int(directory.segments().map(of).sum::<u64>() as i64);
-    let index = |segment: &File| {
-        directory
-            .sibling(segment, FileKind::Index)
-            .map(entries::index)
-            .unwrap_or_default()
-    };
-    let time_index = |segment: &File| {
-        directory
-            .sibling(segment, FileKind::TimeIndex)
-            .map(entries::time_index)
-            .unwrap_or_default()
-    };
+    let each = |values: &dyn Fn(&File) -> Vec<i64>| Value::List(directory.segments().flat_map(values).collect());
+    let sum = |value: &dyn Fn(&File) -> u64| Value::Int(directory.segments().map(value).sum::<u64>() as i64);
+
     Some(match wanted {
-        FileObservation::Segments => Value::List(each(&|segment| vec![segment.info.base_offset])),
-        FileObservation::SegmentSizes => Value::List(each(&|segment| vec![segment.info.size as i64])),
-        FileObservation::StoredOffsets => Value::List(each(&stored_offsets)),
+        FileObservation::Segments => each(&|segment| vec![segment.info.base_offset]),
+        FileObservation::SegmentSizes => each(&|segment| vec![segment.info.size as i64]),
+        FileObservation::StoredOffsets => each(&stored_offsets),
         FileObservation::FlushedOffset => Value::Int(flushed_offset(&directory)?),
         FileObservation::UnflushedBytes => sum(&|segment| segment.info.size - segment.info.flushed),
-        FileObservation::TornBytes => {
-            sum(&|segment| segment.info.size - segment.scan(0).map(|(_, batch)| batch.size_in_bytes()).sum::<u64>())
+        FileObservation::TornBytes => sum(&torn_bytes),
+        FileObservation::IndexOffsets => {
+            each(&|segment| directory.index(segment).iter().map(|entry| entry.offset).collect())
         }
-        FileObservation::IndexOffsets => Value::List(each(&|file| index(file).iter().map(|at| at.offset).collect())),
-        FileObservation::IndexPositions => {
-            Value::List(each(&|file| index(file).iter().map(|at| at.position as i64).collect()))
-        }
-        FileObservation::TimeIndexOffsets => {
-            Value::List(each(&|file| time_index(file).iter().map(|at| at.offset).collect()))
-        }
-        FileObservation::TimeIndexTimestamps => {
-            Value::List(each(&|file| time_index(file).iter().map(|at| at.timestamp).collect()))
-        }
-        FileObservation::LookupSegment => Value::Int(directory.find_offset(number()?)?.base_offset),
-        FileObservation::LookupStart => Value::Int(
+        FileObservation::IndexPositions => each(&|segment| {
             directory
-                .find_offset(number()?)?
-                .index_entry
-                .map_or(0, |entry| entry.position as i64),
-        ),
+                .index(segment)
+                .iter()
+                .map(|entry| entry.position as i64)
+                .collect()
+        }),
+        FileObservation::TimeIndexOffsets => each(&|segment| {
+            directory
+                .time_index(segment)
+                .iter()
+                .map(|entry| entry.offset)
+                .collect()
+        }),
+        FileObservation::TimeIndexTimestamps => each(&|segment| {
+            directory
+                .time_index(segment)
+                .iter()
+                .map(|entry| entry.timestamp)
+                .collect()
+        }),
+        FileObservation::LookupSegment => Value::Int(directory.find_offset(number()?)?.base_offset),
+        FileObservation::LookupStart => {
+            let lookup = directory.find_offset(number()?)?;
+            Value::Int(lookup.index_entry.map_or(0, |entry| entry.position as i64))
+        }
         FileObservation::LookupScanned => Value::Int(directory.find_offset(number()?)?.scanned as i64),
         FileObservation::LookupPosition => Value::Int(directory.find_offset(number()?)?.found.position as i64),
         FileObservation::OffsetForTime => Value::Int(directory.find_timestamp(number()?)?.found.offset),
     })
+}
+
+/// How many bytes of a segment follow its last whole batch.
+fn torn_bytes(segment: &File) -> u64 {
+    let whole: u64 = segment.scan(0).map(|(_, batch)| batch.size_in_bytes()).sum();
+    segment.info.size - whole
 }
 
 fn stored_offsets(segment: &File) -> Vec<i64> {
@@ -101,13 +107,13 @@ pub(crate) fn flushed_offset(directory: &Directory) -> Option<i64> {
 pub(crate) fn check(observer: &Observer<'_>, focus: &FilesFocus) -> Result<(), Message> {
     let directory =
         directory(observer, &focus.partition, focus.broker).ok_or_else(|| message!("narration-no-partition"))?;
+
     let mut part = None;
     if let Some(name) = &focus.file {
-        part = Some(
-            directory
-                .part(name, 0)
-                .ok_or_else(|| message!("narration-no-file", name))?,
-        );
+        let first_part = directory
+            .part(name, 0)
+            .ok_or_else(|| message!("narration-no-file", name))?;
+        part = Some(first_part);
     }
     if let Some(offset) = focus.batch {
         let lookup = directory
@@ -115,15 +121,12 @@ pub(crate) fn check(observer: &Observer<'_>, focus: &FilesFocus) -> Result<(), M
             .ok_or_else(|| message!("narration-no-batch", offset))?;
         part = directory.part(&lookup.segment, lookup.found.position);
     }
-    match &focus.field {
-        Some(name)
-            if !part
-                .iter()
-                .flat_map(|part| &part.fields)
-                .any(|field| field.name == *name) =>
-        {
-            Err(message!("narration-no-field", name))
+
+    if let Some(name) = &focus.field {
+        let has_field = part.is_some_and(|part| part.fields.iter().any(|field| field.name == *name));
+        if !has_field {
+            return Err(message!("narration-no-field", name));
         }
-        _ => Ok(()),
     }
+    Ok(())
 }

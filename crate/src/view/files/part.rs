@@ -22,9 +22,9 @@ pub struct FilePart {
     pub start: usize,
     #[cfg_attr(target_arch = "wasm32", tsify(type = "Uint8Array"))]
     pub bytes: Bytes,
-    /// Their ranges count from `start`.
+    /// The fields, whose ranges count from `start`.
     pub fields: Vec<Field>,
-    /// One for each entry that refers to an offset.
+    /// A link for each entry that refers to an offset.
     pub links: Vec<LogLink>,
     /// Positions in the neighbouring parts.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -39,10 +39,10 @@ pub struct FilePart {
 #[non_exhaustive]
 pub struct LogLink {
     pub offset: i64,
-    /// Of an offset index entry.
+    /// The position in an entry of the offset index.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub position: Option<i64>,
-    /// Of a time index entry.
+    /// The timestamp in an entry of the time index.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub timestamp: Option<i64>,
 }
@@ -60,7 +60,7 @@ impl Directory {
 }
 
 impl FilePart {
-    /// Without fields. `end` is where the file's last part ends.
+    /// A part without fields. `end` is where the file's last part ends.
     fn new(file: &File, start: usize, length: usize, end: usize) -> FilePart {
         let after = (start + length).min(file.bytes.len());
         FilePart {
@@ -94,7 +94,8 @@ impl FilePart {
     }
 }
 
-/// After the last whole batch, the remaining bytes, with the header's fields as far as they go.
+/// The part with the batch at `position`. After the last whole batch, it has the remaining bytes, with the header's
+/// fields as far as they go.
 fn batch(file: &File, position: usize) -> FilePart {
     let mut scan = file.scan(0);
     let mut last = None;
@@ -105,6 +106,7 @@ fn batch(file: &File, position: usize) -> FilePart {
             break;
         }
     }
+
     if let Some(damage) = scan.damage {
         let mut part = FilePart::page(file, damage.position, position);
         if part.start == damage.position {
@@ -112,6 +114,7 @@ fn batch(file: &File, position: usize) -> FilePart {
         }
         return part;
     }
+
     let Some((start, batch)) = last else { return FilePart::page(file, 0, position) };
     let mut part = FilePart::new(file, start, batch.bytes().len(), file.bytes.len());
     add_batch(&mut part.fields, &batch, 0, 0, RECORDS_MAX);
@@ -123,14 +126,17 @@ fn batch(file: &File, position: usize) -> FilePart {
     part
 }
 
+/// The page of entries that holds `position`. The first page also has the file's header.
 fn entries(file: &File, layout: &Layout, position: usize) -> FilePart {
     let header = size_of(layout.header);
     let size = size_of(layout.entry);
     let count = layout.entries(file).count();
-    let first = (position.saturating_sub(header) / size).min(count.saturating_sub(1)) / PAGE_ENTRIES * PAGE_ENTRIES;
+    let index_at_position = (position.saturating_sub(header) / size).min(count.saturating_sub(1));
+    let first = index_at_position / PAGE_ENTRIES * PAGE_ENTRIES;
     let start = if first == 0 { 0 } else { header + first * size };
     let end = header + count * size;
     let after = end.min(header + (first + PAGE_ENTRIES) * size);
+
     // A file that ends inside an entry keeps those bytes on its last page.
     let incomplete = file
         .bytes
@@ -142,36 +148,38 @@ fn entries(file: &File, layout: &Layout, position: usize) -> FilePart {
     if first == 0 {
         part.push_integers(layout.header, 0, 0);
     }
+
     for (index, entry) in layout.entries(file).enumerate().skip(first).take(PAGE_ENTRIES) {
         let at = header + index * size - start;
-        let offset = layout.offset(file, entry).filter(|offset| *offset >= 0);
         part.push(format!("entry [{index}]"), format!("{size} B"), at, size, 0);
         part.push_integers(layout.entry, at, 1);
-        let timestamp = layout
-            .value(entry, "timestamp")
-            .filter(|_| file.info.kind == FileKind::TimeIndex)
-            .map(js_safe);
-        part.links.extend(offset.map(|offset| LogLink {
-            offset,
-            position: layout.value(entry, "position"),
-            timestamp,
-        }));
+
+        if let Some(offset) = layout.offset(file, entry)
+            && offset >= 0
+        {
+            let is_time_index = file.info.kind == FileKind::TimeIndex;
+            let timestamp = if is_time_index { layout.value(entry, "timestamp").map(js_safe) } else { None };
+            part.links
+                .push(LogLink { offset, position: layout.value(entry, "position"), timestamp });
+        }
     }
     part
 }
 
-/// A field for each line, if the bytes are text.
+/// The page that holds `position`, with a field for each line if the bytes are text.
 fn lines(file: &File, position: usize) -> FilePart {
     let mut part = FilePart::page(file, 0, position);
     let bytes = part.bytes.clone();
     let text = std::str::from_utf8(&bytes)
         .ok()
         .filter(|text| text.chars().all(|c| !c.is_control() || c.is_whitespace()));
+
     let entry = match file.info.name.as_str() {
         "leader-epoch-checkpoint" => Some("leader_epoch start_offset"),
         name if name.ends_with("-offset-checkpoint") => Some("topic partition offset"),
         _ => None,
     };
+
     let mut start = 0;
     for (index, line) in text.unwrap_or_default().split_inclusive('\n').enumerate() {
         let name = match (entry, index) {

@@ -13,7 +13,7 @@ use crate::lab::Lab;
 use crate::log::parse_log_directory_name;
 use crate::node::TopicPartition;
 
-/// Whole entries of both indexes.
+/// An index is read in blocks of this size, which holds whole entries of both indexes.
 const INDEX_BLOCK_BYTES: u64 = 24 * 64;
 
 /// A partition's directory on one node.
@@ -23,7 +23,7 @@ const INDEX_BLOCK_BYTES: u64 = 24 * 64;
 #[non_exhaustive]
 pub struct ReplicaDirectory {
     pub node: i32,
-    /// `orders-0`.
+    /// The directory's name, such as `orders-0`.
     pub name: String,
     /// Whether the node considers itself the leader.
     pub is_leader: bool,
@@ -31,7 +31,7 @@ pub struct ReplicaDirectory {
     pub is_compacted: bool,
     /// What recovery has cut from the end of the log, unless a batch was appended since.
     pub truncated_bytes: u64,
-    /// `None` while the node is down.
+    /// The limits of a segment, which are unknown while the node is down.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) limits: Option<SegmentLimits>,
 }
@@ -48,7 +48,7 @@ pub(crate) struct SegmentLimits {
     retention_ms: i64,
 }
 
-/// By node, then by name. Includes internal topics and the metadata log.
+/// The partition directories, by node and then by name. They include internal topics and the metadata log.
 pub(crate) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
     let mut replicas = Vec::new();
     for (node, server) in servers(snapshot.lab) {
@@ -63,6 +63,7 @@ pub(crate) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
             let Some((topic, partition)) = parse_log_directory_name(&name) else { continue };
             let ends = server.partition_ends(topic, partition);
             let is_leader = ends.is_some_and(|ends| ends.registration.leader == node);
+
             let configs = server
                 .metadata()
                 .map(|image| image.topic_configs(topic, server.config()));
@@ -70,13 +71,15 @@ pub(crate) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
                 .as_ref()
                 .map(|configs| configs.get(topic_key!("cleanup.policy" as Vec<String>)));
             let is_compacted = policies.iter().flatten().any(|policy| policy == "compact");
+
             let history = snapshot
                 .history
                 .partitions
                 .get(&TopicPartition { topic: topic.to_owned(), partition });
             let truncated_bytes = history
-                .and_then(|of| of.replicas.get(&node))
-                .map_or(0, |of| of.truncated_bytes);
+                .and_then(|history| history.replicas.get(&node))
+                .map_or(0, |replica| replica.truncated_bytes);
+
             let deletes = policies.iter().flatten().any(|policy| policy == "delete");
             let limits = configs.zip(now_ms).map(|(configs, now_ms)| SegmentLimits {
                 now_ms,
@@ -97,6 +100,7 @@ pub(crate) fn read(lab: &Lab, node: i32, name: &str) -> Option<Directory> {
     let mut flushed = written.clone();
     flushed.power_cut();
     let log_dir = log_dirs(server).find(|log_dir| written.exists(&join(log_dir, name)))?;
+
     let mut directory = Directory::default();
     for (parent, prefix) in [(join(log_dir, name), ""), (log_dir.to_owned(), "../")] {
         for name in written.list(&parent).ok()? {
@@ -126,7 +130,7 @@ fn readable(server: &Server<MemoryDisk>) -> MemoryDisk {
     disk
 }
 
-/// The first is the disk's root.
+/// The directories that can hold logs. The first is the disk's root.
 fn log_dirs(server: &Server<MemoryDisk>) -> impl Iterator<Item = &str> {
     std::iter::once("").chain(server.config().log_dirs.iter().map(String::as_str))
 }
@@ -135,7 +139,7 @@ fn join(directory: &str, name: &str) -> String {
     if directory.is_empty() { name.to_owned() } else { format!("{directory}/{name}") }
 }
 
-/// An active index is preallocated with 10 MiB of zeros, which are not worth copying.
+/// How much of an index to read. An active one is preallocated with 10 MiB of zeros, which are not worth copying.
 fn used_length(disk: &MemoryDisk, file: FileId) -> u64 {
     let has_entries = |block: Bytes| block.iter().any(|byte| *byte != 0);
     let mut length = 0;

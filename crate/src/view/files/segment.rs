@@ -4,7 +4,7 @@ use std::num::NonZeroUsize;
 
 use serde::Serialize;
 
-use super::{Directory, File, FileKind, entries, js_safe};
+use super::{Directory, File, js_safe};
 use crate::record::payload::{as_text, display_text};
 use crate::record::{Batch, EndTransactionMarker, LOG_OVERHEAD, MAGIC_VALUE_V2, RECORD_BATCH_OVERHEAD, Record};
 
@@ -12,6 +12,7 @@ use crate::record::{Batch, EndTransactionMarker, LOG_OVERHEAD, MAGIC_VALUE_V2, R
 const RECORDS_MAX: usize = 6;
 /// A batch that decompresses to more is listed without its records.
 const DECOMPRESSED_BYTES_MAX: usize = 16 << 20;
+const LENGTH_POSITION: usize = 8;
 const MAGIC_POSITION: usize = 16;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -45,10 +46,10 @@ pub struct BatchInfo {
     pub record_count: i32,
     pub max_timestamp: i64,
     pub is_crc_valid: bool,
-    /// For a transaction marker, whether it commits.
+    /// Whether the batch commits, if it is a transaction marker.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub commits: Option<bool>,
-    /// The first few. None for a control batch.
+    /// The first few records. A control batch lists none.
     pub records: Vec<RecordInfo>,
     /// Whether an entry of the offset index, or of the time index, points to this batch.
     pub in_index: bool,
@@ -62,7 +63,7 @@ pub struct RecordInfo {
     pub offset: i64,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
-    /// Absent for a tombstone.
+    /// The record's value, which a tombstone lacks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<String>,
 }
@@ -103,18 +104,20 @@ impl File {
 }
 
 impl<'a> Scan<'a> {
-    /// `Ok(None)` at the end of the file, or of the part of it that was loaded.
+    /// Reads the next batch. Returns `Ok(None)` at the end of the file, or of the part of it that was loaded.
     fn read(&self) -> Result<Option<Batch<&'a [u8]>>, DamageKind> {
         let rest = self.file.bytes.get(self.position..).unwrap_or_default();
-        let needs = |size: u64| match self.position as u64 + size > self.file.info.size {
-            true => Err(DamageKind::Incomplete),
-            false => Ok(None),
+        // A batch that is not all here is damaged only if the file ends before it does.
+        let needs = |size: u64| {
+            let is_past_end = self.position as u64 + size > self.file.info.size;
+            if is_past_end { Err(DamageKind::Incomplete) } else { Ok(None) }
         };
         if rest.is_empty() {
             return Ok(None);
         }
-        let (Some(length), Some(&magic)) = (rest.get(8..).and_then(<[u8]>::first_chunk), rest.get(MAGIC_POSITION))
-        else {
+
+        let length = rest.get(LENGTH_POSITION..).and_then(<[u8]>::first_chunk);
+        let (Some(length), Some(&magic)) = (length, rest.get(MAGIC_POSITION)) else {
             return needs(RECORD_BATCH_OVERHEAD as u64);
         };
         let size = i64::from(i32::from_be_bytes(*length)) + LOG_OVERHEAD as i64;
@@ -124,6 +127,7 @@ impl<'a> Scan<'a> {
         if magic as i8 != MAGIC_VALUE_V2 || size < RECORD_BATCH_OVERHEAD as i64 {
             return Err(DamageKind::InvalidHeader);
         }
+
         match rest.get(..size as usize) {
             Some(bytes) => Batch::new(bytes).map(Some).map_err(|_| DamageKind::InvalidHeader),
             None => needs(size as u64),
@@ -159,24 +163,18 @@ impl Directory {
         let length = length.get();
         let mut scan = file.scan(0);
         let positions: Vec<usize> = scan.by_ref().map(|(position, _)| position).collect();
-        let skipped = match position < scan.position {
-            true => {
-                positions
-                    .partition_point(|start| *start <= position)
-                    .saturating_sub(1)
-                    / length
-                    * length
-            }
-            false => positions.len().saturating_sub(length),
+        let skipped = if position < scan.position {
+            let holder = positions
+                .partition_point(|start| *start <= position)
+                .saturating_sub(1);
+            holder / length * length
+        } else {
+            positions.len().saturating_sub(length)
         };
-        let index = self
-            .sibling(file, FileKind::Index)
-            .map(entries::index)
-            .unwrap_or_default();
-        let time_index = self
-            .sibling(file, FileKind::TimeIndex)
-            .map(entries::time_index)
-            .unwrap_or_default();
+
+        let index = self.index(file);
+        let time_index = self.time_index(file);
+
         let batches = file.scan(positions.get(skipped).copied().unwrap_or(0)).take(length);
         let batches = batches.map(|(position, batch)| BatchInfo {
             position,
@@ -193,6 +191,7 @@ impl Directory {
                 .iter()
                 .any(|entry| (batch.base_offset()..=batch.last_offset()).contains(&entry.offset)),
         });
+
         Some(SegmentPage {
             batches: batches.collect(),
             total: positions.len(),
@@ -217,7 +216,7 @@ fn records(batch: &Batch<&[u8]>) -> Vec<RecordInfo> {
     records
 }
 
-/// Binary data, such as that of internal topics, is shown by its size.
+/// A key or value as text. Binary data, such as that of internal topics, is shown by its size.
 fn label(bytes: &[u8]) -> String {
     let text = display_text(bytes);
     let is_binary = as_text(bytes, bytes.len()).is_none() || text.chars().any(char::is_control);

@@ -22,7 +22,7 @@ use crate::sorting::SharedSort;
 const ROW_BYTES_MAX: usize = 200;
 /// Values often differ only after a long envelope, which the page leaves out.
 const ROW_VALUE_BYTES_MAX: usize = 4 << 10;
-/// The limit of each, if one record is requested.
+/// How much of a key, a value or a header is returned if one record is requested.
 const RECORD_BYTES_MAX: usize = 64 << 10;
 const ROW_HEADERS_MAX: usize = 100;
 
@@ -30,9 +30,9 @@ const ROW_HEADERS_MAX: usize = 100;
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct RecordQuery {
-    /// If empty, all.
+    /// The topics to read. An empty list means all.
     topics: Vec<String>,
-    /// Searched for in keys, values and headers.
+    /// The text to search for in keys, values and headers.
     text: String,
     is_whole_word: bool,
     rows: usize,
@@ -41,9 +41,9 @@ pub struct RecordQuery {
 #[derive(Default, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub struct RecordTable {
-    /// The last one appended is first.
+    /// The rows, with the last record that was appended first.
     rows: Vec<RecordRow>,
-    /// Including those beyond the rows.
+    /// How many records match, including those beyond the rows.
     matches: usize,
     /// How many records of the topics were deleted by retention, compaction or DeleteRecords.
     deleted: usize,
@@ -62,9 +62,9 @@ pub struct RecordRow {
     key: Option<Payload>,
     value: Option<Payload>,
     headers: Vec<RowHeader>,
-    /// Including those that are left out.
+    /// The number of headers, including those that are left out.
     header_count: usize,
-    /// As a cell of the picture. It has a send id only while the run has the events that explain it.
+    /// The record as a cell of the picture. It has a send id only while the run has the events that explain it.
     view: RecordView,
 }
 
@@ -81,7 +81,7 @@ struct Found<'a> {
     partition: &'a PartitionLog,
     history: &'a PartitionHistory,
     log: ReplicaLog,
-    /// Ascending.
+    /// The matching offsets, ascending.
     offsets: Vec<i64>,
 }
 
@@ -92,6 +92,7 @@ impl Snapshot<'_> {
         let mut table = RecordTable::default();
         let mut all = Vec::new();
         let names = observer.logs().partitions.keys();
+
         for name in names.filter(|name| query.topics.is_empty() || query.topics.contains(&name.topic)) {
             let Some(mut found) = newest(&observer, name, pattern.as_ref(), query.rows) else { continue };
             let count = found.partition.count(self.lab, found.history, name);
@@ -100,28 +101,28 @@ impl Snapshot<'_> {
             found.offsets.drain(..found.offsets.len().saturating_sub(query.rows));
             all.push(found);
         }
+
         // Only the records that get a row are converted.
         let mut order = Vec::new();
         for (index, found) in all.iter().enumerate() {
-            order.extend(
-                found
-                    .offsets
-                    .iter()
-                    .map(|offset| (found.history.append_times.get(*offset), index, *offset)),
-            );
+            for offset in &found.offsets {
+                order.push((found.history.append_times.get(*offset), index, *offset));
+            }
         }
         order.shared_sort_by_key(|key| Reverse(*key));
         order.truncate(query.rows);
+
         for (index, found) in all.iter_mut().enumerate() {
-            let own = order.iter().rev().filter(|(_, of, _)| *of == index);
-            found.offsets = own.map(|(.., offset)| *offset).collect();
+            let selected = order.iter().rev().filter(|(_, partition, _)| *partition == index);
+            found.offsets = selected.map(|(.., offset)| *offset).collect();
             table.rows.extend(found.rows(&observer, ROW_BYTES_MAX));
         }
+
         table.rows.shared_sort_by_key(|row| Reverse((row.us, row.offset)));
         table
     }
 
-    /// With more of its key, value and headers than in a table.
+    /// One record, with more of its key, value and headers than in a table.
     pub(crate) fn record_row(&self, name: &TopicPartition, offset: i64) -> Option<RecordRow> {
         let observer = Observer::new(*self);
         let found = Found { offsets: vec![offset], ..Found::read(&observer, name, |_| offset)? };
@@ -129,7 +130,8 @@ impl Snapshot<'_> {
     }
 }
 
-/// A search reads the whole log. Without one, it is read backwards until it has `rows` records.
+/// Finds the newest matches in a partition. A search reads the whole log. Without one, the log is read backwards until
+/// it has `rows` records.
 fn newest<'a>(
     observer: &'a Observer<'_>,
     name: &'a TopicPartition,
@@ -146,6 +148,7 @@ fn newest<'a>(
                 }
             });
         }
+
         if found.offsets.len() >= rows || span >= found.log.end - found.log.start {
             return Some(found);
         }
@@ -154,7 +157,7 @@ fn newest<'a>(
 }
 
 impl<'a> Found<'a> {
-    /// `from` gets the log end offset.
+    /// Reads the end of a partition's log. `from` maps the log end offset to the first offset to read.
     fn read(observer: &'a Observer<'_>, name: &'a TopicPartition, from: impl Fn(i64) -> i64) -> Option<Found<'a>> {
         let partition = observer.logs().partitions.get(name)?;
         let history = observer.history.partitions.get(name)?;
@@ -173,14 +176,18 @@ impl<'a> Found<'a> {
             if next.is_none_or(|offset| *offset >= batch.next_offset()) {
                 continue;
             }
+
             visit_records(batch, &mut |record| {
                 let offset = record.offset;
-                let is_wanted = self.offsets.binary_search(&record.offset).is_ok();
-                let entry = usize::try_from(offset - self.log.read_from)
-                    .ok()
-                    .and_then(|index| entries.get(index));
+                if self.offsets.binary_search(&offset).is_err() {
+                    return;
+                }
+
                 // The picture's entries also have the marks that compare sends.
-                let Some(entry) = self.partition.entry_at(offset).or(entry).filter(|_| is_wanted) else { return };
+                let index = usize::try_from(offset - self.log.read_from).ok();
+                let read_entry = index.and_then(|index| entries.get(index));
+                let Some(entry) = self.partition.entry_at(offset).or(read_entry) else { return };
+
                 let is_explained = |id: &usize| {
                     observer.history.sends.get(*id).is_some() && observer.snapshot.story.record(*id).is_some()
                 };

@@ -2,13 +2,16 @@
 
 use crate::record::Record;
 
+/// The bit in which an ASCII letter differs from the same letter in the other case.
+const CASE_BIT: u8 = 0x20;
+
 pub(super) struct Pattern {
-    /// In lower case.
+    /// The text, in lower case.
     text: Vec<u8>,
     is_whole_word: bool,
-    /// If the text is `0x` and hex digits: those bytes.
+    /// The bytes that the text stands for, if it is `0x` and hex digits.
     hex: Vec<u8>,
-    /// If the text is a number: its encodings.
+    /// The encodings of the text, if it is a number.
     numbers: Vec<Vec<u8>>,
 }
 
@@ -21,14 +24,18 @@ fn from_hex(text: &str) -> Option<Vec<u8>> {
 }
 
 impl Pattern {
-    /// `None` for an empty text, which every record matches.
+    /// The pattern of a text. An empty text has none, because every record matches it.
     pub fn new(text: &str, is_whole_word: bool) -> Option<Pattern> {
+        if text.is_empty() {
+            return None;
+        }
+
         let numbers = [
             text.parse::<i32>().ok().map(|number| number.to_be_bytes().to_vec()),
             text.parse::<i64>().ok().map(|number| number.to_be_bytes().to_vec()),
             text.parse::<f64>().ok().map(|number| number.to_be_bytes().to_vec()),
         ];
-        (!text.is_empty()).then(|| Pattern {
+        Some(Pattern {
             text: text.as_bytes().to_ascii_lowercase(),
             is_whole_word,
             hex: from_hex(text).unwrap_or_default(),
@@ -51,14 +58,15 @@ impl Pattern {
 
     fn has_text(&self, bytes: &[u8]) -> bool {
         let is_word = |at: usize| bytes.get(at).is_some_and(u8::is_ascii_alphanumeric);
-        let first = self.text[0] | 0x20;
+        let first = self.text[0] | CASE_BIT;
         let len = self.text.len();
-        // The first comparison is a fast filter: letters of both cases differ in one bit.
-        (0..(bytes.len() + 1).saturating_sub(len)).any(|at| {
-            bytes[at] | 0x20 == first
-                && bytes[at..at + len].eq_ignore_ascii_case(&self.text)
-                && !(self.is_whole_word && (is_word(at.wrapping_sub(1)) || is_word(at + len)))
-        })
+        // The first comparison is only a fast filter.
+        let is_text_at =
+            |at: usize| bytes[at] | CASE_BIT == first && bytes[at..at + len].eq_ignore_ascii_case(&self.text);
+        let is_inside_word = |at: usize| is_word(at.wrapping_sub(1)) || is_word(at + len);
+
+        let mut starts = 0..(bytes.len() + 1).saturating_sub(len);
+        starts.any(|at| is_text_at(at) && !(self.is_whole_word && is_inside_word(at)))
     }
 }
 

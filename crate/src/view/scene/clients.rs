@@ -25,6 +25,7 @@ use crate::wire::ApiKey;
 const THREADS_MAX: usize = 4;
 const THREAD_LIMITS: ListLimits = ListLimits { chips: 3, is_narrowable: false, older: 0 };
 
+/// The card of one of the experiment's clients.
 pub(super) fn client(
     observer: &Observer<'_>,
     index: usize,
@@ -32,8 +33,8 @@ pub(super) fn client(
     is_drawn: TopicFilter<'_>,
     options: &SceneOptions,
 ) -> Option<ClientView> {
-    // A client that was just added has no history yet.
     let lab = observer.snapshot.lab;
+    // A client that was just added has no history yet.
     let empty = ClientHistory::default();
     let history = observer.history.clients.get(index).unwrap_or(&empty);
     let client = lab.experiment().clients.get(index)?;
@@ -49,36 +50,33 @@ pub(super) fn client(
         .lanes
         .iter()
         .position(|lane| lane.client == Some(index));
-    let shows_id = presentation.shows(Detail::SequenceNumbers)
-        || presentation.shows(Detail::Epochs)
-            && config.contains_key("transactional.id")
-            && !observer.snapshot.is_live();
+
+    let shows_epoch =
+        presentation.shows(Detail::Epochs) && config.contains_key("transactional.id") && !observer.snapshot.is_live();
+    let producer_id_and_epoch = if presentation.shows(Detail::SequenceNumbers) || shows_epoch {
+        lab.running_client(index)
+            .and_then(|producer| producer.producer_id_and_epoch())
+    } else {
+        None
+    };
+    let line = if status == Status::Crashed && owner == index {
+        history.crash_line.or_else(|| last_java_line(observer, index))
+    } else {
+        lab.programs().line_of(index)
+    };
+    let owner_name =
+        if owner == index { None } else { lab.experiment().clients.get(owner).map(|owner| owner.name.clone()) };
+    let network = match lane {
+        Some(lane) if is_running => network(observer, lane, acks == Some("0")),
+        _ => None,
+    };
+
     Some(ClientView {
-        producer_id_and_epoch: lab
-            .running_client(index)
-            .filter(|_| shows_id)
-            .and_then(|of| of.producer_id_and_epoch()),
+        producer_id_and_epoch,
         status,
-        line: if status == Status::Crashed && owner == index {
-            history.crash_line.or_else(|| {
-                Some(
-                    observer
-                        .snapshot
-                        .story
-                        .line_before_end(index, observer.snapshot.ordinal, 0)?
-                        - 1,
-                )
-            })
-        } else {
-            lab.programs().line_of(index)
-        },
+        line,
         blocked: is_running && is_blocked(observer, index),
-        owner: lab
-            .experiment()
-            .clients
-            .get(owner)
-            .filter(|_| owner != index)
-            .map(|owner| owner.name.clone()),
+        owner: owner_name,
         acks: acks.map(str::to_string),
         group: config.get("group.id").cloned(),
         is_member: match observer.group_of(index) {
@@ -101,11 +99,18 @@ pub(super) fn client(
         threads: threads(observer, index),
         assignment: observer.assignment(index),
         uncommitted_rows: state::uncommitted_rows(lab, index),
-        network: lane
-            .filter(|_| is_running)
-            .and_then(|lane| network(observer, lane, acks == Some("0"))),
+        network,
         ..card.records(&client.name, client.kind)
     })
+}
+
+/// The line, from 0, at which a client's Java program last ended.
+fn last_java_line(observer: &Observer<'_>, client: usize) -> Option<u32> {
+    let line = observer
+        .snapshot
+        .story
+        .line_before_end(client, observer.snapshot.ordinal, 0)?;
+    Some(line - 1)
 }
 
 /// What the cards of our own clients and of real ones share.
@@ -140,6 +145,7 @@ impl Card<'_, '_> {
                 |send: &Send| send.sender == Some(sender) && states.contains(&send.state) && is_drawn(&send.topic);
             sends(observer, &is_listed, self.limits(older))
         };
+
         let polled = history
             .records
             .received
@@ -181,6 +187,7 @@ pub(super) fn acks_text(acks: i16) -> String {
     if acks < 0 { "all".to_owned() } else { acks.to_string() }
 }
 
+/// Whether the last call of a client's program has not returned yet.
 pub(super) fn is_blocked(observer: &Observer<'_>, client: usize) -> bool {
     let ordinal = observer.snapshot.ordinal;
     let calls = observer
@@ -201,7 +208,8 @@ struct ListLimits {
     older: usize,
 }
 
-/// Builds a view only for the records that are shown. Those that are only counted are a gap before the others.
+/// Makes a card's list. Only the records that are shown get a view, and those that are only counted are a gap before
+/// the others.
 fn list<T>(
     records: &[(T, Option<RecordMark>)],
     ListLimits { chips, is_narrowable, older }: ListLimits,
@@ -209,20 +217,25 @@ fn list<T>(
 ) -> RecordList {
     let mut interest = Interest::default();
     interest.add_marks((0..).zip(records.iter().map(|(_, mark)| *mark)));
+
     let elide_to = |width| elide(0..records.len() as i64, width, &interest);
-    let ranges = elide_to(chips.saturating_sub(usize::from(older > 0)));
-    let narrower = is_narrowable.then(|| narrower(&ranges, elide_to)).flatten();
+    // The gap of the older records takes the place of one chip.
+    let ranges = elide_to(if older > 0 { chips.saturating_sub(1) } else { chips });
+    let narrower = if is_narrowable { narrower(&ranges, elide_to) } else { None };
+
     let items = ranges
         .into_iter()
         .map(|range| match &records[range.start as usize..range.end as usize] {
             [(record, mark)] => ListItem::Record { record: Box::new(RecordView { mark: *mark, ..view(record) }) },
             gap => ListItem::Gap { gap: gap.len(), mark: shared_mark(gap.iter().map(|(_, mark)| *mark)) },
         });
+
     let mut items: Vec<_> = items.collect();
-    match items.first_mut() {
-        _ if older == 0 => {}
-        Some(ListItem::Gap { gap, mark: None }) => *gap += older,
-        _ => items.insert(0, ListItem::Gap { gap: older, mark: None }),
+    if older > 0 {
+        match items.first_mut() {
+            Some(ListItem::Gap { gap, mark: None }) => *gap += older,
+            _ => items.insert(0, ListItem::Gap { gap: older, mark: None }),
+        }
     }
     RecordList { total: older + records.len(), items, narrower }
 }
@@ -240,6 +253,7 @@ fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, limits: Lis
         }
         Presence::Absent | Presence::Deleted => None,
     };
+
     let sends = observer
         .history
         .sends
@@ -247,18 +261,17 @@ fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, limits: Lis
         .iter()
         .filter(|send| !send.is_extra_attempt && is_listed(send));
     let mut records: Vec<_> = sends.map(|send| (send, mark(send))).collect();
+
     // Without sequence numbers, a failed batch returns to the front of its queue.
     if let Some((first, _)) = records.first()
         && matches!(first.state, SendState::Buffered | SendState::InFlight)
         && let Some(Sender::Client(client)) = first.sender
-        && observer
-            .snapshot
-            .lab
-            .running_client(client)
-            .is_some_and(|of| of.producer_id_and_epoch().is_none())
+        && let Some(producer) = observer.snapshot.lab.running_client(client)
+        && producer.producer_id_and_epoch().is_none()
     {
         records.shared_sort_by_key(|(send, _)| Reverse(send.last_retry));
     }
+
     list(&records, limits, |send| RecordView {
         record: Some(send.id),
         key: send.key.as_deref().map(display_text),
@@ -301,12 +314,17 @@ fn received_view(observer: &Observer<'_>, record: &Received) -> RecordView {
 }
 
 fn received(observer: &Observer<'_>, sender: Sender, received: Vec<&Received>, limits: ListLimits) -> RecordList {
-    let marked = received.into_iter().map(|record| match record.is_repeated {
-        true if matches!(sender, Sender::Real(..)) => (record, Some(RecordMark::FetchedAgain)),
-        true => (record, Some(RecordMark::Duplicate)),
-        false => (record, mark_in_log(observer, &record.partition, record.leader_epoch, record.offset)),
-    });
-    list(&marked.collect::<Vec<_>>(), limits, |record| received_view(observer, record))
+    let mark = |record: &Received| {
+        if !record.is_repeated {
+            mark_in_log(observer, &record.partition, record.leader_epoch, record.offset)
+        } else if matches!(sender, Sender::Real(..)) {
+            Some(RecordMark::FetchedAgain)
+        } else {
+            Some(RecordMark::Duplicate)
+        }
+    };
+    let marked: Vec<_> = received.into_iter().map(|record| (record, mark(record))).collect();
+    list(&marked, limits, |record| received_view(observer, record))
 }
 
 fn threads(observer: &Observer<'_>, client: usize) -> Vec<ThreadView> {
@@ -353,30 +371,31 @@ fn processed(observer: &Observer<'_>, consumed: Vec<Consumed<'_>>, limits: ListL
 pub(super) fn network(observer: &Observer<'_>, lane: usize, expects_no_response: bool) -> Option<NetworkView> {
     let story = observer.snapshot.story;
     let ordinal = observer.snapshot.ordinal;
-    let is_own = |frame: &&FrameRow| frame.from == lane || frame.to == lane;
+    let is_in_lane = |frame: &&FrameRow| frame.from == lane || frame.to == lane;
+
     let mut faulty = observer
         .history
         .frame_faults
         .iter()
         .filter_map(|write| story.frame_of(*write));
-    let first = faulty.find(|id| story.frame(*id).is_some_and(|frame| is_own(&frame)))?;
-    let frames = (first..).map_while(|id| story.frame(id)).filter(is_own);
+    let first = faulty.find(|id| story.frame(*id).is_some_and(|frame| is_in_lane(&frame)))?;
+    let frames = (first..).map_while(|id| story.frame(id)).filter(is_in_lane);
+
     let has_arrived = |frame: &FrameRow| frame.delivered_in().is_some_and(|event| event < ordinal);
-    // By API key: when the latest frame was sent that shows a success.
+    // For each API key, the event that sent the latest frame that shows a success.
     let mut succeeded = BTreeMap::new();
     let mut affected: Vec<&FrameRow> = Vec::new();
     for frame in frames {
         if !has_arrived(frame) {
             let write = frame.write().and_then(WriteId::of);
-            affected.extend(
-                write
-                    .is_some_and(|write| observer.history.frame_faults.contains(&write))
-                    .then_some(frame),
-            );
+            if write.is_some_and(|write| observer.history.frame_faults.contains(&write)) {
+                affected.push(frame);
+            }
         } else if frame.to == lane || expects_no_response {
             succeeded.insert(frame.api_key, frame.event);
         }
     }
+
     affected.into_iter().rev().find_map(|frame| {
         let fault = match frame.ended.filter(|ended| *ended < ordinal) {
             None => NetworkFault::Held,

@@ -35,39 +35,42 @@ impl Interest {
         }
     }
 
-    /// The first and last position of each run of markers, or of each other run. The latest run is first.
-    fn run_ends(&self, markers: bool) -> impl Iterator<Item = i64> {
-        let is_marker = |mark| matches!(mark, RecordMark::CommitMarker | RecordMark::AbortMarker);
-        let runs = self
-            .runs
-            .iter()
-            .rev()
-            .filter(move |(_, mark)| is_marker(*mark) == markers);
+    /// The first and last position of each run whose mark passes the test. The latest run is first.
+    fn run_ends(&self, is_wanted: fn(RecordMark) -> bool) -> impl Iterator<Item = i64> {
+        let runs = self.runs.iter().rev().filter(move |(_, mark)| is_wanted(*mark));
         runs.flat_map(|(run, _)| [run.start, run.end - 1])
     }
+}
+
+fn is_marker(mark: RecordMark) -> bool {
+    matches!(mark, RecordMark::CommitMarker | RecordMark::AbortMarker)
 }
 
 /// Splits `all` into at most `width` ranges. One position is a cell; more are a gap.
 pub(super) fn elide(all: Range<i64>, width: usize, interest: &Interest) -> Vec<Range<i64>> {
     let width = width.max(WIDTH_MIN);
-    let allowed = if interest.first_cell > all.start + 1 { interest.first_cell } else { all.start }..all.end;
+    let first_allowed = if interest.first_cell > all.start + 1 { interest.first_cell } else { all.start };
+    let allowed = first_allowed..all.end;
     if allowed == all && usize::try_from(all.end - all.start).is_ok_and(|len| len <= width) {
         return all.map(|position| position..position + 1).collect();
     }
+
     let opened = interest
         .opened
         .into_iter()
         .flat_map(|first| (first..all.end).take(width / 2));
     let newest = || all.clone().rev();
+    // The most important positions come first. Each gets a cell if the result still fits.
     let candidates = newest()
         .take(1)
         .chain(opened)
-        .chain(interest.run_ends(false).take(4 * width))
+        .chain(interest.run_ends(|mark| !is_marker(mark)).take(4 * width))
         .chain(newest().take(NEWEST as usize))
         .chain(interest.boundaries.iter().copied())
-        .chain(interest.run_ends(true).take(width))
+        .chain(interest.run_ends(is_marker).take(width))
         .chain([all.start])
         .chain(newest().take(width));
+
     let mut cells = BTreeSet::new();
     for position in candidates.filter(|position| allowed.contains(position)) {
         if cells.insert(position) && ranges(&all, &cells).len() > width {
@@ -77,8 +80,8 @@ pub(super) fn elide(all: Range<i64>, width: usize, interest: &Interest) -> Vec<R
     ranges(&all, &cells)
 }
 
-/// For each width below that of `wide`, from the least: the indices of its ranges at which `elide_to` starts a range.
-/// `None` if there is no such width.
+/// Tells the page how to narrow `wide`. For each smaller width, from the least, it lists the indices of the ranges of
+/// `wide` at which `elide_to` starts a range. Returns `None` if there is no smaller width.
 pub(super) fn narrower(wide: &[Range<i64>], elide_to: impl Fn(usize) -> Vec<Range<i64>>) -> Option<Vec<Vec<usize>>> {
     let starts = |width| {
         let narrow = elide_to(width);
@@ -89,15 +92,21 @@ pub(super) fn narrower(wide: &[Range<i64>], elide_to: impl Fn(usize) -> Vec<Rang
     (wide.len() > WIDTH_MIN).then(|| (WIDTH_MIN..wide.len()).map(starts).collect())
 }
 
+/// Splits `all` into these cells and the gaps between them.
 fn ranges(all: &Range<i64>, cells: &BTreeSet<i64>) -> Vec<Range<i64>> {
     let mut ranges = Vec::new();
     let mut next = all.start;
     for cell in cells {
-        ranges.extend((next < *cell).then_some(next..*cell));
+        if next < *cell {
+            ranges.push(next..*cell);
+        }
         next = cell + 1;
         ranges.push(*cell..next);
     }
-    ranges.extend((next < all.end).then_some(next..all.end));
+
+    if next < all.end {
+        ranges.push(next..all.end);
+    }
     ranges
 }
 

@@ -18,12 +18,12 @@ use crate::wire::frame::without_prefix;
 use crate::wire::messages::fetch::{FetchRequest, FetchResponse};
 use crate::wire::{ApiKey, Records, RequestFrame, decode_response};
 
-/// The first of its levels that reaches its limit decides.
+/// A client's distance from its limits. The first of the levels that reaches its limit decides what the client does.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub(crate) struct Gauge {
     kind: GaugeKind,
-    /// The sticky one.
+    /// The sticky partition.
     #[serde(skip_serializing_if = "Option::is_none")]
     partition: Option<TopicPartition>,
     pub bytes: Vec<Level>,
@@ -38,7 +38,7 @@ pub(crate) enum GaugeKind {
     OpenBatch,
     SentBatch,
     StickyPartition,
-    /// Of the last record that was sent.
+    /// The size of the last record that was sent.
     RecordSize,
     HeldFetch,
     CompletedFetch,
@@ -76,7 +76,7 @@ pub(super) fn of(observer: &Observer<'_>, client: usize, presentation: &Presenta
     shown.collect()
 }
 
-/// How much of its interval has passed.
+/// The level of a timer: how much of its interval has passed.
 pub(super) fn elapsed(setting: &'static str, Timer { due_ms, interval_ms }: Timer, now: Instant) -> Level {
     let left_ms = due_ms
         .saturating_sub((now.0 / 1000).cast_signed())
@@ -89,18 +89,21 @@ fn commit(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
     let consumer = observer.running(Sender::Client(client))?.consumer_state()?;
     let history = observer.history.clients.get(client)?;
     let now = observer.snapshot.lab.world().now();
+
     let last = history
         .records
         .received
         .last()
         .filter(|record| record.restarts == history.restarts);
     let mut offsets = observer.group_of(client)?.offsets.iter();
-    let is_committed =
-        last.is_some_and(|last| offsets.any(|it| it.partition == last.partition && it.committed > Some(last.offset)));
-    let (kind, ms) = match consumer
+    let is_committed = last.is_some_and(|last| {
+        offsets.any(|offset| offset.partition == last.partition && offset.committed > Some(last.offset))
+    });
+
+    let interval = consumer
         .auto_commit
-        .map(|timer| elapsed("auto.commit.interval.ms", timer, now))
-    {
+        .map(|timer| elapsed("auto.commit.interval.ms", timer, now));
+    let (kind, ms) = match interval {
         None => (GaugeKind::ManualCommit, None),
         Some(level) if !is_committed => (GaugeKind::AutoCommit, Some(level)),
         Some(_) if history.is_closing() => (GaugeKind::CommittedByClose, None),
@@ -117,12 +120,14 @@ pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detai
         .recent()
         .iter()
         .rfind(|send| send.sender == Some(sender))?;
+
     // A lesson also shows the last batch of a producer that has closed.
     let client =
         if let Sender::Client(client) = sender { lab.running_client(client) } else { observer.running(sender) };
     let producer = client?.producer_state(&send.topic, lab.world().now())?;
     let config = producer.config;
     let of_batch_size = |bytes: u64| vec![level("batch.size", bytes.cast_signed(), config.batch_size)];
+
     match detail {
         Detail::Partitioner => producer.sticky.map(|(partition, bytes)| Gauge {
             kind: GaugeKind::StickyPartition,
@@ -139,13 +144,11 @@ pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detai
         _ => {
             let mut bytes = vec![level("max.request.size", send.bytes as i64, config.max_request_size)];
             // The topic's limit applies to a record that has reached a batch, after compression.
-            if let Some(at) = send
-                .partition
-                .as_ref()
-                .filter(|_| config.compression == Compression::NONE)
+            if config.compression == Compression::NONE
+                && let Some(partition) = &send.partition
             {
                 let configs = servers(lab)
-                    .find_map(|(_, server)| Some(server.metadata()?.topic_configs(&at.topic, server.config())));
+                    .find_map(|(_, server)| Some(server.metadata()?.topic_configs(&partition.topic, server.config())));
                 let limit = configs.map(|configs| configs.get(topic_key!("max.message.bytes" as i32)));
                 bytes.extend(limit.map(|limit| level("max.message.bytes", send.bytes as i64, limit)));
             }
@@ -154,12 +157,13 @@ pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detai
     }
 }
 
-/// The consumer's last Fetch that has reached a broker.
+/// The gauge of the consumer's last Fetch that has reached a broker.
 pub(super) fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
     let snapshot = observer.snapshot;
     let lab = snapshot.lab;
     let story = snapshot.story;
     let lane = story.lanes.iter().position(|lane| lane.client == Some(client))?;
+
     let has_arrived = |frame: &FrameRow| frame.delivered_in().is_some_and(|event| event < snapshot.ordinal);
     let fetches = || {
         let frames = story.frames.iter().rev();
@@ -173,6 +177,7 @@ pub(super) fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
             frame.kind == FrameKind::Response
                 && (frame.conn, frame.correlation_id) == (request.conn, request.correlation_id)
         });
+
     let unread = unread_bytes(observer, client, story.lanes.get(request.to)?.process);
     let (kind, bytes, until_us) = match response {
         None if observer.client_status(client) != Status::Running => return None,
@@ -189,6 +194,7 @@ pub(super) fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
             (if is_unpolled { GaugeKind::UnpolledFetch } else { GaugeKind::CompletedFetch }, bytes, frame.sent)
         }
     };
+
     let body: FetchRequest = RequestFrame::new(without_prefix(&snapshot.frame_bytes(request)?))
         .ok()?
         .read()?;
@@ -200,7 +206,7 @@ pub(super) fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
     })
 }
 
-/// Of the batches that the consumer can read next in the partitions that this broker leads.
+/// The size of the batches that the consumer can read next in the partitions that this broker leads.
 fn unread_bytes(observer: &Observer<'_>, client: usize, broker: ProcessId) -> u64 {
     let is_read_committed = observer
         .config(client)

@@ -9,7 +9,7 @@ use crate::node::TopicPartition;
 use crate::record::payload::display_text;
 use crate::script::program::plugins::To;
 
-/// What fits on a card. They are the first keys, so that each keeps its line.
+/// How many keys fit on a card. The first keys are shown, so that each keeps its line.
 const KEYS_MAX: usize = 4;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -29,13 +29,14 @@ pub(crate) enum KeyRule {
         hash: i32,
         count: i32,
     },
-    /// A rule of a script's partitioner; likewise `HashOver`.
+    /// A script's partitioner names the partition.
     Fixed,
+    /// A script's partitioner hashes the key over these partitions.
     HashOver {
         partitions: Vec<i32>,
     },
     RoundRobin,
-    /// The record or a Java partitioner has named it.
+    /// The record or a Java partitioner has named the partition.
     Program,
 }
 
@@ -45,15 +46,16 @@ pub(super) fn of(observer: &Observer<'_>, client: usize) -> Vec<KeyPath> {
         if send.sender != Some(Sender::Client(client)) || send.key.is_none() || send.partition.is_none() {
             continue;
         }
-        match latest
+        let index = latest
             .iter()
-            .position(|known| (&known.topic, &known.key) == (&send.topic, &send.key))
-        {
+            .position(|known| known.topic == send.topic && known.key == send.key);
+        match index {
             Some(index) => latest[index] = send,
             None if latest.len() < KEYS_MAX => latest.push(send),
             None => {}
         }
     }
+
     latest
         .into_iter()
         .filter_map(|send| path(observer, client, send))
@@ -70,6 +72,7 @@ fn path(observer: &Observer<'_>, client: usize, send: &Send) -> Option<KeyPath> 
     let script = lab
         .experiment()
         .program_of(&lab.experiment().clients.get(client)?.name);
+
     let mut partition = send.partition.clone()?;
     let rule = match script.and_then(|script| script.partitioner.as_ref()?.rule_for(Some(key))) {
         _ if send.has_partition => KeyRule::Program,

@@ -14,6 +14,7 @@ pub(crate) mod types;
 
 use self::partitions::Partitions;
 pub(super) use self::partitions::batch_view;
+use self::tools::DrawnTool;
 pub(crate) use self::types::*;
 use super::format::{format_value, with_labels};
 use crate::config::broker_key;
@@ -29,7 +30,7 @@ use crate::script::expression::{Expr, Value};
 
 pub(super) const OUTPUT_LINES_MAX: usize = 200;
 
-/// Half a minute.
+/// How many samples a lag chart has, which is half a minute of them.
 const LAG_POINTS_MAX: usize = 60;
 
 /// A heartbeat that is later than this counts as overdue.
@@ -45,55 +46,76 @@ impl Snapshot<'_> {
         observer.opened = options
             .around
             .and_then(|around| Some((names.get(around.partition)?.clone(), around.offset)));
+
         let topics = if options.topics.is_empty() && !self.is_live() { &presentation.topics } else { &options.topics };
         let is_drawn = |topic: &str| topics.is_empty() || topics.iter().any(|drawn| drawn == topic);
         // In a live run the topics are the reader's filter. It changes the cards only if it selects clients too.
         let is_on_cards = |topic: &str| (self.is_live() && options.cards.is_none()) || is_drawn(topic);
         let clients = observer.drawn_clients(presentation);
-        let Outcome { counters, totals } = observer.outcome(presentation);
-        let output = self.lab.programs().output();
-        let older = output.len().saturating_sub(OUTPUT_LINES_MAX);
         let tools = tools::drawn(&observer, options);
-        let declared = clients
+        let Outcome { counters, totals } = observer.outcome(presentation);
+
+        let reasons = if self.is_live() {
+            reasons::all(&observer, &self.senders(&clients, &tools, options), &is_drawn)
+        } else {
+            Vec::new()
+        };
+        let partitions = Partitions { observer: &observer, presentation, clients: &clients, tools: &tools, options };
+
+        let declared_cards = clients
             .iter()
-            .map(|client| (&self.lab.experiment().clients[*client].name, Sender::Client(*client)));
-        let cards = declared.chain(tools.iter().map(|it| (&it.name, it.tool.sender())));
-        let cards = Vec::from_iter(cards.filter(|(name, _)| options.has_card(name)));
+            .filter_map(|client| clients::client(&observer, *client, presentation, &is_on_cards, options));
+        let real_cards = real_clients::cards(&observer, &is_on_cards, options);
+        let tool_cards = tools
+            .iter()
+            .filter_map(|tool| tool.card(&observer, &is_on_cards, options));
+        let cards = declared_cards.chain(real_cards).chain(tool_cards);
+
+        let output = self.lab.programs().output();
+        let older_lines = output.len().saturating_sub(OUTPUT_LINES_MAX);
+        let output = output
+            .skip(older_lines)
+            .map(|(at, text)| OutputLine { us: at.0, text: text.to_string() });
+        let bars = presentation
+            .bars
+            .iter()
+            .map(|bar| observer.reading(presentation, &bar.label, &bar.is, &bar.unit));
+
         Scene {
-            reasons: if self.is_live() { reasons::all(&observer, &cards, &is_drawn) } else { Vec::new() },
+            reasons,
             nodes: observer.nodes(),
-            partitions: Partitions { observer: &observer, presentation, clients: &clients, tools: &tools, options }
-                .all(&names, &is_drawn),
-            clients: clients
-                .into_iter()
-                .filter_map(|client| clients::client(&observer, client, presentation, &is_on_cards, options))
-                .chain(real_clients::cards(&observer, &is_on_cards, options))
-                .chain(
-                    tools
-                        .iter()
-                        .filter_map(|tool| tool.card(&observer, &is_on_cards, options)),
-                )
-                .filter(|card| options.has_card(&card.name))
-                .collect(),
+            partitions: partitions.all(&names, &is_drawn),
+            clients: cards.filter(|card| options.has_card(&card.name)).collect(),
             cut_links: observer.cut_links(),
             groups: observer.groups().to_vec(),
             transactions: state::transactions(self.lab),
             begun_transactions: observer.history.begun_transactions.iter().cloned().collect(),
             database: state::database(self.lab),
-            output: output
-                .skip(older)
-                .map(|(at, text)| OutputLine { us: at.0, text: text.to_string() })
-                .collect(),
+            output: output.collect(),
             counters,
-            bars: presentation
-                .bars
-                .iter()
-                .map(|bar| observer.reading(presentation, &bar.label, &bar.is, &bar.unit, false))
-                .collect(),
+            bars: bars.collect(),
             totals,
             voters: if presentation.shows(Detail::Quorum) { quorum::voters(self.lab) } else { Vec::new() },
             lag_charts: if presentation.shows(Detail::LagChart) { observer.lag_charts() } else { Vec::new() },
         }
+    }
+
+    /// The name and sender of each client and tool that has a card.
+    fn senders<'b>(
+        &'b self,
+        clients: &[usize],
+        tools: &'b [DrawnTool<'_>],
+        options: &SceneOptions,
+    ) -> Vec<(&'b String, Sender)> {
+        let declared = &self.lab.experiment().clients;
+        let clients = clients
+            .iter()
+            .map(|client| (&declared[*client].name, Sender::Client(*client)));
+        let tools = tools.iter().map(|drawn| (&drawn.name, drawn.tool.sender()));
+        clients
+            .chain(tools)
+            .filter(|(name, _)| options.has_card(name))
+            .collect()
     }
 
     pub fn outcome(&self, presentation: &Presentation) -> Outcome {
@@ -107,17 +129,20 @@ impl Snapshot<'_> {
 
 impl Observer<'_> {
     pub(crate) fn outcome(&self, presentation: &Presentation) -> Outcome {
-        let counters = presentation.counters.iter();
-        let counters =
-            counters.map(|counter| self.reading(presentation, &counter.label, &counter.is, "", counter.alarm));
+        let counters = presentation.counters.iter().map(|counter| {
+            let reading = self.reading(presentation, &counter.label, &counter.is, "");
+            let alarm = counter.alarm && matches!(reading.value, Some(ReadingValue::Number(1..)));
+            Reading { alarm, ..reading }
+        });
         Outcome { counters: counters.collect(), totals: self.totals(&self.drawn_clients(presentation)) }
     }
 
-    /// The lesson's, with those that their Java programs have created. A live run adds every other client that is not an
-    /// admin client.
+    /// The lesson's clients, with those that their Java programs have created. A live run adds every other client that is
+    /// not an admin client.
     fn drawn_clients(&self, presentation: &Presentation) -> Vec<usize> {
         let clients = &self.snapshot.lab.experiment().clients;
         let programs = self.snapshot.lab.programs();
+
         let listed = presentation
             .clients
             .iter()
@@ -126,13 +151,10 @@ impl Observer<'_> {
             let is_shown = self.snapshot.is_live() || presentation.clients.contains(programs.declared_name(*index));
             is_shown && client.kind != ClientKind::Admin && !presentation.clients.contains(&client.name)
         });
-        listed
-            .chain(
-                others
-                    .map(|(index, _)| index)
-                    .filter(|client| !self.is_replaced(*client)),
-            )
-            .collect()
+        let others = others
+            .map(|(index, _)| index)
+            .filter(|client| !self.is_replaced(*client));
+        listed.chain(others).collect()
     }
 
     /// Whether a Java program has ended this further client and created another of its kind. A program that does so for
@@ -165,40 +187,40 @@ impl Observer<'_> {
     fn nodes(&self) -> Vec<NodeView> {
         let lab = self.snapshot.lab;
         let nodes = lab.experiment().cluster.nodes.iter().filter_map(|node| {
+            let process = *lab.servers().get(&node.id)?;
+            let responses_to_lose = lab.world().responses_to_lose(process);
             Some(NodeView {
                 id: node.id,
                 broker: node.roles.contains(&Role::Broker),
                 controller: node.roles.contains(&Role::Controller),
                 active_controller: self.active_controller() == Some(node.id),
                 status: self.node_status(node.id)?,
-                is_shutting_down: lab.world().is_shutting_down(*lab.servers().get(&node.id)?),
-                responses_to_lose: Some(lab.world().responses_to_lose(*lab.servers().get(&node.id)?))
-                    .filter(|it| *it > 0),
+                is_shutting_down: lab.world().is_shutting_down(process),
+                responses_to_lose: (responses_to_lose > 0).then_some(responses_to_lose),
                 recovered_from: self.recovered_from(node.id),
-                expiring_session: self
-                    .snapshot
-                    .is_live()
-                    .then(|| self.expiring_session(node.id))
-                    .flatten(),
+                expiring_session: if self.snapshot.is_live() { self.expiring_session(node.id) } else { None },
             })
         });
         nodes.collect()
     }
 
+    /// When the controller will fence a broker that is not running, or whose heartbeat is overdue.
     fn expiring_session(&self, broker: i32) -> Option<ExpiringSession> {
         let lab = self.snapshot.lab;
         let (_, controller) = state::servers(lab).find(|(id, _)| self.active_controller() == Some(*id))?;
         let last_heartbeat = controller.last_heartbeat_of(broker)?;
+
         let timeout = controller
             .config()
             .get(broker_key!("broker.session.timeout.ms" as Duration));
         let interval = controller
             .config()
             .get(broker_key!("broker.heartbeat.interval.ms" as Duration));
+
         let is_overdue = lab.world().now() > last_heartbeat + interval + HEARTBEAT_DELAY_MAX;
         let until_us = (last_heartbeat + timeout).since(lab.begun()?).0;
-        (is_overdue || self.node_status(broker)? != Status::Running)
-            .then_some(ExpiringSession { until_us, timeout_ms: timeout.as_ms() })
+        let is_expiring = is_overdue || self.node_status(broker)? != Status::Running;
+        is_expiring.then_some(ExpiringSession { until_us, timeout_ms: timeout.as_ms() })
     }
 
     fn cut_links(&self) -> Vec<(String, String)> {
@@ -214,18 +236,13 @@ impl Observer<'_> {
             .collect()
     }
 
-    fn reading(
-        &self,
-        presentation: &Presentation,
-        label: &Text,
-        expression: &Expr,
-        unit: &str,
-        alarm: bool,
-    ) -> Reading {
+    /// The value of a counter or a bar, without an alarm.
+    fn reading(&self, presentation: &Presentation, label: &Text, expression: &Expr, unit: &str) -> Reading {
         let value = expression.evaluate(self);
         let labeled = value
             .as_ref()
             .and_then(|value| with_labels(expression, value, presentation));
+
         let value = value.map(|value| match value {
             Value::Int(number) => ReadingValue::Number(number),
             // A reading is the same in every language, so an empty list is not a word.
@@ -233,32 +250,33 @@ impl Observer<'_> {
             Value::Texts(list) if list.is_empty() => ReadingValue::Text("–".to_string()),
             other => ReadingValue::Text(format_value(&other).en),
         });
-        let alarm = alarm && matches!(value, Some(ReadingValue::Number(1..)));
-        Reading { label: label.clone(), value, labeled, unit: unit.to_string(), alarm }
+
+        Reading { label: label.clone(), value, labeled, unit: unit.to_string(), alarm: false }
     }
 
-    /// The counts of consumption cover only the `drawn` clients and the real ones.
+    /// Counts the records of the run. The counts of consumption cover only the `drawn` clients and the real ones.
     pub(super) fn totals(&self, drawn: &[usize]) -> Totals {
         let history = self.history;
         let (acknowledged, failed) = history.sends.results();
-        let real = history
-            .undeclared
+
+        let mut clients: Vec<_> = drawn
             .iter()
-            .filter(|(sender, _)| matches!(sender, Sender::Real(..)))
-            .map(|(_, it)| it);
-        let clients = || {
-            drawn
-                .iter()
-                .filter_map(|client| history.clients.get(*client))
-                .chain(real.clone())
-        };
+            .filter_map(|client| history.clients.get(*client))
+            .collect();
+        for (sender, client) in &history.undeclared {
+            if matches!(sender, Sender::Real(..)) {
+                clients.push(client);
+            }
+        }
         let older = |count: fn(&OlderRecords) -> usize| {
-            clients()
+            clients
+                .iter()
                 .flat_map(|client| client.records.older.values())
                 .map(count)
                 .sum::<usize>()
         };
-        let received = clients().map(|client| client.records.received.len());
+        let received = clients.iter().map(|client| client.records.received.len());
+
         let consumed: Vec<_> = drawn
             .iter()
             .filter_map(|client| self.consumed(*client))
@@ -270,7 +288,9 @@ impl Observer<'_> {
             .count();
         let repeated = consumed
             .iter()
-            .filter(|record| matches!(record, Consumed::Processed(of) if of.is_repeated));
+            .filter(|record| matches!(record, Consumed::Processed(processed) if processed.is_repeated));
+        let missed_ranges = self.missed_offsets(drawn).into_values().flatten();
+
         let logs = self.logs().totals(self.snapshot.lab);
         Totals {
             sent: history.sends.count(),
@@ -286,16 +306,11 @@ impl Observer<'_> {
             processed: consumed.len() - skipped + older(|older| older.processed),
             skipped,
             repeated: repeated.count() + older(|older| older.repeated),
-            missed: self
-                .missed_offsets(drawn)
-                .into_values()
-                .flatten()
-                .map(Iterator::count)
-                .sum(),
+            missed: missed_ranges.map(Iterator::count).sum(),
             lag: self
                 .groups()
                 .iter()
-                .filter_map(|group| group.lag())
+                .filter_map(GroupView::lag)
                 .reduce(i64::saturating_add),
         }
     }

@@ -28,9 +28,9 @@ type DecodedBatches = BTreeMap<(i32, i64), Vec<Decoded>>;
 
 /// Every partition, by its index in a scene: first those of the story, in its order.
 pub(super) fn names(snapshot: &Snapshot<'_>) -> Vec<TopicPartition> {
-    let of_story = snapshot.story.partitions.iter();
-    let mut names: Vec<_> = of_story
-        .map(|of| TopicPartition { topic: of.topic.clone(), partition: of.partition })
+    let shown = snapshot.story.partitions.iter();
+    let mut names: Vec<_> = shown
+        .map(|shown| TopicPartition { topic: shown.topic.clone(), partition: shown.partition })
         .collect();
     for name in snapshot.history.partitions.keys() {
         if !names.contains(name) {
@@ -44,21 +44,30 @@ pub(super) fn names(snapshot: &Snapshot<'_>) -> Vec<TopicPartition> {
 pub(super) struct Partitions<'a, 'b> {
     pub observer: &'a Observer<'b>,
     pub presentation: &'a Presentation,
-    /// Those that are drawn.
+    /// The clients that are drawn.
     pub clients: &'a [usize],
     pub tools: &'a [DrawnTool<'b>],
     pub options: &'a SceneOptions,
 }
 
 impl Partitions<'_, '_> {
-    /// Those of the drawn topics.
+    /// The partitions of the drawn topics.
     pub fn all(&self, names: &[TopicPartition], is_drawn: TopicFilter<'_>) -> Vec<PartitionView> {
+        let mut positions = if self.presentation.shows(Detail::Positions) { self.positions() } else { BTreeMap::new() };
+        let missed = self.observer.missed_offsets(self.clients);
+
+        let mut views = Vec::new();
+        for (index, name) in names.iter().enumerate().filter(|(_, name)| is_drawn(&name.topic)) {
+            let missed = missed.get(name).map_or(&[][..], Vec::as_slice);
+            views.extend(self.view(index, name, positions.remove(name).unwrap_or_default(), missed));
+        }
+        views
+    }
+
+    /// The positions of the drawn consumers and tools in each partition.
+    fn positions(&self) -> BTreeMap<TopicPartition, Vec<PositionView>> {
         let mut positions: BTreeMap<TopicPartition, Vec<PositionView>> = BTreeMap::new();
-        for client in self
-            .clients
-            .iter()
-            .filter(|_| self.presentation.shows(Detail::Positions))
-        {
+        for client in self.clients {
             for (partition, offset) in self.observer.positions(*client) {
                 let client = self.observer.snapshot.lab.experiment().clients[*client].name.clone();
                 positions
@@ -67,26 +76,17 @@ impl Partitions<'_, '_> {
                     .push(PositionView { client, offset });
             }
         }
-        for DrawnTool { name, consumer, .. } in self
-            .tools
-            .iter()
-            .filter(|_| self.presentation.shows(Detail::Positions))
-        {
+
+        for DrawnTool { name, consumer, .. } in self.tools {
             for (partition, offset) in consumer.iter().flat_map(|consumer| &consumer.positions) {
                 let position = offset.map(|offset| PositionView { client: name.clone(), offset });
                 positions.entry(partition.clone()).or_default().extend(position);
             }
         }
-        let drawn = names.iter().enumerate().filter(|(_, name)| is_drawn(&name.topic));
-        let missed = self.observer.missed_offsets(self.clients);
-        let one = |(index, name)| {
-            let missed = missed.get(name).map_or(&[][..], Vec::as_slice);
-            self.one(index, name, positions.remove(name).unwrap_or_default(), missed)
-        };
-        drawn.filter_map(one).collect()
+        positions
     }
 
-    fn one(
+    fn view(
         &self,
         index: usize,
         name: &TopicPartition,
@@ -101,43 +101,26 @@ impl Partitions<'_, '_> {
             |replica| if options.without_cells { Vec::new() } else { log.entries_of(logs, replica, history) };
         let entries: Vec<_> = log.replicas.iter().map(entries_of).collect();
         let last_stable_offset = last_stable_offset(observer, name, log, history);
+        let high_watermark = log.reference().high_watermark;
+        let shares = shares::of_partition(observer, name, high_watermark);
 
-        let offsets = observer.groups().iter().flat_map(|group| &group.offsets);
-        let committed = offsets
-            .filter(|offset| offset.partition == *name)
-            .filter_map(|offset| offset.committed);
-        let of_replicas = log
-            .replicas
-            .iter()
-            .flat_map(|replica| [replica.high_watermark, replica.end, replica.start]);
-        let boundaries = [log.reference().high_watermark]
-            .into_iter()
-            .chain(last_stable_offset)
-            .chain(committed);
-        let boundaries = boundaries.chain(positions.iter().map(|position| position.offset));
-        let shares = shares::of_partition(observer, name, log.reference().high_watermark);
-        let mut interest = Interest {
-            opened: options
-                .around
-                .filter(|around| around.partition == index)
-                .map(|around| around.offset),
-            runs: Vec::new(),
-            first_cell: log.shown_from,
-            boundaries: boundaries
-                .chain(shares::notable_offsets(&shares).take(options.columns))
-                .chain(of_replicas)
-                .collect(),
-        };
-        for entries in &entries {
-            // The records that compaction has kept matter more than the offsets that it has removed.
-            let marks = entries
-                .iter()
-                .filter(|entry| entry.mark != Some(RecordMark::Compacted));
-            interest.add_marks(marks.map(|entry| (entry.offset, entry.mark)));
+        // The offsets at which a column should start, with the most important first.
+        let mut boundaries = vec![high_watermark];
+        boundaries.extend(last_stable_offset);
+        boundaries.extend(self.committed_offsets(name));
+        boundaries.extend(positions.iter().map(|position| position.offset));
+        boundaries.extend(shares::notable_offsets(&shares).take(options.columns));
+        for replica in &log.replicas {
+            boundaries.extend([replica.high_watermark, replica.end, replica.start]);
         }
-        interest
-            .runs
-            .extend(missed.iter().map(|offsets| (offsets.clone(), RecordMark::Missed)));
+
+        let opened = options
+            .around
+            .filter(|around| around.partition == index)
+            .map(|around| around.offset);
+        let mut interest = Interest { opened, runs: Vec::new(), first_cell: log.shown_from, boundaries };
+        add_runs(&mut interest, &entries, missed);
+
         let starts = log.replicas.iter().map(|replica| replica.start);
         let start = starts.chain(missed.iter().map(|offsets| offsets.start)).min()?;
         let end = log.replicas.iter().map(|replica| replica.end).max()?;
@@ -149,19 +132,19 @@ impl Partitions<'_, '_> {
         let mut replicas: Vec<_> = replicas
             .map(|(log, entries)| replica(name, log, history, entries, &columns, &mut decoded))
             .collect();
-        if let Some(reference) = replicas
+        let reference = replicas
             .iter_mut()
-            .find(|replica| replica.node == log.reference().node)
-        {
+            .find(|replica| replica.node == log.reference().node);
+        if let Some(reference) = reference {
             self.mark_missed(name, reference, &columns, missed);
         }
-        for view in replicas
-            .iter_mut()
-            .filter(|_| self.presentation.shows(Detail::FlushedOffsets))
-        {
-            let directory = directory(observer, name, Some(view.node));
-            view.flushed_offset = directory.as_ref().and_then(flushed_offset);
+        if self.presentation.shows(Detail::FlushedOffsets) {
+            for view in &mut replicas {
+                let directory = directory(observer, name, Some(view.node));
+                view.flushed_offset = directory.as_ref().and_then(flushed_offset);
+            }
         }
+
         let leadership = log.metadata.leadership.clone();
         let adding = log.metadata.adding.clone();
         let removing = log.metadata.removing.clone();
@@ -183,25 +166,33 @@ impl Partitions<'_, '_> {
             replicas,
             shares,
             positions,
-            rejection: history
-                .rejection
-                .filter(|_| self.presentation.shows(Detail::SequenceNumbers)),
-            narrower: options.is_narrowable.then(|| narrower(&columns, elide_to)).flatten(),
+            rejection: if self.presentation.shows(Detail::SequenceNumbers) { history.rejection } else { None },
+            narrower: if options.is_narrowable { narrower(&columns, elide_to) } else { None },
         })
     }
 
-    /// The log no longer has these records, so their texts are those of their sends.
+    /// The offset that each group has committed in a partition.
+    fn committed_offsets(&self, name: &TopicPartition) -> impl Iterator<Item = i64> {
+        let offsets = self.observer.groups().iter().flat_map(|group| &group.offsets);
+        offsets
+            .filter(move |offset| offset.partition == *name)
+            .filter_map(|offset| offset.committed)
+    }
+
+    /// Marks the columns that consumers have missed. The log no longer has those records, so their texts are those of
+    /// their sends.
     fn mark_missed(&self, name: &TopicPartition, log: &mut ReplicaView, columns: &[Range<i64>], missed: &[Range<i64>]) {
         let is_missed = |column: &Range<i64>| {
             missed
                 .iter()
-                .any(|of| of.start <= column.start && column.end <= of.end)
+                .any(|range| range.start <= column.start && column.end <= range.end)
         };
         for (index, column) in columns.iter().enumerate().filter(|(_, column)| is_missed(column)) {
             if column.end - column.start > 1 {
                 log.gap_marks[index] = Some(RecordMark::Missed);
                 continue;
             }
+
             let send = self.observer.history.send_in_replica(name, log.node, column.start);
             log.cells[index] = Some(RecordView {
                 record: send.map(|send| send.id),
@@ -216,7 +207,21 @@ impl Partitions<'_, '_> {
     }
 }
 
-/// `None` unless the log has transactional data.
+/// Adds the runs of marked records in each replica's entries, and the ranges that consumers have missed.
+fn add_runs(interest: &mut Interest, replicas: &[Vec<Entry>], missed: &[Range<i64>]) {
+    for entries in replicas {
+        // The records that compaction has kept matter more than the offsets that it has removed.
+        let kept = entries
+            .iter()
+            .filter(|entry| entry.mark != Some(RecordMark::Compacted));
+        interest.add_marks(kept.map(|entry| (entry.offset, entry.mark)));
+    }
+    for offsets in missed {
+        interest.runs.push((offsets.clone(), RecordMark::Missed));
+    }
+}
+
+/// The last stable offset of a partition, if its log has transactional data.
 fn last_stable_offset(
     observer: &Observer<'_>,
     name: &TopicPartition,
@@ -224,14 +229,12 @@ fn last_stable_offset(
     history: &PartitionHistory,
 ) -> Option<i64> {
     let log = log.reference();
-    let in_batches = log
-        .batches
-        .iter()
-        .any(Batch::is_transactional)
-        .then(|| log.last_stable_offset());
+    let is_transactional = log.batches.iter().any(Batch::is_transactional);
+    let in_batches = is_transactional.then(|| log.last_stable_offset());
     if log.read_from == log.start {
         return in_batches;
     }
+
     // A transaction that began before the batches that were read is only in the broker's state.
     let server = servers(observer.snapshot.lab).find(|(node, _)| *node == log.node);
     let Some(known) = server.and_then(|(_, server)| server.partition_transactions(&name.topic, name.partition)) else {
@@ -241,8 +244,9 @@ fn last_stable_offset(
     (has_markers || !known.open.is_empty()).then_some(known.last_stable_offset)
 }
 
-/// The offsets that have not been read are one gap, or two if a boundary lies among them.
+/// Splits a log into columns. The offsets that have not been read are one gap, or two if a boundary lies among them.
 fn columns(all: Range<i64>, width: usize, interest: &Interest) -> Vec<Range<i64>> {
+    // Each of the two gaps must have at least two offsets, because a single offset is a cell.
     let inside = all.start + 2..interest.first_cell.min(all.end) - 1;
     let Some(&boundary) = interest.boundaries.iter().find(|boundary| inside.contains(boundary)) else {
         return elide(all, width, interest);
@@ -260,27 +264,22 @@ fn replica(
     columns: &[Range<i64>],
     decoded: &mut DecodedBatches,
 ) -> ReplicaView {
-    let contents = columns.iter().map(|column| {
+    let mut cells = Vec::new();
+    let mut gap_marks = Vec::new();
+    for column in columns {
         let index = |offset| entries.partition_point(|entry| entry.offset < offset);
         let entries = &entries[index(column.start)..index(column.end)];
-        if column.end - column.start > 1 {
+        let is_gap = column.end - column.start > 1;
+        if is_gap {
             let is_read = column.start.max(log.start) >= log.read_from;
-            return (None, shared_mark(entries.iter().map(|entry| entry.mark)).filter(|_| is_read));
+            cells.push(None);
+            gap_marks.push(if is_read { shared_mark(entries.iter().map(|entry| entry.mark)) } else { None });
+        } else {
+            cells.push(entries.first().and_then(|entry| cell(name, entry, log, decoded)));
+            gap_marks.push(None);
         }
-        if let [Entry { offset, mark: mark @ Some(RecordMark::Compacted), .. }] = *entries {
-            return (
-                Some(RecordView { partition: Some(name.clone()), offset: Some(offset), mark, ..RecordView::default() }),
-                None,
-            );
-        }
-        (
-            entries
-                .first()
-                .and_then(|entry| Some(cell(name, entry, log.batch_at(entry.offset)?, decoded))),
-            None,
-        )
-    });
-    let (cells, gap_marks) = contents.unzip();
+    }
+
     let ReplicaLog { node, start: log_start, end: log_end, high_watermark, .. } = *log;
     let is_truncated = history
         .replicas
@@ -289,23 +288,32 @@ fn replica(
     ReplicaView { node, log_start, log_end, high_watermark, is_truncated, flushed_offset: None, cells, gap_marks }
 }
 
-fn cell(name: &TopicPartition, entry: &Entry, batch: &Batch<Bytes>, decoded: &mut DecodedBatches) -> RecordView {
+fn cell(name: &TopicPartition, entry: &Entry, log: &ReplicaLog, decoded: &mut DecodedBatches) -> Option<RecordView> {
+    let empty = RecordView {
+        partition: Some(name.clone()),
+        offset: Some(entry.offset),
+        mark: entry.mark,
+        ..RecordView::default()
+    };
+    if entry.mark == Some(RecordMark::Compacted) {
+        return Some(empty);
+    }
+
+    let batch = log.batch_at(entry.offset)?;
     let records = decoded
         .entry((entry.leader_epoch, batch.base_offset()))
         .or_insert_with(|| decode(batch));
     let record = records.iter().find(|(offset, ..)| *offset == entry.offset);
-    RecordView {
+    Some(RecordView {
         record: entry.send,
         key: record.and_then(|(_, key, _)| key.as_deref()).map(display_text),
         value: record.and_then(|(.., value)| value.as_deref()).map(value_text),
-        partition: Some(name.clone()),
-        offset: Some(entry.offset),
-        mark: entry.mark,
         batch: Some(batch_view(batch, entry)),
-    }
+        ..empty
+    })
 }
 
-/// `entry` is one of the batch's records.
+/// Describes a batch for one of its records, whose entry is `entry`.
 pub(in crate::view) fn batch_view(batch: &Batch<Bytes>, entry: &Entry) -> BatchView {
     BatchView {
         base_offset: batch.base_offset(),

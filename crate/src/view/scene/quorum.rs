@@ -9,7 +9,7 @@ use crate::raft::{Quorum, VoterRole};
 /// How many offsets of the metadata log are drawn.
 const TAIL_OFFSETS: i64 = 6;
 
-/// A node that is down has its last state.
+/// A voter of the metadata quorum. A node that is down has its last state.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
@@ -19,9 +19,9 @@ pub(crate) struct VoterView {
     /// Whom it has voted for in its current epoch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub voted_for: Option<i32>,
-    /// In its own election: the votes or pre-votes that it has, including its own.
+    /// The votes or pre-votes that it has in its own election, including its own vote.
     pub votes: usize,
-    /// The same for every voter.
+    /// The first offset that is drawn, which is the same for every voter.
     pub first_offset: i64,
     /// The epoch of each record from `first_offset` on.
     pub log: Vec<i32>,
@@ -32,6 +32,7 @@ pub(super) fn voters(lab: &Lab) -> Vec<VoterView> {
     let voters = || servers(lab).filter_map(|(node, server)| Some((node, server.quorum()?)));
     let end = voters().map(|(_, quorum)| quorum.end_offset()).max().unwrap_or(0);
     let first_offset = (end - TAIL_OFFSETS).max(0);
+
     let view = |(node, quorum): (i32, &Quorum)| {
         let state = quorum.voter_state()?;
         Some(VoterView {

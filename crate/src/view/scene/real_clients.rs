@@ -8,11 +8,12 @@ use crate::gateway::real_client::RealClient;
 use crate::history::accumulated::{ClientHistory, Sender};
 use crate::history::observer::Observer;
 use crate::history::status::Status;
+use crate::history::story::Lane;
 
-/// Of the clients that are not connected, only the newest have a card.
+/// How many clients that are not connected have a card. The newest get them.
 const DISCONNECTED_MAX: usize = 8;
 
-/// A client can send any number, and a larger one cannot be passed to JavaScript.
+/// The largest number that can be passed to JavaScript. A client can send a larger one.
 const SAFE_INTEGER_MAX: i64 = (1 << 53) - 1;
 
 pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options: &SceneOptions) -> Vec<ClientView> {
@@ -20,30 +21,26 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
     let empty = ClientHistory::default();
     let mut cards = Vec::new();
     let mut disconnected = 0;
-    for (lane, process) in observer
-        .snapshot
-        .story
-        .lanes
-        .iter()
-        .map(|lane| lane.process)
-        .enumerate()
-        .rev()
-    {
+
+    // The newest clients come first, so that they get the cards of disconnected clients.
+    for (lane, &Lane { process, .. }) in observer.snapshot.story.lanes.iter().enumerate().rev() {
         let Some(frames) = lab.frame_observer(process) else { continue };
         let admin = [RealClient::new(frames.client_id().to_owned(), ClientKind::Admin)];
         let clients = if frames.clients().is_empty() { &admin } else { frames.clients() };
-        for (index, client) in clients
-            .iter()
-            .enumerate()
-            .rev()
-            .filter(|(_, client)| options.has_card(&client.name))
-        {
-            // Some connections carry only requests that name no producer or member.
-            let is_connected = if clients.len() == 1 { frames.is_connected() } else { !client.connections.is_empty() };
-            disconnected += usize::from(!is_connected);
-            if !is_connected && disconnected > DISCONNECTED_MAX {
+        for (index, client) in clients.iter().enumerate().rev() {
+            if !options.has_card(&client.name) {
                 continue;
             }
+
+            // Some connections carry only requests that name no producer or member.
+            let is_connected = if clients.len() == 1 { frames.is_connected() } else { !client.connections.is_empty() };
+            if !is_connected {
+                disconnected += 1;
+                if disconnected > DISCONNECTED_MAX {
+                    continue;
+                }
+            }
+
             let sender = Sender::Real(process, index);
             let history = observer.history.undeclared.get(&sender).unwrap_or(&empty);
             let committed = client.committed.iter().map(|(partition, offset)| CommittedView {
@@ -51,24 +48,24 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
                 offset: (*offset).clamp(-1, SAFE_INTEGER_MAX),
             });
             let has_own_lane = is_connected && clients.len() == 1;
+            let is_member = match client.group.as_ref().and_then(|id| observer.group(id)) {
+                Some(group) => group
+                    .members
+                    .iter()
+                    .any(|member| client.member_id.as_ref() == Some(&member.id)),
+                None => client.member_id.is_some() && is_connected,
+            };
+
             cards.push(ClientView {
                 status: if is_connected { Status::Running } else { Status::Closed },
                 acks: client.acks.map(acks_text),
                 group: client.group.clone(),
-                is_member: match client.group.as_ref().and_then(|id| observer.group(id)) {
-                    Some(group) => group
-                        .members
-                        .iter()
-                        .any(|member| client.member_id.as_ref() == Some(&member.id)),
-                    None => client.member_id.is_some() && is_connected,
-                },
+                is_member,
                 transactional_id: client.transactional_id.clone(),
                 read_committed: client.is_read_committed,
-                assignment: client.assignment.iter().filter(|_| is_connected).cloned().collect(),
+                assignment: if is_connected { client.assignment.iter().cloned().collect() } else { Vec::new() },
                 error: client.error.map(|(_, error)| error.name()),
-                network: has_own_lane
-                    .then(|| network(observer, lane, client.acks == Some(0)))
-                    .flatten(),
+                network: if has_own_lane { network(observer, lane, client.acks == Some(0)) } else { None },
                 real: Some(RealClientView {
                     client_id: frames.client_id().to_owned(),
                     producer_id: client.producer_id.map(|id| id.min(SAFE_INTEGER_MAX)),
@@ -80,6 +77,7 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
             });
         }
     }
+
     cards.reverse();
     cards
 }

@@ -44,7 +44,7 @@ impl Reason {
     }
 }
 
-/// At most one for each card and each topic.
+/// The reasons of a scene, with at most one for each card and each topic.
 pub(super) fn all(observer: &Observer<'_>, cards: &[(&String, Sender)], is_drawn: TopicFilter<'_>) -> Vec<Reason> {
     let finder = Finder { observer, is_drawn, now: observer.snapshot.lab.world().now() };
     let mut reasons = Vec::new();
@@ -52,22 +52,17 @@ pub(super) fn all(observer: &Observer<'_>, cards: &[(&String, Sender)], is_drawn
         let reason = finder.of_consumer(*sender).or_else(|| finder.of_producer(*sender));
         reasons.extend(reason.map(|reason| Reason { subject: name.to_string(), ..reason }));
     }
-    for partition in observer
-        .history
-        .partitions
-        .keys()
-        .filter(|partition| is_drawn(&partition.topic))
-    {
-        if reasons
+
+    for partition in observer.history.partitions.keys() {
+        // The partitions of one topic are consecutive.
+        let has_reason = reasons
             .last()
-            .is_none_or(|last| !last.is_topic || last.subject != partition.topic)
+            .is_some_and(|last| last.is_topic && last.subject == partition.topic);
+        if is_drawn(&partition.topic)
+            && !has_reason
+            && let Some(reason) = finder.of_log(partition)
         {
-            let subject = partition.topic.clone();
-            reasons.extend(
-                finder
-                    .of_log(partition)
-                    .map(|reason| Reason { subject, is_topic: true, ..reason }),
-            );
+            reasons.push(Reason { subject: partition.topic.clone(), is_topic: true, ..reason });
         }
     }
     reasons
@@ -106,21 +101,26 @@ impl Finder<'_, '_> {
             .or_else(|| self.held_fetch(sender, &consumer))
     }
 
-    /// With any other protocol, the broker assigns a new partition.
+    /// The reason why a classic group has not assigned a new partition. With any other protocol, the broker assigns it.
     fn unassigned(&self, consumer: &ConsumerState) -> Option<Reason> {
         let group = self.observer.group(consumer.group.as_ref()?)?;
         let is_settled = group.protocol == "classic" && group.state == GroupState::Stable;
-        group
+        let is_member = group
             .members
             .iter()
-            .find(|member| is_settled && Some(&member.id) == consumer.member_id.as_ref())?;
-        let subscribed = self
-            .observer
-            .logs()
-            .partitions
-            .keys()
-            .filter(|it| consumer.topics.contains(&it.topic));
-        let mut unread = subscribed.filter(|it| group.members.iter().all(|member| !member.assignment.contains(it)));
+            .any(|member| Some(&member.id) == consumer.member_id.as_ref());
+        if !is_settled || !is_member {
+            return None;
+        }
+
+        let partitions = self.observer.logs().partitions.keys();
+        let subscribed = partitions.filter(|partition| consumer.topics.contains(&partition.topic));
+        let mut unread = subscribed.filter(|partition| {
+            group
+                .members
+                .iter()
+                .all(|member| !member.assignment.contains(partition))
+        });
         let first = topics::display(unread.next()?);
         let last = unread.next_back();
         let partitions = last.map_or(first.clone(), |last| format!("{first} … {}", topics::display(last)));
@@ -143,47 +143,52 @@ impl Finder<'_, '_> {
         let client = observer.running(sender);
         if let Some(why) = observer.why_stalled(sender, self.now) {
             let lingers = matches!(client?.stall(self.now), Some(Stall::Linger { .. }));
-            return Some(Reason::gauged(
-                why,
-                gauges::of_producer(observer, sender, Detail::Batching).filter(|_| lingers),
-            ));
+            let gauge = if lingers { gauges::of_producer(observer, sender, Detail::Batching) } else { None };
+            return Some(Reason::gauged(why, gauge));
         }
+
         let sends = observer
             .history
             .sends
             .recent()
             .iter()
-            .rev()
             .filter(|send| send.sender == Some(sender));
-        let sends = Vec::from_iter(sends.take(STICKY_RECORDS_MIN));
-        let partition = sends
-            .first()?
-            .partition
-            .as_ref()
-            .filter(|partition| (self.is_drawn)(&partition.topic))?;
+        let newest = Vec::from_iter(sends.rev().take(STICKY_RECORDS_MIN));
+        let partition = newest.first()?.partition.as_ref()?;
         let topic = &partition.topic;
-        let count = self.partition_count(&partition.topic);
-        if let Some(producer) = client.and_then(|client| client.producer_state(topic, self.now)) {
-            if let Some(known) = producer.partition_count.filter(|known| *known < count) {
-                return self
-                    .until_refresh(message!("reason-stale-producer", topic, count, known), producer.metadata_refresh);
-            }
-            producer.sticky?;
+        if !(self.is_drawn)(topic) {
+            return None;
         }
-        let sticky = sends
+
+        let count = self.partition_count(topic);
+        let producer = client.and_then(|client| client.producer_state(topic, self.now));
+        if let Some(producer) = &producer
+            && let Some(known) = producer.partition_count
+            && known < count
+        {
+            let why = message!("reason-stale-producer", topic, count, known);
+            return self.until_refresh(why, producer.metadata_refresh);
+        }
+
+        let has_no_sticky_partition = producer.is_some_and(|producer| producer.sticky.is_none());
+        let sticky = newest
             .iter()
-            .filter(|it| it.key.is_none() && !it.has_partition && it.partition.as_ref() == Some(partition));
-        (count > 1 && sticky.count() == STICKY_RECORDS_MIN).then(|| {
-            let why = message!("reason-sticky", partition = topics::display(partition));
-            Reason::gauged(why, gauges::of_producer(observer, sender, Detail::Partitioner))
-        })
+            .filter(|send| send.key.is_none() && !send.has_partition && send.partition.as_ref() == Some(partition));
+        if has_no_sticky_partition || count <= 1 || sticky.count() != STICKY_RECORDS_MIN {
+            return None;
+        }
+
+        let why = message!("reason-sticky", partition = topics::display(partition));
+        Some(Reason::gauged(why, gauges::of_producer(observer, sender, Detail::Partitioner)))
     }
 
     fn of_log(&self, TopicPartition { topic, partition }: &TopicPartition) -> Option<Reason> {
         let lab = self.observer.snapshot.lab;
         let (leader, _) = latest_leader(lab, topic, *partition)?;
         let (_, server) = servers(lab).find(|(node, _)| *node == leader)?;
-        Some(match server.cleanup_wait(topic, *partition, lab.world().clock(*lab.servers().get(&leader)?))? {
+        let clock = lab.world().clock(*lab.servers().get(&leader)?);
+
+        Some(match server.cleanup_wait(topic, *partition, clock)? {
             CleanupWait::Check { setting, elapsed_ms, interval_ms } => {
                 Reason::timed(message!("reason-retention-check"), Some(level(setting, elapsed_ms, interval_ms)))
             }

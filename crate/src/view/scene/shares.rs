@@ -15,10 +15,11 @@ use crate::node::{RecordState, TopicPartition};
 pub struct ShareView {
     pub group: String,
     pub start_offset: i64,
-    /// `None` while all nodes are down.
+    /// The group's limit of deliveries, which is unknown while all nodes are down.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) delivery_count_limit: Option<i16>,
-    /// Ascending, and independent of the columns. Without the offsets before the group's first, and a long run's oldest.
+    /// The ranges are ascending, and independent of the columns. They omit the offsets before the group's first, and a
+    /// long run's oldest.
     pub ranges: Vec<ShareRange>,
 }
 
@@ -29,7 +30,7 @@ pub struct ShareView {
 #[non_exhaustive]
 pub struct ShareRange {
     pub from: i64,
-    /// Exclusive.
+    /// The offset after the last record.
     pub to: i64,
     pub state: RecordState,
     pub delivery_count: i16,
@@ -66,6 +67,7 @@ pub(super) fn of_partition(observer: &Observer<'_>, name: &TopicPartition, high_
             .unwrap_or(id),
         until_us: since(lab.begun().unwrap_or_default(), until),
     };
+
     let shares = observer
         .history
         .shares
@@ -76,21 +78,17 @@ pub(super) fn of_partition(observer: &Observer<'_>, name: &TopicPartition, high_
         let ranges = share
             .states(high_watermark)
             .into_iter()
-            .map(|(offsets, of)| ShareRange {
+            .map(|(offsets, delivery)| ShareRange {
                 from: offsets.start,
                 to: offsets.end,
-                state: of.state,
-                delivery_count: of.delivery_count,
-                lock: of.lock.map(lock),
+                state: delivery.state,
+                delivery_count: delivery.delivery_count,
+                lock: delivery.lock.map(lock),
             });
+
         let delivery_count_limit = servers(lab).find_map(|(_, server)| {
-            Some(
-                server
-                    .metadata()?
-                    .group_configs(&share.group, server.config())
-                    .share()
-                    .delivery_count_limit,
-            )
+            let configs = server.metadata()?.group_configs(&share.group, server.config());
+            Some(configs.share().delivery_count_limit)
         });
         ShareView {
             delivery_count_limit,

@@ -12,11 +12,12 @@ use crate::history::story::since;
 pub(super) struct DrawnTool<'a> {
     pub name: String,
     pub tool: &'a ToolClient,
-    /// `None` once it has ended.
+    /// The state of the tool's consumer, until the tool has ended.
     pub consumer: Option<ConsumerState>,
     lane: usize,
 }
 
+/// The tools that are running, or have started since the time in the options.
 pub(super) fn drawn<'a>(observer: &Observer<'a>, options: &SceneOptions) -> Vec<DrawnTool<'a>> {
     let lab = observer.snapshot.lab;
     let lanes = &observer.snapshot.story.lanes;
@@ -50,17 +51,16 @@ impl DrawnTool<'_> {
             .iter()
             .flat_map(|consumer| &consumer.positions)
             .map(|(partition, _)| partition.clone());
+
         Some(ClientView {
             status: if is_running { Status::Running } else { Status::Closed },
             acks: tool.acks.map(acks_text),
             // With `--partition`, the tool has a group's name and never joins it.
-            group: tool.group.clone().filter(|_| member_id.is_some() || group.is_some()),
+            group: if member_id.is_some() || group.is_some() { tool.group.clone() } else { None },
             is_member: member.is_some(),
             read_committed: tool.is_read_committed,
             assignment: member.map_or_else(|| assigned.collect(), |member| member.assignment.clone()),
-            network: is_running
-                .then(|| network(observer, *lane, tool.acks == Some(0)))
-                .flatten(),
+            network: if is_running { network(observer, *lane, tool.acks == Some(0)) } else { None },
             ..Card { observer, sender, history: observer.history_of(sender)?, is_drawn, options }
                 .records(name, tool.kind)
         })

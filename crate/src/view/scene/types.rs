@@ -23,13 +23,13 @@ pub struct SceneOptions {
     pub columns: usize,
     /// The most items of a [`RecordList`].
     pub chips: usize,
-    /// If empty, the lesson's.
+    /// The topics to draw. An empty list means the lesson's.
     #[serde(default)]
     pub topics: Vec<String>,
     /// A gap that the reader has opened.
     #[serde(default)]
     pub around: Option<Around>,
-    /// Partitions have no columns. Many replicas are drawn without their records.
+    /// Whether partitions have no columns, so that many replicas can be drawn without their records.
     #[serde(default)]
     pub(crate) without_cells: bool,
     /// The names of the clients to draw, if not all.
@@ -61,14 +61,14 @@ pub struct Around {
 pub struct Scene {
     pub nodes: Vec<NodeView>,
     pub partitions: Vec<PartitionView>,
-    /// Only those that are drawn.
+    /// The clients that are drawn.
     pub clients: Vec<ClientView>,
-    /// Each end is a node id or a client's name.
+    /// The two ends of each cut link. An end is a node id or a client's name.
     pub cut_links: Vec<(String, String)>,
     pub groups: Vec<GroupView>,
     pub transactions: Vec<TransactionView>,
-    /// The ids of those whose producer has begun the next one. `beginTransaction()` sends no request, so their state is
-    /// still that of the previous one.
+    /// The transactional ids whose producer has begun its next transaction. `beginTransaction()` sends no request, so
+    /// their state is still that of the previous one.
     pub(crate) begun_transactions: Vec<String>,
     pub database: Vec<RowView>,
     /// The most recent lines that programs have printed.
@@ -76,14 +76,14 @@ pub struct Scene {
     pub counters: Vec<Reading>,
     pub bars: Vec<Reading>,
     pub totals: Totals,
-    /// Empty unless the lesson shows them; likewise `lag_charts`.
+    /// The quorum's voters. This list and `lag_charts` are empty unless the lesson shows them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) voters: Vec<VoterView>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) lag_charts: Vec<LagChart>,
-    /// Only in a live run.
+    /// What the clients and logs of a live run wait for.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) reasons: Vec<Reason>,
@@ -167,12 +167,12 @@ pub enum ReadingValue {
 pub struct Totals {
     pub sent: usize,
     pub acknowledged: usize,
-    /// `acknowledged` then includes sends that were only reported as sent.
+    /// Whether any send had acks=0. `acknowledged` then includes sends that were only reported as sent.
     pub(crate) has_acks_zero: bool,
     pub failed: usize,
-    /// In the leaders' logs, including duplicates but not transaction markers.
+    /// The records in the leaders' logs, including duplicates but not transaction markers.
     pub in_log: usize,
-    /// By retention, compaction or DeleteRecords. Only for a host's cluster.
+    /// The records that retention, compaction or DeleteRecords has removed. Only a host's cluster has this count.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) deleted: Option<usize>,
     pub lost: usize,
@@ -182,9 +182,9 @@ pub struct Totals {
     pub processed: usize,
     pub skipped: usize,
     pub repeated: usize,
-    /// Deleted before they were read.
+    /// The records that were deleted before they were read.
     pub(crate) missed: usize,
-    /// Of all groups. `None` until one has committed an offset.
+    /// The total lag of all groups, once any of them has committed an offset.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lag: Option<i64>,
 }
@@ -199,12 +199,12 @@ pub struct NodeView {
     pub controller: bool,
     pub active_controller: bool,
     pub status: Status,
-    /// During a controlled shutdown, in which it still runs.
+    /// Whether it is in a controlled shutdown, during which it still runs.
     pub is_shutting_down: bool,
     /// How it last went down, once it serves again. A pause does not count.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recovered_from: Option<Status>,
-    /// In a live run, while its heartbeats are overdue and it is not fenced yet.
+    /// Its session in a live run, while its heartbeats are overdue and it is not fenced yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expiring_session: Option<ExpiringSession>,
     /// How many of its next Produce responses the reader has chosen to lose.
@@ -241,9 +241,10 @@ pub struct PartitionView {
     pub min_isr: usize,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reassignment: Option<ReassignmentView>,
-    /// Ascending, from the lowest log start offset or missed record to the highest log end offset of all replicas.
+    /// The columns ascend from the lowest log start offset or missed record to the highest log end offset of all
+    /// replicas.
     pub columns: Vec<Column>,
-    /// Only once the log has transactional data.
+    /// The last stable offset, once the log has transactional data.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_stable_offset: Option<i64>,
     pub replicas: Vec<ReplicaView>,
@@ -251,14 +252,15 @@ pub struct PartitionView {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub shares: Vec<ShareView>,
-    /// Of the drawn consumers that read it.
+    /// The positions of the drawn consumers that read it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) positions: Vec<PositionView>,
     /// The last batch that its sequence number kept out of the log, if the lesson shows those.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) rejection: Option<Rejection>,
-    /// In a storyboard, for each smaller number of columns from 4 on: the indices of those that start a cell or a gap.
+    /// A storyboard's layouts with fewer columns. For each smaller number from 4 on, it lists the indices of the columns
+    /// that start a cell or a gap.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub narrower: Option<Vec<Vec<usize>>>,
 }
@@ -279,7 +281,7 @@ pub struct ReassignmentView {
 #[non_exhaustive]
 pub struct Column {
     pub from: i64,
-    /// Exclusive.
+    /// The offset after the column's last.
     pub to: i64,
 }
 
@@ -313,9 +315,10 @@ pub struct RecordView {
     /// The send id.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record: Option<usize>,
-    /// Without size padding, and cut to 40 characters; likewise `value`, but a JSON object to 160 bytes.
+    /// The key, without size padding and cut to 40 characters.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
+    /// The value, cut like the key. A JSON object is cut to 160 bytes instead.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -324,7 +327,7 @@ pub struct RecordView {
     pub offset: Option<i64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mark: Option<RecordMark>,
-    /// Only in the cells of a log.
+    /// The record's batch, which only the cells of a log have.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub batch: Option<BatchView>,
 }
@@ -341,7 +344,7 @@ pub struct BatchView {
     pub leader_epoch: i32,
     pub producer_id: i64,
     pub producer_epoch: i16,
-    /// Of this record, not of the batch's first. −1 without idempotence.
+    /// The sequence number of this record, not of the batch's first. It is −1 without idempotence.
     pub sequence: i32,
 }
 
@@ -354,7 +357,7 @@ pub struct RecordList {
     /// How many records the items stand for.
     pub total: usize,
     pub items: Vec<ListItem>,
-    /// As [`PartitionView::narrower`], of the items.
+    /// The layouts with fewer items, in the form of [`PartitionView::narrower`].
     #[serde(skip_serializing_if = "Option::is_none")]
     pub narrower: Option<Vec<Vec<usize>>>,
 }
@@ -398,7 +401,7 @@ pub struct ClientView {
     /// The line of its program, from 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub line: Option<u32>,
-    /// A call has not returned.
+    /// Whether its last call has not returned.
     pub blocked: bool,
     /// The consumer whose program uses this producer.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -407,11 +410,12 @@ pub struct ClientView {
     pub acks: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
-    /// Of `group`. While the coordinator is down, a client that has joined and not closed counts as one.
+    /// Whether it is a member of `group`. While the coordinator is down, a client that has joined and not closed counts
+    /// as one.
     pub(crate) is_member: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub transactional_id: Option<String>,
-    /// If the lesson shows sequence numbers, or the epochs of a transactional producer.
+    /// Its producer id and epoch, if the lesson shows sequence numbers, or the epochs of a transactional producer.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) producer_id_and_epoch: Option<(i64, i16)>,
     pub read_committed: bool,
@@ -423,14 +427,14 @@ pub struct ClientView {
     pub failed: RecordList,
     /// The records of drawn topics that `poll()` has returned.
     pub received: RecordList,
-    /// If the program has `handle`. Skipped records are listed in place.
+    /// The records that it has processed, if its program has `handle`. Skipped records are listed in place.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub processed: Option<RecordList>,
     /// Its first worker threads.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) threads: Vec<ThreadView>,
-    /// Empty unless the lesson shows them; likewise `key_paths`.
+    /// Its gauges. This list and `key_paths` are empty unless the lesson shows them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) gauges: Vec<Gauge>,
@@ -444,7 +448,7 @@ pub struct ClientView {
     pub error: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub network: Option<NetworkView>,
-    /// Set for a real client. Its `received` records are those that it has fetched.
+    /// The details of a real client, whose `received` records are those that it has fetched.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub real: Option<RealClientView>,
 }
