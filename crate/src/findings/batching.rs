@@ -5,7 +5,7 @@ use super::{ClientKey, Context, FindingKind};
 use crate::node::{Duration, Instant, Note, Observation};
 use crate::ordered::BTreeMap;
 
-/// At a lower rate, batching would save little.
+/// How many requests within [`WINDOW`] are a finding. At a lower rate, batching would save little.
 const REQUESTS_MIN: usize = 100;
 const WINDOW: Duration = Duration::from_ms(10_000);
 

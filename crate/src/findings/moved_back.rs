@@ -15,9 +15,9 @@ const CORRECTION_WITHIN: Duration = Duration::from_ms(60_000);
 
 #[derive(Default)]
 pub(super) struct MovedBack {
-    /// By partition and group id.
+    /// What is known of each committed offset, by partition and group id.
     offsets: BTreeMap<TopicPartition, BTreeMap<String, GroupOffset>>,
-    /// At most one for each partition and group.
+    /// Each partition and group has at most one suspect.
     suspects: Vec<Suspect>,
 }
 

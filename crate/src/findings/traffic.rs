@@ -55,7 +55,7 @@ impl SentBatches {
 #[derive(Default)]
 pub(super) struct Consumers {
     fetched: i64,
-    /// By group id, which is empty if it is unknown.
+    /// The offsets of each group, by its id, which is empty if it is unknown.
     groups: BTreeMap<String, BTreeMap<TopicPartition, Offsets>>,
 }
 

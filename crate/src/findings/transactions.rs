@@ -10,7 +10,7 @@ const BLOCKED_MAX: Duration = Duration::from_ms(10_000);
 
 #[derive(Default)]
 pub(super) struct Transactions {
-    /// At most one for each partition.
+    /// Each partition has at most one block.
     blocks: Vec<Block>,
 }
 

@@ -45,7 +45,7 @@ struct Batch {
     has_other_headers: bool,
     /// Another batch has some of its records.
     is_repeated: bool,
-    /// With acks=0, a producer takes every batch as written.
+    /// Whether its producer takes it as written, which with acks=0 is true of every batch.
     is_acknowledged: bool,
     state: State,
     /// The base offset and the leader epoch are valid once the batch is appended.

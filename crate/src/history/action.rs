@@ -1,5 +1,5 @@
-//! What a reader can do to a run. Actions name their objects by meaning, never by event ordinal, so they can be replayed
-//! on another version of the engine.
+//! What a reader can do to a run. Actions name their objects by meaning, never by event ordinal, so they can be
+//! replayed on another version of the engine.
 
 use serde::{Deserialize, Serialize};
 

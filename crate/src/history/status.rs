@@ -42,27 +42,27 @@ impl Status {
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum RecordMark {
-    /// Acknowledged, and not in the leader's log.
+    /// The record was acknowledged, and is not in the leader's log.
     Lost,
-    /// In this replica but not in the leader's log, and not lost.
+    /// The record is in this replica but not in the leader's log, and is not lost.
     Diverged,
     /// A later copy, or a record that is received or processed again.
     Duplicate,
-    /// After a record that its producer sent later.
+    /// The record follows one that its producer sent later.
     Reordered,
     Aborted,
     /// Its transaction has no marker yet.
     Open,
     CommitMarker,
     AbortMarker,
-    /// Reported as failed, yet in the log.
+    /// The record was reported as failed, yet is in the log.
     Written,
-    /// Below the committed offset, but never processed.
+    /// The record is below the committed offset, but was never processed.
     Skipped,
     /// Compaction has removed the record at this offset. Its cell has no key, value or batch.
     Compacted,
     /// A real client has fetched this offset before.
     FetchedAgain,
-    /// Deleted before a consumer that was reading the partition had received it.
+    /// The record was deleted before a consumer that was reading the partition had received it.
     Missed,
 }

@@ -52,8 +52,8 @@ pub(crate) struct Send {
     pub has_partition: bool,
     /// The number, from 1, of its client's retry that last included this send. It is 0 if none did.
     pub last_retry: usize,
-    /// The first send with the same topic, key and value. It differs if a scripted program sent the record again, or a real
-    /// client retried it in another partition or after its acknowledgement.
+    /// The first send with the same topic, key and value. It differs if a scripted program sent the record again, or a
+    /// real client retried it in another partition or after its acknowledgement.
     pub original: usize,
     /// A real client's number for the record, which its retries share.
     pub observed_id: Option<u64>,

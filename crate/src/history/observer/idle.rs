@@ -92,8 +92,8 @@ impl Observer<'_> {
         })
     }
 
-    /// Why a running consumer gets no records, if it will not get any by itself. Once it has received some, being at the
-    /// end of the log needs no reason.
+    /// Why a running consumer gets no records, if it will not get any by itself. Once it has received some, being at
+    /// the end of the log needs no reason.
     pub fn why_idle(&self, sender: Sender) -> Option<Idle> {
         let history = self.history_of(sender)?;
         let client = self.running(sender)?;

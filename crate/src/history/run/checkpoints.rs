@@ -1,5 +1,5 @@
-//! Keyframes and saved folds, which make a seek or an action independent of the run's length, and the memory limits of a
-//! live run.
+//! Keyframes and saved folds, which make a seek or an action independent of the run's length, and the memory limits of
+//! a live run.
 //!
 //! Sizes are estimated from the events and the disks, so that every build discards and stops at the same event.
 
@@ -18,8 +18,8 @@ const CHECKPOINT_EVERY: u64 = 8 * KEYFRAME_EVERY;
 /// Large records bring a checkpoint forward, and with it the check of the limits.
 const CHECKPOINT_BYTES_MAX: usize = 12 << 20;
 
-/// On the way to a distant instant, the events between two checkpoints are this many times as large as the copied sends,
-/// up to a part of the window.
+/// On the way to a distant instant, the events between two checkpoints are this many times as large as the copied
+/// sends, up to a part of the window.
 const FAR_DISTANCE_FACTOR: usize = 8;
 const FAR_CHECKPOINT_BYTES_MAX: usize = WINDOW_BYTES_MAX / 3;
 
@@ -55,7 +55,7 @@ const PROGRAM_BYTES_PER_EVENT_BYTE: usize = 2;
 #[derive(Clone)]
 pub(super) struct Checkpoint {
     history: History,
-    /// Only the first checkpoint and those of a live run have one.
+    /// The story, which only the first checkpoint and those of a live run have.
     story: Option<StoryCheckpoint>,
     /// The estimated memory of this checkpoint, and of the events and keyframes since the previous one.
     bytes: usize,

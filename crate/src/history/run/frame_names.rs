@@ -2,7 +2,8 @@
 //! format must not change.
 //!
 //! A request is `FROM.TO.API[_SUBJECT].N`: the n-th request between those two lanes with that API and subject. The
-//! subject of a Produce is its records and that of a Fetch its offsets. A response is its request's name and `.response`.
+//! subject of a Produce is its records and that of a Fetch its offsets. A response is its request's name and
+//! `.response`.
 //!
 //! A live run discards old frames, so it cannot count them. Its names are `FROM.TO.API.atUS.N`: the n-th frame between
 //! those two lanes with that API that was sent in this microsecond.
@@ -28,7 +29,7 @@ pub(super) struct FrameNames {
     by_name: BTreeMap<String, usize>,
     /// How many requests have had each name, without its number.
     counts: BTreeMap<String, usize>,
-    /// By connection and correlation id: the index of the request's name, then of its response's.
+    /// The index of the latest name in each exchange, by connection and correlation id.
     exchanges: BTreeMap<(u64, i32), usize>,
     /// The last subject of a Fetch on each connection. An incremental Fetch omits the offsets that have not changed.
     fetch_subjects: BTreeMap<u64, String>,
@@ -117,7 +118,8 @@ fn timed_write(story: &Story, name: &str) -> Option<WriteId> {
     WriteId::of(frame.write()?)
 }
 
-/// The frame that a timed name has meant, if no other one with its lanes and API was sent within `drift_us` of its time.
+/// The frame that a timed name has meant, if no other one with its lanes and API was sent within `drift_us` of its
+/// time.
 fn moved_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
     let (route, sent) = name.strip_suffix(".1")?.rsplit_once(".at")?;
     let sent: i64 = sent.parse().ok()?;

@@ -69,7 +69,8 @@ impl Samples {
             .push_back(Sample { event: lab.next_ordinal() - 1, us, produced, consumed, lag });
     }
 
-    /// Records the lags that exceed all earlier ones, which may come between two samples. Call this after each new event.
+    /// Records the lags that exceed all earlier ones, which may come between two samples. Call this after each new
+    /// event.
     pub fn update_peaks(&mut self, event: &Event, lab: &Lab, history: &History) {
         if !event.notes().any(|note| matches!(note, Note::HighWatermark { .. })) {
             return;

@@ -222,7 +222,8 @@ impl StoryBuilder {
         self.is_idle(frame.from, frame.event) || self.is_idle(frame.to, frame.event)
     }
 
-    /// Adds the row of a connection attempt, a refusal, a reset or an orderly close. Each becomes known when it arrives.
+    /// Adds the row of a connection attempt, a refusal, a reset or an orderly close. Each becomes known when it
+    /// arrives.
     fn add_control_row(&mut self, event: &Event, events: &dyn Events) -> Option<()> {
         let cause = events.get(event.cause?.event)?;
         let (from, to, conn, kind) = match &event.what {

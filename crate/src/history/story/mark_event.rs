@@ -19,8 +19,8 @@ pub(crate) struct MarkRow {
     pub background: bool,
 }
 
-/// A `member` is a client id, or the name of a real client's card. A `partition` is Kafka's name for it, such as `orders-0`,
-/// and an `exception` is a class name.
+/// A `member` is a client id, or the name of a real client's card. A `partition` is Kafka's name for it, such as
+/// `orders-0`, and an `exception` is a class name.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(tag = "type", rename_all = "kebab-case", rename_all_fields = "camelCase")]
@@ -63,7 +63,7 @@ pub(crate) enum MarkEvent {
     },
     Rebootstrapped,
     Disconnected,
-    /// As in Kafka, a bootstrap server has a negative id.
+    /// A client could not connect to a node. As in Kafka, a bootstrap server has a negative id.
     ConnectionFailed {
         node_id: i32,
     },

@@ -1,7 +1,7 @@
 //! A run as rows: lanes, frames, marks, records and program lines.
 //!
-//! [`StoryBuilder`] adds them one event at a time. Each row has the ordinal of the event that makes it true, so the rows
-//! at a position are found by comparing ordinals.
+//! [`StoryBuilder`] adds them one event at a time. Each row has the ordinal of the event that makes it true, so the
+//! rows at a position are found by comparing ordinals.
 //!
 //! A live run discards its oldest rows. Frames, records and strings keep their ids, which are then no longer indices.
 

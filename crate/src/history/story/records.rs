@@ -256,7 +256,8 @@ impl StoryBuilder {
         }
     }
 
-    /// Adds a console tool's record when it is first put into a batch, because the tool's calls stay inside its process.
+    /// Adds a console tool's record when it is first put into a batch, because the tool's calls stay inside its
+    /// process.
     fn add_tool_record(&mut self, ordinal: u64, lane: usize, call: CallId) {
         if !self.records.has_call(lane, call) {
             let record = Some(self.story.counts().records);

@@ -8,13 +8,13 @@ use crate::node::earliest;
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
 pub enum StepKind {
-    /// To the next event. With background traffic folded, to the next that is drawn.
+    /// Stops at the next event. With background traffic folded, it stops at the next one that is drawn.
     Event,
-    /// To where a frame is sent, arrives or is lost.
+    /// Stops where a frame is sent, arrives or is lost.
     Frame,
-    /// To where a program moves to another line.
+    /// Stops where a program moves to another line.
     Line,
-    /// To a key event, such as a fault.
+    /// Stops at a key event, such as a fault.
     Moment,
 }
 

@@ -41,18 +41,18 @@ pub enum Anomaly {
 #[non_exhaustive]
 pub enum WhyReason {
     // --- lost ---
-    /// With acks=0, no leader appended it.
+    /// The record was sent with acks=0, and no leader appended it.
     NeverAppended,
-    /// With acks=0 or 1, no follower had copied it, or the next leader had not.
+    /// The record was sent with acks=0 or 1, and no follower had copied it, or the next leader had not.
     NotReplicated { acks: u8, leader: Option<i32> },
-    /// With acks=all, the leader was the whole ISR.
+    /// The record was sent with acks=all, but the leader was the whole ISR.
     AloneInIsr,
     /// The partition has one replica, whose disk lost the record.
     SingleReplica,
     /// Every replica that had it lost it from its disk.
     AllCopiesLost,
-    /// The leader came from outside the ISR: by the topic's setting, or at an administrator's request. With `was_alone`,
-    /// the previous leader had been the whole ISR when it acknowledged the record with acks=all.
+    /// The leader came from outside the ISR: by the topic's setting, or at an administrator's request. With
+    /// `was_alone`, the previous leader had been the whole ISR when it acknowledged the record with acks=all.
     UncleanElection { leader: i32, is_requested: bool, was_alone: bool },
     /// The next leader had lost it from its disk, and no follower that had it was eligible. Either flag alone explains
     /// that; with neither, the eligible replicas had shut down uncleanly.

@@ -25,7 +25,7 @@ pub(crate) enum LinkEvent {
         kind: WhyKind,
     },
     // --- producers ---
-    /// Without an id, the call sent an earlier record that equals this one.
+    /// A program called `send`. Without an id, the call sent an earlier record that equals this one.
     SendCalled {
         record_id: Option<usize>,
     },

@@ -86,7 +86,8 @@ impl<'a> Past<'a> {
         Some(Link { lane, frame, ..link })
     }
 
-    /// The faults of processes and links that were in effect at some time from event `from` to event `to`, oldest first.
+    /// The faults of processes and links that were in effect at some time from event `from` to event `to`, oldest
+    /// first.
     pub fn outages(&self, from: u64, to: u64) -> Vec<(Fault, &'a Event)> {
         let mut outages: Vec<(Fault, &Event)> = Vec::new();
         for event in self.events().take_while(|event| event.id.ordinal <= to) {

@@ -137,8 +137,8 @@ impl Observer<'_> {
         Outcome { counters: counters.collect(), totals: self.totals(&self.drawn_clients(presentation)) }
     }
 
-    /// The lesson's clients, with those that their Java programs have created. A live run adds every other client that is
-    /// not an admin client.
+    /// The lesson's clients, with those that their Java programs have created. A live run adds every other client that
+    /// is not an admin client.
     fn drawn_clients(&self, presentation: &Presentation) -> Vec<usize> {
         let clients = &self.snapshot.lab.experiment().clients;
         let programs = self.snapshot.lab.programs();

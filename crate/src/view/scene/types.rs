@@ -259,8 +259,8 @@ pub struct PartitionView {
     /// The last batch that its sequence number kept out of the log, if the lesson shows those.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) rejection: Option<Rejection>,
-    /// A storyboard's layouts with fewer columns. For each smaller number from 4 on, it lists the indices of the columns
-    /// that start a cell or a gap.
+    /// A storyboard's layouts with fewer columns. For each smaller number from 4 on, it lists the indices of the
+    /// columns that start a cell or a gap.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub narrower: Option<Vec<Vec<usize>>>,
 }
