@@ -6,8 +6,9 @@ use crate::experiment::ClientKind;
 use crate::node::{Duration, GroupState, Note, RemovalReason, TopicPartition};
 use crate::ordered::BTreeMap;
 
+/// How many repeated rebalances within [`WINDOW`] are a finding.
 const REBALANCES_MIN: usize = 5;
-/// Long enough for as many default session timeouts of 45 s.
+/// The window is long enough for that many default session timeouts of 45 s.
 const WINDOW: Duration = Duration::from_ms(300_000);
 
 #[derive(Default)]
@@ -47,6 +48,31 @@ pub(super) fn timeout_of(cx: &Context<'_>, member_id: &str, reason: RemovalReaso
     }
 }
 
+/// Reports a removed member, if it was removed for a timeout.
+fn report_timeout(
+    cx: &mut Context<'_>,
+    group: &str,
+    member_id: &str,
+    client_id: String,
+    reason: RemovalReason,
+) -> Option<()> {
+    let cause = timeout_of(cx, member_id, reason)?;
+    let real = cx.lab.real_member(member_id);
+
+    // Neither a killed process nor a client that starts over after a cut connection can leave its group.
+    let is_disconnected = real.is_some_and(|member| member.connections.is_empty());
+    let is_restart = is_disconnected && cause != FindingCause::PollTimeout;
+
+    cx.report(Finding {
+        client: Some(real.map_or(client_id, |member| member.name.clone())),
+        group: Some(group.to_owned()),
+        cause: Some(cause),
+        severity: if is_restart { Severity::Advice } else { Severity::Harm },
+        ..cx.finding(FindingKind::MemberTimedOut, None, 1)
+    });
+    Some(())
+}
+
 /// A share group's members keep fetching while the assignment changes, so a new epoch costs nothing.
 fn is_share_group(cx: &Context<'_>, id: &str) -> bool {
     let mut clients = cx.lab.frame_observers().flat_map(|frames| frames.clients());
@@ -71,23 +97,7 @@ impl Groups {
                 group.vacancies += 1;
                 group.rebalances_with_same_members = 0;
                 let client_id = group.members.remove(member_id)?.client_id;
-
-                let real = cx.lab.real_member(member_id);
-                let client = Some(real.map_or(client_id, |member| member.name.clone()));
-                let group = Some(id.clone());
-                let cause = Some(timeout_of(cx, member_id, *reason)?);
-
-                // Neither a killed process nor a client that starts over after a cut connection can leave its group.
-                let is_disconnected = real.is_some_and(|member| member.connections.is_empty());
-                let is_restart = is_disconnected && cause != Some(FindingCause::PollTimeout);
-                let severity = if is_restart { Severity::Advice } else { Severity::Harm };
-                cx.report(Finding {
-                    client,
-                    group,
-                    cause,
-                    severity,
-                    ..cx.finding(FindingKind::MemberTimedOut, None, 1)
-                });
+                report_timeout(cx, id, member_id, client_id, *reason)?;
             }
             Note::GroupStateChanged { group, state: GroupState::Dead, .. } => _ = self.0.remove(group),
             Note::GroupStateChanged { group, state: GroupState::Stable, generation } => {
@@ -103,7 +113,7 @@ impl Groups {
         Some(&self.0.get(group)?.members.get(member_id)?.partitions)
     }
 
-    /// The fetches of a simulated member are not observed.
+    /// Whether the group has ever had a simulated member, whose fetches are not observed.
     pub fn has_had_simulated_member(&self, group: &str) -> bool {
         self.0.get(group).is_some_and(|group| group.has_had_simulated_member)
     }

@@ -65,7 +65,6 @@ impl Reads {
                 let progress = reads.groups.entry(group.clone()).or_default();
                 progress.check_repeat(cx, (cx.process, *client), group, partition, offsets.clone(), *records);
                 progress.fetch((cx.process, *client), offsets);
-
                 progress.check_skip(cx, groups, group, partition, &reads.exempt);
             }
             Note::Observed(Observation::CommitFailed { client, group, partition, offset, error_code }) => {
@@ -188,7 +187,7 @@ pub(super) fn is_produce(note: &Note) -> bool {
 }
 
 impl PartitionReads {
-    /// After an unclean election, other records get the offsets from `log_end`.
+    /// Forgets the offsets from `log_end` on, because after an unclean election other records get them.
     fn truncate(&mut self, log_end: i64) {
         self.exempt.remove(log_end..i64::MAX);
         self.markers.remove(log_end..i64::MAX);
@@ -275,7 +274,7 @@ impl Progress {
         }
     }
 
-    /// An offset is skipped once the group has both committed and fetched beyond it.
+    /// Reports the offsets that the group has committed and fetched beyond, without fetching them.
     fn check_skip(
         &mut self,
         cx: &mut Context<'_>,

@@ -6,7 +6,7 @@ use crate::node::{Note, Observation, TopicPartition};
 use crate::record::payload::Payload;
 use crate::wire::ErrorCode;
 
-/// The history shows the part in which values differ.
+/// How much of a value is kept. It is this much because the history shows the part in which values differ.
 const VALUE_BYTES_MAX: usize = 1 << 10;
 
 #[derive(Clone, Copy, PartialEq, Eq, serde::Serialize, tsify::Tsify)]
@@ -66,56 +66,68 @@ impl RecordEvents {
 }
 
 impl RecordEvent {
+    fn new(cx: &Context<'_>, kind: RecordEventKind) -> RecordEvent {
+        RecordEvent { kind, us: cx.us, group: None, partition: None, offset: 0, count: 0, value: None, error: None }
+    }
+
+    /// The event that a note stands for, if it is about records.
     fn of(cx: &Context<'_>, note: &Note, writes: &Writes) -> Option<RecordEvent> {
         use RecordEventKind as Kind;
-        let mut value = None;
-        let mut error = None;
-        let (kind, group, partition, offset, count) = match note {
+        let event = |kind, partition: &TopicPartition| RecordEvent {
+            partition: Some(partition.clone()),
+            ..RecordEvent::new(cx, kind)
+        };
+        let commit = |kind, group: &String, partition, offset: i64| RecordEvent {
+            group: Some(group.clone()),
+            offset,
+            ..event(kind, partition)
+        };
+
+        Some(match note {
             Note::Observed(Observation::Batch { partition, records, .. }) => {
                 let first_value = records.first()?.value.as_deref();
-                value = first_value.map(|bytes| Payload::new(bytes, VALUE_BYTES_MAX).into_label());
+                let value = first_value.map(|bytes| Payload::new(bytes, VALUE_BYTES_MAX).into_label());
                 let kind = if records.iter().all(|record| record.is_retry) { Kind::Resent } else { Kind::Sent };
-                (kind, None, Some(partition), 0, records.len() as i64)
+                RecordEvent { count: records.len() as i64, value, ..event(kind, partition) }
             }
             Note::Appended { partition, base_offset, .. } => {
                 cx.led_by(cx.process, partition)?;
-                (Kind::Appended, None, Some(partition), *base_offset, writes.record_count_at(partition, *base_offset)?)
+                let count = writes.record_count_at(partition, *base_offset)?;
+                RecordEvent { offset: *base_offset, count, ..event(Kind::Appended, partition) }
             }
             Note::BatchCompleted { batch, base_offset: offset @ 0.. } => {
-                (Kind::Acknowledged, None, Some(writes.locate((cx.process, *batch))?.0), *offset, 0)
+                let (partition, _) = writes.locate((cx.process, *batch))?;
+                RecordEvent { offset: *offset, ..event(Kind::Acknowledged, partition) }
             }
             Note::Observed(Observation::Rejected { partition, error_code, payloads, .. }) => {
-                error = Some(ErrorCode(*error_code).name());
-                (Kind::Rejected, None, Some(partition), 0, payloads.len() as i64)
+                let error = Some(ErrorCode(*error_code).name());
+                RecordEvent { count: payloads.len() as i64, error, ..event(Kind::Rejected, partition) }
             }
             Note::Observed(Observation::Fetched { group, partition, fetch_offset, next_offset, .. }) => {
-                (Kind::Fetched, group.as_ref(), Some(partition), *fetch_offset, next_offset - fetch_offset)
+                let count = next_offset - fetch_offset;
+                RecordEvent { group: group.clone(), offset: *fetch_offset, count, ..event(Kind::Fetched, partition) }
             }
             Note::Observed(Observation::Acquired { partition, records, .. }) => {
-                (Kind::Acquired, None, Some(partition), 0, i64::from(*records))
+                RecordEvent { count: i64::from(*records), ..event(Kind::Acquired, partition) }
             }
             Note::Observed(Observation::CommitSent { group, partition, offset }) => {
-                (Kind::CommitSent, Some(group), Some(partition), *offset, 0)
+                commit(Kind::CommitSent, group, partition, *offset)
             }
             Note::Observed(Observation::CommitFailed { group, partition, offset, error_code, .. }) => {
-                error = Some(ErrorCode(*error_code).name());
-                (Kind::CommitFailed, Some(group), Some(partition), *offset, 0)
+                let error = Some(ErrorCode(*error_code).name());
+                RecordEvent { error, ..commit(Kind::CommitFailed, group, partition, *offset) }
             }
             Note::OffsetCommitted { group, partition, offset, producer_id } => {
                 let kind = if producer_id.is_some() { Kind::CommitPending } else { Kind::Committed };
-                (kind, Some(group), Some(partition), *offset, 0)
+                commit(kind, group, partition, *offset)
             }
             Note::TransactionStateChanged { state, .. } if state == "PrepareCommit" => {
-                (Kind::TransactionCommitted, None, None, 0, 0)
+                RecordEvent::new(cx, Kind::TransactionCommitted)
             }
             Note::TransactionStateChanged { state, .. } if state == "PrepareAbort" => {
-                (Kind::TransactionAborted, None, None, 0, 0)
+                RecordEvent::new(cx, Kind::TransactionAborted)
             }
             _ => return None,
-        };
-
-        let group = group.cloned();
-        let partition = partition.cloned();
-        Some(RecordEvent { kind, us: cx.us, group, partition, offset, count, value, error })
+        })
     }
 }

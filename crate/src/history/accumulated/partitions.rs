@@ -152,11 +152,11 @@ impl ReplicaHistory {
 
     fn append(&mut self, offsets: Range<i64>, leader_epoch: i32) {
         // A gap within one epoch belongs to it.
-        let continues = offsets.start >= self.end
-            && self
-                .epochs
-                .last()
-                .is_some_and(|(_, last)| *last == Some(leader_epoch));
+        let is_same_epoch = self
+            .epochs
+            .last()
+            .is_some_and(|(_, last)| *last == Some(leader_epoch));
+        let continues = is_same_epoch && offsets.start >= self.end;
         if !continues {
             self.set_end(offsets.start);
             self.begin_epoch(Some(leader_epoch));
@@ -267,8 +267,10 @@ impl History {
             }
             partition.appends.insert((leader_epoch, offsets.start), sends);
         } else if !is_leader {
+            // A follower has copied the batch.
             return None;
         } else if *size == MARKER_BYTES && !reads.flat_map(|event| event.notes()).any(is_produce) {
+            // An append of a marker's size that no Produce request caused is a transaction marker.
             let epoch = partition.epochs.entry(leader_epoch).or_default();
             epoch.markers.insert(offsets.start);
             return None;

@@ -375,7 +375,9 @@ impl History {
             client.batches.retain(|_, batch| batch.sends.iter().any(is_open));
         }
         for terminal in self.terminals.values_mut() {
-            terminal.batches.retain(|_, entry| entry.0.sends.iter().any(is_open));
+            terminal
+                .batches
+                .retain(|_, entry| entry.batch.sends.iter().any(is_open));
         }
         self.sends.requests = requests;
 

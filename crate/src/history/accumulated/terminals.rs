@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::sends::{ProducerBatch, SendOptions};
+use super::sends::{ProducerBatch, SendOptions, Sends};
 use super::{History, SendState, Sender};
 use crate::history::story::sent_bytes;
 use crate::node::{CallId, EffectKind, Input, Note, Observation, ProducerRecord};
@@ -17,8 +17,57 @@ use crate::wire::messages::produce::ProduceRequest;
 pub(super) struct TerminalHistory {
     pub(super) sends: BTreeMap<CallId, usize>,
     last_call: Option<CallId>,
-    /// Each open batch, with the calls of its sends. They are shared with checkpoints.
-    pub(super) batches: BTreeMap<u64, Arc<(ProducerBatch, Vec<CallId>)>>,
+    /// The batches that have no result yet, by id. They are shared with checkpoints.
+    pub(super) batches: BTreeMap<u64, Arc<TerminalBatch>>,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct TerminalBatch {
+    pub batch: ProducerBatch,
+    /// The call of each of the batch's sends.
+    calls: Vec<CallId>,
+}
+
+impl TerminalHistory {
+    /// Adds a call's record to a batch. The record becomes a send unless it is one already.
+    fn add_to_batch(&mut self, sends: &mut Sends, process: ProcessId, call: CallId, batch: u64) {
+        let Some(TerminalBatch { batch, calls }) = self.batches.get_mut(&batch).map(Arc::make_mut) else { return };
+        calls.push(call);
+
+        let id = *self.sends.entry(call).or_insert_with(|| {
+            // A real producer may retry a send that seemed complete.
+            if Some(call) <= self.last_call
+                && let Some(earlier) = sends.observed(process, call.0)
+            {
+                return earlier.id;
+            }
+            let record = ProducerRecord { topic: batch.partition.topic.clone(), ..ProducerRecord::default() };
+            sends.add(None, &record, SendOptions::default())
+        });
+
+        self.last_call = self.last_call.max(Some(call));
+        sends.add_to_batch(id, batch);
+    }
+
+    /// Records a Produce request with these batches.
+    fn send_request(&self, sends: &mut Sends, request: WriteId, acks: Option<i16>, batch_ids: &[u64]) {
+        let known = batch_ids.iter().filter_map(|id| self.batches.get(id));
+        let batches: Vec<_> = known.map(|entry| entry.batch.clone()).collect();
+
+        sends.has_acks_zero |= acks == Some(0);
+        for batch in &batches {
+            sends.update(&batch.sends, |send| send.acks_all = acks == Some(-1));
+        }
+        sends.enter_network(request, batches);
+    }
+
+    fn complete_batch(&mut self, sends: &mut Sends, batch: u64, state: SendState) {
+        let Some(entry) = self.batches.remove(&batch) else { return };
+        sends.set_pending_state(&entry.batch.sends, state);
+        for call in &entry.calls {
+            self.sends.remove(call);
+        }
+    }
 }
 
 impl History {
@@ -30,62 +79,38 @@ impl History {
         }
 
         self.tool_event(process, event);
+
         let terminal = self.terminals.entry(process).or_default();
         for (index, effect) in (0..).zip(event.effects()) {
             let EffectKind::Note(note) = &effect.kind else { continue };
             match note {
                 Note::BatchCreated { batch, partition } => {
                     let empty = ProducerBatch { partition: partition.clone(), sends: Vec::new() };
-                    terminal.batches.insert(*batch, Arc::new((empty, Vec::new())));
+                    terminal
+                        .batches
+                        .insert(*batch, Arc::new(TerminalBatch { batch: empty, calls: Vec::new() }));
                 }
-                Note::RecordBatched { call, batch } => {
-                    let Some((batch, calls)) = terminal.batches.get_mut(batch).map(Arc::make_mut) else { continue };
-                    calls.push(*call);
-                    let record = ProducerRecord { topic: batch.partition.topic.clone(), ..ProducerRecord::default() };
-                    let id = *terminal.sends.entry(*call).or_insert_with(|| {
-                        // A real producer may retry a send that seemed complete.
-                        if Some(*call) <= terminal.last_call
-                            && let Some(earlier) = self.sends.observed(process, call.0)
-                        {
-                            return earlier.id;
-                        }
-                        self.sends.add(None, &record, SendOptions::default())
-                    });
-                    terminal.last_call = terminal.last_call.max(Some(*call));
-                    self.sends.add_to_batch(id, batch);
-                }
+                Note::RecordBatched { call, batch } => terminal.add_to_batch(&mut self.sends, process, *call, *batch),
                 Note::RequestSent { batches, .. } if !batches.is_empty() => {
                     // A request's bytes are the effect after its note.
                     let request = WriteId { ordinal: event.id.ordinal, effect: index + 1 };
-                    let acks = requested_acks(event, request.effect);
-                    let acks_all = acks == Some(-1);
-                    self.sends.has_acks_zero |= acks == Some(0);
-                    let batches: Vec<_> = batches
-                        .iter()
-                        .filter_map(|batch| Some(terminal.batches.get(batch)?.0.clone()))
-                        .collect();
-                    for batch in &batches {
-                        self.sends.update(&batch.sends, |send| send.acks_all = acks_all);
-                    }
-                    self.sends.enter_network(request, batches);
+                    terminal.send_request(&mut self.sends, request, requested_acks(event, request.effect), batches);
                 }
-                Note::BatchCompleted { batch, .. }
-                | Note::BatchFailed { batch, .. }
-                | Note::BatchExpired { batch, .. } => {
-                    let Some(entry) = terminal.batches.remove(batch) else { continue };
-                    let (ProducerBatch { sends, .. }, calls) = &*entry;
-                    let is_ok = matches!(note, Note::BatchCompleted { .. });
-                    let state = if is_ok { SendState::Acknowledged } else { SendState::Failed };
-                    self.sends.set_pending_state(sends, state);
-                    for call in calls {
-                        terminal.sends.remove(call);
-                    }
+                Note::BatchCompleted { batch, .. } => {
+                    terminal.complete_batch(&mut self.sends, *batch, SendState::Acknowledged)
+                }
+                Note::BatchFailed { batch, .. } | Note::BatchExpired { batch, .. } => {
+                    terminal.complete_batch(&mut self.sends, *batch, SendState::Failed);
                 }
                 Note::Observed(Observation::Batch { client, batch, partition, records, .. }) => {
-                    let ids = terminal.batches.get(batch).map_or(&[][..], |entry| &entry.0.sends);
+                    let ids = terminal
+                        .batches
+                        .get(batch)
+                        .map_or(&[][..], |entry| &entry.batch.sends);
                     for (id, record) in ids.iter().zip(records) {
                         self.sends.observe(*id, process, *client, record);
                     }
+
                     let client = self.undeclared.entry(Sender::Real(process, *client)).or_default();
                     let retries = records.iter().filter(|record| record.is_retry).count();
                     client.retries += retries;

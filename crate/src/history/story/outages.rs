@@ -30,9 +30,10 @@ impl StoryBuilder {
             // A controlled shutdown counts from its start, although the broker serves until it has moved its leaders.
             (EventKind::Fault(fault), _) if Appearance::of(fault).status.is_some() => {
                 self.paused.retain(|outage| Some(*outage) != last);
-                match last.filter(|last| outages[*last].start.is_none()) {
-                    Some(last) => outages[last].dead = at,
-                    None => outages.push(new),
+                // A process that was already paused or dying continues its outage.
+                match last {
+                    Some(last) if outages[last].start.is_none() => outages[last].dead = at,
+                    _ => outages.push(new),
                 }
             }
             (EventKind::Fault(Fault::Continue(_)), Some(last)) => {

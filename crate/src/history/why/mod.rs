@@ -15,6 +15,7 @@ pub(crate) use link::{Link, LinkEvent};
 pub(crate) use shares::{covers, transitions};
 
 use self::past::Past;
+use super::accumulated::Send;
 use super::observer::logs::Presence;
 use super::run::Run;
 use super::status::RecordMark;
@@ -57,6 +58,7 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
         .record
         .map(|record| walk::of_record(&past, record))
         .unwrap_or_default();
+    // That cause is a link for the same call, which is not listed twice.
     if let Some((Link { what: LinkEvent::SentByApplication, event, .. }, _)) = cause {
         links.retain(|link| link.event != event || !matches!(link.what, LinkEvent::SendCalled { .. }));
     }
@@ -102,48 +104,47 @@ fn abort_marker(past: &Past<'_>, query: &WhyQuery) -> Option<Link> {
     Some(past.link(event, LinkEvent::AbortMarker { offset: marker.base_offset() }))
 }
 
+/// Finds the cause of the query's anomaly. Without an anomaly, it tells what has become of the record.
 fn diagnose(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
     let send = query
         .record
         .and_then(|record| past.observer.history.sends.get(record));
-    let consumers = 0..past.lab().clients().len();
+
     let is_named = |client: &usize| {
         query
             .client
             .as_ref()
             .is_none_or(|name| past.client_name(*client) == name)
     };
+    let mut consumers = (0..past.lab().clients().len()).filter(is_named);
 
     match query.anomaly {
         Some(Anomaly::Duplicate) => {
             let in_log = || requests::duplicate(past, send?, query.offset?);
-            let repeated = || {
-                consumers
-                    .filter(is_named)
-                    .find_map(|client| deliveries::repeated(past, client, query))
-                    .or_else(|| deliveries::fetched_again(past, query))
+            let mut repeated = || {
+                let polled_again = consumers.find_map(|client| deliveries::repeated(past, client, query));
+                polled_again.or_else(|| deliveries::fetched_again(past, query))
             };
+            // A query that names a client is first about that client's copy.
             if query.client.is_some() { repeated().or_else(in_log) } else { in_log().or_else(repeated) }
         }
         Some(Anomaly::Reordered) => requests::reordered(past, send?, query.offset?),
-        Some(Anomaly::Skipped) => consumers
-            .filter(is_named)
-            .find_map(|client| deliveries::skipped(past, client, query)),
-        Some(Anomaly::Missed) => consumers
-            .filter(is_named)
-            .find_map(|client| missed::explain(past, client, query)),
-        Some(Anomaly::Lost) | None => {
-            let send = send?;
-            match past.observer.logs().presence(send.id)? {
-                Presence::Lost if send.appends.is_empty() => requests::never_appended(past, send),
-                Presence::Lost => loss::explain(past, send),
-                Presence::Absent => loss::explain(past, send).map(|finding| Finding { cause: None, ..finding }),
-                Presence::Deleted => {
-                    let (_, deleted) = missed::deletion(past, send.partition.as_ref()?, send.appends.last()?.offset)?;
-                    Some(Finding { cause: None, links: vec![deleted] })
-                }
-                Presence::InLog(_) => None,
-            }
+        Some(Anomaly::Skipped) => consumers.find_map(|client| deliveries::skipped(past, client, query)),
+        Some(Anomaly::Missed) => consumers.find_map(|client| missed::explain(past, client, query)),
+        Some(Anomaly::Lost) | None => explain_absence(past, send?),
+    }
+}
+
+/// Explains why a send's record is not in its log, unless it is.
+fn explain_absence(past: &Past<'_>, send: &Send) -> Option<Finding> {
+    match past.observer.logs().presence(send.id)? {
+        Presence::Lost if send.appends.is_empty() => requests::never_appended(past, send),
+        Presence::Lost => loss::explain(past, send),
+        Presence::Absent => loss::explain(past, send).map(|finding| Finding { cause: None, ..finding }),
+        Presence::Deleted => {
+            let (_, deleted) = missed::deletion(past, send.partition.as_ref()?, send.appends.last()?.offset)?;
+            Some(Finding { cause: None, links: vec![deleted] })
         }
+        Presence::InLog(_) => None,
     }
 }

@@ -30,31 +30,33 @@ fn attempts<'a>(past: &Past<'a>, send: &Send) -> Option<Vec<Attempt<'a>>> {
     for event in events.take_while(|event| !matches!(event.what, EventKind::Booted { .. })) {
         for (index, effect) in (0..).zip(event.effects()) {
             let EffectKind::Note(note) = &effect.kind else { continue };
-            let (batch, error_code) = match note {
-                Note::RecordBatched { call, batch } if *call == record.call => {
-                    record_batch = Some(*batch);
-                    continue;
-                }
+            match note {
+                Note::RecordBatched { call, batch } if *call == record.call => record_batch = Some(*batch),
                 Note::RequestSent { batches, .. } if record_batch.is_some_and(|batch| batches.contains(&batch)) => {
                     // A request's bytes are the effect after its note.
                     let write = WriteId { ordinal: event.id.ordinal, effect: index + 1 };
                     attempts.push(Attempt { producer, write, failed: None });
-                    continue;
                 }
-                Note::BatchRetried { batch, error_code, .. } | Note::BatchFailed { batch, error_code } => {
-                    (*batch, Some(*error_code))
+                Note::BatchRetried { batch, error_code, .. } | Note::BatchFailed { batch, error_code }
+                    if record_batch == Some(*batch) =>
+                {
+                    fail_last(&mut attempts, event, Some(*error_code));
                 }
-                Note::BatchExpired { batch, .. } => (*batch, None),
-                _ => continue,
-            };
-            if record_batch == Some(batch)
-                && let Some(attempt) = attempts.last_mut()
-            {
-                attempt.failed.get_or_insert((event, error_code));
+                Note::BatchExpired { batch, .. } if record_batch == Some(*batch) => {
+                    fail_last(&mut attempts, event, None)
+                }
+                _ => {}
             }
         }
     }
     Some(attempts)
+}
+
+/// Records the first failure of the latest attempt.
+fn fail_last<'a>(attempts: &mut [Attempt<'a>], event: &'a Event, error_code: Option<i16>) {
+    if let Some(attempt) = attempts.last_mut() {
+        attempt.failed.get_or_insert((event, error_code));
+    }
 }
 
 impl Attempt<'_> {
@@ -129,11 +131,10 @@ pub(super) fn duplicate(past: &Past<'_>, send: &Send, offset: i64) -> Option<Fin
 
     let attempts = attempts(past, send)?;
     // A delayed request can be appended after its retry.
-    let sent_before = attempts.iter().filter(|attempt| attempt.write.ordinal < first.event);
-    let attempt = sent_before
-        .clone()
-        .rfind(|attempt| attempt.failed.is_some())
-        .or(sent_before.clone().next_back())?;
+    let mut sent_before = attempts.iter().filter(|attempt| attempt.write.ordinal < first.event);
+    let last_failed = sent_before.clone().rfind(|attempt| attempt.failed.is_some());
+    let attempt = last_failed.or(sent_before.next_back())?;
+
     let reason = WhyReason::BatchRepeated { is_idempotent: is_idempotent(past, send, offset)? };
     Some(Finding::new(attempt.failure(past, copy.event)?, reason, Vec::new()))
 }
@@ -153,11 +154,11 @@ fn original_of<'a>(past: &Past<'a>, send: &Send) -> Option<&'a Send> {
 /// Explains a record that a real client retried in another partition, or after its acknowledgement.
 fn retried_separately(past: &Past<'_>, send: &Send, copy: &Append) -> Option<Finding> {
     let original = original_of(past, send)?;
-
     if send.observed_id.is_some() && original.state == SendState::Acknowledged {
         let retry = past.link(past.event(past.story().record(send.id)?.sent)?, LinkEvent::SentByApplication);
         return Some(Finding::new(retry, WhyReason::RetriedAfterAcknowledgement, Vec::new()));
     }
+
     let fault = attempts(past, original)?.pop()?.failure(past, copy.event)?;
     Some(Finding::new(fault, WhyReason::RetriedElsewhere, Vec::new()))
 }

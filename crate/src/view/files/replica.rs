@@ -59,6 +59,7 @@ pub(crate) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
             .iter()
             .find(|lane| node_of(snapshot.lab, lane.process) == Some(node));
         let now_ms = lane.map(|lane| js_safe(snapshot.lab.world().clock(lane.process).wall_ms));
+
         for name in log_dirs(server).flat_map(|log_dir| disk.list(log_dir).unwrap_or_default()) {
             let Some((topic, partition)) = parse_log_directory_name(&name) else { continue };
             let ends = server.partition_ends(topic, partition);
@@ -90,6 +91,7 @@ pub(crate) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
             replicas.push(ReplicaDirectory { node, name, is_leader, is_compacted, truncated_bytes, limits });
         }
     }
+
     replicas
 }
 
@@ -97,6 +99,7 @@ pub(crate) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
 pub(crate) fn read(lab: &Lab, node: i32, name: &str) -> Option<Directory> {
     let (_, server) = servers(lab).find(|(id, _)| *id == node)?;
     let mut written = readable(server);
+    // What survives a power cut in a second copy of the disk is what was flushed.
     let mut flushed = written.clone();
     flushed.power_cut();
     let log_dir = log_dirs(server).find(|log_dir| written.exists(&join(log_dir, name)))?;
@@ -120,6 +123,7 @@ pub(crate) fn read(lab: &Lab, node: i32, name: &str) -> Option<Directory> {
             directory.insert(File { info, bytes: written.read(file, 0, length).ok()? });
         }
     }
+
     Some(directory)
 }
 

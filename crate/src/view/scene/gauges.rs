@@ -6,7 +6,7 @@ use super::clients::is_blocked;
 use crate::client::Timer;
 use crate::config::topic_key;
 use crate::experiment::{Detail, Presentation};
-use crate::history::accumulated::Sender;
+use crate::history::accumulated::{Send, Sender};
 use crate::history::observer::Observer;
 use crate::history::state::{node_of, servers};
 use crate::history::status::Status;
@@ -112,6 +112,7 @@ fn commit(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
     Some(Gauge { kind, partition: None, bytes: Vec::new(), ms })
 }
 
+/// A producer's gauge of the sticky partition, of batching or of size limits, as `detail` selects.
 pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detail) -> Option<Gauge> {
     let lab = observer.snapshot.lab;
     let send = observer
@@ -143,18 +144,21 @@ pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detai
         }),
         _ => {
             let mut bytes = vec![level("max.request.size", send.bytes as i64, config.max_request_size)];
-            // The topic's limit applies to a record that has reached a batch, after compression.
-            if config.compression == Compression::NONE
-                && let Some(partition) = &send.partition
-            {
-                let configs = servers(lab)
-                    .find_map(|(_, server)| Some(server.metadata()?.topic_configs(&partition.topic, server.config())));
-                let limit = configs.map(|configs| configs.get(topic_key!("max.message.bytes" as i32)));
-                bytes.extend(limit.map(|limit| level("max.message.bytes", send.bytes as i64, limit)));
+            // The topic's limit applies after compression.
+            if config.compression == Compression::NONE {
+                bytes.extend(topic_size_level(observer, send));
             }
             Some(Gauge { kind: GaugeKind::RecordSize, partition: None, bytes, ms: None })
         }
     }
+}
+
+/// The level of a record's size against its topic's limit, once the record has reached a batch.
+fn topic_size_level(observer: &Observer<'_>, send: &Send) -> Option<Level> {
+    let topic = &send.partition.as_ref()?.topic;
+    let mut servers = servers(observer.snapshot.lab);
+    let configs = servers.find_map(|(_, server)| Some(server.metadata()?.topic_configs(topic, server.config())))?;
+    Some(level("max.message.bytes", send.bytes as i64, configs.get(topic_key!("max.message.bytes" as i32))))
 }
 
 /// The gauge of the consumer's last Fetch that has reached a broker.
@@ -183,27 +187,33 @@ pub(super) fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
         None if observer.client_status(client) != Status::Running => return None,
         None => (GaugeKind::HeldFetch, unread, since(lab.begun()?, lab.world().now())),
         Some(frame) => {
-            let payload = without_prefix(&snapshot.frame_bytes(frame)?);
-            let (_, body) = decode_response::<FetchResponse>(&payload, frame.api_version).ok()?;
-            let partitions = body.responses.iter().flat_map(|topic| &topic.partitions);
-            let bytes = partitions
-                .flat_map(|partition| &partition.records)
-                .map(Records::size_in_bytes)
-                .sum();
             let is_unpolled = unread > 0 && !is_blocked(observer, client);
-            (if is_unpolled { GaugeKind::UnpolledFetch } else { GaugeKind::CompletedFetch }, bytes, frame.sent)
+            let kind = if is_unpolled { GaugeKind::UnpolledFetch } else { GaugeKind::CompletedFetch };
+            (kind, fetched_bytes(observer, frame)?, frame.sent)
         }
     };
 
-    let body: FetchRequest = RequestFrame::new(without_prefix(&snapshot.frame_bytes(request)?))
-        .ok()?
-        .read()?;
+    let payload = without_prefix(&snapshot.frame_bytes(request)?);
+    let body: FetchRequest = RequestFrame::new(payload).ok()?.read()?;
     Some(Gauge {
         kind,
         partition: None,
         bytes: vec![level("fetch.min.bytes", bytes.cast_signed(), body.min_bytes)],
         ms: Some(level("fetch.max.wait.ms", (until_us - request.end) / 1000, body.max_wait_ms)),
     })
+}
+
+/// The size of the records in a Fetch response.
+fn fetched_bytes(observer: &Observer<'_>, response: &FrameRow) -> Option<u64> {
+    let payload = without_prefix(&observer.snapshot.frame_bytes(response)?);
+    let (_, body) = decode_response::<FetchResponse>(&payload, response.api_version).ok()?;
+    let partitions = body.responses.iter().flat_map(|topic| &topic.partitions);
+    Some(
+        partitions
+            .flat_map(|partition| &partition.records)
+            .map(Records::size_in_bytes)
+            .sum(),
+    )
 }
 
 /// The size of the batches that the consumer can read next in the partitions that this broker leads.
