@@ -43,6 +43,7 @@ pub(super) fn client(
     let owner = lab.programs().owner_of(index);
     let acks = (client.kind == ClientKind::Producer).then(|| acks(&config));
     let is_running = status == Status::Running;
+
     let card = Card { observer, sender: Sender::Client(index), history, is_drawn, options };
     let lane = observer
         .snapshot
@@ -59,6 +60,7 @@ pub(super) fn client(
     } else {
         None
     };
+
     let line = if status == Status::Crashed && owner == index {
         history.crash_line.or_else(|| last_java_line(observer, index))
     } else {
