@@ -88,7 +88,11 @@ impl InvalidConfig {
     }
 
     pub(super) fn of_client(client: &super::Client, error: &ConfigError) -> InvalidConfig {
-        InvalidConfig::new(&client.name, misplaced_group_key(client).map_or_else(|| error.to_message(), |(_, why)| why))
+        let why = match misplaced_group_key(client) {
+            Some((_, advice)) => advice,
+            None => error.to_message(),
+        };
+        InvalidConfig::new(&client.name, why)
     }
 }
 
@@ -113,7 +117,7 @@ impl ServerNode {
         format!("{role}-{}", self.id)
     }
 
-    /// Its `server.properties`, if every node is at the host and ports that `address` gives for (node, role).
+    /// The node's `server.properties`. `address` gives the host and port of any node in a role.
     pub fn properties(
         &self,
         experiment: &Experiment,
@@ -123,20 +127,27 @@ impl ServerNode {
             let Address { host, port } = address(node, role);
             format!("{host}:{port}")
         };
+
         let mut properties = ServerConfig::standalone_properties(self.id, &address(self, Role::Broker));
-        let roles = self.roles.iter().map(|role| match role {
-            Role::Broker => ("broker", format!("PLAINTEXT://{}", at(self, Role::Broker))),
-            Role::Controller => ("controller", format!("CONTROLLER://{}", at(self, Role::Controller))),
-        });
-        let (roles, listeners): (Vec<&str>, Vec<String>) = roles.unzip();
-        let voters = experiment
-            .cluster
-            .nodes
-            .iter()
-            .filter(|node| node.roles.contains(&Role::Controller));
-        let voters: Vec<String> = voters
-            .map(|node| format!("{}@{}", node.id, at(node, Role::Controller)))
-            .collect();
+
+        let mut roles = Vec::new();
+        let mut listeners = Vec::new();
+        for role in &self.roles {
+            let (name, listener) = match role {
+                Role::Broker => ("broker", "PLAINTEXT"),
+                Role::Controller => ("controller", "CONTROLLER"),
+            };
+            roles.push(name);
+            listeners.push(format!("{listener}://{}", at(self, *role)));
+        }
+
+        let mut voters = Vec::new();
+        for node in &experiment.cluster.nodes {
+            if node.roles.contains(&Role::Controller) {
+                voters.push(format!("{}@{}", node.id, at(node, Role::Controller)));
+            }
+        }
+
         for (key, value) in [
             ("process.roles", roles.join(",")),
             ("listeners", listeners.join(",")),
@@ -146,10 +157,13 @@ impl ServerNode {
         ] {
             properties.insert(key.to_string(), value);
         }
+
         for (key, most) in INTERNAL_TOPIC_KEYS {
             properties.insert(key.to_string(), experiment.brokers().count().clamp(1, most).to_string());
         }
+
         properties.extend(self.config.clone());
+
         properties
     }
 }
@@ -177,7 +191,7 @@ impl Experiment {
         brokers.join(",")
     }
 
-    /// The clients as their processes are before the run.
+    /// The clients as they are configured before the run starts.
     pub(crate) fn initial_clients(&self) -> impl Iterator<Item = super::Client> {
         self.clients
             .iter()
@@ -186,12 +200,13 @@ impl Experiment {
 
     /// Validates the configuration of every node and client.
     pub(crate) fn validate_configs(&self) -> Result<(), InvalidConfig> {
-        self.cluster
-            .nodes
-            .iter()
-            .try_for_each(|node| self.simulated_server(node).map(drop))?;
-        self.initial_clients()
-            .try_for_each(|client| self.simulated_client_config(&client).map(drop))
+        for node in &self.cluster.nodes {
+            self.simulated_server(node)?;
+        }
+        for client in self.initial_clients() {
+            self.simulated_client_config(&client)?;
+        }
+        Ok(())
     }
 
     pub(super) fn simulated_server_config(
@@ -200,15 +215,13 @@ impl Experiment {
     ) -> Result<ServerConfig, Localized<config::ConfigError>> {
         let mut config = ServerConfig::parse(&node.properties(self, simulated_address))?;
         config.features = self.cluster.features.clone();
-        config.rules = self
-            .cluster
-            .rules_off
-            .iter()
-            .fold(config.rules, |rules, rule| rules.without(*rule));
+        for rule in &self.cluster.rules_off {
+            config.rules = config.rules.without(*rule);
+        }
         Ok(config)
     }
 
-    /// The node with an empty disk.
+    /// Creates the node's server, with an empty disk.
     pub(crate) fn simulated_server(&self, node: &ServerNode) -> Result<Server<MemoryDisk>, InvalidConfig> {
         let config = self
             .simulated_server_config(node)
@@ -243,27 +256,27 @@ impl ClientKind {
 }
 
 impl super::Client {
-    /// A placeholder stands for a Java program's client, until the program creates that with settings of its own.
+    /// The client before the run starts. If a Java program creates it, with its own settings, this is a placeholder.
     pub(crate) fn before_run(&self, is_created_by_program: bool) -> super::Client {
-        match is_created_by_program {
-            true => super::Client { name: self.name.clone(), kind: ClientKind::Raw, config: BTreeMap::new() },
-            false => self.clone(),
+        if is_created_by_program {
+            super::Client { name: self.name.clone(), kind: ClientKind::Raw, config: BTreeMap::new() }
+        } else {
+            self.clone()
         }
     }
 }
 
 /// A key of a share consumer that is a setting of its group, and a message that says where to set it.
 pub(super) fn misplaced_group_key(client: &super::Client) -> Option<(&str, Message)> {
-    let mut given = client
-        .config
-        .iter()
-        .filter(|_| client.kind == ClientKind::ShareConsumer);
-    given.find_map(|(key, value)| {
-        let of_group = GROUP_KEYS
-            .find(&format!("share.{}", key.trim_start_matches("share.")))?
-            .name;
+    if client.kind != ClientKind::ShareConsumer {
+        return None;
+    }
+
+    client.config.iter().find_map(|(key, value)| {
+        let with_prefix = format!("share.{}", key.trim_start_matches("share."));
+        let group_key = GROUP_KEYS.find(&with_prefix)?.name;
         let group = client.config.get("group.id").map_or("GROUP", String::as_str);
-        let statement = format!("alter_config(group {group}, {of_group}={value})");
+        let statement = format!("alter_config(group {group}, {group_key}={value})");
         Some((key.as_str(), message!("file-group-key-on-share-consumer", key, statement)))
     })
 }
@@ -273,6 +286,7 @@ impl ClientConfig {
         let mut given = client.config.clone();
         given.insert("bootstrap.servers".to_string(), bootstrap.to_string());
         let program = experiment.program_of(&client.name);
+
         Ok(match client.kind {
             ClientKind::Producer => {
                 let plugins = program.map(Program::producer_plugins).unwrap_or_default();

@@ -15,13 +15,16 @@ pub(crate) fn standalone_copy(name: &str, catalog: Catalog<'_>, language: Langua
         .text_of(name)
         .map_err(|error| error.with_detail(&message!("new-see-list")))?;
     let lesson = read_lesson(name, &Catalog::file_of(name), text, Some(catalog)).map_err(|error| error.to_message())?;
+
     let mut copy = format!("# {}\n{}", message!("new-copy-comment", name).text(language), copy_lines(text, ""));
     for (twin, text) in catalog.experiments {
-        if twin != name && lesson.variants.iter().any(|variant| variant.experiment.name == *twin) {
+        let is_twin = twin != name && lesson.variants.iter().any(|variant| variant.experiment.name == *twin);
+        if is_twin {
             let comment = message!("new-twin-comment").text(language);
             copy += &format!("\n# {comment}\n[twin.{twin}]\n{}", copy_lines(text, &format!("twin.{twin}.")));
         }
     }
+
     Ok(copy)
 }
 
@@ -30,6 +33,7 @@ fn copy_lines(text: &str, prefix: &str) -> String {
     let mut copy = String::new();
     let mut header = "";
     let mut in_string = false;
+
     for line in text.lines() {
         let key = line.split([' ', '.', '=']).next().unwrap_or(line);
         if !in_string && line.starts_with('[') {
@@ -39,8 +43,13 @@ fn copy_lines(text: &str, prefix: &str) -> String {
         } else if in_string || !OMITTED.contains(&(header, key)) {
             copy.extend([line, "\n"]);
         }
-        in_string ^= (line.matches("\"\"\"").count() + line.matches("'''").count()) % 2 == 1;
+
+        let triple_quotes = line.matches("\"\"\"").count() + line.matches("'''").count();
+        if triple_quotes % 2 == 1 {
+            in_string = !in_string;
+        }
     }
+
     // `full_size` is often the only key of its table.
     copy.replace("\n[lesson]\n\n[", "\n[")
 }

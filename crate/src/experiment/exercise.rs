@@ -12,18 +12,18 @@ pub(crate) const FAILURES_MAX: u32 = 120;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Exercise {
-    /// Its Java is the starter.
+    /// The client whose Java program is the starter code.
     pub client: String,
     pub task: Text,
     pub hints: Vec<Text>,
     /// Java that passes. May be empty.
     pub solution: String,
     pub explanation: Text,
-    /// In the order in which they are tried.
+    /// The faults that the program must survive, in the order in which they are tried.
     pub faults: Vec<ExerciseFault>,
     /// The knob whose values are the data sets. A check tries all of them.
     pub data_sets: Option<String>,
-    /// The first that is not met is reported.
+    /// What must hold after a run. The first requirement that is not met is reported.
     pub requirements: Vec<Requirement>,
 }
 
@@ -32,12 +32,12 @@ pub(crate) struct Exercise {
 pub(crate) struct DataSet {
     pub experiment: Experiment,
     pub exercise: Exercise,
-    /// The knob and its value. `None` if the exercise has only this one.
+    /// The knob and the value that select this data set. `None` if the exercise has no other data set.
     pub choice: Option<(String, KnobValue)>,
 }
 
 impl Lesson {
-    /// The other knobs keep the values of `variant`. Empty if that has no exercise.
+    /// The data sets of the exercise in `variant`, or none if it has no exercise. Other knobs keep their values.
     pub(crate) fn data_sets(&self, variant: &Variant) -> Vec<DataSet> {
         let data_set = |variant: &Variant, choice| {
             Some(DataSet {
@@ -49,12 +49,14 @@ impl Lesson {
         let Some(knob) = self.knobs.iter().find(|knob| variant.selects_data_set(&knob.name)) else {
             return Vec::from_iter(data_set(variant, None));
         };
-        let with = |value: &KnobValue| {
+
+        let data_set_for = |value: &KnobValue| {
             let mut choices = variant.choices.clone();
             choices.insert(knob.name.clone(), value.value.clone());
-            data_set(self.variant(&choices).ok()?, Some((knob.name.clone(), value.clone())))
+            let chosen = self.variant(&choices).ok()?;
+            data_set(chosen, Some((knob.name.clone(), value.clone())))
         };
-        knob.values.iter().filter_map(with).collect()
+        knob.values.iter().filter_map(data_set_for).collect()
     }
 }
 
@@ -67,7 +69,7 @@ impl Variant {
     }
 }
 
-/// `docs/reference/exercises.md` says where each is injected.
+/// A kind of fault that an exercise's checker injects. `docs/reference/exercises.md` says where.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
@@ -109,13 +111,15 @@ impl ExerciseFault {
         matches!(self, Self::Outage | Self::Failover | Self::Rebalance | Self::Shutdown | Self::Pause | Self::Expiry)
     }
 
-    /// A hang is two faults already: it ends in a crash. So is a pause, which starts a second instance. An
-    /// expiry takes too long.
+    /// Whether the checker combines this fault with a second one.
+    ///
+    /// A hang ends in a crash and a pause starts a second instance, so each is two faults already. An expiry takes too
+    /// long.
     pub fn is_paired(self) -> bool {
         !matches!(self, Self::Hang | Self::Pause | Self::Expiry)
     }
 
-    /// The longest that it lasts, or zero if it is over at once.
+    /// The longest time that the fault lasts, or zero if it is over at once.
     pub fn duration_max(self) -> Duration {
         match self {
             Self::Reject | Self::Outage | Self::Hang | Self::Slow | Self::Throw | Self::Pause => LONG_FAULT,
@@ -136,11 +140,11 @@ impl ExerciseFault {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Requirement {
     pub condition: Condition,
-    /// What the reader is told if it is not met. [`ITEM`] stands for the offending item or number.
+    /// The message for the reader if the condition is not met. [`ITEM`] stands for the offending item or number.
     pub text: Text,
-    /// It does not apply to a run with one of these.
+    /// The requirement does not apply to a run with one of these faults.
     pub without_faults: Vec<ExerciseFault>,
-    /// It does not apply if the program has ever exited with an error.
+    /// The requirement does not apply if the program has ever exited with an error.
     pub unless_error: bool,
 }
 
@@ -157,7 +161,7 @@ pub(crate) enum Condition {
         within: Items,
     },
     NoDuplicates(Items),
-    /// One partition has them all, and their first copies are in this order.
+    /// One partition of the topic has all the items, and their first copies are in this order.
     InOrder {
         items: Items,
         topic: String,

@@ -21,7 +21,7 @@ pub enum FaultKind {
     Down { node: NodeSelector, how: StopMode, restart: Option<Restart> },
     /// SIGSTOP, then SIGCONT.
     Pause { node: NodeSelector, ends: Until },
-    /// Blocks traffic from the first to the second, and in reverse unless `one_way` is set.
+    /// Blocks traffic from the first party to the second, and in reverse unless `one_way` is set.
     CutLink { between: [Party; 2], one_way: bool, ends: Until },
     /// Affects one request or response.
     Frame(FrameFault),
@@ -52,7 +52,7 @@ pub enum StopMode {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NodeSelector {
     Node(i32),
-    /// Evaluated when the fault starts.
+    /// An expression that gives the node's id. It is evaluated when the fault starts.
     Told(Expr),
 }
 
@@ -94,7 +94,7 @@ pub enum When {
 /// When a fault ends.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Until {
-    /// Measured from its start.
+    /// This long after the fault's start.
     After(Duration),
     /// As soon as the condition is true.
     Once(Expr),
@@ -131,23 +131,28 @@ impl NodeSelector {
 }
 
 impl Fault {
-    /// The condition that starts or ends it. `None` if a time does.
+    /// The condition that starts or ends the fault. `None` if a time does.
     pub(crate) fn condition(&self, transition: FaultTransition) -> Option<&Expr> {
-        match (transition, &self.begins, self.what.ends()) {
-            (FaultTransition::Begins, When::Once(condition), _)
-            | (FaultTransition::Ends, _, Some(Until::Once(condition))) => Some(condition),
-            _ => None,
+        match transition {
+            FaultTransition::Begins => match &self.begins {
+                When::Once(condition) => Some(condition),
+                When::At(_) => None,
+            },
+            FaultTransition::Ends => match self.what.ends()? {
+                Until::Once(condition) => Some(condition),
+                Until::After(_) => None,
+            },
         }
     }
 }
 
 impl FaultKind {
-    /// The Java program that it kills.
+    /// The Java program that the fault kills.
     pub(crate) fn client(&self) -> Option<&str> {
         if let FaultKind::KillClient { client, .. } = self { Some(client) } else { None }
     }
 
-    /// `None` for a fault on a link, a frame or a client.
+    /// The node that the fault affects. `None` for a fault on a link, a frame or a client.
     pub(crate) fn node(&self) -> Option<&NodeSelector> {
         match self {
             FaultKind::Down { node, .. } | FaultKind::Pause { node, .. } | FaultKind::LogDir { node, .. } => Some(node),
@@ -164,7 +169,7 @@ impl FaultKind {
         !self.is_on_frames() && !matches!(self.node(), Some(NodeSelector::Told(_)))
     }
 
-    /// When it ends or its node restarts. `None` if never.
+    /// When the fault ends or its node restarts. `None` if never.
     pub fn ends(&self) -> Option<&Until> {
         match self {
             FaultKind::Down { restart, .. } => restart.as_ref().map(|restart| &restart.when),
@@ -174,7 +179,7 @@ impl FaultKind {
         }
     }
 
-    /// Its verb and its numeric key in an experiment file.
+    /// The fault's verb in an experiment file, and its numeric key with the value, if it has one.
     pub(super) fn spelling(&self) -> (Verb, Option<(&'static str, u64)>) {
         match self {
             FaultKind::Down { how, .. } => match *how {
@@ -192,7 +197,9 @@ impl FaultKind {
         }
     }
 
-    /// What starts it, and what ends it. `None` for a fault on a frame or a client, and if a target has no process.
+    /// The simulator's faults that start and end this one.
+    ///
+    /// Returns `None` for a fault on a frame or a client, and if a target has no process.
     pub(crate) fn start_and_end(
         &self,
         node: impl Fn(&NodeSelector) -> Option<ProcessId>,
@@ -201,12 +208,10 @@ impl FaultKind {
         Some(match self {
             FaultKind::Down { node: selector, how, restart } => {
                 let process = node(selector)?;
-                (
-                    how.fault(process),
-                    restart
-                        .as_ref()
-                        .map(|restart| sim::Fault::Start { process, boot: restart.boot }),
-                )
+                let start = restart
+                    .as_ref()
+                    .map(|restart| sim::Fault::Start { process, boot: restart.boot });
+                (how.fault(process), start)
             }
             FaultKind::Pause { node: selector, .. } => {
                 let process = node(selector)?;

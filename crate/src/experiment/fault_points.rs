@@ -7,7 +7,7 @@ use crate::wire::ApiKey;
 const WRITES: [ApiKey; 4] = [ApiKey::PRODUCE, ApiKey::OFFSET_COMMIT, ApiKey::END_TXN, ApiKey::TXN_OFFSET_COMMIT];
 
 impl ExerciseFault {
-    /// The requests at which it is injected.
+    /// The requests at which the fault is injected.
     pub fn apis(self) -> &'static [ApiKey] {
         match self {
             Self::Crash | Self::LostResponse | Self::Rebalance | Self::Shutdown | Self::Slow | Self::Pause => &WRITES,
@@ -23,13 +23,17 @@ pub(crate) fn spread(count: usize, limit: usize) -> Vec<usize> {
     let last = count.saturating_sub(1);
     let mut order = vec![0, last];
     let mut gaps = std::collections::VecDeque::from([(0, last)]);
-    while let Some((low, high)) = gaps.pop_front().filter(|_| order.len() < limit) {
+
+    while order.len() < limit
+        && let Some((low, high)) = gaps.pop_front()
+    {
         if high - low > 1 {
             let middle = low.midpoint(high);
             order.push(middle);
             gaps.extend([(low, middle), (middle, high)]);
         }
     }
+
     order.truncate(count.min(limit));
     order
 }

@@ -73,6 +73,7 @@ pub struct Variant {
     pub presentation: Presentation,
 }
 
+/// The parts of the lab that a lesson shows.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Details(pub Vec<Detail>);
 
@@ -135,9 +136,9 @@ pub(crate) enum Detail {
     LagChart,
     SequenceNumbers,
     Quorum,
-    /// Above the values in a log. Off if the file sets `cells`.
+    /// Keys above the values in a log. They are off if the file sets `cells`.
     Keys,
-    /// If hidden, the only partition has its topic's name.
+    /// If they are hidden, a topic's only partition is labelled with the topic's name.
     PartitionNumbers,
     Partitioner,
     Batching,
@@ -155,9 +156,9 @@ pub(crate) enum Detail {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ConsoleSetup {
-    /// Suggested to the reader. If there are none, the page makes some.
+    /// The commands that are suggested to the reader. If there are none, the page makes some.
     pub commands: Vec<String>,
-    /// Contents by path.
+    /// The contents of the files that tools can read, by path.
     pub files: BTreeMap<String, String>,
 }
 
@@ -173,7 +174,7 @@ pub struct Challenge {
     pub goal: Expr,
     /// While this holds, the goal does not count.
     pub failed: Option<Expr>,
-    /// The same, each with the text that tells the reader why.
+    /// More conditions like `failed`, each with the text that tells the reader why.
     pub(crate) failures: Vec<(Expr, Text)>,
     /// The challenge fails if the reader acts too late, so it opens paused.
     pub timed: bool,
@@ -239,7 +240,7 @@ pub struct NarrationStep {
     pub view: Option<Tab>,
     pub files: Option<FilesFocus>,
     pub(crate) frame: Option<FrameFocus>,
-    /// The printed lines that it is about, from 1.
+    /// The numbers of the printed lines that the step is about, from 1.
     pub(crate) lines: Vec<u32>,
     pub question: Option<Prediction>,
 }
@@ -249,7 +250,7 @@ pub struct NarrationStep {
 pub(crate) struct FrameFocus {
     pub api_key: i16,
     pub direction: Direction,
-    /// Each is its sender or its receiver.
+    /// Parties of which each must be the frame's sender or its receiver.
     pub ends: Vec<Party>,
     /// The names or dotted paths of the fields whose values are shown.
     pub fields: Vec<String>,
@@ -261,7 +262,7 @@ pub(crate) struct FrameFocus {
 #[non_exhaustive]
 pub struct FilesFocus {
     pub partition: TopicPartition,
-    /// Without it, the leader.
+    /// The broker whose files are shown. The default is the leader.
     pub broker: Option<i32>,
     /// Opens the file with this name.
     pub file: Option<String>,
@@ -383,10 +384,12 @@ impl Lesson {
         if version != FORMAT_VERSION {
             return Err(DecodeLessonError::Version { found: version, supported: FORMAT_VERSION });
         }
+
         let (lesson, rest) = postcard::take_from_bytes::<Lesson>(body).map_err(|_| DecodeLessonError::Corrupt)?;
         if rest.is_empty() {
             return Ok(lesson);
         }
+
         match postcard::take_from_bytes::<Vec<String>>(rest) {
             Ok((texts, [])) if !texts.is_empty() && texts.len() == lesson.warnings.len() => {
                 Ok(Lesson { chinese_warnings: texts, ..lesson })
@@ -416,12 +419,10 @@ impl From<Experiment> for Lesson {
 impl Variant {
     /// The report of a run of this variant, without the verdicts on facts that do not apply to it.
     pub fn report(&self, mut report: Report, measures: &Measures) -> Report {
-        for fact in report
-            .facts
-            .iter_mut()
-            .filter(|fact| self.unjudged.contains(&fact.name))
-        {
-            fact.holds = None;
+        for fact in &mut report.facts {
+            if self.unjudged.contains(&fact.name) {
+                fact.holds = None;
+            }
         }
         report.ok = measures.failures.is_empty() && report.facts.iter().all(|fact| fact.holds != Some(false));
         report

@@ -18,13 +18,18 @@ impl Experiment {
     ///
     /// The program becomes a fragment, whose class has the exercise's members. The other files import those.
     pub(crate) fn add_answer_files(&mut self, client: &str, text: &str, others: &[Source]) {
-        let Some(program) = self.java_creating_mut(client).filter(|_| !others.is_empty()) else { return };
+        if others.is_empty() {
+            return;
+        }
+        let Some(program) = self.java_creating_mut(client) else { return };
+
         let files = &mut program.files;
         let outline = Outline::of_text(text);
         files.splice(1..1, others.iter().cloned());
         text.clone_into(&mut files[0].text);
         // Any member outside a class makes it a fragment.
         files[0].supplied.push("static {}".to_owned());
+
         let declares = |name: &str| {
             outline
                 .items
@@ -32,17 +37,20 @@ impl Experiment {
                 .any(|item| item.name == name && item.is_declaration())
         };
         for (name, member) in [("handle", HANDLE), ("db", DATABASE)] {
-            if !declares(name) && others.iter().any(|other| Outline::of_text(&other.text).has(&[name])) {
+            let is_used_by_others = || others.iter().any(|other| Outline::of_text(&other.text).has(&[name]));
+            if !declares(name) && is_used_by_others() {
                 files[0].supplied.push(format!("public {member}"));
             }
         }
-        // The check reports a syntax error.
+
+        // A syntax error is left for the check to report.
         let Ok(Some(class)) = with_library(|library| library.read(files).ok()?.fragment_class()) else { return };
         let package = outline
             .package
             .as_ref()
             .map(|name| format!("{name}."))
             .unwrap_or_default();
+
         let setup = files[0].setup.clone();
         let setup = Outline::of_text(&setup);
         let is_erased = |name: &str| !declares(name) && (NAMES.contains(&name) || setup.declares(name));

@@ -17,8 +17,17 @@ const CONSUMER_RUN: Duration = Duration::from_ms(60_000);
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub(crate) struct ClientListing {
     pub client: String,
-    /// Those of a check without errors.
+    /// The files, as a check without errors has returned them.
     pub files: Vec<Source>,
+}
+
+impl ClientListing {
+    /// Whether this listing's program is also one of the further files of a listing.
+    fn is_used_by_any(&self, listings: &[ClientListing]) -> bool {
+        let Some(program) = self.files.first() else { return false };
+        let mut used = listings.iter().flat_map(|other| other.files.iter().skip(1));
+        used.any(|file| file.text == program.text)
+    }
 }
 
 impl Lesson {
@@ -26,12 +35,11 @@ impl Lesson {
         for variant in &mut self.variants {
             for listing in listings {
                 // A file may be given for its classes, although it has a `main`.
-                let mut used = listings.iter().flat_map(|other| other.files.iter().skip(1));
-                if variant.experiment.client(&listing.client).is_none()
-                    && used.any(|file| listing.files.first().is_some_and(|own| own.text == file.text))
-                {
+                let names_no_client = variant.experiment.client(&listing.client).is_none();
+                if names_no_client && listing.is_used_by_any(listings) {
                     continue;
                 }
+
                 let named = |why| Message::verbatim(&listing.client).with_detail(&why);
                 variant.experiment.bind(listing).map_err(named)?;
             }
@@ -41,51 +49,55 @@ impl Lesson {
 }
 
 impl Experiment {
+    /// Replaces the program of the listing's client with the listing.
     fn bind(&mut self, ClientListing { client: name, files }: &ClientListing) -> Result<(), Message> {
         let clients = || self.clients.iter().filter(|client| client.name != ADMIN);
         let Some(client) = clients().find(|client| client.name == *name) else {
             let names = Message::list(clients().map(|client| Message::verbatim(&client.name)).collect());
             return Err(message!("listing-unknown-client", names));
         };
+
         let mut java = self
             .java_program(name)
             .cloned()
             .unwrap_or_else(|| JavaProgram::new(Vec::new()));
         let mut files = files.clone();
         let config = self.java_config(name);
-        if let (Some(own), Some(old)) = (files.first_mut(), java.files.first())
-            && own.arguments.is_empty()
+        if let (Some(new), Some(old)) = (files.first_mut(), java.files.first())
+            && new.arguments.is_empty()
         {
-            own.arguments.clone_from(&old.arguments);
+            new.arguments.clone_from(&old.arguments);
         }
+
         let code = executable(&files, &config, &config)
             .map_err(|errors| Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n"))?;
         if !can_be_drawn_as(code.kind, client.kind) {
             return Err(message!("file-java-kind", kind = client.kind.name(), found = code.kind.name()));
         }
+
         // Only fixed keys reach a program without the supplied `props`. As in a fragment, its own values win.
         if !code.customs.takes_config {
             java.fixed
                 .extend(config.into_iter().filter(|(key, _)| !code.own_keys.contains(key)));
-            for own in self
-                .clients
-                .iter_mut()
-                .filter(|it| it.name == *name || Some(&it.name) == java.producer.as_ref())
-            {
-                own.config.retain(|key, _| java.fixed.contains_key(key));
+            for client in &mut self.clients {
+                let belongs_to_program = client.name == *name || Some(&client.name) == java.producer.as_ref();
+                if belongs_to_program {
+                    client.config.retain(|key, _| java.fixed.contains_key(key));
+                }
             }
         }
+
         if code.kind.is_consumer() && !java.is_endless {
             java.stop_at
                 .get_or_insert(Duration(java.start_at.0.saturating_add(CONSUMER_RUN.0)));
         }
-        let mut kept = Vec::from_iter(
-            self.results_of(name)
-                .iter()
-                .filter(|it| it.1 == QueryKind::Records)
-                .cloned(),
-        );
-        kept.extend(kept.is_empty().then(|| (HANDLED.to_owned(), QueryKind::Records)));
+
+        let mut kept = self.results_of(name).to_vec();
+        kept.retain(|(_, kind)| *kind == QueryKind::Records);
+        if kept.is_empty() {
+            kept.push((HANDLED.to_owned(), QueryKind::Records));
+        }
+
         self.programs.retain(|program| program.client != *name);
         self.programs
             .push(Program { kept, ..JavaProgram { files, ..java }.into_program(name) });

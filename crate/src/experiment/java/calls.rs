@@ -4,36 +4,34 @@ use serde::Serialize;
 
 use crate::java::{Constants, Reference, ReferenceKind, Usage};
 
-/// Each costs a search of the data flow.
+/// The most calls that are resolved. Each costs a search of the data flow.
 const CALLS_MAX: usize = 300;
 
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub(crate) struct ResolvedCall {
-    /// Of the method, or of a constructor's class.
+    /// The method's name, or the class's name for a constructor.
     name: String,
     arguments: Vec<Constants>,
 }
 
 pub(super) fn resolved_calls(usage: &Usage) -> Vec<ResolvedCall> {
-    let is_wanted = |it: &&Reference| {
-        it.kind == ReferenceKind::Call && it.owner.starts_with("org.apache.kafka.") || it.calls("put setProperty")
-    };
-    let call = |it: &Reference| ResolvedCall {
-        name: it
-            .owner
-            .rsplit('.')
-            .next()
-            .filter(|_| it.is_constructor())
-            .unwrap_or(&it.name)
-            .to_owned(),
-        arguments: it.inputs.iter().map(|input| usage.flow.constants(*input)).collect(),
-    };
     usage
         .references
         .iter()
-        .filter(is_wanted)
+        .filter(|reference| is_kafka_call(reference) || reference.calls("put setProperty"))
         .take(CALLS_MAX)
-        .map(call)
+        .map(|call| resolve(call, usage))
         .collect()
+}
+
+fn is_kafka_call(reference: &Reference) -> bool {
+    reference.kind == ReferenceKind::Call && reference.owner.starts_with("org.apache.kafka.")
+}
+
+fn resolve(call: &Reference, usage: &Usage) -> ResolvedCall {
+    let name: &str =
+        if call.is_constructor() { call.owner.rsplit('.').next().unwrap_or(&call.name) } else { &call.name };
+    let arguments = call.inputs.iter().map(|input| usage.flow.constants(*input)).collect();
+    ResolvedCall { name: name.to_owned(), arguments }
 }

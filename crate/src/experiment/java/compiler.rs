@@ -21,16 +21,16 @@ use crate::message::{Message, message};
 use crate::ordered::BTreeMap;
 use crate::ordered::BTreeSet;
 
-/// More than a chapter has listings.
+/// The most compilations in the cache. It is more than a chapter has listings.
 const CACHED_MAX: usize = 48;
 
-/// In the order in which a program with several clients is named after one.
+/// A program with several clients is drawn as the first of these kinds that it creates.
 const KINDS: [ClientKind; 3] = [ClientKind::Consumer, ClientKind::ShareConsumer, ClientKind::Producer];
 
 type Compiled = Result<Arc<Compilation>, Vec<CompileError>>;
 
 thread_local! {
-    /// The newest first.
+/// Recent compilations, the newest first.
     static CACHE: RefCell<VecDeque<(Arc<Input>, Compiled)>> = const { RefCell::new(VecDeque::new()) };
 }
 
@@ -39,25 +39,25 @@ thread_local! {
 pub(crate) struct Compilation {
     /// The first listing has a `main` or statements.
     pub can_run: bool,
-    /// What it is drawn as. A program without a producer or consumer counts as an admin client.
+    /// The kind of client that the program is drawn as. Without a producer or consumer, it counts as an admin client.
     pub kind: ClientKind,
-    /// It uses the supplied `handle(record)`.
+    /// The program uses the supplied `handle(record)`.
     pub calls_handle: bool,
     pub has_tests: bool,
-    /// It reads the arguments of `main`.
+    /// The program reads the arguments of `main`.
     pub takes_arguments: bool,
     pub settings: Vec<ListedSetting>,
     /// Why a client would refuse those settings.
     pub mistakes: Vec<Message>,
-    /// It deletes a group or changes its offsets.
+    /// The program deletes a group or changes its offsets.
     pub changes_groups: bool,
     /// A `send` may be in a loop such as `while (true)`.
     pub may_send_for_ever: bool,
-    /// The constants that it puts into any map, and so the keys of its own settings.
+    /// The constants that the program puts into any map. They include the keys of its own settings.
     pub own_keys: Vec<String>,
     /// The lines of the first listing whose `poll` runs a given number of times, whatever it returns.
     pub counted_polls: Vec<u32>,
-    /// Empty if it can run.
+    /// Examples that use the listing's classes. Empty if the listing can run by itself.
     pub demos: Vec<Demo>,
     pub(super) calls: Vec<ResolvedCall>,
     pub(super) named_topics: BTreeSet<String>,
@@ -79,33 +79,26 @@ impl Compilation {
         let (Some(source), Some(outline)) = (input.files.first(), listings.outlines.first()) else {
             return Err(no_main());
         };
+
         let analysis = Analysis::of(&listings);
         if !analysis.errors.is_empty() {
             return Err(analysis.errors);
         }
+
         let usage = &analysis.usage;
         let mut customs = analysis.customs(&listings, &input.config, &input.topics, Runtime::Interpreter);
-        let lines = Message::list(outline.ellipses.iter().map(Message::verbatim).collect());
-        customs
-            .notes
-            .extend((!outline.ellipses.is_empty()).then(|| message!("fragment-ellipsis", lines)));
-        customs
-            .notes
-            .extend(outline.is_cut_off().then(|| message!("fragment-cut-off")));
+        if !outline.ellipses.is_empty() {
+            let lines = Message::list(outline.ellipses.iter().map(Message::verbatim).collect());
+            customs.notes.push(message!("fragment-ellipsis", lines));
+        }
+        if outline.is_cut_off() {
+            customs.notes.push(message!("fragment-cut-off"));
+        }
+
         let mut mistakes = Vec::new();
         let settings = listed_settings(source, &usage.references, &mut mistakes);
-        let creates = |kind: &ClientKind| {
-            customs.clients.contains(kind)
-                || usage
-                    .references
-                    .iter()
-                    .any(|it| it.is_constructor() && client_kind(&it.owner) == Some(*kind))
-        };
-        let setters = usage
-            .references
-            .iter()
-            .filter(|it| it.calls("put putIfAbsent setProperty of entry singletonMap"));
-        let constants = setters.flat_map(|it| &it.arguments);
+        let creates = |kind: &ClientKind| customs.clients.contains(kind) || constructs_client(&usage.references, *kind);
+
         Ok(Arc::new(Compilation {
             can_run: analysis.can_run(),
             kind: KINDS.into_iter().find(creates).unwrap_or(ClientKind::Admin),
@@ -114,12 +107,9 @@ impl Compilation {
             takes_arguments: analysis.can_run() && (usage.reads_arguments || customs.names.contains(&"args")),
             settings,
             mistakes,
-            changes_groups: usage
-                .references
-                .iter()
-                .any(|it| it.calls("alterConsumerGroupOffsets deleteConsumerGroups")),
+            changes_groups: changes_groups(&usage.references),
             may_send_for_ever: may_send_for_ever(&usage.references),
-            own_keys: constants.flatten().cloned().collect(),
+            own_keys: map_constants(&usage.references),
             counted_polls: counted_polls(outline, &usage.references),
             demos: if analysis.can_run() { Vec::new() } else { demos(outline, usage) },
             calls: resolved_calls(usage),
@@ -148,25 +138,56 @@ impl Compilation {
     }
 }
 
-fn counted_polls(outline: &Outline<'_>, references: &[Reference]) -> Vec<u32> {
-    let is_repeated = |poll: &Reference| {
-        let is_caller = |it: &Reference| !it.is_to_library && Some(&*it.name) == outline.function_at(poll.at);
-        poll.is_in_open_loop || references.iter().filter(|it| it.is_in_open_loop).any(is_caller)
-    };
-    let polls = references
+fn constructs_client(references: &[Reference], kind: ClientKind) -> bool {
+    references
         .iter()
-        .filter(|it| it.source == 0 && it.calls("poll") && client_kind(&it.owner).is_some());
-    polls
-        .filter(|poll| !is_repeated(poll))
-        .map(|poll| poll.at.line)
+        .any(|call| call.is_constructor() && client_kind(&call.owner) == Some(kind))
+}
+
+fn changes_groups(references: &[Reference]) -> bool {
+    references
+        .iter()
+        .any(|call| call.calls("alterConsumerGroupOffsets deleteConsumerGroups"))
+}
+
+/// The constant arguments of the calls that fill a map.
+fn map_constants(references: &[Reference]) -> Vec<String> {
+    let setters = references
+        .iter()
+        .filter(|call| call.calls("put putIfAbsent setProperty of entry singletonMap"));
+    setters
+        .flat_map(|setter| &setter.arguments)
+        .flatten()
+        .cloned()
         .collect()
 }
 
-/// Any method of the program's own may lead to a send.
+/// The lines of the first listing with a `poll` that is neither in an open loop, nor in a method that one calls.
+fn counted_polls(outline: &Outline<'_>, references: &[Reference]) -> Vec<u32> {
+    let mut lines = Vec::new();
+    for poll in references {
+        let is_poll = poll.source == 0 && poll.calls("poll") && client_kind(&poll.owner).is_some();
+        if !is_poll || poll.is_in_open_loop {
+            continue;
+        }
+
+        let method = outline.function_at(poll.at);
+        let is_called_in_open_loop = references
+            .iter()
+            .any(|call| call.is_in_open_loop && !call.is_to_library && Some(&*call.name) == method);
+        if !is_called_in_open_loop {
+            lines.push(poll.at.line);
+        }
+    }
+    lines
+}
+
+/// Whether an endless loop calls `send`, or one of the program's own methods, any of which may send.
 fn may_send_for_ever(references: &[Reference]) -> bool {
-    references
-        .iter()
-        .any(|it| it.is_in_endless_loop && (it.calls("send") || it.kind == ReferenceKind::Call && !it.is_to_library))
+    references.iter().any(|reference| {
+        let calls_own_method = reference.kind == ReferenceKind::Call && !reference.is_to_library;
+        reference.is_in_endless_loop && (reference.calls("send") || calls_own_method)
+    })
 }
 
 pub(super) fn finish(generation: Generation) -> Result<Arc<Bytecode>, Vec<CompileError>> {
@@ -178,20 +199,22 @@ fn no_main() -> Vec<CompileError> {
     CompileError::at_start(message!("file-java-no-main"))
 }
 
-/// The first file is the program. The customary `props` have `config`.
+/// Compiles listings, of which the first is the program. The supplied `props` contain `config`.
 pub(crate) fn compile(files: &[Source], config: &Config) -> Compiled {
     let cached = CACHE.with_borrow(|cache| {
         cache
             .iter()
-            .find(|(of, _)| of.files == files && of.config == *config)
+            .find(|(input, _)| input.files == files && input.config == *config)
             .map(|(_, compiled)| compiled.clone())
     });
     if let Some(compiled) = cached {
         return compiled;
     }
+
     let input = Arc::new(Input { files: files.to_vec(), config: config.clone(), topics: ReadableTopics::All });
     let compiled = with_library(|library| Compilation::new(library, &input)).map_err(CompileError::at_start)?;
     let compiled = compiled.map_err(|errors| offer_repair(files, errors));
+
     CACHE.with_borrow_mut(|cache| {
         cache.truncate(CACHED_MAX - 1);
         cache.push_front((input, compiled.clone()));
@@ -207,25 +230,25 @@ pub(crate) fn jvm_files(files: &[Source], config: &Config, mut topics: BTreeSet<
         let listings = library.read(files)?;
         let analysis = Analysis::of(&listings);
         topics.extend(named_topics(&analysis.usage.references));
-        listings.whole_files(
-            &analysis
-                .customs(&listings, config, &ReadableTopics::Only(topics), Runtime::Jvm)
-                .contexts,
-        )
+        let customs = analysis.customs(&listings, config, &ReadableTopics::Only(topics), Runtime::Jvm);
+        listings.whole_files(&customs.contexts)
     });
     files.ok().and_then(Result::ok).unwrap_or_default()
 }
 
-/// As [`compile`], for a program that is to run. Of `config`, only the `fixed` keys reach one without `props`.
+/// Compiles a program that is to run. If it does not use `props`, every key of `config` must be in `fixed`.
 pub(crate) fn executable(files: &[Source], config: &Config, fixed: &Config) -> Compiled {
     let compiled = compile(files, config)?;
-    match config.keys().find(|key| !fixed.contains_key(*key)) {
-        Some(key) if !compiled.customs.takes_config => {
-            Err(CompileError::at_start(message!("file-java-ignores-config", key)))
-        }
-        _ if compiled.can_run => Ok(compiled),
-        _ => Err(no_main()),
+
+    if !compiled.customs.takes_config
+        && let Some(key) = config.keys().find(|key| !fixed.contains_key(*key))
+    {
+        return Err(CompileError::at_start(message!("file-java-ignores-config", key)));
     }
+    if !compiled.can_run {
+        return Err(no_main());
+    }
+    Ok(compiled)
 }
 
 /// What an editor offers at a UTF-16 offset of the first file.

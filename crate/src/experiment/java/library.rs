@@ -6,7 +6,7 @@ use std::vec::IntoIter;
 use crate::java::{Library, LibraryBuilder};
 use crate::message::{Message, message};
 
-/// With the name and text of each file that it has yet to parse.
+/// A builder, with the name and text of each file that it has yet to parse.
 type Preparation = (LibraryBuilder, IntoIter<(String, String)>);
 
 thread_local! {
@@ -19,15 +19,18 @@ pub(crate) fn prepare_library() -> Result<bool, Message> {
     if LIBRARY.with(|cell| cell.get().is_some()) {
         return Ok(true);
     }
+
     let begin = || Some((LibraryBuilder::default(), crate::java_library::files()?.into_iter()));
     let (mut builder, mut files) = PREPARATION
         .take()
         .or_else(begin)
         .ok_or_else(|| message!("file-java-no-library"))?;
+
     let Some((name, text)) = files.next() else {
         let library = builder.build()?;
         return Ok(LIBRARY.with(|cell| cell.set(library).is_ok()));
     };
+
     builder.parse(name, &text)?;
     PREPARATION.set(Some((builder, files)));
     Ok(false)

@@ -5,7 +5,7 @@ use serde::Serialize;
 use crate::java::CompileError;
 use crate::message::{Id, ids};
 
-/// What the interpreter lacks.
+/// The errors about what the interpreter lacks.
 const UNSUPPORTED: &[Id] = ids![
     "fragment-test-arguments",
     "fragment-test-assert",
@@ -17,7 +17,7 @@ const UNSUPPORTED: &[Id] = ids![
     "java-too-complex",
     "java-unsupported",
 ];
-/// What a text has left out.
+/// The errors about what a text has left out.
 const OMITTED: &[Id] = ids!["java-ellipsis", "java-unknown-class",];
 /// These are mistakes in a whole file. An excerpt has them because it lacks the rest of its class.
 const OMITTED_FROM_EXCERPT: &[Id] = ids![
@@ -50,7 +50,7 @@ pub(super) fn cause_of(CompileError { message, .. }: &CompileError, is_parsed: b
         ErrorCause::Mistake
     } else if message.has_any(UNSUPPORTED) {
         ErrorCause::Unsupported
-    } else if message.has_any(OMITTED) || is_excerpt && message.has_any(OMITTED_FROM_EXCERPT) {
+    } else if message.has_any(OMITTED) || (is_excerpt && message.has_any(OMITTED_FROM_EXCERPT)) {
         ErrorCause::Omitted
     } else if message.has_any(ids!["java-removed"]) {
         ErrorCause::Removed

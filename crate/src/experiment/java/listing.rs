@@ -23,15 +23,15 @@ pub struct JavaCheck {
     /// The program, and those of the other sources that it needs. An error's `source` is an index into these.
     pub(crate) sources: Vec<Source>,
     pub(crate) errors: Vec<CompileError>,
-    /// One for each error.
+    /// The cause of each error.
     causes: Vec<ErrorCause>,
     calls: Vec<ResolvedCall>,
-    /// Whether it has a `main`, statements or tests.
+    /// Whether the program has a `main`, statements or tests.
     can_run: bool,
     takes_arguments: bool,
-    /// The customary names that it uses.
+    /// The customary names that the program uses.
     customary: Vec<String>,
-    /// The other names that it got.
+    /// The other names that were supplied to the program.
     pub(crate) supplied: Vec<SuppliedName>,
     pub(crate) settings: Vec<ListedSetting>,
     /// Why a client would refuse those settings.
@@ -39,10 +39,10 @@ pub struct JavaCheck {
     pub(crate) notes: Vec<Message>,
     changes_groups: bool,
     may_send_for_ever: bool,
-    /// It has a consumer, and names no group of its own.
+    /// The program has a consumer, and names no group of its own.
     has_supplied_group: bool,
     demos: Vec<Demo>,
-    /// `None` if it has errors.
+    /// The compiled program. `None` if it has errors.
     #[serde(skip)]
     pub(crate) compilation: Option<Arc<Compilation>>,
 }
@@ -53,77 +53,102 @@ impl JavaCheck {
         JavaCheck::in_text(sources, Some(0))
     }
 
-    /// The first source is the program. The next `earlier` ones precede it in a text, the nearest first. Without that
-    /// number it gets only the customary names, as an experiment's program does.
+    /// Checks a listing of a text. The first source is the program, and the next `earlier` ones precede it in the text,
+    /// the nearest first.
+    ///
+    /// Without `earlier`, the program gets only the customary names, as an experiment's program does.
     pub(crate) fn in_text(mut all: Vec<Source>, earlier: Option<usize>) -> JavaCheck {
         let previous = Vec::from_iter(all.iter_mut().flat_map(|source| std::mem::take(&mut source.supplied)));
         let adopted = previous.iter().filter(|code| is_only_classes(code));
         all.extend(adopted.map(|code| Source::new("Listing.java".into(), code, "")));
+
         let mut check = JavaCheck { sources: needed(&mut all), ..JavaCheck::default() };
         let mut compiled = compile(&check.sources, &Config::new());
-        if let (Err(_), Some(earlier), [own, others @ ..]) = (&compiled, earlier, &all[..])
+        if compiled.is_err()
+            && let Some(earlier) = earlier
+            && let [program, others @ ..] = &all[..]
             && let Ok(Some(result)) =
-                with_library(|library| supply(library, own, &OtherListings::new(others), earlier, &previous))
+                with_library(|library| supply(library, program, &OtherListings::new(others), earlier, &previous))
         {
             check.sources = result.sources;
             check.supplied = result.names;
             compiled =
                 if result.errors.is_empty() { compile(&check.sources, &Config::new()) } else { Err(result.errors) };
         }
-        let declares_props = |source: &Source| {
-            Outline::of_text(&source.text)
-                .items
-                .iter()
-                .any(|it| it.name == "props" && it.is_variable())
-        };
-        let hides_props = compiled
-            .as_ref()
-            .is_ok_and(|done| done.customs.names.contains(&"props") && done.kind != ClientKind::Admin)
-            && all.iter().skip(1).take(earlier.unwrap_or(0)).any(declares_props);
+
         match compiled {
-            Ok(done) => JavaCheck {
-                can_run: done.can_run,
-                takes_arguments: done.takes_arguments,
-                customary: done.customs.names.iter().map(|name| name.to_string()).collect(),
-                settings: done.settings.clone(),
-                mistakes: done.mistakes.clone(),
-                changes_groups: done.changes_groups,
-                may_send_for_ever: done.may_send_for_ever,
-                has_supplied_group: done.kind == ClientKind::Consumer
-                    && !done.own_keys.iter().any(|key| key == "group.id"),
-                notes: done
-                    .customs
-                    .notes
-                    .iter()
-                    .cloned()
-                    .chain(hides_props.then(|| message!("fragment-other-props")))
-                    .collect(),
-                calls: done.calls.clone(),
-                demos: done.demos.clone(),
-                compilation: Some(done),
-                ..check
-            },
-            Err(errors) => {
-                let is_parsed = with_library(|library| library.read(&check.sources).is_ok()).unwrap_or(true);
-                let is_excerpt = check
-                    .sources
-                    .first()
-                    .is_some_and(|own| Outline::of_text(&own.text).lacks_imports());
-                let causes = errors
-                    .iter()
-                    .map(|error| cause_of(error, is_parsed, is_excerpt))
-                    .collect();
-                JavaCheck { errors, causes, ..check }
+            Ok(compilation) => {
+                let mut earlier_listings = all.iter().skip(1).take(earlier.unwrap_or(0));
+                let uses_props = compilation.customs.names.contains(&"props") && compilation.kind != ClientKind::Admin;
+                let hides_props = uses_props && earlier_listings.any(declares_props);
+
+                let mut check = check.with_compilation(compilation);
+                if hides_props {
+                    check.notes.push(message!("fragment-other-props"));
+                }
+                check
             }
+            Err(errors) => check.with_errors(errors),
         }
+    }
+
+    fn with_compilation(self, compilation: Arc<Compilation>) -> JavaCheck {
+        let names_group = compilation.own_keys.iter().any(|key| key == "group.id");
+        JavaCheck {
+            can_run: compilation.can_run,
+            takes_arguments: compilation.takes_arguments,
+            customary: compilation
+                .customs
+                .names
+                .iter()
+                .map(|name| name.to_string())
+                .collect(),
+            settings: compilation.settings.clone(),
+            mistakes: compilation.mistakes.clone(),
+            changes_groups: compilation.changes_groups,
+            may_send_for_ever: compilation.may_send_for_ever,
+            has_supplied_group: compilation.kind == ClientKind::Consumer && !names_group,
+            notes: compilation.customs.notes.clone(),
+            calls: compilation.calls.clone(),
+            demos: compilation.demos.clone(),
+            compilation: Some(compilation),
+            ..self
+        }
+    }
+
+    fn with_errors(self, errors: Vec<CompileError>) -> JavaCheck {
+        let is_parsed = with_library(|library| library.read(&self.sources).is_ok()).unwrap_or(true);
+        let is_excerpt = self
+            .sources
+            .first()
+            .is_some_and(|program| Outline::of_text(&program.text).lacks_imports());
+        let causes = errors
+            .iter()
+            .map(|error| cause_of(error, is_parsed, is_excerpt))
+            .collect();
+        JavaCheck { errors, causes, ..self }
     }
 }
 
-/// A page's set-up blocks are among the sources too, so their classes can be found there.
+fn declares_props(source: &Source) -> bool {
+    let outline = Outline::of_text(&source.text);
+    outline
+        .items
+        .iter()
+        .any(|item| item.name == "props" && item.is_variable())
+}
+
+/// The first source, followed by those of the others that it depends on.
 pub(crate) fn needed(all: &mut [Source]) -> Vec<Source> {
-    all.iter_mut()
-        .filter(|source| is_only_classes(&source.setup))
-        .for_each(|source| source.setup.clear());
-    all.split_first()
-        .map_or_else(|| vec![Source::default()], |(own, others)| OtherListings::new(others).with_dependencies(own))
+    // A page's set-up blocks are among the sources too, so their classes can be found there.
+    for source in all.iter_mut() {
+        if is_only_classes(&source.setup) {
+            source.setup.clear();
+        }
+    }
+
+    match all.split_first() {
+        Some((program, others)) => OtherListings::new(others).with_dependencies(program),
+        None => vec![Source::default()],
+    }
 }

@@ -52,12 +52,12 @@ impl Experiment {
         surroundings.java(client)
     }
 
-    /// `None` unless the client's program is written in Java.
+    /// The client's program, if it is written in Java.
     pub(crate) fn java_program(&self, client: &str) -> Option<&JavaProgram> {
         self.program_of(client)?.source().java()
     }
 
-    /// For a Java program: where `handle` counts in its first, second… run.
+    /// The results that a client's program keeps. For a Java program, `handle` counts into one of them in each run.
     pub(crate) fn results_of(&self, client: &str) -> &[(String, QueryKind)] {
         self.program_of(client).map_or(&[], |program| &program.kept)
     }
@@ -80,28 +80,29 @@ impl Experiment {
         Some(jvm_files(&program.files, &program.with_fixed(&self.java_config(client)), self.own_topics()))
     }
 
-    /// `None` unless a client has a Java program without errors.
+    /// The client's compiled program, if it is written in Java and has no errors.
     fn compiled(&self, client: &str) -> Option<Arc<Compilation>> {
         compile(&self.java_program(client)?.files, &self.java_config(client)).ok()
     }
 
-    /// The topics that it declares, and those that its programs name.
+    /// The topics that the experiment declares, and those that its programs name.
     pub(crate) fn own_topics(&self) -> BTreeSet<String> {
         let mut topics = BTreeSet::from_iter(self.topics.iter().map(|topic| topic.name.clone()));
         for program in &self.programs {
             topics.extend(program.written_topics().map(str::to_owned));
-            topics.extend(
-                self.compiled(&program.client)
-                    .iter()
-                    .flat_map(|it| it.named_topics.clone()),
-            );
+            if let Some(compilation) = self.compiled(&program.client) {
+                topics.extend(compilation.named_topics.clone());
+            }
         }
         topics
     }
 
     /// Fails if a supplied consumer would have no topic to read on a shared cluster.
     pub(crate) fn check_own_topics(&self) -> Result<(), Message> {
-        let takes_topics = |client: &&Client| self.compiled(&client.name).is_some_and(|it| it.customs.takes_topics);
+        let takes_topics = |client: &&Client| {
+            self.compiled(&client.name)
+                .is_some_and(|compilation| compilation.customs.takes_topics)
+        };
         match self.clients.iter().find(takes_topics) {
             Some(client) if self.own_topics().is_empty() => Err(message!("run-java-no-topics", name = client.name)),
             _ => Ok(()),
@@ -120,25 +121,30 @@ impl Experiment {
 
     /// A client's `config`, with the fixed settings of its Java program.
     pub(crate) fn declared_config(&self, client: &Client) -> BTreeMap<String, String> {
-        self.java_program(&client.name)
-            .map_or_else(|| client.config.clone(), |java| java.with_fixed(&client.config))
+        match self.java_program(&client.name) {
+            Some(java) => java.with_fixed(&client.config),
+            None => client.config.clone(),
+        }
     }
 
     /// Replaces the text of a client's Java program.
     pub(crate) fn replace_java(&mut self, client: &str, text: &str) -> Result<(), Vec<CompileError>> {
         let config = self.java_config(client);
         let program = self.programs.iter_mut().find(|program| program.client == client);
-        let Some((mut java, program)) = program.and_then(|it| Some((it.source().java()?.clone(), it))) else {
+        let Some((mut java, program)) = program.and_then(|program| Some((program.source().java()?.clone(), program)))
+        else {
             return Err(CompileError::at_start(message!("control-not-java", name = client)));
         };
+
         text.clone_into(&mut java.files[0].text);
         if !compile(&java.files, &config)?.customs.takes_config {
-            let is_own = |known: &&mut Client| known.name == client || Some(&known.name) == java.producer.as_ref();
-            self.clients
-                .iter_mut()
-                .filter(is_own)
-                .for_each(|known| known.config.clear());
+            for declared in &mut self.clients {
+                if declared.name == client || Some(&declared.name) == java.producer.as_ref() {
+                    declared.config.clear();
+                }
+            }
         }
+
         *program = Program { kept: std::mem::take(&mut program.kept), ..java.into_program(client) };
         Ok(())
     }

@@ -11,6 +11,7 @@ use super::library::with_library;
 use crate::java::{Generation, Library, Source};
 
 thread_local! {
+/// Each program, with its generation if that has begun. The last is the next to advance.
     static SCHEDULED: RefCell<Vec<(Weak<Compilation>, Option<Generation>)>> = const { RefCell::new(Vec::new()) };
 }
 
@@ -26,14 +27,16 @@ pub(crate) fn schedule_generation(files: &[Source], config: &Config) {
     });
 }
 
-/// Does a short step. False if nothing is scheduled.
+/// Does one short step of the scheduled work. Returns false if nothing is scheduled.
 pub(crate) fn generate_scheduled() -> bool {
     let Some((scheduled, begun)) = SCHEDULED.with_borrow_mut(Vec::pop) else { return false };
     let Some(program) = without_code(&scheduled) else { return true };
+
     if begun.is_none() && with_library(Library::generate_common) == Ok(true) {
         SCHEDULED.with_borrow_mut(|all| all.push((scheduled, None)));
         return true;
     }
+
     let mut generation = begun.map_or_else(|| program.generate(), Ok);
     if generation.as_mut().is_ok_and(Generation::advance) {
         SCHEDULED.with_borrow_mut(|all| all.push((scheduled, generation.ok())));

@@ -17,13 +17,14 @@ const SHOWN_MAX: usize = 40;
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub(crate) struct ListedSetting {
     pub key: String,
-    /// A constant, or else the code.
+    /// The value if it is a constant, or else the code that computes it.
     pub value: String,
     pub default: Message,
     #[serde(rename = "isKnown")]
     is_known: bool,
 }
 
+/// The keys that the producer, the consumer and the admin client know.
 pub(super) struct ClientKeys([(ClientKind, Vec<KnownKey>); 3]);
 
 impl ClientKeys {
@@ -34,12 +35,8 @@ impl ClientKeys {
     }
 
     pub fn find(&self, kind: ClientKind, key: &str) -> Option<&KnownKey> {
-        self.0
-            .iter()
-            .find(|(of, _)| *of == kind)?
-            .1
-            .iter()
-            .find(|known| known.name == key)
+        let (_, keys) = self.0.iter().find(|(known_kind, _)| *known_kind == kind)?;
+        keys.iter().find(|known| known.name == key)
     }
 
     fn all(&self) -> impl Iterator<Item = &KnownKey> {
@@ -50,7 +47,7 @@ impl ClientKeys {
         self.all().any(|known| known.name == key)
     }
 
-    /// The producer's, if the clients differ.
+    /// A key's default. If the clients' defaults differ, it is the producer's.
     pub fn default_of(&self, key: &str) -> Option<String> {
         self.all().find(|known| known.name == key)?.default.clone()
     }
@@ -67,107 +64,111 @@ impl ClientKeys {
             .iter()
             .map(|(kind, _)| *kind)
             .find(|kind| config.keys().all(|key| self.find(*kind, key).is_some()))?;
+
         config.insert("bootstrap.servers".into(), "localhost:9092".into());
-        config.extend(kind.is_consumer().then(|| ("group.id".into(), "my-group".into())));
+        if kind.is_consumer() {
+            config.insert("group.id".into(), "my-group".into());
+        }
         let ConfigError::Thrown(exception) = kind.config_error(&config)? else { return None };
         Some(message!("fragment-invalid-settings", client = kind.name(), exception = exception.to_string()))
     }
 
-    /// It names the clients if they differ.
+    /// A key's default, for display. If the clients' defaults differ, it lists each client with its own.
     fn describe_default(&self, key: &str) -> Message {
-        let text = |known: &KnownKey| {
-            known
-                .default
-                .as_ref()
-                .filter(|it| !it.is_empty())
-                .map_or_else(|| message!("fragment-no-default"), Message::verbatim)
-        };
-        let defaults = Vec::from_iter(
-            self.0
-                .iter()
-                .filter_map(|(kind, _)| Some((kind.name(), text(self.find(*kind, key)?)))),
-        );
-        match defaults.first() {
-            None => message!("fragment-unknown-key").suggesting(key, self.nearest(key)),
-            Some((_, first)) if defaults.iter().all(|(_, other)| other == first) => first.clone(),
-            Some(_) => Message::list(
-                defaults
-                    .iter()
-                    .map(|(kind, text)| Message::verbatim(kind).with_detail(text))
-                    .collect(),
-            ),
+        let mut defaults = Vec::new();
+        for (kind, _) in &self.0 {
+            let Some(known) = self.find(*kind, key) else { continue };
+            let text = match &known.default {
+                Some(default) if !default.is_empty() => Message::verbatim(default),
+                _ => message!("fragment-no-default"),
+            };
+            defaults.push((kind.name(), text));
         }
+
+        let Some((_, first)) = defaults.first() else {
+            return message!("fragment-unknown-key").suggesting(key, self.nearest(key));
+        };
+        if defaults.iter().all(|(_, other)| other == first) {
+            return first.clone();
+        }
+        Message::list(
+            defaults
+                .iter()
+                .map(|(kind, text)| Message::verbatim(kind).with_detail(text))
+                .collect(),
+        )
     }
 }
 
 /// The constant key that a call puts in a map.
 pub(super) fn set_key(call: &Reference) -> Option<&str> {
-    call.arguments
-        .first()
-        .filter(|_| call.calls("put setProperty") && call.owner.starts_with("java.util."))?
-        .as_deref()
+    let is_put = call.calls("put setProperty") && call.owner.starts_with("java.util.");
+    if !is_put {
+        return None;
+    }
+    call.arguments.first()?.as_deref()
 }
 
-/// Empty if the listing has something else to show: it prints, or works with a client. `mistakes` gets invalid values.
+/// The client settings of a listing that only prepares a client. Adds to `mistakes` why the client would refuse them.
+///
+/// The list is empty if the listing has something else to show: it prints, or works with a client.
 pub(super) fn listed_settings(
     source: &Source,
     references: &[Reference],
     mistakes: &mut Vec<Message>,
 ) -> Vec<ListedSetting> {
     let last_line = source.last_line();
-    let own = references
+    let in_listing = references
         .iter()
-        .filter(|it| it.source == 0 && it.at.line <= last_line);
-    let works = |it: &Reference| {
-        let is_preparation = it.is_constructor() || it.calls("create subscribe assign initTransactions close");
-        it.owner == "java.io.PrintStream" || (client_kind(&it.owner).is_some() && !is_preparation)
-    };
-    let calls = Vec::from_iter(
-        own.clone()
-            .filter_map(|call| Some((set_key(call)?, call)))
-            .take(SHOWN_MAX),
-    );
-    if calls.is_empty() || own.clone().any(works) {
+        .filter(|call| call.source == 0 && call.at.line <= last_line);
+    let puts = in_listing.clone().filter_map(|call| Some((set_key(call)?, call)));
+    let mut puts = Vec::from_iter(puts.take(SHOWN_MAX));
+    if puts.is_empty() || in_listing.clone().any(has_visible_effect) {
         return Vec::new();
     }
-    let keys = ClientKeys::new();
+
     // A map without any client's key may be a topic's configuration, or data.
-    let is_for_client = |call: &Reference| {
-        call.receiver.as_deref() == Some("props")
-            || calls
-                .iter()
-                .any(|(key, other)| other.receiver == call.receiver && keys.is_known(key))
-    };
-    let first = calls
-        .iter()
-        .find(|(_, call)| is_for_client(call))
-        .map(|(_, call)| &call.receiver);
-    let of_first = calls.iter().filter(|(_, call)| Some(&call.receiver) == first);
-    mistakes.extend(
-        keys.rejection(
-            of_first
-                .filter_map(|(key, call)| Some((key.to_string(), call.arguments.last()?.clone()?)))
-                .collect(),
-        ),
+    let keys = ClientKeys::new();
+    let client_maps = Vec::from_iter(
+        puts.iter()
+            .filter(|(key, _)| keys.is_known(key))
+            .map(|&(_, call)| &call.receiver),
     );
-    let setting = |(key, call): &(&str, &Reference)| {
-        let value = call
-            .arguments
-            .last()?
-            .as_deref()
-            .or_else(|| last_argument(&source.text, call.at))?;
-        // Kafka's logs hide these too.
-        let value = if key.ends_with("password") || key.ends_with("jaas.config") { "[hidden]" } else { value };
-        Some(ListedSetting {
-            key: key.to_string(),
-            value: value.to_owned(),
-            default: keys.describe_default(key),
-            is_known: keys.is_known(key),
-        })
-    };
-    calls
-        .iter()
-        .filter(|(_, call)| is_for_client(call))
-        .filter_map(setting)
+    puts.retain(|(_, call)| call.receiver.as_deref() == Some("props") || client_maps.contains(&&call.receiver));
+
+    // Only the first map is validated.
+    let mut config = Config::new();
+    for (key, call) in &puts {
+        let (_, first) = puts[0];
+        if call.receiver == first.receiver
+            && let Some(Some(value)) = call.arguments.last()
+        {
+            config.insert(key.to_string(), value.clone());
+        }
+    }
+    mistakes.extend(keys.rejection(config));
+
+    puts.iter()
+        .filter_map(|(key, call)| listed_setting(source, key, call, &keys))
         .collect()
+}
+
+/// Whether the call prints, or does more with a client than to prepare or close it.
+fn has_visible_effect(call: &Reference) -> bool {
+    let is_preparation = call.is_constructor() || call.calls("create subscribe assign initTransactions close");
+    call.owner == "java.io.PrintStream" || (client_kind(&call.owner).is_some() && !is_preparation)
+}
+
+fn listed_setting(source: &Source, key: &str, put: &Reference, keys: &ClientKeys) -> Option<ListedSetting> {
+    let constant = put.arguments.last()?.as_deref();
+    let value = constant.or_else(|| last_argument(&source.text, put.at))?;
+    // Kafka's logs hide these too.
+    let value = if key.ends_with("password") || key.ends_with("jaas.config") { "[hidden]" } else { value };
+
+    Some(ListedSetting {
+        key: key.to_string(),
+        value: value.to_owned(),
+        default: keys.describe_default(key),
+        is_known: keys.is_known(key),
+    })
 }

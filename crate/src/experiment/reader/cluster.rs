@@ -16,7 +16,7 @@ use crate::raft::METADATA_TOPIC;
 pub(super) const ROLES: [(&str, Role); 2] = [("broker", Role::Broker), ("controller", Role::Controller)];
 
 impl<'a> Reader<'a> {
-    /// Without any `[[cluster.node]]`, one node that is broker and controller.
+    /// Reads `[cluster]`. Without any `[[cluster.node]]`, the cluster has one node that is broker and controller.
     pub(super) fn cluster(&self, root: &mut Section<'a>, settings: &mut Settings) -> Cluster {
         let mut cluster = Cluster { nodes: Vec::new(), features: BTreeMap::new(), rules_off: Vec::new() };
         let mut shared = At { value: Config::new(), byte: 0 };
@@ -30,6 +30,7 @@ impl<'a> Reader<'a> {
             for node in nodes.into_iter().take(NODES_MAX) {
                 self.add_node(node, &shared.value, &mut cluster.nodes, settings);
             }
+
             cluster.features = self.features(&section.config("features"));
             let rules: Vec<(&str, Rule)> = Rule::ALL.iter().map(|text| (text.name, text.rule)).collect();
             cluster.rules_off = section
@@ -37,16 +38,17 @@ impl<'a> Reader<'a> {
                 .unwrap_or_default();
             section.finish();
         }
+
+        let has_controller = cluster
+            .nodes
+            .iter()
+            .any(|node| node.roles.contains(&Role::Controller));
         if cluster.nodes.is_empty() {
             let roles = ROLES.map(|(_, role)| role).into();
             let config = without_positions(&shared.value);
             cluster.nodes.push(ServerNode { id: 1, roles, config });
             settings.nodes.push(shared);
-        } else if !cluster
-            .nodes
-            .iter()
-            .any(|node| node.roles.contains(&Role::Controller))
-        {
+        } else if !has_controller {
             self.source.report_at(shared.byte, message!("file-no-controller"));
         }
         cluster
@@ -68,12 +70,14 @@ impl<'a> Reader<'a> {
                 .report_at(section.byte_of("id"), message!("file-invalid-node-id"));
             id = next;
         }
+
         let mut roles = section.given("roles", |section, key| section.words(key, &ROLES));
         if roles.take_if(|roles| roles.is_empty()).is_some() {
             self.source
                 .report_at(section.byte_of("roles"), message!("file-no-roles"));
         }
         let roles = roles.unwrap_or_else(|| ROLES.map(|(_, role)| role).into());
+
         let mut config = shared.clone();
         config.extend(section.config("config"));
         nodes.push(ServerNode { id, roles, config: without_positions(&config) });
@@ -81,7 +85,7 @@ impl<'a> Reader<'a> {
         section.finish();
     }
 
-    /// `{ "eligible.leader.replicas.version" = 0 }`.
+    /// Reads feature levels, such as `{ "eligible.leader.replicas.version" = 0 }`.
     fn features(&self, given: &Config) -> BTreeMap<String, i16> {
         let read = |(name, level): (&String, &At<String>)| {
             let error = |message| self.source.error_at(level.byte, message);
@@ -89,14 +93,9 @@ impl<'a> Reader<'a> {
                 let known = SUPPORTED_FEATURES.iter().map(|feature| feature.name);
                 return Err(error(message!("file-unknown-feature", name).suggesting(name, known)));
             };
-            match level
-                .value
-                .parse()
-                .ok()
-                .filter(|level| (feature.min..=feature.max).contains(level))
-            {
-                Some(level) => Ok((name.clone(), level)),
-                None => Err(error(message!("file-feature-level", name, min = feature.min, max = feature.max))),
+            match level.value.parse() {
+                Ok(level) if (feature.min..=feature.max).contains(&level) => Ok((name.clone(), level)),
+                _ => Err(error(message!("file-feature-level", name, min = feature.min, max = feature.max))),
             }
         };
         given
@@ -105,27 +104,28 @@ impl<'a> Reader<'a> {
             .collect()
     }
 
-    /// Reports whatever would keep the cluster from creating a topic, except its settings.
+    /// Reads each `[[topic]]`. Reports whatever would keep the cluster from creating it, except its settings.
     pub(super) fn topics(&self, root: &mut Section<'a>, nodes: &[ServerNode], settings: &mut Settings) -> Vec<Topic> {
         let brokers: Vec<i32> = nodes
             .iter()
             .filter(|node| node.roles.contains(&Role::Broker))
             .map(|node| node.id)
             .collect();
+
         let mut topics = Vec::new();
         let mut names = BTreeSet::new();
         let mut total = 0;
         for mut section in root.sections("topic", "[[topic]]") {
             let name = section.checked("name", Section::text);
             let assignment = section.given("assignment", |section, _| self.assignment(section, &brokers));
-            let replicas = assignment.as_ref().and_then(|assignment| assignment.first());
-            let implied = assignment
+            let implied_partitions = assignment.as_ref().map(Vec::len);
+            let implied_replicas = assignment
                 .as_ref()
-                .zip(replicas)
-                .map(|(assignment, replicas)| (assignment.len(), replicas.len()));
-            let partitions = self.count(&mut section, "partitions", implied.map(|(partitions, _)| partitions));
-            let replication_factor =
-                self.count(&mut section, "replication_factor", implied.map(|(_, replicas)| replicas));
+                .and_then(|assignment| assignment.first())
+                .map(Vec::len);
+            let partitions = self.count(&mut section, "partitions", implied_partitions);
+            let replication_factor = self.count(&mut section, "replication_factor", implied_replicas);
+
             if replication_factor as usize > brokers.len() {
                 let message = message!("file-too-few-brokers", replication_factor, brokers = brokers.len());
                 self.source.report_at(section.byte_of("replication_factor"), message);
@@ -136,8 +136,10 @@ impl<'a> Reader<'a> {
                 self.source.report_at(section.byte_of("partitions"), message);
                 total = 0;
             }
+
             let config = At { value: section.config("config"), byte: section.byte };
             section.finish();
+
             let Some(At { value: name, byte }) = name else { continue };
             if let Err(message) = check_new_topic_name(name, &mut names) {
                 self.source.report_at(byte, message);
@@ -171,12 +173,13 @@ impl<'a> Reader<'a> {
         implied.unwrap_or(given.value.max(1))
     }
 
-    /// Each partition's replicas.
+    /// Reads `assignment`, which lists each partition's replicas. It has at least one partition.
     fn assignment(&self, section: &mut Section<'a>, brokers: &[i32]) -> Read<Vec<Vec<i32>>> {
         let At { value: assignment, byte } = section.int_lists("assignment")?;
         if let Some(unknown) = assignment.iter().flatten().find(|id| !brokers.contains(id)) {
             return Err(self.source.error_at(byte, message!("file-unknown-broker", unknown)));
         }
+
         let replicas = assignment.first().map_or(0, Vec::len);
         let is_valid = |list: &Vec<i32>| list.len() == replicas && BTreeSet::from_iter(list).len() == replicas;
         if replicas == 0 || !assignment.iter().all(is_valid) {
@@ -187,7 +190,9 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// `taken` has the earlier names with `.` for `_`: Kafka rejects names that differ only in those.
+/// Checks a topic's name, and adds it to `taken`.
+///
+/// `taken` has the earlier names with `.` for `_`, because Kafka rejects names that differ only in those.
 pub(crate) fn check_new_topic_name(name: &str, taken: &mut BTreeSet<String>) -> Result<(), Message> {
     check_topic_name(name).map_err(Message::verbatim)?;
     if name == METADATA_TOPIC {

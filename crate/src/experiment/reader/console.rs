@@ -7,7 +7,7 @@ use crate::message::message;
 use crate::script::syntax::is_bare;
 use crate::spelling::excerpt;
 
-/// What fits in the empty console of a phone.
+/// As many commands as fit in the empty console on a phone.
 const COMMANDS_MAX: usize = 8;
 
 const FILES_MAX: usize = 16;
@@ -22,12 +22,13 @@ pub(super) fn read(mut section: Section<'_>) -> Read<ConsoleSetup> {
         let message = message!("file-too-many-commands", max = COMMANDS_MAX);
         source.report_at(section.byte_of("commands"), message);
     }
+
     let mut setup = ConsoleSetup { commands, ..ConsoleSetup::default() };
     // As with settings, `client.properties = …` needs no quotes.
     for (path, text) in section.config("files") {
         let problem = if !path.chars().all(|c| is_bare(c) || c == '/') || path.is_empty() {
             message!("file-invalid-console-path", path = excerpt(&path))
-        } else if text.value.len() > FILE_KIB_MAX << 10 {
+        } else if text.value.len() > FILE_KIB_MAX * 1024 {
             message!("file-console-file-too-large", max = FILE_KIB_MAX)
         } else if setup.files.len() == FILES_MAX {
             message!("file-too-many-console-files", max = FILES_MAX)
@@ -39,6 +40,7 @@ pub(super) fn read(mut section: Section<'_>) -> Read<ConsoleSetup> {
         };
         source.report_at(text.byte, problem);
     }
+
     section.finish();
     Ok(setup)
 }

@@ -96,22 +96,24 @@ pub fn vocabulary() -> Vocabulary {
     }
 }
 
-/// All errors of `text` in its order, or if there are none, its warnings.
+/// All errors of `text` in the order of their positions, or if there are none, its warnings.
 pub(crate) fn diagnose(text: &str, catalog: Option<Catalog<'_>>) -> Vec<Diagnostic> {
     const FILE: &str = "experiment.toml";
-    let offset = |byte: usize| text[..byte].encode_utf16().count() as u32;
     let checked = check_lesson("", FILE, text, catalog, &[]);
     let is_warning = checked.is_ok();
+    let errors = match checked {
+        Ok(lesson) => lesson.translated_warnings(),
+        Err(errors) => errors,
+    };
+
+    let offset = |byte: usize| text[..byte].encode_utf16().count() as u32;
     let diagnostic = |error: ReadError| {
+        // An error in another file has no range here, so its message names the position.
         let (range, text) =
             if error.file == FILE { (span(text, &error), error.message) } else { (0..0, error.to_message()) };
         Diagnostic { from: offset(range.start), to: offset(range.end), message: text.to_string(), text, is_warning }
     };
-    checked
-        .map_or_else(|errors| errors, |lesson| lesson.translated_warnings())
-        .into_iter()
-        .map(diagnostic)
-        .collect()
+    errors.into_iter().map(diagnostic).collect()
 }
 
 /// The bytes of the token that an error points at. It is empty at the end of a line.
@@ -120,19 +122,23 @@ pub(crate) fn span(text: &str, error: &ReadError) -> Range<usize> {
     for _ in 1..error.line {
         rest = rest.split_once('\n').map_or("", |(_, after)| after);
     }
+
     let line = rest.lines().next().unwrap_or("");
     let column = line
         .char_indices()
         .nth((error.column as usize).saturating_sub(1))
         .map_or(line.len(), |(at, _)| at);
+
     let token = &line[column..];
     let after = match split_string(token) {
         Some((_, after)) => after,
         None if token.starts_with(is_bare) => token.trim_start_matches(is_bare),
         // The header of a table.
         None if token.starts_with('[') && column == 0 => "",
+        // Any other character is a token by itself.
         None => token.strip_prefix(|_| true).unwrap_or(""),
     };
+
     let start = text.len() - rest.len() + column;
     start..start + token.len() - after.len()
 }

@@ -11,54 +11,52 @@ use crate::script::syntax::ParseError;
 
 type ReadCondition = fn(&mut Section<'_>, &Experiment) -> Read<Condition>;
 
+/// Each `kind` of requirement, with the reader of its keys.
 const KINDS: [(&str, ReadCondition); 10] = [
-    ("all-in", |of, run| Ok(Condition::AllIn { items: items(of, "items", run)?, within: items(of, "in", run)? })),
-    ("none-in", |of, run| Ok(Condition::NoneIn { items: items(of, "items", run)?, within: items(of, "in", run)? })),
-    ("no-duplicates", |of, run| items(of, "items", run).map(Condition::NoDuplicates)),
-    ("in-order", |of, run| Ok(Condition::InOrder { items: items(of, "items", run)?, topic: topic(of, "topic", run)? })),
-    ("committed", |of, run| {
-        Ok(Condition::Committed { group: of.text("group")?.value.into(), topic: topic(of, "topic", run)? })
+    ("all-in", |section, experiment| {
+        Ok(Condition::AllIn { items: items(section, "items", experiment)?, within: items(section, "in", experiment)? })
     }),
-    ("polls", |of, _| Ok(Condition::PollsWithin(of.duration("within", None)?.value))),
-    ("unhandled", |of, _| Ok(Condition::UnhandledAtMost(of.int("max", None)?.value))),
-    ("parallel", |of, _| Ok(Condition::ParallelAtLeast(of.int("min", None)?.value))),
-    ("row", |of, run| {
+    ("none-in", |section, experiment| {
+        Ok(Condition::NoneIn { items: items(section, "items", experiment)?, within: items(section, "in", experiment)? })
+    }),
+    ("no-duplicates", |section, experiment| items(section, "items", experiment).map(Condition::NoDuplicates)),
+    ("in-order", |section, experiment| {
+        let items = items(section, "items", experiment)?;
+        Ok(Condition::InOrder { items, topic: topic(section, "topic", experiment)? })
+    }),
+    ("committed", |section, experiment| {
+        let group = section.text("group")?.value.into();
+        Ok(Condition::Committed { group, topic: topic(section, "topic", experiment)? })
+    }),
+    ("polls", |section, _| Ok(Condition::PollsWithin(section.duration("within", None)?.value))),
+    ("unhandled", |section, _| Ok(Condition::UnhandledAtMost(section.int("max", None)?.value))),
+    ("parallel", |section, _| Ok(Condition::ParallelAtLeast(section.int("min", None)?.value))),
+    ("row", |section, experiment| {
         Ok(Condition::Row {
-            table: declared_table(of.source, of.text("table")?, run)?,
-            key: of.text("key")?.value.into(),
-            value: of.text("value")?.value.into(),
+            table: declared_table(section.source, section.text("table")?, experiment)?,
+            key: section.text("key")?.value.into(),
+            value: section.text("value")?.value.into(),
         })
     }),
-    ("copies", |of, run| Ok(Condition::Copies { topic: topic(of, "topic", run)?, from: topic(of, "from", run)? })),
+    ("copies", |section, experiment| {
+        Ok(Condition::Copies { topic: topic(section, "topic", experiment)?, from: topic(section, "from", experiment)? })
+    }),
 ];
 
 pub(super) fn read(mut section: Section<'_>, experiment: &Experiment, knobs: &[Knob]) -> Read<Exercise> {
     let source = section.source;
-    let java = experiment
-        .programs
-        .iter()
-        .filter(|program| program.source().java().is_some());
-    let client = one_of(source, section.text("client")?, java.map(|program| program.client.as_str()), |name| {
-        message!("file-exercise-client", name)
-    })?;
+    let client = java_client(source, section.text("client")?, experiment)?;
+
     let hints = section.optional("hints", |section, key| section.list(key, &message!("file-a-string-list")))?;
     let hint = |node| translations(source, message!("file-a-hint"), node).map(trimmed);
+
     let requirements = section.sections("requirement", "[[exercise.requirement]]");
     if requirements.is_empty() {
         source.report(section.error(message!("file-exercise-no-requirement")));
     }
-    let listed = section
-        .optional("faults", |section, key| section.words(key, &ExerciseFault::ALL))?
-        .unwrap_or_default();
-    let faults: Vec<_> = ExerciseFault::ALL
-        .into_iter()
-        .map(|(_, fault)| fault)
-        .filter(|it| listed.contains(it))
-        .collect();
-    let is_replicated = experiment.topics.iter().any(|topic| topic.replication_factor > 1);
-    if faults.contains(&ExerciseFault::Failover) && !is_replicated {
-        source.report_at(section.byte_of("faults"), message!("file-exercise-failover"));
-    }
+
+    let faults = faults(&mut section, experiment)?;
+
     let endless = experiment
         .programs
         .iter()
@@ -66,10 +64,12 @@ pub(super) fn read(mut section: Section<'_>, experiment: &Experiment, knobs: &[K
     if let Some(program) = endless {
         source.report(section.error(message!("file-exercise-endless", name = program.client)));
     }
+
     let solution = section.optional("solution", Section::text)?;
-    solution
-        .into_iter()
-        .for_each(|solution| check_compiles(source, solution, &client, experiment));
+    if let Some(solution) = solution {
+        check_compiles(source, solution, &client, experiment);
+    }
+
     let exercise = Exercise {
         client,
         task: section.localized("task")?,
@@ -83,48 +83,65 @@ pub(super) fn read(mut section: Section<'_>, experiment: &Experiment, knobs: &[K
             .optional("explanation", Section::localized)?
             .unwrap_or_else(|| both("")),
         faults,
-        data_sets: section.optional("data_sets", |section, key| {
-            one_of(source, section.text(key)?, knobs.iter().map(|knob| knob.name.as_str()), |name| {
-                message!("file-undeclared-knob", name)
-            })
-        })?,
+        data_sets: section.optional("data_sets", |section, key| declared_knob(source, section.text(key)?, knobs))?,
         requirements: requirements
             .into_iter()
-            .filter_map(|one| source.recover(requirement(one, experiment)))
+            .filter_map(|section| source.recover(requirement(section, experiment)))
             .collect(),
     };
     section.finish();
     Ok(exercise)
 }
 
-fn check_compiles(source: Source<'_>, solution: At<&str>, client: &str, experiment: &Experiment) {
-    let errors = experiment
-        .clone()
-        .replace_java(client, solution.value)
-        .err()
+/// Reads `faults`, and returns them in the order of [`ExerciseFault::ALL`].
+fn faults(section: &mut Section<'_>, experiment: &Experiment) -> Read<Vec<ExerciseFault>> {
+    let listed = section
+        .optional("faults", |section, key| section.words(key, &ExerciseFault::ALL))?
         .unwrap_or_default();
+    let mut faults = ExerciseFault::ALL.map(|(_, fault)| fault).to_vec();
+    faults.retain(|fault| listed.contains(fault));
+
+    let is_replicated = experiment.topics.iter().any(|topic| topic.replication_factor > 1);
+    if faults.contains(&ExerciseFault::Failover) && !is_replicated {
+        section
+            .source
+            .report_at(section.byte_of("faults"), message!("file-exercise-failover"));
+    }
+    Ok(faults)
+}
+
+fn check_compiles(source: Source<'_>, solution: At<&str>, client: &str, experiment: &Experiment) {
+    let Err(errors) = experiment.clone().replace_java(client, solution.value) else { return };
     for CompileError { line, column, message, .. } in errors {
         source.report(source.inside(solution, &ParseError { line, column, message }));
     }
 }
 
-/// A word in braces that is not [`ITEM`].
+/// The first word in braces that is not [`ITEM`], with its braces.
 fn unknown_placeholder(text: &str) -> Option<&str> {
-    let mut braced = text
-        .match_indices('{')
-        .filter_map(|(start, _)| Some(&text[start..=start + text[start..].find('}')?]));
-    braced.find(|it| *it != ITEM && it.len() > 2 && it[1..it.len() - 1].chars().all(char::is_alphabetic))
+    for (start, _) in text.match_indices('{') {
+        let end = start + text[start..].find('}')?;
+        let word = &text[start + 1..end];
+        let placeholder = &text[start..=end];
+        if placeholder != ITEM && !word.is_empty() && word.chars().all(char::is_alphabetic) {
+            return Some(placeholder);
+        }
+    }
+    None
 }
 
 fn requirement(mut section: Section<'_>, experiment: &Experiment) -> Read<Requirement> {
-    let condition = section.word("kind", &KINDS)?(&mut section, experiment)?;
+    let read_condition = section.word("kind", &KINDS)?;
+    let condition = read_condition(&mut section, experiment)?;
     let text = section.localized("text")?;
     let unless_error = section.truth("unless_error", false)?;
+    // `true` stands for all faults.
     let without_faults = match section.value("without_faults").map(|value| value.get_ref().as_bool()) {
         None | Some(Some(false)) => Vec::new(),
         Some(Some(true)) => ExerciseFault::ALL.map(|(_, fault)| fault).to_vec(),
         Some(None) => section.words("without_faults", &ExerciseFault::ALL)?,
     };
+
     if let Some(found) = unknown_placeholder(&text.en).or_else(|| unknown_placeholder(&text.zh)) {
         section
             .source
@@ -143,6 +160,7 @@ fn items(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) 
             .source
             .error_at(section.byte_of(key), message!("file-exercise-no-items", key)));
     }
+
     let mut section = section.section(key, &format!("`{key}`"))?;
     let source = section.source;
     let items = Items {
@@ -154,23 +172,38 @@ fn items(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) 
         handled: section.truth("handled", false)?,
         acknowledged: section.truth("acknowledged", false)?,
     };
-    let error = (items == Items::default()).then(|| section.error(message!("file-exercise-no-items", key)));
+
+    if items == Items::default() {
+        let error = section.error(message!("file-exercise-no-items", key));
+        section.finish();
+        return Err(error);
+    }
     section.finish();
-    error.map_or(Ok(items), Err)
+    Ok(items)
 }
 
-/// Of an optional key that has one name or a list of them.
+/// Reads an optional key that has one name or a list of them, and checks each.
 fn names(section: &mut Section<'_>, key: &'static str, check: impl Fn(At<&str>) -> Read<String>) -> Read<Vec<String>> {
-    section
-        .optional(key, Section::text_or_texts)?
-        .into_iter()
-        .flatten()
-        .map(check)
-        .collect()
+    let names = section.optional(key, Section::text_or_texts)?.unwrap_or_default();
+    names.into_iter().map(check).collect()
 }
 
 fn topic(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) -> Read<String> {
     declared_topic(section.source, section.text(key)?, experiment)
+}
+
+fn java_client(source: Source<'_>, name: At<&str>, experiment: &Experiment) -> Read<String> {
+    let programs = experiment
+        .programs
+        .iter()
+        .filter(|program| program.source().java().is_some());
+    let clients = programs.map(|program| program.client.as_str());
+    one_of(source, name, clients, |name| message!("file-exercise-client", name))
+}
+
+fn declared_knob(source: Source<'_>, name: At<&str>, knobs: &[Knob]) -> Read<String> {
+    let knobs = knobs.iter().map(|knob| knob.name.as_str());
+    one_of(source, name, knobs, |name| message!("file-undeclared-knob", name))
 }
 
 fn declared_table(source: Source<'_>, name: At<&str>, experiment: &Experiment) -> Read<String> {
@@ -187,14 +220,15 @@ fn declared_topic(source: Source<'_>, name: At<&str>, experiment: &Experiment) -
     one_of(source, name, topics, |name| message!("file-exercise-topic", name))
 }
 
+/// Accepts `name` if it is among `valid`. Otherwise the error is `unknown`, with a suggestion.
 fn one_of<'n>(
     source: Source<'_>,
     name: At<&str>,
     valid: impl Iterator<Item = &'n str> + Clone,
     unknown: fn(&str) -> Message,
 ) -> Read<String> {
-    match valid.clone().any(|known| known == name.value) {
-        true => Ok(name.value.to_owned()),
-        false => Err(source.error_at(name.byte, unknown(name.value).suggesting(name.value, valid))),
+    if valid.clone().any(|known| known == name.value) {
+        return Ok(name.value.to_owned());
     }
+    Err(source.error_at(name.byte, unknown(name.value).suggesting(name.value, valid)))
 }

@@ -23,17 +23,19 @@ impl<'a> Reader<'a> {
             // would never be judged.
             let mut condition = Condition::new();
             for key in [ONLY_KEY, "knobs"] {
-                let given = section
-                    .value(key)
-                    .map(|node| self.knobs.condition(self.source, key, node));
-                condition.extend(given.and_then(|given| self.source.recover(given)).unwrap_or_default());
+                let Some(node) = section.value(key) else { continue };
+                if let Some(given) = self.source.recover(self.knobs.condition(self.source, key, node)) {
+                    condition.extend(given);
+                }
             }
+
             let byte = section.byte_of("name");
             let fact = self.fact(section, names);
             if !fact.name.is_empty() && facts.iter().any(|other| other.name == fact.name) {
                 self.source
                     .report_at(byte, message!("file-duplicate-fact", name = fact.name));
             }
+
             if !self.knobs.judges(&condition, self.choices) {
                 unjudged.push(fact.name.clone());
             }
@@ -42,7 +44,7 @@ impl<'a> Reader<'a> {
         (facts, unjudged)
     }
 
-    /// A key with an error gets a placeholder, so that the fact's name stays known.
+    /// Reads one fact. A key with an error gets a placeholder, so that the fact's name stays known.
     fn fact(&self, mut section: Section<'a>, names: &Names<'_>) -> Fact {
         let name = section
             .given("name", Section::text)
@@ -52,6 +54,7 @@ impl<'a> Reader<'a> {
         let parse =
             |is: At<&str>| expression::parse_fact(is.value, names).map_err(|error| self.source.inside(is, &error));
         let (expr, found) = is.and_then(|is| self.source.recover(parse(is))).unzip();
+
         let kind = section
             .given("kind", |section, key| section.word(key, &KINDS))
             .unwrap_or(FactKind::Structural);
@@ -59,16 +62,18 @@ impl<'a> Reader<'a> {
             (Some(node), Some(found)) => self.source.recover(self.expected(node, found)),
             (None, Some(Type::Truth)) => Some(Expected::Value(Value::Bool(true))),
             (None, Some(_)) if kind == FactKind::Structural => {
+                // This only reports that the key is missing.
                 let what = message!("file-a-value-or-range");
-                section
-                    .checked("expected", |section, key| section.needed(key, &what))
-                    .and(None)
+                section.checked("expected", |section, key| section.needed(key, &what));
+                None
             }
             _ => None,
         };
+
         let source = section.given("source", |section, key| self.recorded(section.text(key)?));
         let book = section.given("book", |section, key| self.book(section.section(key, "`book`")?));
         section.finish();
+
         let name = name.or(is).map_or("", |name| name.value.trim());
         Fact {
             name: name.to_string(),
@@ -81,18 +86,23 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// What an expression of type `found` is compared with.
+    /// Reads the value or range that an expression of type `found` is compared with.
     fn expected(&self, node: &'a Node<'a>, found: Type) -> Read<Expected> {
         let mismatch = |given: &dyn Argument, fix: Option<Message>| {
             let message = message!("file-expected-type", given, found);
-            self.source
-                .error_at(node.span().start, fix.map(|fix| message.with_detail(&fix)).unwrap_or(message))
+            let message = match fix {
+                Some(fix) => message.with_detail(&fix),
+                None => message,
+            };
+            self.source.error_at(node.span().start, message)
         };
         let use_count = matches!(found, Type::List | Type::Texts).then(|| message!("file-use-count"));
+
         if node.get_ref().is_table() {
             let range = self.range(Section::of(self.source, message!("file-a-range"), node)?)?;
             return if found == Type::Number { Ok(range) } else { Err(mismatch(&message!("file-a-range"), use_count)) };
         }
+
         Ok(Expected::Value(match (literal(self.source, node)?, found) {
             (value, _) if type_of(&value) == found => value,
             (Value::List(list), Type::Texts) if list.is_empty() => Value::Texts(Vec::new()),
@@ -107,20 +117,21 @@ impl<'a> Reader<'a> {
 
     fn range(&self, mut section: Section<'a>) -> Read<Expected> {
         let mut end = |key: &'static str| {
-            let wrong = |node: &Node<'_>| {
-                self.source
-                    .error_at(node.span().start, message!("file-invalid-range-end", key))
-            };
-            section
-                .value(key)
-                .map(|node| number(node).ok_or_else(|| wrong(node)))
-                .transpose()
+            let Some(node) = section.value(key) else { return Ok(None) };
+            match number(node) {
+                Some(number) => Ok(Some(number)),
+                None => Err(self
+                    .source
+                    .error_at(node.span().start, message!("file-invalid-range-end", key))),
+            }
         };
+
         let min = end("min")?;
         let max = end("max")?;
         if min.zip(max).is_some_and(|(min, max)| min > max) {
             return Err(section.error(message!("file-empty-range")));
         }
+
         section.finish();
         Ok(Expected::Range { min, max })
     }
@@ -132,7 +143,7 @@ impl<'a> Reader<'a> {
         Ok(Book { value, source })
     }
 
-    /// `tests/oracle/facts/acks0.json#/stable/sent`.
+    /// Splits a source such as `tests/oracle/facts/acks0.json#/stable/sent` into its file and its JSON pointer.
     fn recorded(&self, text: At<&str>) -> Read<Recorded> {
         match text.value.split_once('#') {
             Some((file, pointer)) if pointer.starts_with('/') => {
@@ -148,8 +159,7 @@ impl<'a> Reader<'a> {
 
 /// A whole number, or a duration in whole milliseconds.
 fn number(node: &Node<'_>) -> Option<i64> {
-    match node.get_ref().as_str() {
-        Some(text) => i64::try_from(duration(text).filter(|span| span.0.is_multiple_of(1000))?.as_ms()).ok(),
-        None => int_of(node),
-    }
+    let Some(text) = node.get_ref().as_str() else { return int_of(node) };
+    let span = duration(text).filter(|span| span.0.is_multiple_of(1000))?;
+    i64::try_from(span.as_ms()).ok()
 }

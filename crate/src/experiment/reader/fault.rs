@@ -20,7 +20,7 @@ use crate::wire::api;
 /// The value of `kind`, which decides what other keys a fault has.
 #[derive(Clone, Copy)]
 enum Kind {
-    /// With the reader of the keys that say how the node stops.
+    /// A node stops. The function reads the keys that say how.
     Down(fn(&mut Section<'_>) -> Read<StopMode>),
     Pause,
     CutLink,
@@ -75,12 +75,8 @@ impl<'a> Reader<'a> {
                 let node = self.node_selector(&mut section, names)?;
                 let begins = self.when(&mut section, None, names).inspect_err(|_| {
                     // Also reports an error in the restart's keys.
-                    self.source.recover(self.restart(
-                        &mut section,
-                        &When::At(Duration::ZERO),
-                        &StopMode::Shutdown,
-                        names,
-                    ));
+                    let restart = self.restart(&mut section, &When::At(Duration::ZERO), &StopMode::Shutdown, names);
+                    self.source.recover(restart);
                 })?;
                 let how = read_stop_mode(&mut section)?;
                 let restart = self.restart(&mut section, &begins, &how, names)?;
@@ -91,6 +87,7 @@ impl<'a> Reader<'a> {
         Ok(Fault { begins, what })
     }
 
+    /// Reads a fault that names a client. It can only kill a Java program.
     fn client_fault(
         &self,
         section: &mut Section<'a>,
@@ -103,11 +100,13 @@ impl<'a> Reader<'a> {
         let is_java = programs
             .iter()
             .any(|program| program.client == client.value && program.creates_clients());
-        if kind.value != Verb::Kill.name() || !is_java {
-            return Err(self
-                .source
-                .error_at(if is_java { kind.byte } else { client.byte }, message!("file-client-fault")));
+        if !is_java {
+            return Err(self.source.error_at(client.byte, message!("file-client-fault")));
         }
+        if kind.value != Verb::Kill.name() {
+            return Err(self.source.error_at(kind.byte, message!("file-client-fault")));
+        }
+
         let begins = self.when(section, None, names)?;
         let delay = section.duration("delay", Some(Duration::ZERO))?.value;
         if section.has("boot_ms") {
@@ -115,6 +114,7 @@ impl<'a> Reader<'a> {
                 .source
                 .error_at(section.byte_of("boot_ms"), message!("file-client-fault-boot")));
         }
+
         let killed = if let When::At(at) = begins { &When::At(at + delay) } else { &begins };
         let restart = self
             .restart(section, killed, &StopMode::Shutdown, names)?
@@ -156,12 +156,13 @@ impl<'a> Reader<'a> {
         Ok(log_dir.value)
     }
 
-    /// `between = [1, "producer"]`.
+    /// Reads the two ends of a link, as in `between = [1, "producer"]`.
     fn link(&self, section: &mut Section<'a>, names: &Names<'_>) -> Read<[Party; 2]> {
         let (parties, byte) = section.parties("between")?;
         for party in &parties {
             check_exists(self.source, &party.value, party.byte, names)?;
         }
+
         let mut parties = parties.into_iter().map(|party| party.value);
         match (parties.next(), parties.next(), parties.next()) {
             (Some(one), Some(other), None) if one != other => Ok([one, other]),
@@ -172,7 +173,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// `lasts` or `until`.
+    /// Reads when a fault ends, from `until` or `lasts`.
     fn ends(&self, section: &mut Section<'a>, names: &Names<'_>) -> Read<Until> {
         if section.value("until").is_some() {
             return self.condition(section, "until", names).map(Until::Once);
@@ -190,25 +191,28 @@ impl<'a> Reader<'a> {
     ) -> Read<Option<Restart>> {
         let boot = section.milliseconds("boot_ms")?;
         let dying = if let StopMode::Kill { dying } = how { *dying } else { Duration::ZERO };
+
         let mut after = |key, from: Duration| {
             if section.value(key).is_none() {
                 return Ok(None);
             }
             let start = section.duration(key, None)?;
             let after = Duration(start.value.0.saturating_sub(from.0));
-            match after > dying {
-                true => Ok(Some(Until::After(after))),
-                false => Err(self
+            if after <= dying {
+                return Err(self
                     .source
-                    .error_at(start.byte, message!("file-restart-too-early", key))),
+                    .error_at(start.byte, message!("file-restart-too-early", key)));
             }
+            Ok(Some(Until::After(after)))
         };
+
         // `start_at` is converted to a duration, which needs a fixed start.
         let at = if let When::At(at) = begins { after("start_at", *at)? } else { None };
         let later = after("start_after", Duration::ZERO)?;
         let once = section
             .optional("start_when", |section, key| self.condition(section, key, names))?
             .map(Until::Once);
+
         let mut starts = [at, later, once].into_iter().flatten();
         match (starts.next(), starts.next()) {
             (Some(when), None) => Ok(Some(Restart { when, boot: boot.value })),
@@ -231,16 +235,19 @@ impl<'a> Reader<'a> {
         let client = section.party("client")?;
         check_exists(self.source, &client.value, client.byte, names)?;
         let api_key = api_key(section)?;
+
         let listener = section.optional("listener", |section, key| section.word(key, &ROLES))?;
         let is_broker = nodes
             .iter()
-            .any(|one| one.id == node && one.roles.contains(&Role::Broker));
+            .any(|server| server.id == node && server.roles.contains(&Role::Broker));
         let listener = listener.unwrap_or(if is_broker { Role::Broker } else { Role::Controller });
+
         let direction = direction(section)?;
         let nth = section.int::<u64>("nth", Some(1))?;
         if nth.value == 0 {
             return Err(self.source.error_at(nth.byte, message!("file-nth-is-zero")));
         }
+
         let begins = self.when(section, Some(Duration::ZERO), names)?;
         let action = self.frame_action(section, direction)?;
         let fault = FrameFault { action, client: client.value, node, listener, api_key, direction, nth: nth.value };
@@ -256,17 +263,15 @@ impl<'a> Reader<'a> {
                 return Err(self.source.error_at(word.byte, message));
             }
             Verb::SendAgain => return Ok(FrameAction::SendAgain),
-            _ => {
-                section
-                    .duration("for", (verb != Verb::Hold).then_some(Duration::ZERO))?
-                    .value
-            }
+            // Only a hold must say for how long.
+            Verb::Hold => section.duration("for", None)?.value,
+            _ => section.duration("for", Some(Duration::ZERO))?.value,
         };
         verb.on_frame(span)
             .ok_or_else(|| self.source.error_at(word.byte, message!("file-not-a-frame-action")))
     }
 
-    /// `at` or `when`; without either the default, if there is one.
+    /// Reads when a fault starts, from `when` or `at`. `default` is for a fault that may have neither.
     fn when(&self, section: &mut Section<'a>, default: Option<Duration>, names: &Names<'_>) -> Read<When> {
         if section.has("when") {
             return self.condition(section, "when", names).map(When::Once);

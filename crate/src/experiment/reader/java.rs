@@ -1,16 +1,20 @@
 //! The keys of a client whose program is Java.
 
+use std::sync::Arc;
+
 use super::section::Section;
-use super::source::{At, Source};
+use super::source::{At, Read, Source};
 use crate::experiment::Client;
-use crate::experiment::java::{can_be_drawn_as, executable};
+use crate::experiment::java::{Compilation, can_be_drawn_as, executable};
 use crate::java::{self, CompileError};
 use crate::message::message;
 use crate::node::Duration;
+use crate::ordered::BTreeMap;
 use crate::script::program::{HANDLED, JavaProgram, Program};
 use crate::script::syntax::{ParseError, is_result_name};
 use crate::script::{Names, QueryKind};
 
+/// The keys that only a client with a Java program can have.
 const DEPENDENT_KEYS: [&str; 13] = [
     "args",
     "setup",
@@ -27,30 +31,59 @@ const DEPENDENT_KEYS: [&str; 13] = [
     "use",
 ];
 
-/// `None` if the client has no `java`. `client` is absent if its name or kind is invalid. Adds the names in its
-/// `handle_as` to `results`.
+/// The Java texts of a client, with their positions in the file.
+struct Listing<'a> {
+    /// The strings of `java`, which together are the program.
+    parts: Vec<At<&'a str>>,
+    setup: Option<At<&'a str>>,
+    classes: Vec<At<&'a str>>,
+}
+
+impl Listing<'_> {
+    /// The program, followed by a file for each of the classes.
+    fn files(&self, client: &str) -> Vec<java::Source> {
+        let file = |text: &str, setup| java::Source::new(format!("{client}.java"), text, setup);
+        let program: String = self.parts.iter().map(|part| part.value).collect();
+        let mut files = vec![file(&program, self.setup.map_or("", |setup| setup.value))];
+        files.extend(self.classes.iter().map(|class| file(class.value, "")));
+        files
+    }
+
+    /// Reports a compiler's error at its position in the experiment file. `program` is the first of the files.
+    fn report(&self, section: &Section<'_>, program: &java::Source, error: CompileError) {
+        let CompileError { source: file, line, column, message, .. } = error;
+        let located = if file > 0 {
+            self.classes.get(file - 1).map(|class| (*class, line))
+        } else if let (Some(setup), Some(line)) = (self.setup, program.line_in_setup(line)) {
+            Some((setup, line))
+        } else {
+            part_with(&self.parts, line)
+        };
+
+        let source = section.source;
+        match located {
+            Some((text, line)) => source.report(source.inside(text, &ParseError { line, column, message })),
+            None => source.report_at(section.byte_of("java"), message),
+        }
+    }
+}
+
+/// Reads a client's Java program, and adds the names in its `handle_as` to `results`.
+///
+/// Returns `None` if the client has no `java`. `client` is absent if its name or kind is invalid.
 pub(super) fn read<'a>(
     source: Source<'a>,
     section: &mut Section<'a>,
     client: Option<&Client>,
     results: &mut Vec<At<&'a str>>,
 ) -> Option<Program> {
-    let listing =
-        section.given(
-            "java",
-            |section, key| if section.is_text(key) { Ok(vec![section.text(key)?]) } else { section.texts(key) },
-        );
+    let parts = section.given("java", listing_parts);
     let setup = section.given("setup", Section::text);
     let arguments = section.given("args", Section::texts).unwrap_or_default();
     let classes = section.given("classes", Section::texts).unwrap_or_default();
-    let mut time = |key| {
-        section
-            .given(key, |section, key| section.duration(key, None))
-            .map(|at| at.value)
-    };
-    let start_at = time("start_at").unwrap_or(Duration::ZERO);
-    let stop_at = time("stop_at");
-    let min_poll = time("min_poll").unwrap_or(Duration::ZERO);
+    let start_at = optional_duration(section, "start_at").unwrap_or(Duration::ZERO);
+    let stop_at = optional_duration(section, "stop_at");
+    let min_poll = optional_duration(section, "min_poll").unwrap_or(Duration::ZERO);
     let is_endless = section
         .given("endless", |section, key| section.truth(key, false))
         .unwrap_or_default();
@@ -67,10 +100,13 @@ pub(super) fn read<'a>(
         .unwrap_or_default();
     let fixed = section.given("fixed", Section::texts).unwrap_or_default();
     let producer = section.given("use", Section::text).map(|name| name.value.to_owned());
-    // A knob switches it off with the empty name.
+    // A knob switches `use` off with the empty name.
     let producer = producer.filter(|name| !name.is_empty());
-    let awaits_listing =
-        !section.has("java") && !section.has("program") && client.is_some_and(|it| source.listed.contains(&it.name));
+
+    // The program of such a client comes from outside the file.
+    let awaits_listing = !section.has("java")
+        && !section.has("program")
+        && client.is_some_and(|client| source.listed.contains(&client.name));
     if !section.has("java") && !awaits_listing {
         for key in DEPENDENT_KEYS.into_iter().filter(|key| section.has(key)) {
             source.report_at(section.byte_of(key), message!("file-needs-java", key));
@@ -80,78 +116,95 @@ pub(super) fn read<'a>(
     } else if stop_at.is_some_and(|stop_at| stop_at <= start_at) {
         source.report_at(section.byte_of("stop_at"), message!("file-java-stops-early"));
     }
-    let parts = listing.or_else(|| awaits_listing.then(Vec::new))?;
+
     let client = client?;
-    let file = |text: &str, setup| java::Source::new(format!("{}.java", client.name), text, setup);
-    let mut files =
-        vec![file(&parts.iter().map(|part| part.value).collect::<String>(), setup.map_or("", |setup| setup.value))];
+    let parts = if awaits_listing { Vec::new() } else { parts? };
+    let listing = Listing { parts, setup, classes };
+    let mut files = listing.files(&client.name);
     files[0].arguments = arguments.iter().map(|argument| argument.value.to_owned()).collect();
-    files.extend(classes.iter().map(|class| file(class.value, "")));
-    let setting = |key: At<&str>| {
-        let value = client.config.get(key.value).cloned();
-        if value.is_none() {
-            source.report_at(key.byte, message!("file-java-fixed", key = key.value));
-        }
-        Some((key.value.to_owned(), value?))
+    let fixed = fixed_settings(source, &fixed, client);
+
+    let may_call_handle = if awaits_listing {
+        true
+    } else {
+        let code = compile(section, &listing, &files, client, &fixed);
+        code.is_some_and(|code| code.calls_handle)
     };
-    let fixed = fixed.into_iter().filter_map(setting).collect();
     let records = |name: &str| (name.to_owned(), QueryKind::Records);
     let mut kept: Vec<_> = handle_as.iter().map(|name| records(name.value)).collect();
-    match (!awaits_listing)
-        .then(|| executable(&files, &client.config, &fixed))
-        .transpose()
-    {
-        Ok(Some(code)) if !can_be_drawn_as(code.kind, client.kind) => {
+    if kept.is_empty() && may_call_handle {
+        kept.push(records(HANDLED));
+    }
+
+    let java = JavaProgram {
+        files,
+        start_at,
+        stop_at,
+        is_endless,
+        restart_after,
+        processing,
+        min_poll,
+        producer,
+        tables,
+        fixed,
+    };
+    Some(Program { kept, ..java.into_program(&client.name) })
+}
+
+fn listing_parts<'a>(section: &mut Section<'a>, key: &'static str) -> Read<Vec<At<&'a str>>> {
+    if section.is_text(key) { Ok(vec![section.text(key)?]) } else { section.texts(key) }
+}
+
+fn optional_duration(section: &mut Section<'_>, key: &'static str) -> Option<Duration> {
+    let duration = section.given(key, |section, key| section.duration(key, None))?;
+    Some(duration.value)
+}
+
+/// The client's settings with these keys. Reports a key that the client does not set.
+fn fixed_settings(source: Source<'_>, keys: &[At<&str>], client: &Client) -> BTreeMap<String, String> {
+    let mut settings = BTreeMap::new();
+    for key in keys {
+        if let Some(value) = client.config.get(key.value) {
+            settings.insert(key.value.to_owned(), value.clone());
+        } else {
+            source.report_at(key.byte, message!("file-java-fixed", key = key.value));
+        }
+    }
+    settings
+}
+
+/// Compiles a client's program. Reports its errors, or that it is another kind of client, and then returns `None`.
+fn compile(
+    section: &Section<'_>,
+    listing: &Listing<'_>,
+    files: &[java::Source],
+    client: &Client,
+    fixed: &BTreeMap<String, String>,
+) -> Option<Arc<Compilation>> {
+    match executable(files, &client.config, fixed) {
+        Ok(code) if can_be_drawn_as(code.kind, client.kind) => return Some(code),
+        Ok(code) => {
             let message = message!("file-java-kind", kind = client.kind.name(), found = code.kind.name());
-            source.report_at(section.byte_of("kind"), message);
+            section.source.report_at(section.byte_of("kind"), message);
         }
-        Ok(code) if kept.is_empty() && code.as_ref().is_none_or(|code| code.calls_handle) => {
-            kept.push(records(HANDLED))
-        }
-        Ok(_) => {}
         Err(errors) => {
-            for CompileError { source: index, line, column, message, .. } in errors {
-                let located = match index.checked_sub(1) {
-                    Some(class) => classes.get(class).map(|class| (*class, line)),
-                    None => setup
-                        .zip(files[0].line_in_setup(line))
-                        .or_else(|| part_with(&parts, line)),
-                };
-                let Some((text, line)) = located else {
-                    source.report_at(section.byte_of("java"), message);
-                    continue;
-                };
-                source.report(source.inside(text, &ParseError { line, column, message }));
+            for error in errors {
+                listing.report(section, &files[0], error);
             }
         }
     }
-    Some(Program {
-        kept,
-        ..JavaProgram {
-            files,
-            start_at,
-            stop_at,
-            is_endless,
-            restart_after,
-            processing,
-            min_poll,
-            producer,
-            tables,
-            fixed,
-        }
-        .into_program(&client.name)
-    })
+    None
 }
 
 /// Reports a name in `handle_as` that an expression cannot read, or that a script's query would overwrite.
 pub(super) fn check_result(source: Source<'_>, At { value: name, byte }: At<&str>, names: &Names<'_>) {
-    if !is_result_name(name) {
-        source.report_at(byte, message!("program-invalid-result-name", name));
-    } else if names
+    let conflicts = names
         .kept
         .iter()
-        .any(|other| other.0 == name && other.1 != QueryKind::Records)
-    {
+        .any(|(other, kind)| *other == name && *kind != QueryKind::Records);
+    if !is_result_name(name) {
+        source.report_at(byte, message!("program-invalid-result-name", name));
+    } else if conflicts {
         source.report_at(byte, message!("program-result-conflict", name));
     }
 }

@@ -10,7 +10,7 @@ use crate::message::{Argument, message};
 use crate::ordered::BTreeMap;
 use crate::script::syntax::is_bare;
 
-/// What fits beside the views on one screen.
+/// As many knobs as fit beside the views on one screen.
 const KNOBS_MAX: usize = 3;
 
 /// Every combination is compiled, downloaded with the lesson and tested.
@@ -23,7 +23,7 @@ pub(super) const ELSE_KEY: &str = "else";
 /// The value of every knob, by name.
 pub(super) type Choices = BTreeMap<String, String>;
 
-/// `acks=all, linger=5`.
+/// Formats choices as in `acks=all, linger=5`.
 pub(super) fn describe(choices: &Choices) -> String {
     choices
         .iter()
@@ -63,11 +63,8 @@ impl Knobs {
             knobs.add(&mut section)?;
             let combinations: usize = knobs.all.iter().map(|knob| knob.values.len()).product();
             if combinations > COMBINATIONS_MAX {
-                return Err(section.error(message!(
-                    "file-too-many-combinations",
-                    combinations,
-                    max = COMBINATIONS_MAX
-                )));
+                let message = message!("file-too-many-combinations", combinations, max = COMBINATIONS_MAX);
+                return Err(section.error(message));
             }
             section.finish();
         }
@@ -83,30 +80,26 @@ impl Knobs {
         if self.all.iter().any(|knob| knob.name == name) {
             return Err(source.error_at(byte, message!("file-duplicate-knob", name)));
         }
+
         let label = section.optional("label", Section::localized)?;
         let values = read_values(section)?;
         let default = values.first().map(|first| first.value.clone()).unwrap_or_default();
         let mut knob = Knob { name: name.to_string(), label, values, default, suggested: Vec::new() };
-        let one_of_values = |node| {
-            let value = read_value(source, node)?;
-            check_value(source, &knob, &value, node.span().start).map(|()| value)
-        };
-        let default = section.value("default").map(one_of_values).transpose()?;
-        let nodes = section.value("suggest").into_iter();
-        let nodes = nodes.flat_map(|node| {
-            node.get_ref()
-                .as_array()
-                .map_or(std::slice::from_ref(node), |all| &all[..])
-        });
-        let suggested = nodes.map(one_of_values).collect::<Read<_>>()?;
-        knob = Knob { default: default.unwrap_or(knob.default), suggested, ..knob };
+
+        if let Some(node) = section.value("default") {
+            knob.default = read_known_value(source, &knob, node)?;
+        }
+        if let Some(suggested) = section.value("suggest") {
+            knob.suggested = read_known_values(source, &knob, one_or_more(suggested))?;
+        }
+
         for (value, node) in by_value(section, "labels", &knob)? {
             let label = trimmed(translations(source, message!("file-a-label"), node)?);
-            knob.values
-                .iter_mut()
-                .filter(|known| known.value == value)
-                .for_each(|known| known.label = Some(label.clone()));
+            if let Some(known) = knob.values.iter_mut().find(|known| known.value == value) {
+                known.label = Some(label);
+            }
         }
+
         self.read_twins(section, &knob)?;
         self.all.push(knob);
         self.bytes.push(section.byte);
@@ -124,6 +117,7 @@ impl Knobs {
             if value == knob.default {
                 return Err(error(message!("file-twin-for-default")));
             }
+
             let twins = self
                 .twins
                 .get_or_insert_with(|| Twins { knob: knob.name.clone(), by_value: BTreeMap::new() });
@@ -141,13 +135,17 @@ impl Knobs {
 
     /// The knob that the file names at `byte`.
     pub fn named(&self, source: Source<'_>, name: &str, byte: usize) -> Read<&Knob> {
-        self.all.iter().find(|knob| knob.name == name).ok_or_else(|| {
-            let knobs: Vec<String> = self.all.iter().map(|knob| knob.name.clone()).collect();
-            match knobs.is_empty() {
-                true => source.error_at(byte, message!("file-undeclared-knob", name)),
-                false => source.error_at(byte, UnknownChoice::Knob { name: name.to_string(), knobs }.to_message()),
-            }
-        })
+        if let Some(knob) = self.all.iter().find(|knob| knob.name == name) {
+            return Ok(knob);
+        }
+
+        let knobs: Vec<String> = self.all.iter().map(|knob| knob.name.clone()).collect();
+        let message = if knobs.is_empty() {
+            message!("file-undeclared-knob", name)
+        } else {
+            UnknownChoice::Knob { name: name.to_string(), knobs }.to_message()
+        };
+        Err(source.error_at(byte, message))
     }
 
     pub fn defaults(&self) -> Choices {
@@ -157,7 +155,7 @@ impl Knobs {
             .collect()
     }
 
-    /// In the order of the file; the last knob changes fastest.
+    /// All combinations of values, in the order of the file. The last knob changes fastest.
     pub fn combinations(&self) -> Vec<Choices> {
         let mut combinations = vec![Choices::new()];
         for knob in &self.all {
@@ -190,29 +188,22 @@ impl Knobs {
         twins.by_value.get(choices.get(&twins.knob)?).map(At::as_deref)
     }
 
-    /// `{ acks = ["0", "1"], commit = "before" }`, as the value of `key`.
+    /// Reads the value of `key` as a condition, such as `{ acks = ["0", "1"], commit = "before" }`.
     pub fn condition(&self, source: Source<'_>, key: &str, node: &Node<'_>) -> Read<Condition> {
         let DeValue::Table(table) = node.get_ref() else {
             let message = message!("file-invalid-knob-condition", key);
             return Err(source.error_at(node.span().start, message));
         };
+
         let mut condition = Condition::new();
         for (name, listed) in table {
             let knob = self.named(source, name.get_ref(), name.span().start)?;
-            let nodes = listed
-                .get_ref()
-                .as_array()
-                .map_or(std::slice::from_ref(listed), |array| array);
+            let nodes = one_or_more(listed);
             if nodes.is_empty() {
-                return Err(
-                    source.error_at(listed.span().start, message!("file-empty-knob-condition", knob = knob.name))
-                );
+                let message = message!("file-empty-knob-condition", knob = knob.name);
+                return Err(source.error_at(listed.span().start, message));
             }
-            let read = |node: &Node<'_>| {
-                let value = read_value(source, node)?;
-                check_value(source, knob, &value, node.span().start).map(|()| value)
-            };
-            condition.insert(knob.name.clone(), nodes.iter().map(read).collect::<Read<_>>()?);
+            condition.insert(knob.name.clone(), read_known_values(source, knob, nodes)?);
         }
         Ok(condition)
     }
@@ -227,10 +218,11 @@ impl Knobs {
     pub fn check_effects(&self, source: Source<'_>, variants: &[Variant]) -> Read<()> {
         for (Knob { name, .. }, byte) in self.all.iter().zip(&self.bytes) {
             let shows_effect = |a: &Variant, b: &Variant| {
-                a.choices
+                let other_knobs_agree = a
+                    .choices
                     .iter()
-                    .all(|(knob, value)| knob == name || b.choices.get(knob) == Some(value))
-                    && (a.experiment != b.experiment || a.presentation != b.presentation)
+                    .all(|(knob, value)| knob == name || b.choices.get(knob) == Some(value));
+                other_knobs_agree && (a.experiment != b.experiment || a.presentation != b.presentation)
             };
             if !variants.iter().any(|a| variants.iter().any(|b| shows_effect(a, b))) {
                 let message = message!("file-unused-knob", name);
@@ -257,6 +249,29 @@ fn read_value(source: Source<'_>, node: &Node<'_>) -> Read<String> {
     scalar_text(node).ok_or_else(|| source.error_at(node.span().start, message!("file-knob-value-type")))
 }
 
+/// Reads a value that `knob` must have.
+fn read_known_value(source: Source<'_>, knob: &Knob, node: &Node<'_>) -> Read<String> {
+    let value = read_value(source, node)?;
+    check_value(source, knob, &value, node.span().start)?;
+    Ok(value)
+}
+
+fn read_known_values(source: Source<'_>, knob: &Knob, nodes: &[Node<'_>]) -> Read<Vec<String>> {
+    nodes
+        .iter()
+        .map(|node| read_known_value(source, knob, node))
+        .collect()
+}
+
+/// The elements of an array, or else the node alone.
+fn one_or_more<'n, 'a>(node: &'n Node<'a>) -> &'n [Node<'a>] {
+    match node.get_ref().as_array() {
+        Some(array) => array,
+        None => std::slice::from_ref(node),
+    }
+}
+
+/// Reads a knob's `values`.
 fn read_values(section: &mut Section<'_>) -> Read<Vec<KnobValue>> {
     let what = message!("file-a-value-list");
     let At { value: nodes, byte } = section.list("values", &what)?;
@@ -275,6 +290,7 @@ fn read_values(section: &mut Section<'_>) -> Read<Vec<KnobValue>> {
         };
         return Err(section.source.error_at(node.span().start, problem));
     }
+
     if values.len() < 2 {
         return Err(section.source.error_at(byte, must_be(&quoted("values"), &what)));
     }

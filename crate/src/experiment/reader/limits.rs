@@ -13,6 +13,7 @@ pub(crate) const PARTITIONS_MAX: i64 = 10_000;
 
 /// The simulator keeps every replica of every record in memory.
 const DATA_MAX_MIB: u64 = 512;
+const MIB: u64 = 1 << 20;
 
 /// Adds the bytes that a program sends, prints and stores to `total`. A loop without a count is taken to run once.
 pub(super) fn add_data(experiment: &Experiment, program: &Program, total: &mut u64) -> Result<(), ParseError> {
@@ -24,9 +25,10 @@ pub(super) fn add_data(experiment: &Experiment, program: &Program, total: &mut u
         if let StatementKind::Repeat { times, end, .. } = step.what {
             repeats.push((end as usize, iterations.saturating_mul(times)));
         }
+
         *total = total.saturating_add(bytes_of(step, &experiment.topics).saturating_mul(iterations));
-        if *total > DATA_MAX_MIB << 20 {
-            let message = message!("file-too-much-data", total = total.div_ceil(1 << 20), max = DATA_MAX_MIB);
+        if *total > DATA_MAX_MIB * MIB {
+            let message = message!("file-too-much-data", total = total.div_ceil(MIB), max = DATA_MAX_MIB);
             return Err(program.error_at(step, message));
         }
     }
@@ -39,7 +41,8 @@ fn bytes_of(step: &Step, topics: &[Topic]) -> u64 {
         Action::Print(text) => text.0.len() as u64,
         _ => 0,
     });
-    let own = match &step.what {
+
+    let direct = match &step.what {
         StatementKind::Send(send) => {
             let headers = send.headers.iter().map(|(_, value)| value);
             let record: u64 = [&send.key, &send.value]
@@ -55,5 +58,5 @@ fn bytes_of(step: &Step, topics: &[Topic]) -> u64 {
         StatementKind::Row(row) => (row.key.0.len() + row.value.0.len()) as u64,
         _ => 0,
     };
-    own + printed.sum::<u64>()
+    direct + printed.sum::<u64>()
 }

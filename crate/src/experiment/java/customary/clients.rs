@@ -10,14 +10,15 @@ use crate::experiment::java::settings::{ClientKeys, set_key};
 use crate::java::{Context, Inserted, ItemKind, Outline, PartKind, Reference, ReferenceKind};
 use crate::message::{Message, message};
 
-/// It gives up if no topic exists, and puts back the records that it has polled.
+/// Java that polls until the consumer has partitions, and seeks back before the records that it got on the way. It
+/// gives up if no topic exists.
 const AWAIT_ASSIGNMENT: &str = "    for (int i = 0; i < 100 && CONSUMER.assignment().isEmpty(); i++) {
         var early = CONSUMER.poll(Duration.ofMillis(100));
         for (var one : early.partitions()) CONSUMER.seek(one, early.records(one).get(0).offset());
     }
 ";
 
-/// Of a class with this full name.
+/// The kind of client that a fully qualified class name stands for.
 pub fn client_kind(class: &str) -> Option<ClientKind> {
     kind_named(class.strip_prefix("org.apache.kafka.clients.")?.rsplit('.').next()?)
 }
@@ -33,10 +34,10 @@ fn kind_named(class: &str) -> Option<ClientKind> {
 }
 
 /// How the names of Kafka's serializer and deserializer for a type begin.
-pub fn serializer_of(of: &str) -> Option<&str> {
-    match of {
+pub fn serializer_of(type_name: &str) -> Option<&str> {
+    match type_name {
         "byte[]" => Some("ByteArray"),
-        "String" | "Integer" | "Long" | "Double" => Some(of),
+        "String" | "Integer" | "Long" | "Double" => Some(type_name),
         _ => None,
     }
 }
@@ -50,28 +51,47 @@ pub struct Fragment<'a> {
     pub references: &'a [&'a Reference],
     pub config: &'a Config,
     pub topics: &'a ReadableTopics,
-    /// Whether it gets one, which can open and close clients.
+    /// Whether the fragment gets a generated `main`, which can open and close clients.
     pub has_main: bool,
 }
 
+/// A client that is supplied to the fragment.
 struct Client<'a> {
     name: &'a str,
-    of: &'a str,
+    type_name: &'a str,
     kind: ClientKind,
-    /// An expression that creates it from `config`.
+    /// A Java expression that creates the client from `config`.
     creation: String,
     uses: Vec<&'a Reference>,
-    /// The part of the set-up that declares it.
+    /// The part of the set-up that declares the client. `None` for `producer` and `consumer`.
     part: Option<usize>,
 }
 
+/// Where `main` creates a client from settings that the fragment has prepared.
+#[derive(Clone, Copy)]
+struct Opening<'a> {
+    /// The variable with the settings.
+    variable: &'a str,
+    /// The index of the part before which the client is created.
+    part: usize,
+}
+
 impl<'a> Client<'a> {
-    fn new(name: &'a str, of: &'a str, uses: Vec<&'a Reference>, part: Option<usize>) -> Option<Client<'a>> {
-        let (class, arguments) = of.trim_end_matches('>').split_once('<').unwrap_or((of, ""));
+    /// Returns `None` if the client is never used, or if its type is not one that can be supplied.
+    fn new(name: &'a str, type_name: &'a str, uses: Vec<&'a Reference>, part: Option<usize>) -> Option<Client<'a>> {
+        if uses.is_empty() {
+            return None;
+        }
+
+        let (class, arguments) = type_name
+            .trim_end_matches('>')
+            .split_once('<')
+            .unwrap_or((type_name, ""));
         let arguments = arguments
             .split_once(',')
             .and_then(|(key, value)| serializer_of(key).zip(serializer_of(value.trim())));
         let plugin = if class == "KafkaProducer" { "Serializer" } else { "Deserializer" };
+
         let creation = match (class, arguments) {
             ("AdminClient", _) => "AdminClient.create(config)".to_owned(),
             ("KafkaProducer" | "KafkaConsumer", Some(("String", "String"))) => format!("new {class}<>(config)"),
@@ -80,16 +100,22 @@ impl<'a> Client<'a> {
             }
             _ => return None,
         };
-        (!uses.is_empty()).then_some(Client { name, of, kind: kind_named(class)?, creation, uses, part })
+        Some(Client { name, type_name, kind: kind_named(class)?, creation, uses, part })
     }
 
     fn is_assigned(&self) -> bool {
-        self.uses.iter().any(|it| it.kind == ReferenceKind::Write)
+        self.uses
+            .iter()
+            .any(|reference| reference.kind == ReferenceKind::Write)
+    }
+
+    fn shutdown_hook(&self) -> String {
+        format!("Runtime.getRuntime().addShutdownHook(new Thread(() -> {}.close()));", self.name)
     }
 
     fn factory_name(&self) -> String {
         match self.part {
-            None => format!("customary{}", self.of.split('<').next().unwrap_or_default()),
+            None => format!("customary{}", self.type_name.split('<').next().unwrap_or_default()),
             Some(_) => format!("create_{}", self.name),
         }
     }
@@ -99,214 +125,298 @@ impl<'a> Fragment<'a> {
     pub fn add_clients(&self, context: &mut Context, customs: &mut Customs) {
         let clients = self.clients();
         let mut takes_topics = false;
-        for client @ Client { name, of, .. } in &clients {
+        for client in &clients {
             context.replaced.extend(client.part);
+            // A fragment that begins by assigning the client needs only the field.
             if client.uses[0].kind == ReferenceKind::Write {
-                context.members.push(format!("static {of} {name};"));
+                context
+                    .members
+                    .push(format!("static {} {};", client.type_name, client.name));
                 continue;
             }
+
             customs.clients.push(client.kind);
             let variable = self.settings_variable(client.kind);
-            let first_use = self.first_use(client);
-            let opening = variable
-                .zip(first_use)
-                .filter(|(variable, index)| self.is_prepared(variable, *index));
-            customs
-                .notes
-                .extend(variable.and_then(|it| self.late_setting(client, it, opening.map(|(_, index)| index))));
-            let removes_keys = opening
-                .is_some_and(|(variable, _)| variable == "props" && self.own_variable(variable).is_none())
-                && self
-                    .references
-                    .iter()
-                    .any(|it| it.calls("remove") && it.receiver.as_deref() == variable);
+            let opening = variable.and_then(|variable| self.opening(client, variable));
+            if let Some(variable) = variable {
+                customs.notes.extend(self.late_setting(client, variable, opening));
+            }
+
+            let removes_keys =
+                opening.is_some_and(|opening| opening.variable == "props") && self.removes_supplied_keys();
             context.members.push(self.factory(client, &clients, removes_keys));
-            self.declare(client, opening, context);
+            match opening {
+                Some(opening) => self.declare_in_main(client, opening, context),
+                None => self.declare_as_field(client, context),
+            }
             takes_topics |= self.needs_subscription(client, &clients);
         }
+
         customs.takes_topics |= takes_topics;
         if takes_topics && *self.topics != ReadableTopics::All && !self.outline.has(&[TOPICS_METHOD]) {
             context.members.push(topics_method(self.topics));
         }
     }
 
-    /// A note on the first of its keys that is set after the client is created, if the reader sees the client in use.
-    fn late_setting(&self, client: &Client<'_>, variable: &str, opening: Option<usize>) -> Option<Message> {
-        client
-            .uses
-            .iter()
-            .find(|it| !self.outline.parts[self.outline.part_at(it.at)].is_setup)?;
+    /// The client is created right before its first use, if the fragment has declared or used `variable` by then.
+    fn opening(&self, client: &Client<'_>, variable: &'a str) -> Option<Opening<'a>> {
+        let part = self.first_use(client)?;
+        self.is_prepared(variable, part).then_some(Opening { variable, part })
+    }
+
+    /// Whether the fragment removes a key from the supplied `props`.
+    fn removes_supplied_keys(&self) -> bool {
+        let is_removal = |call: &&Reference| call.calls("remove") && call.receiver.as_deref() == Some("props");
+        self.declaring_part("props").is_none() && self.references.iter().any(is_removal)
+    }
+
+    /// A note on the first of the client's keys that is set after the client is created.
+    fn late_setting(&self, client: &Client<'_>, variable: &str, opening: Option<Opening<'_>>) -> Option<Message> {
+        // The reader does not see a client that only the set-up uses.
+        let is_in_setup = |reference: &&Reference| self.outline.parts[self.outline.part_at(reference.at)].is_setup;
+        if client.uses.iter().all(is_in_setup) {
+            return None;
+        }
+
         let keys = client.kind.known_keys();
-        let late = self.references.iter().find(|it| {
-            it.receiver.as_deref() == Some(variable)
-                && set_key(it).is_some_and(|key| keys.iter().any(|known| known.name == key))
-                && opening.is_none_or(|index| self.is_statement_from(it, index))
+        let late = self.references.iter().find(|call| {
+            call.receiver.as_deref() == Some(variable)
+                && set_key(call).is_some_and(|key| keys.iter().any(|known| known.name == key))
+                && opening.is_none_or(|opening| self.is_statement_from(call, opening.part))
         })?;
         Some(message!("fragment-late-setting", client = client.name, line = late.at.line, variable))
     }
 
+    /// The clients that the fragment needs: the customary ones, and then those that the set-up declares.
     fn clients(&self) -> Vec<Client<'a>> {
-        let uses =
-            |is_it: &dyn Fn(&Reference) -> bool| Vec::from_iter(self.references.iter().copied().filter(|it| is_it(it)));
-        let customary = ["producer", "consumer"].into_iter().filter_map(|name| {
-            Client::new(name, customary_type(name), uses(&|it| it.is_to_context() && it.name == name), None)
-        });
-        let declared = self.outline.top_level().filter_map(|item| {
-            let ItemKind::Variable { of, has_value: false } = item.kind else { return None };
-            let part = Some(self.outline.part_at(item.at)).filter(|part| self.outline.parts[*part].is_setup)?;
-            Client::new(item.name, of, uses(&|it| it.declared_at == Some(item.at)), Some(part))
-                .filter(|it| !it.is_assigned())
-        });
-        customary.chain(declared).collect()
+        let mut clients = Vec::new();
+        for name in ["producer", "consumer"] {
+            let uses = self.references_where(&|reference| reference.is_to_context() && reference.name == name);
+            clients.extend(Client::new(name, customary_type(name), uses, None));
+        }
+
+        for item in self.outline.top_level() {
+            let ItemKind::Variable { of: type_name, has_value: false } = item.kind else { continue };
+            let part = self.outline.part_at(item.at);
+            if !self.outline.parts[part].is_setup {
+                continue;
+            }
+
+            let uses = self.references_where(&|reference| reference.declared_at == Some(item.at));
+            if let Some(client) = Client::new(item.name, type_name, uses, Some(part))
+                && !client.is_assigned()
+            {
+                clients.push(client);
+            }
+        }
+        clients
     }
 
-    /// `opening` is the variable with its settings, and the part before which it is created.
-    fn declare(&self, client: &Client<'_>, opening: Option<(&str, usize)>, context: &mut Context) {
-        let Client { name, of, .. } = client;
-        let closes_at_exit = client.kind == ClientKind::Producer && (self.leaves_threads() || !self.has_main);
-        let hook = format!("Runtime.getRuntime().addShutdownHook(new Thread(() -> {name}.close()));");
-        let assignment = format!("{name} = {}({})", client.factory_name(), opening.map_or("Map.of()", |it| it.0));
-        let Some((_, index)) = opening else {
-            let modifiers = if client.is_assigned() { "static" } else { "static final" };
-            context.members.push(format!("{modifiers} {of} {assignment};"));
-            return match closes_at_exit {
-                true => context.members.push(format!("static {{\n    {hook}\n}}")),
-                false if client.is_assigned() => context.resources.push(format!("var {name}Resource = {name}")),
-                false => context.resources.push(name.to_string()),
-            };
-        };
-        let is_local = !closes_at_exit
-            && !client.is_assigned()
-            && !self.outline.declares(name)
-            && !self.outline.has(&[".", name])
-            && client.uses.iter().all(|it| self.is_statement_from(it, index));
+    fn references_where(&self, is_wanted: &dyn Fn(&Reference) -> bool) -> Vec<&'a Reference> {
+        self.references
+            .iter()
+            .copied()
+            .filter(|reference| is_wanted(reference))
+            .collect()
+    }
+
+    /// Declares a client that is created with its class, from the default settings.
+    fn declare_as_field(&self, client: &Client<'_>, context: &mut Context) {
+        let Client { name, type_name, .. } = client;
+        let modifiers = if client.is_assigned() { "static" } else { "static final" };
+        let factory = client.factory_name();
         context
             .members
-            .extend((!is_local).then(|| format!("static {of} {name};")));
-        context.inserted.push((
-            index,
-            match is_local {
-                true => Inserted::Resource(format!("{of} {assignment}")),
-                false if closes_at_exit => Inserted::Statements(format!("{assignment};\n{hook}")),
-                false => Inserted::Resource(format!("var {name}Resource = {assignment}")),
-            },
-        ));
+            .push(format!("{modifiers} {type_name} {name} = {factory}(Map.of());"));
+
+        if self.closes_at_exit(client) {
+            context
+                .members
+                .push(format!("static {{\n    {}\n}}", client.shutdown_hook()));
+        } else if client.is_assigned() {
+            // A resource of `try` must be effectively final.
+            context.resources.push(format!("var {name}Resource = {name}"));
+        } else {
+            context.resources.push(name.to_string());
+        }
     }
 
+    /// Declares a client that is created among the statements of `main`.
+    fn declare_in_main(&self, client: &Client<'_>, opening: Opening<'_>, context: &mut Context) {
+        let Client { name, type_name, .. } = client;
+        let closes_at_exit = self.closes_at_exit(client);
+        let is_local = !closes_at_exit && self.can_be_local(client, opening.part);
+        if !is_local {
+            context.members.push(format!("static {type_name} {name};"));
+        }
+
+        let assignment = format!("{name} = {}({})", client.factory_name(), opening.variable);
+        let code = if is_local {
+            Inserted::Resource(format!("{type_name} {assignment}"))
+        } else if closes_at_exit {
+            Inserted::Statements(format!("{assignment};\n{}", client.shutdown_hook()))
+        } else {
+            Inserted::Resource(format!("var {name}Resource = {assignment}"))
+        };
+        context.inserted.push((opening.part, code));
+    }
+
+    /// Whether the client is a producer that a shutdown hook closes, because the end of `main` cannot.
+    fn closes_at_exit(&self, client: &Client<'_>) -> bool {
+        client.kind == ClientKind::Producer && (self.leaves_threads() || !self.has_main)
+    }
+
+    /// Whether a local variable of `main`, declared before the part `first`, serves all uses of the client.
+    fn can_be_local(&self, client: &Client<'_>, first: usize) -> bool {
+        !client.is_assigned()
+            && !self.outline.declares(client.name)
+            && !self.outline.has(&[".", client.name])
+            && client
+                .uses
+                .iter()
+                .all(|reference| self.is_statement_from(reference, first))
+    }
+
+    /// Whether the reference is in a top-level statement, in the part `first` or a later one.
     fn is_statement_from(&self, reference: &Reference, first: usize) -> bool {
         let index = self.outline.part_at(reference.at);
         index >= first && self.outline.parts[index].is_statement()
     }
 
-    /// The first statement that uses the client, also through methods and classes. `None` if a field's value needs it.
+    /// The index of the first statement that uses the client, also through methods and classes.
+    ///
+    /// Returns `None` if there is no `main`, or if a field's value needs the client.
     fn first_use(&self, client: &Client<'_>) -> Option<usize> {
-        let Fragment { outline, .. } = self;
-        let own = self.references.iter().filter(|it| !it.is_to_context());
-        let edges =
-            Vec::from_iter(own.filter_map(|it| Some((outline.part_at(it.declared_at?), outline.part_at(it.at)))));
-        let mut pending = Vec::from_iter(client.uses.iter().map(|it| outline.part_at(it.at)));
-        let mut is_user = vec![false; outline.parts.len()];
-        while let Some(part) = pending.pop() {
-            if !std::mem::replace(&mut is_user[part], true) {
-                pending.extend(
-                    edges
-                        .iter()
-                        .filter(|(target, _)| *target == part)
-                        .map(|(_, user)| user),
-                );
-            }
+        if !self.has_main {
+            return None;
         }
+
+        let outline = self.outline;
+        let mut is_user = self.parts_using(client);
+        // A method uses the client only when it is called.
         for method in outline.top_level().filter(|item| item.kind == ItemKind::Method) {
             is_user[outline.part_at(method.at)] = false;
         }
+
         let mut users = outline.parts.iter().enumerate().filter(|(index, _)| is_user[*index]);
-        (self.has_main && users.clone().all(|(_, part)| part.kind != PartKind::Member)).then(|| {
-            users
-                .find(|(_, part)| part.is_statement())
-                .map_or(outline.parts.len(), |(index, _)| index)
-        })
+        if users.clone().any(|(_, part)| part.kind == PartKind::Member) {
+            return None;
+        }
+        let first = users.find(|(_, part)| part.is_statement());
+        Some(first.map_or(outline.parts.len(), |(index, _)| index))
     }
 
-    /// The part that declares it at the top level.
-    fn own_variable(&self, name: &str) -> Option<usize> {
-        Some(
-            self.outline
-                .part_at(self.outline.top_level().find(|item| item.name == name)?.at),
-        )
+    /// For each part, whether it uses the client, directly or through what other parts declare.
+    fn parts_using(&self, client: &Client<'_>) -> Vec<bool> {
+        let outline = self.outline;
+        let mut dependencies = Vec::new();
+        for reference in self.references {
+            if !reference.is_to_context()
+                && let Some(declared_at) = reference.declared_at
+            {
+                dependencies.push((outline.part_at(declared_at), outline.part_at(reference.at)));
+            }
+        }
+
+        let mut pending = Vec::from_iter(client.uses.iter().map(|reference| outline.part_at(reference.at)));
+        let mut is_user = vec![false; outline.parts.len()];
+        while let Some(part) = pending.pop() {
+            if is_user[part] {
+                continue;
+            }
+            is_user[part] = true;
+            for (declaration, user) in &dependencies {
+                if *declaration == part {
+                    pending.push(*user);
+                }
+            }
+        }
+        is_user
     }
 
+    /// The index of the part that declares `name` at the top level.
+    fn declaring_part(&self, name: &str) -> Option<usize> {
+        let item = self.outline.top_level().find(|item| item.name == name)?;
+        Some(self.outline.part_at(item.at))
+    }
+
+    /// Whether a part before `before` declares the variable, or uses the supplied one of that name.
     fn is_prepared(&self, variable: &str, before: usize) -> bool {
-        let uses = self
-            .references
-            .iter()
-            .filter(|it| it.is_to_context() && it.name == variable);
-        uses.map(|it| self.outline.part_at(it.at))
-            .chain(self.own_variable(variable))
-            .any(|part| part < before)
+        let is_earlier_use = |reference: &&Reference| {
+            reference.is_to_context() && reference.name == variable && self.outline.part_at(reference.at) < before
+        };
+        self.references.iter().any(is_earlier_use) || self.declaring_part(variable).is_some_and(|part| part < before)
     }
 
-    /// `props`, or else a map that gets only this client's keys and has no other purpose.
+    /// The variable with the settings for a supplied client: `props`, or else a map that has no other purpose.
     fn settings_variable(&self, kind: ClientKind) -> Option<&'a str> {
-        let created = Vec::from_iter(
-            self.references
-                .iter()
-                .filter(|it| it.is_constructor())
-                .filter_map(|it| client_kind(&it.owner)),
-        );
+        let constructors = self.references.iter().filter(|call| call.is_constructor());
+        let created = Vec::from_iter(constructors.filter_map(|call| client_kind(&call.owner)));
         if created.contains(&kind) {
             return None;
         }
-        // If it creates a client itself, the `props` that it declares are for that.
-        let has_own_props = created.is_empty() && self.own_variable("props").is_some();
-        if has_own_props
-            || self
-                .references
-                .iter()
-                .any(|it| it.is_to_context() && it.name == "props")
-        {
+
+        // If the fragment creates a client itself, the `props` that it declares are for that client.
+        let has_own_props = created.is_empty() && self.declaring_part("props").is_some();
+        let uses_supplied_props = self
+            .references
+            .iter()
+            .any(|reference| reference.is_to_context() && reference.name == "props");
+        if has_own_props || uses_supplied_props {
             return Some("props");
         }
+
         let keys = ClientKeys::new();
-        self.outline.top_level().map(|item| item.name).find(|name| {
-            let calls = self
-                .references
-                .iter()
-                .filter(|it| it.receiver.as_deref() == Some(name));
-            let mut known = calls
-                .clone()
-                .filter_map(|it| set_key(it))
-                .filter(|key| keys.is_known(key))
-                .peekable();
-            known.peek().is_some()
-                && known.all(|key| keys.find(kind, key).is_some())
-                && calls.count() == self.outline.mentioned.iter().filter(|it| *it == name).count()
-        })
+        self.outline
+            .top_level()
+            .map(|item| item.name)
+            .find(|name| self.holds_only_settings(name, kind, &keys))
     }
 
-    /// Whether threads that it starts may still run after its last statement.
+    /// Whether the variable gets keys of this kind of client and of no other, and is only ever the receiver of calls.
+    fn holds_only_settings(&self, variable: &str, kind: ClientKind, keys: &ClientKeys) -> bool {
+        let calls = self.references_where(&|call| call.receiver.as_deref() == Some(variable));
+        let mentions = self
+            .outline
+            .mentioned
+            .iter()
+            .filter(|name| **name == variable)
+            .count();
+
+        let mut client_keys = calls
+            .iter()
+            .filter_map(|call| set_key(call))
+            .filter(|key| keys.is_known(key))
+            .peekable();
+        client_keys.peek().is_some() && client_keys.all(|key| keys.find(kind, key).is_some()) && calls.len() == mentions
+    }
+
+    /// Whether threads that the fragment starts may still run after its last statement.
     fn leaves_threads(&self) -> bool {
-        let starts = |it: &&Reference| {
-            let is_pool = it.owner.starts_with("java.util.concurrent.") && it.owner.contains("Executor");
-            is_pool || it.owner == "java.util.Timer" || (it.owner == "java.lang.Thread" && it.calls("start"))
+        let starts = |call: &&Reference| {
+            let is_pool = call.owner.starts_with("java.util.concurrent.") && call.owner.contains("Executor");
+            is_pool || call.owner == "java.util.Timer" || (call.owner == "java.lang.Thread" && call.calls("start"))
         };
-        let awaits = |it: &&Reference| {
-            (it.owner == "java.lang.Thread" && it.calls("join"))
-                || (it.owner.starts_with("java.") && it.calls("awaitTermination addShutdownHook"))
+        let awaits = |call: &&Reference| {
+            (call.owner == "java.lang.Thread" && call.calls("join"))
+                || (call.owner.starts_with("java.") && call.calls("awaitTermination addShutdownHook"))
         };
         self.references.iter().any(starts) && !self.references.iter().any(awaits)
     }
 
-    /// Whether the fragment calls one of these methods of a client. A call on a parameter or another variable may be one.
+    /// Whether the fragment may call one of these methods on the client.
+    ///
+    /// A call on a parameter or any other variable counts, unless that variable is another supplied client.
     fn calls(&self, client: &Client<'_>, all: &[Client<'_>], methods: &str) -> bool {
-        let is_rival = |it: &Reference| {
-            let mut rivals = all
+        let is_on_other_client = |call: &Reference| {
+            let mut others = all
                 .iter()
                 .filter(|other| other.kind == client.kind && other.name != client.name);
-            rivals.any(|other| it.receiver.as_deref() == Some(other.name))
+            others.any(|other| call.receiver.as_deref() == Some(other.name))
         };
         self.references
             .iter()
-            .any(|it| it.calls(methods) && client_kind(&it.owner).is_some() && !is_rival(it))
+            .any(|call| call.calls(methods) && client_kind(&call.owner).is_some() && !is_on_other_client(call))
     }
 
     fn needs_subscription(&self, client: &Client<'_>, all: &[Client<'_>]) -> bool {
@@ -319,33 +429,38 @@ impl<'a> Fragment<'a> {
             let calls = self
                 .references
                 .iter()
-                .filter(|it| it.calls(methods) && client_kind(&it.owner).is_some());
-            calls.map(|it| self.outline.part_at(it.at)).min()
+                .filter(|call| call.calls(methods) && client_kind(&call.owner).is_some());
+            calls.map(|call| self.outline.part_at(call.at)).min()
         };
-        first_part("seek seekToBeginning seekToEnd position").is_some_and(|seek| {
-            self.outline.parts[seek].is_statement() && first_part("poll assignment").is_none_or(|poll| poll > seek)
-        })
+
+        let Some(seek) = first_part("seek seekToBeginning seekToEnd position") else { return false };
+        self.outline.parts[seek].is_statement() && first_part("poll assignment").is_none_or(|poll| poll > seek)
     }
 
+    /// The Java method that creates the client, with the settings and the first call that the fragment relies on.
     fn factory(&self, client: &Client<'_>, all: &[Client<'_>], removes_keys: bool) -> String {
-        let Client { name, of, kind, creation, .. } = client;
+        let Client { name, type_name, kind, creation, .. } = client;
         let calls = |methods| self.calls(client, all, methods);
+
         let mut settings = Vec::new();
         let mut first_call = None;
         if *kind == ClientKind::Producer && calls("initTransactions beginTransaction") {
             settings.push(("transactional.id", if *name == "producer" { "my-transactional-id" } else { name }));
             first_call = (!calls("initTransactions")).then(|| "initTransactions()".to_owned());
         } else if *kind == ClientKind::Consumer {
-            settings.extend(
-                calls("commitSync commitAsync sendOffsetsToTransaction").then_some(("enable.auto.commit", "false")),
-            );
-            first_call = self.needs_subscription(client, all).then(|| match self.topics {
-                ReadableTopics::All => format!("subscribe({ALL_TOPICS})"),
-                ReadableTopics::Only(_) => format!("subscribe({TOPICS_METHOD}())"),
-            });
-            // By default, a pattern finds a new topic only after five minutes.
-            settings.extend(first_call.as_ref().map(|_| ("metadata.max.age.ms", "1000")));
+            if calls("commitSync commitAsync sendOffsetsToTransaction") {
+                settings.push(("enable.auto.commit", "false"));
+            }
+            if self.needs_subscription(client, all) {
+                first_call = Some(match self.topics {
+                    ReadableTopics::All => format!("subscribe({ALL_TOPICS})"),
+                    ReadableTopics::Only(_) => format!("subscribe({TOPICS_METHOD}())"),
+                });
+                // By default, a pattern finds a new topic only after five minutes.
+                settings.push(("metadata.max.age.ms", "1000"));
+            }
         }
+
         settings.retain(|(key, _)| !self.config.contains_key(*key));
         let settings: String = settings
             .iter()
@@ -357,11 +472,12 @@ impl<'a> Fragment<'a> {
         if self.needs_subscription(client, all) && self.seeks_before_poll() {
             first_call += &AWAIT_ASSIGNMENT.replace("CONSUMER", name);
         }
+
         let factory = client.factory_name();
         let defaults = if removes_keys { "new Properties()" } else { "customaryProperties()" };
         format!(
-            "static {of} {factory}(Map<?, ?> changes) {{\n    Properties config = {defaults};\n{settings}    \
-             config.putAll(changes);\n    {of} {name} = {creation};\n{first_call}    return {name};\n}}"
+            "static {type_name} {factory}(Map<?, ?> changes) {{\n    Properties config = {defaults};\n{settings}    \
+             config.putAll(changes);\n    {type_name} {name} = {creation};\n{first_call}    return {name};\n}}"
         )
     }
 }

@@ -1,7 +1,7 @@
 //! What a fragment of a Kafka application customarily uses without declaring it.
 //!
-//! It is checked with a plain declaration of each such name that it mentions. Its resolved references then tell which of
-//! them it needs, and how they must behave.
+//! A fragment is first checked with a plain declaration of each such name that it mentions. Its resolved references
+//! then tell which names it needs, and how they must behave.
 
 mod clients;
 mod topics;
@@ -19,6 +19,7 @@ use crate::message::Message;
 use crate::ordered::BTreeSet;
 use crate::script::program::string_literal;
 
+/// The names that a fragment may use without declaring them.
 pub(super) const NAMES: [&str; 11] = [
     "props",
     "producer",
@@ -36,7 +37,7 @@ pub(super) const NAMES: [&str; 11] = [
 const EFFECTS: [&str; 4] = ["handle", "db", PROPERTIES_METHOD, TOPICS_METHOD];
 
 const PROPERTIES_METHOD: &str = "customaryProperties";
-/// Without its end.
+/// The start of the method that returns the default settings. [`properties`] completes it.
 const PROPERTIES: &str = r#"static Properties customaryProperties() {
     Properties props = new Properties();
     props.put("bootstrap.servers", "localhost:9092");
@@ -48,7 +49,7 @@ const PROPERTIES: &str = r#"static Properties customaryProperties() {
     props.put("auto.offset.reset", "earliest");
 "#;
 
-/// The interpreter records a program's effects. On a JVM they are only printed.
+/// Where a program runs. The interpreter records its effects, and on a JVM they are only printed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Runtime {
     Interpreter,
@@ -80,22 +81,22 @@ const SHUTDOWN_HOOK: &str = r#"static {
     }, "shutdown"));
 }"#;
 
-/// What a listing gets, apart from the behaviour of its clients.
+/// What a listing needs to be supplied with, apart from the behaviour of its clients.
 #[derive(Clone, PartialEq, Eq)]
 struct Needs {
     is_fragment: bool,
     names: Vec<&'static str>,
-    /// It then means the JDK's `TimeoutException`, and not Kafka's.
+    /// The listing calls `get` with a timeout, so `TimeoutException` means the JDK's class, and not Kafka's.
     has_timed_get: bool,
 }
 
 impl Needs {
-    /// Before it has been checked.
+    /// What a listing seems to need, before it has been checked.
     fn assumed(outline: &Outline<'_>, all: &[Outline<'_>]) -> Needs {
-        // It then gets its missing imports too, without which a check might not reach the name.
+        // With an effect, it is a fragment. So it gets its missing imports, without which a check might not reach the name.
         let has_effect = EFFECTS
             .iter()
-            .any(|name| outline.needs(name) && !all.iter().any(|it| it.declares(name)));
+            .any(|name| outline.needs(name) && !all.iter().any(|other| other.declares(name)));
         let may_need = |name: &&str| outline.has(&[name]) && outline.top_level().all(|item| item.name != *name);
         Needs {
             is_fragment: outline.is_fragment() || has_effect,
@@ -105,9 +106,10 @@ impl Needs {
     }
 
     fn context(&self, members: Vec<String>) -> Context {
-        let timeout = match self.has_timed_get {
-            true => "java.util.concurrent.TimeoutException",
-            false => "org.apache.kafka.common.errors.TimeoutException",
+        let timeout = if self.has_timed_get {
+            "java.util.concurrent.TimeoutException"
+        } else {
+            "org.apache.kafka.common.errors.TimeoutException"
         };
         let preferred = vec!["org.apache.kafka.clients.consumer.Consumer", timeout, "org.junit.jupiter.api.Test"];
         let members = if self.is_fragment { members } else { Vec::new() };
@@ -123,7 +125,7 @@ impl Needs {
     }
 }
 
-/// For completion, which only needs the types of the names.
+/// The context for completion, which needs only the types of the names.
 pub(super) fn plain_context(outline: &Outline<'_>) -> Context {
     Needs::assumed(outline, &[]).plain_context(outline)
 }
@@ -141,10 +143,11 @@ pub(super) struct Analysis {
 #[derive(Debug, Default)]
 pub(super) struct Customs {
     pub contexts: Vec<Context>,
-    /// The customary names that they use.
+    /// The customary names that the listings use.
     pub names: Vec<&'static str>,
     /// The clients that the contexts create.
     pub clients: Vec<ClientKind>,
+    /// The supplied settings reach a listing, as `props` or through a supplied client.
     pub takes_config: bool,
     /// A supplied consumer subscribes by itself.
     pub takes_topics: bool,
@@ -152,34 +155,32 @@ pub(super) struct Customs {
 }
 
 impl Analysis {
-    /// Usually one check is enough. Each further one follows a change that cannot be undone, so they end.
+    /// Checks the listings, and revises what they need, until that no longer changes.
+    ///
+    /// Usually one check is enough. No revision is ever undone, so the loop ends.
     pub fn of(listings: &Listings<'_>) -> Analysis {
-        let mut needs = Vec::from_iter(
-            listings
-                .outlines
-                .iter()
-                .map(|it| Needs::assumed(it, &listings.outlines)),
-        );
+        let outlines = &listings.outlines;
+        let mut needs = Vec::from_iter(outlines.iter().map(|outline| Needs::assumed(outline, outlines)));
         loop {
             let contexts = needs
                 .iter()
-                .zip(&listings.outlines)
+                .zip(outlines)
                 .map(|(needs, outline)| needs.plain_context(outline));
             let (usage, mut errors) = listings.check(&Vec::from_iter(contexts));
             let tests = test_statements(&usage.classes);
-            let refusal = listings
-                .outlines
-                .first()
-                .filter(|_| tests.is_some())
-                .and_then(test_refusal);
-            errors.extend(refusal.into_iter().flat_map(CompileError::at_start));
+            if tests.is_some()
+                && let Some(refusal) = outlines.first().and_then(test_refusal)
+            {
+                errors.extend(CompileError::at_start(refusal));
+            }
+
             let analysis = Analysis { usage, errors, needs, tests };
-            needs = listings
-                .outlines
+            needs = outlines
                 .iter()
                 .enumerate()
-                .map(|(source, it)| analysis.revised(source, it))
+                .map(|(source, outline)| analysis.revised(source, outline))
                 .collect();
+
             if needs == analysis.needs {
                 return analysis;
             }
@@ -193,21 +194,29 @@ impl Analysis {
             .filter(move |reference| reference.source == source)
     }
 
+    /// What a listing needs, given the errors and references of this check.
     fn revised(&self, source: usize, outline: &Outline<'_>) -> Needs {
         let mut needs = self.needs[source].clone();
-        let mut lacked = self
-            .errors
-            .iter()
-            .filter(|it| it.source == source)
-            .flat_map(|it| &it.unresolved);
-        let offered = if source == 0 && outline.lacks_imports() { &NAMES[..] } else { &EFFECTS };
-        needs.is_fragment |= lacked.any(|it| offered.contains(&&*it.name)) || (source == 0 && self.tests.is_some());
-        for it in self.references(source) {
-            needs.has_timed_get |= it.calls("get") && it.arguments.len() == 2 && it.owner.contains("Future");
-            if it.is_to_context() && outline.means_own_variable(&it.name, it.at) {
-                needs.names.retain(|name| *name != it.name);
+        let is_program = source == 0;
+
+        let offered = if is_program && outline.lacks_imports() { &NAMES[..] } else { &EFFECTS };
+        let errors = self.errors.iter().filter(|error| error.source == source);
+        let lacks_offered_name = errors
+            .flat_map(|error| &error.unresolved)
+            .any(|lacked| offered.contains(&&*lacked.name));
+        if lacks_offered_name || (is_program && self.tests.is_some()) {
+            needs.is_fragment = true;
+        }
+
+        for reference in self.references(source) {
+            if reference.calls("get") && reference.arguments.len() == 2 && reference.owner.contains("Future") {
+                needs.has_timed_get = true;
+            }
+            if reference.is_to_context() && outline.means_own_variable(&reference.name, reference.at) {
+                needs.names.retain(|name| *name != reference.name);
             }
         }
+
         needs
     }
 
@@ -215,15 +224,15 @@ impl Analysis {
         self.usage.has_main || self.tests.is_some()
     }
 
-    /// Whether it uses the supplied `handle(record)`.
+    /// Whether a listing uses the supplied `handle(record)`.
     pub fn calls_handle(&self) -> bool {
         self.usage
             .references
             .iter()
-            .any(|it| it.calls("handle") && (it.is_to_context() || it.owner == HANDLER_CLASS))
+            .any(|call| call.calls("handle") && (call.is_to_context() || call.owner == HANDLER_CLASS))
     }
 
-    /// `config` is added to `props`.
+    /// Builds the context in which each listing runs. `config` is added to `props`.
     pub fn customs(
         &self,
         listings: &Listings<'_>,
@@ -234,37 +243,54 @@ impl Analysis {
         let mut customs = Customs::default();
         for (source, (outline, needs)) in listings.outlines.iter().zip(&self.needs).enumerate() {
             let references = Vec::from_iter(self.references(source));
-            let uses = |name| references.iter().any(|it| it.is_to_context() && it.name == name);
+            let uses = |name| {
+                references
+                    .iter()
+                    .any(|reference| reference.is_to_context() && reference.name == name)
+            };
             let declare = |name| member(name, outline, config, topics, runtime);
-            let mut context = needs.context(Vec::from_iter(uses("props").then(|| declare("props"))));
+
+            let mut context = needs.context(if uses("props") { vec![declare("props")] } else { Vec::new() });
             let has_main = source == 0 && self.can_run() && !outline.has_bare_main();
             clients::Fragment { outline, references: &references, config, topics, has_main }
                 .add_clients(&mut context, &mut customs);
+
+            // `props` and the clients' factories call this method.
             if !context.members.is_empty() || uses(PROPERTIES_METHOD) {
                 context.members.push(declare(PROPERTIES_METHOD));
                 customs.takes_config = true;
             }
             customs.takes_topics |= uses(TOPICS_METHOD);
-            let others = NAMES.into_iter().skip_while(|name| *name != "log");
+
             context.has_arguments = uses("args") || (outline.main_class().is_some() && self.usage.reads_arguments);
-            let others =
-                others.filter(|name| needs.is_fragment && (uses(name) || (*name == "args" && context.has_arguments)));
-            context.members.extend(others.map(declare));
-            let tests = self.tests.clone().filter(|_| source == 0);
-            context
-                .inserted
-                .extend(tests.map(|code| (usize::MAX, Inserted::Statements(code))));
+            if needs.is_fragment {
+                // The names before `log` have been declared above.
+                for name in NAMES.into_iter().skip_while(|name| *name != "log") {
+                    if uses(name) || (name == "args" && context.has_arguments) {
+                        context.members.push(declare(name));
+                    }
+                }
+            }
+            if source == 0
+                && let Some(tests) = &self.tests
+            {
+                context
+                    .inserted
+                    .push((usize::MAX, Inserted::Statements(tests.clone())));
+            }
+
             let shown = NAMES
                 .into_iter()
                 .filter(|name| ![PROPERTIES_METHOD, TOPICS_METHOD].contains(name));
             customs.names.extend(shown.filter(|name| uses(name)));
             customs.contexts.push(context);
         }
+
         customs
     }
 }
 
-/// A client has no value here.
+/// The declaration of a customary name. A client is declared without a value.
 fn member(name: &str, outline: &Outline<'_>, config: &Config, topics: &ReadableTopics, runtime: Runtime) -> String {
     let is_jvm = runtime == Runtime::Jvm;
     match name {
@@ -280,13 +306,13 @@ fn member(name: &str, outline: &Outline<'_>, config: &Config, topics: &ReadableT
     }
 }
 
-/// A variable that has the value `initial` until Ctrl-C.
+/// Declares a variable that has the value `initial` until Ctrl-C.
 pub(super) fn running_flag(name: &str, is_atomic: bool, initial: bool) -> String {
-    let (declaration, stop) = match is_atomic {
-        true => {
-            (format!("final AtomicBoolean {name} = new AtomicBoolean({initial})"), format!("{name}.set({});", !initial))
-        }
-        false => (format!("volatile boolean {name} = {initial}"), format!("{name} = {};", !initial)),
+    let stopped = !initial;
+    let (declaration, stop) = if is_atomic {
+        (format!("final AtomicBoolean {name} = new AtomicBoolean({initial})"), format!("{name}.set({stopped});"))
+    } else {
+        (format!("volatile boolean {name} = {initial}"), format!("{name} = {stopped};"))
     };
     format!("static {declaration};\n{}", SHUTDOWN_HOOK.replace("STOP", &stop))
 }

@@ -15,6 +15,8 @@ pub enum ReadableTopics {
     Only(BTreeSet<String>),
 }
 
+/// The Java method that returns the topics to read.
+///
 /// It returns a pattern, because a subscription by name would create a topic that a program has yet to create.
 pub fn topics_method(topics: &ReadableTopics) -> String {
     let statement = match topics {
@@ -31,25 +33,31 @@ pub fn topics_method(topics: &ReadableTopics) -> String {
     format!("static Pattern {TOPICS_METHOD}() {{\n    {statement}\n}}")
 }
 
-/// A program may name an invalid topic, such as `.*`.
+/// Escapes a name for a regular expression. A program may name an invalid topic, such as `.*`.
 fn escaped(name: &str) -> String {
-    name.chars()
-        .flat_map(|c| r"\.+*?()|[]{}^$".contains(c).then_some('\\').into_iter().chain([c]))
-        .collect()
+    let mut pattern = String::new();
+    for character in name.chars() {
+        if r"\.+*?()|[]{}^$".contains(character) {
+            pattern.push('\\');
+        }
+        pattern.push(character);
+    }
+    pattern
 }
 
 /// The topics that a program names as constants in its records, partitions and new topics.
 pub fn named_topics(references: &[Reference]) -> BTreeSet<String> {
-    let takes_topic = |it: &&Reference| {
-        let class = it
-            .owner
-            .strip_prefix("org.apache.kafka.")
-            .filter(|_| it.is_constructor());
-        matches!(class, Some("clients.producer.ProducerRecord" | "clients.admin.NewTopic" | "common.TopicPartition"))
+    let takes_topic = |call: &&Reference| {
+        let class = call.owner.strip_prefix("org.apache.kafka.");
+        call.is_constructor()
+            && matches!(
+                class,
+                Some("clients.producer.ProducerRecord" | "clients.admin.NewTopic" | "common.TopicPartition")
+            )
     };
     references
         .iter()
         .filter(takes_topic)
-        .filter_map(|it| it.arguments.first()?.clone())
+        .filter_map(|call| call.arguments.first()?.clone())
         .collect()
 }

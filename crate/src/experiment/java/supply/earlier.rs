@@ -5,16 +5,23 @@ use crate::java::{Item, ItemKind, Outline, Role, Unresolved};
 
 /// How the names of the methods begin that configure their receiver.
 const SETTERS: [&str; 4] = ["put", "set", "add", "remove"];
+/// The [`Item::depth`] of a statement outside any block.
+const TOP_LEVEL_DEPTH: usize = 1;
 
-/// From the first listing at or after `nearest` that declares it. The nearest listing is first.
+/// Copies the declaration of `name` from the first listing at or after `nearest` that has one.
+///
+/// `listings` are the earlier listings, the nearest first.
 pub(super) fn declaration(listings: &[Outline<'_>], nearest: usize, name: &Unresolved) -> Option<Candidate> {
     let mut all = listings.iter().enumerate().skip(nearest);
-    let (index, position) =
-        all.find_map(|(index, it)| Some((index, it.items.iter().rposition(|item| declares(item, name))?)))?;
+    let (index, position) = all.find_map(|(index, listing)| {
+        let position = listing.items.iter().rposition(|item| declares(item, name))?;
+        Some((index, position))
+    })?;
     let (item, later) = listings[index].items[position..].split_first()?;
+
     let origin = Origin::Earlier { index, is_variable: !name.is_method };
     let candidate = |code| Some(Candidate { code, origin, is_certain: true });
-    let of = match item.kind {
+    let type_name = match item.kind {
         ItemKind::Method => return candidate(format!("static {}", item.code)),
         ItemKind::Variable { of, .. } if name.role == Role::Assigned => {
             return candidate(format!("static {of} {};", item.name));
@@ -22,34 +29,45 @@ pub(super) fn declaration(listings: &[Outline<'_>], nearest: usize, name: &Unres
         ItemKind::Variable { of, has_value: true } => of,
         _ => return None,
     };
-    // A text goes on configuring it in the listings that follow.
-    let between = listings[nearest..index]
-        .iter()
-        .rev()
-        .flat_map(|listing| &listing.items)
-        .map(|it| (it, 1));
-    let mut statements = String::new();
-    for (other, depth) in later
-        .iter()
-        .map(|it| (it, item.depth))
-        .chain(between)
-        .filter(|(it, _)| it.name == item.name)
-    {
-        let is_setter =
-            matches!(other.kind, ItemKind::Call { method } if SETTERS.iter().any(|it| method.starts_with(it)));
-        if is_setter || other.kind == ItemKind::Assignment {
-            // Without a change in a branch or loop, the copy would have another value.
-            (other.depth == depth).then_some(())?;
-            statements += &format!("\n    {};", other.code);
-        }
+
+    // The rest of that listing, and the listings between it and the program, may go on configuring the variable.
+    let mut statements = configuring_statements(item.name, later, item.depth)?;
+    for listing in listings[nearest..index].iter().rev() {
+        statements += &configuring_statements(item.name, &listing.items, TOP_LEVEL_DEPTH)?;
     }
+
     // Only a field is in scope in methods and classes, but it needs a type.
-    let code = match (of, statements.is_empty()) {
-        ("var", _) => format!("var {};{}", item.code, statements.replace("\n    ", "\n")),
-        (_, true) => format!("static {of} {};", item.code),
-        (_, false) => format!("static {of} {};\nstatic {{{statements}\n}}", item.code),
+    let code = if type_name == "var" {
+        format!("var {};{}", item.code, statements.replace("\n    ", "\n"))
+    } else if statements.is_empty() {
+        format!("static {type_name} {};", item.code)
+    } else {
+        format!("static {type_name} {};\nstatic {{{statements}\n}}", item.code)
     };
     candidate(code)
+}
+
+/// The code of the items that assign the variable or call a setter on it, each on a new line.
+///
+/// Returns `None` if one of them is not at `depth`. It is then in a branch or loop, and a copy without it would have
+/// another value.
+fn configuring_statements(variable: &str, items: &[Item<'_>], depth: usize) -> Option<String> {
+    let mut statements = String::new();
+    for item in items.iter().filter(|item| item.name == variable) {
+        let configures = match item.kind {
+            ItemKind::Call { method } => SETTERS.iter().any(|prefix| method.starts_with(prefix)),
+            ItemKind::Assignment => true,
+            _ => false,
+        };
+        if !configures {
+            continue;
+        }
+        if item.depth != depth {
+            return None;
+        }
+        statements += &format!("\n    {};", item.code);
+    }
+    Some(statements)
 }
 
 /// The copy among the `previous` declarations, for an editor that does not have the earlier listings.
@@ -57,14 +75,15 @@ pub(super) fn kept(previous: &[String], samples: &[Candidate], name: &Unresolved
     let code = previous
         .iter()
         .find(|code| Outline::of_text(code).top_level().any(|item| declares(item, name)))?;
+    if samples.iter().any(|sample| sample.code == *code) {
+        return None;
+    }
+
     let origin = Origin::Earlier { index: 0, is_variable: !name.is_method };
-    samples.iter().all(|sample| sample.code != *code).then(|| Candidate {
-        code: code.clone(),
-        origin,
-        is_certain: true,
-    })
+    Some(Candidate { code: code.clone(), origin, is_certain: true })
 }
 
 fn declares(item: &Item<'_>, name: &Unresolved) -> bool {
-    item.name == name.name && if name.is_method { item.kind == ItemKind::Method } else { item.is_variable() }
+    let is_same_kind = if name.is_method { item.kind == ItemKind::Method } else { item.is_variable() };
+    item.name == name.name && is_same_kind
 }

@@ -1,7 +1,8 @@
 //! Writes set-up for the names that a listing lacks and that are not customary.
 //!
-//! It takes one unresolved name at a time, and tries declarations for it until the compiler accepts one: first that of an
-//! [`earlier`] listing, and then the [`samples`] that suit its use. What it must not invent is only offered.
+//! It takes one unresolved name at a time, and tries declarations for it until the compiler accepts one: first that of
+//! an [`earlier`] listing, and then the [`samples`] that suit its use. A value that must not be invented is only offered
+//! to the reader.
 
 mod earlier;
 mod flags;
@@ -19,10 +20,10 @@ use crate::message::message;
 use crate::sorting::SharedSort;
 use crate::spelling::is_typo;
 
-/// Of all checks together. Each counts its tokens, and [`LIBRARY_TOKENS`] for the library's declarations.
+/// The budget of all checks together. Each check costs its tokens, and [`LIBRARY_TOKENS`] for the library.
 const TOKENS_MAX: usize = 120_000;
 const LIBRARY_TOKENS: usize = 2_000;
-/// Called without a receiver, these are mistakes and no handlers.
+/// Methods that a listing may call without their receiver by mistake. No handler is supplied for them.
 const KNOWN_CALLS: [&str; 6] = [
     "consumer.commitSync",
     "consumer.commitAsync",
@@ -48,25 +49,27 @@ pub(super) struct Supplied {
     pub errors: Vec<CompileError>,
 }
 
+/// A declaration that may suit an unresolved name.
 #[derive(Clone)]
 struct Candidate {
     code: String,
     origin: Origin,
-    /// The name says so, and an error at its use is then the listing's.
+    /// The name itself calls for this declaration, so an error at its use is the listing's mistake.
     is_certain: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Origin {
-    /// From the listing with this index. A variable's value must not use a client, since that would repeat a send or a poll.
+    /// A copy from the listing with this index. A variable's value must not use a client, since that would repeat a
+    /// send or a poll.
     Earlier { index: usize, is_variable: bool },
-    /// Such as a client, a handler or polled records, which behave as the real thing.
+    /// Something that behaves as the real thing, such as a client, a handler or polled records.
     Usual,
     /// A value that must not decide a branch.
     Invented,
-    /// The same, with a topic's name.
+    /// An invented value that contains a topic's name.
     InventedTopic,
-    /// It only lets the compiler get further, and is offered to the reader.
+    /// A value that only lets the compiler get further. It is offered to the reader.
     Placeholder,
 }
 
@@ -74,67 +77,77 @@ enum Origin {
 struct Declaration {
     name: String,
     candidate: Candidate,
-    /// That of the listing, without the declaration.
+    /// The error that the listing has without this declaration.
     error: Option<CompileError>,
+}
+
+/// A candidate after which the listing still has a new error.
+struct Attempt {
+    error_at: Position,
+    analysis: Analysis,
+    declarations: Vec<Declaration>,
 }
 
 struct Supplier<'a> {
     library: &'a Library,
-    own: &'a Source,
+    listing: &'a Source,
     outline: &'a Outline<'a>,
     others: &'a OtherListings<'a>,
     /// What the listing was given before an edit.
     previous: &'a [String],
-    /// Of the others, of which the first so many are earlier.
+    /// The outlines of `others`.
     outlines: Vec<Outline<'a>>,
+    /// How many of `others`, from the first on, precede the listing in its text.
     earlier: usize,
     samples: Samples<'a>,
-    /// Each after those that it uses.
+    /// What has been supplied so far. Each declaration follows those that it uses.
     declarations: Vec<Declaration>,
-    /// That of the first declaration.
+    /// The line of the first declaration.
     first_line: u32,
     tokens_left: usize,
 }
 
-/// `None` after a syntax error. The first `earlier` of the others precede the listing, the nearest first.
+/// Declares the names that `listing` lacks. Returns `None` after a syntax error.
+///
+/// The first `earlier` of the others precede the listing, the nearest first.
 pub(super) fn supply(
     library: &Library,
-    own: &Source,
+    listing: &Source,
     others: &OtherListings<'_>,
     earlier: usize,
     previous: &[String],
 ) -> Option<Supplied> {
-    let outline = &library.read(std::slice::from_ref(own)).ok()?.outlines.pop()?;
+    let outline = &library.read(std::slice::from_ref(listing)).ok()?.outlines.pop()?;
     let outlines = others
         .sources
         .iter()
         .map(|source| Outline::of_text(&source.text))
         .collect();
-    let earlier = earlier.min(others.sources.len());
-    let samples = Samples::new(outline);
-    let declarations = Vec::new();
     let mut supplier = Supplier {
         library,
-        own,
+        listing,
         outline,
         others,
         previous,
         outlines,
-        earlier,
-        samples,
-        declarations,
-        first_line: own.first_supplied_line(),
+        earlier: earlier.min(others.sources.len()),
+        samples: Samples::new(outline),
+        declarations: Vec::new(),
+        first_line: listing.first_supplied_line(),
         tokens_left: TOKENS_MAX,
     };
+
     // A file with its imports claims to be whole, so a name that it lacks is a mistake.
     let analysis = if outline.lacks_imports() { supplier.declare_all() } else { supplier.check() };
     Some(supplier.finish(analysis?))
 }
 
-/// With dots in place of the others.
+/// The first line of `code`, with an ellipsis if more follow.
 pub(crate) fn first_line(code: &str) -> String {
-    code.split_once('\n')
-        .map_or_else(|| code.to_owned(), |(first, _)| format!("{first} …"))
+    match code.split_once('\n') {
+        Some((first, _)) => format!("{first} …"),
+        None => code.to_owned(),
+    }
 }
 
 /// The first error that no declaration or correction would remove, and that `before` did not have.
@@ -142,34 +155,62 @@ fn new_error<'a>(analysis: &'a Analysis, before: &[CompileError]) -> Option<&'a 
     analysis
         .errors
         .iter()
-        .find(|it| it.unresolved.is_none() && it.correction.is_none() && !before.contains(it))
+        .find(|error| error.unresolved.is_none() && error.correction.is_none() && !before.contains(error))
+}
+
+/// Whether other names should be declared before this one. The names in an assigned value decide its type.
+fn must_wait(name: &Unresolved) -> bool {
+    name.role == Role::Unreached || (name.role == Role::Assigned && name.wanted.is_empty())
+}
+
+/// The call in [`KNOWN_CALLS`] whose method's name matches `name`.
+fn known_call(name: &str, matches: fn(&str, &str) -> bool) -> Option<&'static str> {
+    KNOWN_CALLS
+        .into_iter()
+        .find(|call| call.split_once('.').is_some_and(|(_, method)| matches(name, method)))
 }
 
 impl Supplier<'_> {
+    /// The listing with the declarations so far, and the other listings that it needs.
     fn sources(&self) -> Vec<Source> {
-        let supplied = self.declarations.iter().map(|it| it.candidate.code.clone()).collect();
+        let supplied = self
+            .declarations
+            .iter()
+            .map(|declaration| declaration.candidate.code.clone())
+            .collect();
         self.others
-            .with_dependencies(&Source { supplied, ..self.own.clone() })
+            .with_dependencies(&Source { supplied, ..self.listing.clone() })
     }
 
+    /// Checks the sources. Returns `None` if they cannot be parsed, or if the budget is used up.
     fn check(&mut self) -> Option<Analysis> {
         self.tokens_left = self.tokens_left.checked_sub(LIBRARY_TOKENS)?;
         let sources = self.sources();
         let listings = self.library.read(&sources).ok()?;
-        self.tokens_left = self
-            .tokens_left
-            .saturating_sub(listings.outlines.iter().map(|it| it.tokens.len()).sum());
+        let tokens = listings.outlines.iter().map(|outline| outline.tokens.len()).sum();
+        self.tokens_left = self.tokens_left.saturating_sub(tokens);
         Some(Analysis::of(&listings))
     }
 
-    /// The index of the declaration that has a line.
+    /// The index of the declaration that contains a line.
     fn declaration_at(&self, source: usize, line: u32) -> Option<usize> {
-        let mut rest = line.checked_sub(self.first_line).filter(|_| source == 0)? as usize;
-        self.declarations.iter().position(|it| {
-            rest.checked_sub(it.candidate.code.split('\n').count())
-                .map(|left| rest = left)
-                .is_none()
-        })
+        if source != 0 {
+            return None;
+        }
+
+        let mut offset = line.checked_sub(self.first_line)? as usize;
+        for (index, declaration) in self.declarations.iter().enumerate() {
+            let lines = declaration.candidate.code.split('\n').count();
+            if offset < lines {
+                return Some(index);
+            }
+            offset -= lines;
+        }
+        None
+    }
+
+    fn has_declared(&self, name: &str) -> bool {
+        self.declarations.iter().any(|declaration| declaration.name == name)
     }
 
     fn add(&mut self, name: &str, code: String, origin: Origin) {
@@ -178,53 +219,57 @@ impl Supplier<'_> {
             .push(Declaration { name: name.to_owned(), candidate, error: None });
     }
 
+    /// Tries each unresolved name once, and returns the last analysis.
     fn declare_all(&mut self) -> Option<Analysis> {
         for (name, code) in self.samples.retyped_clients() {
             self.add(name, code, Origin::Usual);
         }
+
         let mut analysis = self.check()?;
         let mut tried = Vec::new();
         self.samples.has_tests = analysis.tests.is_some();
+
         loop {
-            let open = analysis
+            let key = |error: &CompileError, name: &Unresolved| (error.source, name.name.clone(), name.is_method);
+            let unresolved = analysis
                 .errors
                 .iter()
                 .filter_map(|error| Some((error, error.unresolved.as_deref()?)));
-            let key = |error: &CompileError, name: &Unresolved| (error.source, name.name.clone(), name.is_method);
-            let open = open.filter(|(error, name)| !tried.contains(&key(error, name)));
-            // The names in an assigned value decide its type.
-            let must_wait = |name: &Unresolved| {
-                name.role == Role::Unreached || name.role == Role::Assigned && name.wanted.is_empty()
-            };
-            let next = match open.min_by_key(|(_, name)| must_wait(name)) {
-                Some((error, name)) => {
-                    tried.push(key(error, name));
-                    match error.source {
-                        0 => self.declare(error, self.declarations.len(), 0, &analysis.errors),
-                        source => self.adopt_classes(source),
-                    }
-                }
-                None => match self.widen_handle(&analysis) {
+            let untried = unresolved.filter(|(error, name)| !tried.contains(&key(error, name)));
+            let Some((error, name)) = untried.min_by_key(|(_, name)| must_wait(name)) else {
+                match self.widen_handle(&analysis) {
+                    Some(widened) => analysis = widened,
                     None => return Some(analysis),
-                    next => next,
-                },
+                }
+                continue;
+            };
+
+            tried.push(key(error, name));
+            let next = match error.source {
+                0 => self.declare(error, self.declarations.len(), 0, &analysis.errors),
+                source => self.adopt_classes(source),
             };
             analysis = next.unwrap_or(analysis);
         }
     }
 
-    /// The customary `handle` takes only a record.
+    /// Replaces the customary `handle`, which takes only a record, with one that takes anything, if that fixes an error.
     fn widen_handle(&mut self, analysis: &Analysis) -> Option<Analysis> {
-        let is_customary = self.outline.needs("handle") && self.declarations.iter().all(|it| it.name != "handle");
-        let error = new_error(analysis, &[]).filter(|_| is_customary && !self.samples.has_tests)?;
+        let is_customary = self.outline.needs("handle") && !self.has_declared("handle");
+        if !is_customary || self.samples.has_tests {
+            return None;
+        }
+        let error = new_error(analysis, &[])?;
+
         self.add("handle", format!("static {}", samples::handler("handle", "")), Origin::Usual);
         let next = self.check().filter(|next| !next.errors.contains(error));
-        self.declarations
-            .truncate(self.declarations.len() - usize::from(next.is_none()));
+        if next.is_none() {
+            self.declarations.pop();
+        }
         next
     }
 
-    /// The classes of another listing lack names too, so they become part of this one.
+    /// Copies the classes of another listing into this one, so that the names which they lack can be supplied too.
     fn adopt_classes(&mut self, source: usize) -> Option<Analysis> {
         let other = self.sources().into_iter().nth(source)?;
         let saved = self.declarations.clone();
@@ -233,6 +278,7 @@ impl Supplier<'_> {
                 self.add(name, part.text.trim().to_owned(), Origin::Earlier { index: 0, is_variable: false });
             }
         }
+
         let next = self.with_needs(saved.len(), 0, &[]);
         if next.is_none() {
             self.declarations = saved;
@@ -241,6 +287,8 @@ impl Supplier<'_> {
     }
 
     /// Inserts a declaration at `index`, if one fits. The listings from `nearest` on are searched first.
+    ///
+    /// A candidate that causes no new error is taken at once. Otherwise the one whose first error is latest wins.
     fn declare(
         &mut self,
         error: &CompileError,
@@ -249,116 +297,138 @@ impl Supplier<'_> {
         before: &[CompileError],
     ) -> Option<Analysis> {
         let name = error.unresolved.as_deref()?;
-        let is_own = self.declaration_at(error.source, error.line).is_none();
-        let shown = if is_own { error.clone() } else { CompileError { line: 1, column: 1, ..error.clone() } };
+        let is_in_listing = self.declaration_at(error.source, error.line).is_none();
+        let shown = if is_in_listing { error.clone() } else { CompileError { line: 1, column: 1, ..error.clone() } };
         let saved = self.declarations.clone();
-        let mut best = None::<(Position, _, _)>;
-        for candidate in self.candidates(error, name, nearest, is_own) {
+
+        let mut best: Option<Attempt> = None;
+        for candidate in self.candidates(error, name, nearest, is_in_listing) {
             let Candidate { origin, is_certain, .. } = candidate;
             if origin == Origin::Placeholder && best.is_some() {
                 break;
             }
+
             self.declarations.clone_from(&saved);
             self.declarations
                 .insert(index, Declaration { name: name.name.clone(), candidate, error: Some(shown.clone()) });
             let nearest = if let Origin::Earlier { index, .. } = origin { index } else { nearest };
             let Some(analysis) = self.with_needs(index, nearest, before) else { continue };
-            if analysis
-                .errors
-                .iter()
-                .any(|it| (it.source, it.at()) == (0, error.at()) && it.unresolved.is_some() && is_own)
-            {
+
+            let is_same_use =
+                |other: &CompileError| other.source == 0 && other.at() == error.at() && other.unresolved.is_some();
+            if is_in_listing && analysis.errors.iter().any(is_same_use) {
                 continue;
             }
-            let Some(at) = new_error(&analysis, before).map(CompileError::at) else { return Some(analysis) };
-            if (is_certain || at.line > error.line) && best.as_ref().is_none_or(|(best, ..)| at > *best) {
-                best = Some((at, analysis, self.declarations.clone()));
+
+            let Some(error_at) = new_error(&analysis, before).map(CompileError::at) else { return Some(analysis) };
+            let is_plausible = is_certain || error_at.line > error.line;
+            if is_plausible && best.as_ref().is_none_or(|best| error_at > best.error_at) {
+                best = Some(Attempt { error_at, analysis, declarations: self.declarations.clone() });
             }
         }
+
         self.declarations = saved;
-        let (_, analysis, declarations) = best?;
-        self.declarations = declarations;
-        Some(analysis)
+        let best = best?;
+        self.declarations = best.declarations;
+        Some(best.analysis)
     }
 
-    /// Checks, after declaring what the new declaration at `index` lacks in turn. `None` if that one is invalid.
+    /// Declares what the new declaration at `index` lacks in turn, and checks. `None` if that declaration is invalid.
     fn with_needs(&mut self, mut index: usize, nearest: usize, before: &[CompileError]) -> Option<Analysis> {
         let mut analysis = self.check()?;
         while let Some(error) = analysis
             .errors
             .iter()
-            .find(|it| self.declaration_at(it.source, it.line) == Some(index))
+            .find(|error| self.declaration_at(error.source, error.line) == Some(index))
         {
             let count = self.declarations.len();
             analysis = self.declare(error, index, nearest, before)?;
             index += self.declarations.len() - count;
         }
+
         let is_copied_value =
             matches!(self.declarations.get(index)?.candidate.origin, Origin::Earlier { is_variable: true, .. });
-        (!is_copied_value || !self.uses_client(&analysis, index)).then_some(analysis)
+        if is_copied_value && self.uses_client(&analysis, index) {
+            return None;
+        }
+        Some(analysis)
     }
 
-    /// Also through the methods and classes that it calls.
+    /// Whether the declaration at `index` uses a client, also through the methods and classes that it calls.
     fn uses_client(&self, analysis: &Analysis, index: usize) -> bool {
-        let all = &analysis.usage.references;
-        let has_other_clients = all.iter().any(|it| it.source > 0 && client_kind(&it.owner).is_some());
+        let references = &analysis.usage.references;
+        let has_other_clients = references
+            .iter()
+            .any(|reference| reference.source > 0 && client_kind(&reference.owner).is_some());
+
         let mut uses = vec![false; self.declarations.len()];
         // The references are in the order of the text, and a declaration follows those that it uses.
-        for it in all {
-            let Some(user) = self.declaration_at(it.source, it.at.line) else { continue };
-            uses[user] |= match it.declared_at {
-                Some(_) if it.is_to_context() => matches!(&*it.name, "producer" | "consumer"),
+        for reference in references {
+            let Some(user) = self.declaration_at(reference.source, reference.at.line) else { continue };
+            uses[user] |= match reference.declared_at {
+                Some(_) if reference.is_to_context() => matches!(&*reference.name, "producer" | "consumer"),
                 Some(at) => self.declaration_at(0, at.line).is_some_and(|other| uses[other]),
                 // Which of another listing's methods use its clients is not known.
-                None if !it.is_to_library => it.kind == ReferenceKind::Call && has_other_clients,
-                None => client_kind(&it.owner).is_some(),
+                None if !reference.is_to_library => reference.kind == ReferenceKind::Call && has_other_clients,
+                None => client_kind(&reference.owner).is_some(),
             };
         }
         uses[index]
     }
 
-    /// The known name that it probably means.
-    fn meant<'n>(&self, name: &'n Unresolved) -> Option<&'n str> {
-        let own = name
-            .similar
-            .iter()
-            .map(String::as_str)
-            .find(|it| self.declarations.iter().all(|other| other.name != *it));
-        // As in `partitions.add(partition)`.
-        let own = own.filter(|it| name.name.strip_suffix('s') != Some(it) || !self.samples.is_filled(&name.name));
-        // `prop` or `LOG` is a name of its own, unless the listing has both.
-        let counts = |known: &&str| self.outline.needs(known) || !self.samples.knows(&name.name);
-        let mut customary = NAMES
-            .into_iter()
-            .filter(|known| (*known == "handle") == name.is_method)
-            .filter(counts);
-        let call = |is_meant: fn(&str, &str) -> bool| {
-            KNOWN_CALLS.into_iter().find(|call| {
-                call.split_once('.')
-                    .is_some_and(|(_, method)| name.is_method && is_meant(&name.name, method))
-            })
-        };
-        own.or_else(|| customary.find(|known| is_typo(&name.name, known)))
-            .or_else(|| call(str::eq))
-            .or_else(|| call(is_typo))
+    /// The known name that an unresolved one probably means: the listing's own, a customary one, or a known call.
+    fn meant<'n>(&self, unresolved: &'n Unresolved) -> Option<&'n str> {
+        let name = &*unresolved.name;
+
+        if let Some(similar) = unresolved.similar.iter().find(|similar| !self.has_declared(similar)) {
+            // As in `partitions.add(partition)`.
+            let is_collection_of_it = name.strip_suffix('s') == Some(similar) && self.samples.is_filled(name);
+            if !is_collection_of_it {
+                return Some(similar);
+            }
+        }
+
+        for customary in NAMES {
+            let is_same_kind = (customary == "handle") == unresolved.is_method;
+            // `prop` or `LOG` is a name of its own, unless the listing has both.
+            let may_be_typo = || self.outline.needs(customary) || !self.samples.knows(name);
+            if is_same_kind && may_be_typo() && is_typo(name, customary) {
+                return Some(customary);
+            }
+        }
+
+        if !unresolved.is_method {
+            return None;
+        }
+        known_call(name, str::eq).or_else(|| known_call(name, is_typo))
     }
 
-    fn candidates(&self, error: &CompileError, name: &Unresolved, nearest: usize, is_own: bool) -> Vec<Candidate> {
-        if is_own && self.is_out_of_scope(error, name) {
+    /// The declarations to try for a name, in order. `is_in_listing` is false for a name that supplied code lacks.
+    fn candidates(
+        &self,
+        error: &CompileError,
+        name: &Unresolved,
+        nearest: usize,
+        is_in_listing: bool,
+    ) -> Vec<Candidate> {
+        if is_in_listing && self.is_out_of_scope(error, name) {
             return Vec::new();
         }
+
         // A text may show a method after its use, as it may a class.
         let listings = if name.is_method { &self.outlines[..] } else { &self.outlines[..self.earlier] };
-        let found = [nearest, 0]
-            .into_iter()
-            .find_map(|nearest| earlier::declaration(listings, nearest, name));
+        let found = earlier::declaration(listings, nearest, name).or_else(|| earlier::declaration(listings, 0, name));
         let samples = self.samples.suiting(name);
         let mut candidates = Vec::from_iter(found.or_else(|| earlier::kept(self.previous, &samples, name)));
+
+        // Nothing is invented for a typing mistake.
         if self.meant(name).is_some() {
             return candidates;
         }
         candidates.extend(samples);
-        candidates.extend((is_own && name.role != Role::Class).then(|| self.samples.placeholder(name)));
+        if is_in_listing && name.role != Role::Class {
+            candidates.push(self.samples.placeholder(name));
+        }
         candidates
     }
 
@@ -366,43 +436,51 @@ impl Supplier<'_> {
         error.source == 0 && !name.is_method && self.outline.means_own_variable(&name.name, error.at())
     }
 
+    /// Divides the declarations into those that stay, and those that are only offered along with their errors.
     fn finish(self, analysis: Analysis) -> Supplied {
-        let mut names = Vec::new();
-        let mut lacking = Vec::new();
-        let is_ours = |line| {
+        let is_usual = |line| {
             self.declaration_at(0, line)
                 .is_some_and(|index| self.declarations[index].candidate.origin == Origin::Usual)
         };
-        let lines = analysis.usage.flow.deciding_lines(&is_ours);
+        let lines = analysis.usage.flow.deciding_lines(&is_usual);
         let deciding = Vec::from_iter(lines.into_iter().map(|line| self.declaration_at(0, line)));
+
+        let mut names = Vec::new();
+        let mut lacking = Vec::new();
         for (index, Declaration { name, candidate, error }) in self.declarations.iter().enumerate() {
-            let is_invented = matches!(candidate.origin, Origin::Invented | Origin::InventedTopic);
-            let decides = deciding.contains(&Some(index));
-            match (candidate.origin, error) {
-                (origin, Some(error)) if origin == Origin::Placeholder || (is_invented && decides) => {
-                    lacking.push((error.clone(), Some(candidate.code.clone())));
-                }
-                (origin, _) => names.push(SuppliedName {
+            let is_only_offered = match candidate.origin {
+                Origin::Placeholder => true,
+                Origin::Invented | Origin::InventedTopic => deciding.contains(&Some(index)),
+                Origin::Earlier { .. } | Origin::Usual => false,
+            };
+            if is_only_offered && let Some(error) = error {
+                lacking.push((error.clone(), Some(candidate.code.clone())));
+            } else {
+                names.push(SuppliedName {
                     name: name.clone(),
-                    is_from_earlier: matches!(origin, Origin::Earlier { .. }),
-                    invents_topic: origin == Origin::InventedTopic,
+                    is_from_earlier: matches!(candidate.origin, Origin::Earlier { .. }),
+                    invents_topic: candidate.origin == Origin::InventedTopic,
                     code: candidate.code.clone(),
-                }),
+                });
             }
         }
+
         // A placeholder of the wrong type causes errors of its own.
         let has_placeholder = !lacking.is_empty();
         let remaining = analysis
             .errors
             .into_iter()
-            .filter(|it| !has_placeholder || it.unresolved.is_some() || it.correction.is_some());
+            .filter(|error| !has_placeholder || error.unresolved.is_some() || error.correction.is_some());
         lacking.extend(remaining.map(|error| (error, None)));
         lacking.shared_sort_by_key(|(error, _)| (error.source, error.at()));
+
         let sources = self.sources();
         Supplied { errors: offer_repair(&sources, self.with_advice(lacking)), sources, names }
     }
 
-    /// Each error comes with the declaration to offer, if one has been tried. One correction adds them all.
+    /// Adds advice to the errors about unresolved names, and to the last one a correction that declares them all.
+    ///
+    /// Each error in `lacking` comes with the declaration to offer, if one has been tried.
     fn with_advice(&self, lacking: Vec<(CompileError, Option<String>)>) -> Vec<CompileError> {
         let mut errors = Vec::new();
         let mut offered = Vec::<(String, String)>::new();
@@ -412,28 +490,37 @@ impl Supplier<'_> {
                 errors.push(error);
                 continue;
             };
-            let missing = match name.is_method {
-                true => message!("fragment-unknown-method", name = name.name),
-                false => message!("fragment-unknown-variable", name = name.name),
+            if name.role == Role::Class {
+                errors.push(error);
+                continue;
+            }
+            if offered.iter().any(|(known, _)| *known == name.name) {
+                continue;
+            }
+
+            let missing = if name.is_method {
+                message!("fragment-unknown-method", name = name.name)
+            } else {
+                message!("fragment-unknown-variable", name = name.name)
             };
-            error.message = match self.meant(&name) {
-                _ if name.role == Role::Class => error.message,
-                _ if offered.iter().any(|(known, _)| *known == name.name) => continue,
-                _ if self.is_out_of_scope(&error, &name) => message!("fragment-out-of-scope", missing),
-                Some(nearest) => message!("did-you-mean", message = missing, nearest),
-                None if error.source > 0 => message!("fragment-declare-there", missing),
-                None => {
-                    let code = code.unwrap_or_else(|| self.samples.offer(&name));
-                    let advice = message!("fragment-declare", missing, code = first_line(&code));
-                    offered.push((name.name.clone(), code));
-                    last = Some(errors.len());
-                    advice
-                }
+            error.message = if self.is_out_of_scope(&error, &name) {
+                message!("fragment-out-of-scope", missing)
+            } else if let Some(nearest) = self.meant(&name) {
+                message!("did-you-mean", message = missing, nearest)
+            } else if error.source > 0 {
+                message!("fragment-declare-there", missing)
+            } else {
+                let code = code.unwrap_or_else(|| self.samples.offer(&name));
+                let advice = message!("fragment-declare", missing, code = first_line(&code));
+                offered.push((name.name.clone(), code));
+                last = Some(errors.len());
+                advice
             };
             errors.push(error);
         }
+
         if let Some(last) = last {
-            let (head, rest) = self.own.text.split_at(self.outline.head_length());
+            let (head, rest) = self.listing.text.split_at(self.outline.head_length());
             let code: String = offered.iter().flat_map(|(_, code)| [&**code, "\n"]).collect();
             let text = format!("{head}{}{code}{rest}", if head.is_empty() { "" } else { "\n" });
             errors[last].correction = Some(Correction {

@@ -10,52 +10,65 @@ use crate::sorting::SharedSort;
 
 const ROWS: &str = include_str!("samples.txt");
 const STRINGS: &str = "String, String";
-/// The word before one of these says what a name is.
+/// Words that may end a name without saying what it is, as in `topicName`. The word before them does.
 const SUFFIXES: &str =
     "name names id list map set str string config url address port in out a b one two to commit num count";
 /// The last words of objects whose methods are handlers.
 const SERVICES: &str = "service dao repository repo handler processor mapper store database manager metrics";
 
+/// A row of `samples.txt`, whose first lines explain the columns. Lists are separated by spaces.
 #[derive(Clone, Copy)]
 struct Row {
     kind: &'static str,
-    of: &'static str,
+    type_name: &'static str,
+    /// The last words of the names that the row suits.
     words: &'static str,
+    /// The methods that are called on such a value.
     methods: &'static str,
+    /// The beginnings of the wanted types that the row fits.
     fits: &'static str,
     value: &'static str,
 }
 
 impl Row {
-    /// It names a topic, a group or an address, and is no data.
+    /// Whether the value is a topic, a group or an address, and no data.
     fn is_label(&self) -> bool {
-        self.of == "String" && !self.value.contains("$N")
+        self.type_name == "String" && !self.value.contains("$N")
+    }
+
+    /// Whether a value of the row's type can stand where this type is wanted.
+    fn has_type(&self, wanted: &str) -> bool {
+        wanted == self.type_name || (self.type_name == "int" && has("Integer long", wanted))
     }
 }
 
 fn rows() -> impl Iterator<Item = Row> {
     ROWS.lines().filter(|line| !line.starts_with('#')).map(|line| {
         let mut cells = line.split('|').map(str::trim);
-        let [kind, of, words, methods, fits, value] = [(); 6].map(|()| cells.next().unwrap_or_default());
-        Row { kind, of, words, methods, fits, value }
+        let [kind, type_name, words, methods, fits, value] = std::array::from_fn(|_| cells.next().unwrap_or_default());
+        Row { kind, type_name, words, methods, fits, value }
     })
 }
 
+/// Whether a list that is separated by spaces has this word.
 fn has(list: &str, word: &str) -> bool {
-    list.split_whitespace().any(|one| one == word)
+    list.split_whitespace().any(|listed| listed == word)
 }
 
+/// Whether `text`, without its spaces, begins with a word of the list.
 fn begins(list: &str, text: &str) -> bool {
     list.split_whitespace()
-        .any(|one| text.replace(' ', "").starts_with(one))
+        .any(|prefix| text.replace(' ', "").starts_with(prefix))
 }
 
-/// In lower case, and without digits.
+/// The words of a name, in lower case and without digits: `inputTopic2` has `input` and `topic`.
 fn words(name: &str) -> Vec<String> {
     let mut spaced = String::new();
     let mut last = ' ';
     for c in name.chars() {
-        spaced.extend((c.is_ascii_uppercase() && !last.is_ascii_uppercase()).then_some(' '));
+        if c.is_ascii_uppercase() && !last.is_ascii_uppercase() {
+            spaced.push(' ');
+        }
         spaced.push(if c.is_ascii_alphabetic() { c.to_ascii_lowercase() } else { ' ' });
         last = c;
     }
@@ -80,50 +93,70 @@ pub(super) fn handler(name: &str, receiver: &str) -> String {
     )
 }
 
-fn declaration(name: &Unresolved, of: &str, value: &str) -> String {
-    match name.is_method {
-        true => format!("static {of} {}(Object... values) {{ return {value}; }}", name.name),
-        false => format!("static {of} {} = {value};", name.name),
+/// Declares the name as a variable with this value, or as a method that returns it.
+fn declaration(name: &Unresolved, type_name: &str, value: &str) -> String {
+    if name.is_method {
+        format!("static {type_name} {}(Object... values) {{ return {value}; }}", name.name)
+    } else {
+        format!("static {type_name} {} = {value};", name.name)
     }
+}
+
+/// A method of a placeholder object. It returns `true` if its name is a question, and otherwise its name.
+fn placeholder_method(method: &str) -> String {
+    if begins("is has contains", method) {
+        format!("boolean {method}(Object... values) {{ return true; }}")
+    } else {
+        format!("String {method}(Object... values) {{ return \"{method}\"; }}")
+    }
+}
+
+/// Declares the empty collection that has a method with arguments of these types.
+fn empty_collection(name: &Unresolved, method: &str, arguments: &[String]) -> Option<String> {
+    let (type_name, value) = match (method, arguments) {
+        ("contains", [item]) => (format!("Set<{item}>"), "new HashSet<>()"),
+        ("add", [item]) => (format!("List<{item}>"), "new ArrayList<>()"),
+        ("put" | "getOrDefault" | "putIfAbsent", [key, value]) => (format!("Map<{key}, {value}>"), "new HashMap<>()"),
+        _ => return None,
+    };
+    Some(declaration(name, &type_name, value))
+}
+
+/// The first type arguments of `class` in a listing for which Kafka has serializers, or else strings.
+fn type_arguments(outline: &Outline<'_>, class: &str) -> String {
+    for (index, pair) in outline.tokens.windows(2).enumerate() {
+        if !pair[0].starts_with(class) || pair[1] != "<" {
+            continue;
+        }
+
+        let tokens = outline.tokens[index + 2..].iter().copied();
+        let arguments = String::from_iter(tokens.take_while(|token| *token != ">"));
+        if arguments.split(',').all(|argument| serializer_of(argument).is_some()) {
+            return arguments.replace(',', ", ");
+        }
+    }
+    STRINGS.to_owned()
 }
 
 pub(super) struct Samples<'a> {
     outline: &'a Outline<'a>,
     keys: ClientKeys,
-    /// A handler or sample data could make them pass.
+    /// The listing has tests, which a handler or sample data could make pass.
     pub has_tests: bool,
-    /// The type arguments of its records.
+    /// The type arguments of the records that the listing produces.
     produced: String,
+    /// The type arguments of the records that it consumes.
     consumed: String,
 }
 
 impl<'a> Samples<'a> {
     pub fn new(outline: &'a Outline<'a>) -> Samples<'a> {
-        let arguments = |class: &str| {
-            let starts = outline
-                .tokens
-                .windows(2)
-                .enumerate()
-                .filter(|(_, pair)| pair[0].starts_with(class) && pair[1] == "<");
-            let mut texts = starts.map(|(index, _)| {
-                String::from_iter(
-                    outline.tokens[index + 2..]
-                        .iter()
-                        .copied()
-                        .take_while(|it| *it != ">"),
-                )
-            });
-            let has_serializers = |text: &String| text.split(',').all(|of| serializer_of(of).is_some());
-            texts
-                .find(has_serializers)
-                .map_or_else(|| STRINGS.to_owned(), |text| text.replace(',', ", "))
-        };
         Samples {
             outline,
             keys: ClientKeys::new(),
             has_tests: false,
-            produced: arguments("ProducerRecord"),
-            consumed: arguments("ConsumerRecord"),
+            produced: type_arguments(outline, "ProducerRecord"),
+            consumed: type_arguments(outline, "ConsumerRecord"),
         }
     }
 
@@ -138,113 +171,136 @@ impl<'a> Samples<'a> {
             .collect()
     }
 
+    /// Whether the name suggests a service, or the value of a row.
     pub fn knows(&self, name: &str) -> bool {
         is_named(SERVICES, name) || rows().any(|row| is_named(row.words, name))
     }
 
-    /// A declaration for the listing's own text.
+    /// A declaration that the reader can add to the listing's own text.
     pub fn offer(&self, name: &Unresolved) -> String {
         let is_plain = |row: &Row| row.kind != "polled" && !row.value.contains("\\n");
-        match self
+        let certain = self
             .matching_rows(name)
             .into_iter()
-            .find(|(row, is_certain)| *is_certain && is_plain(row))
-        {
+            .find(|(row, is_certain)| *is_certain && is_plain(row));
+        match certain {
             Some((row, _)) if name.role != Role::Statement => {
-                self.filled(&declaration(name, row.of, row.value), &name.name)
+                self.filled(&declaration(name, row.type_name, row.value), &name.name)
             }
             _ => self.placeholder(name).code,
         }
     }
 
-    /// One for the reader to edit.
+    /// A declaration with a dummy value, for the reader to edit.
     pub fn placeholder(&self, name: &Unresolved) -> Candidate {
-        // `println` takes almost any type.
-        let is_free = |of: &String| of == "String" || of == "Object" || of.len() == 1;
-        let of = name
+        // `println` takes almost any type. A name of one letter is a type parameter.
+        let accepts_string = name
             .wanted
-            .first()
-            .filter(|_| !name.wanted.iter().any(is_free))
-            .map_or("String", String::as_str);
-        let code = match (&name.role, of) {
+            .iter()
+            .any(|wanted| wanted == "String" || wanted == "Object" || wanted.len() == 1);
+        let type_name = match name.wanted.first() {
+            Some(wanted) if !accepts_string => wanted.as_str(),
+            _ => "String",
+        };
+
+        let code = match (&name.role, type_name) {
             (Role::Statement, _) => format!("static void {}(Object... values) {{}}", name.name),
-            (Role::Receiver { method, .. }, _) if !name.is_method && !has("equals getBytes length", method) => self
-                .object(&name.name, &|method| match begins("is has contains", method) {
-                    true => format!("boolean {method}(Object... values) {{ return true; }}"),
-                    false => format!("String {method}(Object... values) {{ return \"{method}\"; }}"),
-                }),
-            (_, "String") => declaration(name, of, &string_literal(&name.name)),
+            (Role::Receiver { method, .. }, _) if !name.is_method && !has("equals getBytes length", method) => {
+                self.object(&name.name, &placeholder_method)
+            }
+            (_, "String") => declaration(name, type_name, &string_literal(&name.name)),
             (_, "boolean" | "Boolean") => declaration(name, "boolean", "true"),
             (_, "int" | "Integer") => declaration(name, "int", "1"),
-            (_, "long" | "Long" | "short" | "double") => declaration(name, &of.to_ascii_lowercase(), "1"),
-            _ => declaration(name, of, if begins("Iterable Collection List", of) { "List.of()" } else { "null" }),
+            (_, "long" | "Long" | "short" | "double") => declaration(name, &type_name.to_ascii_lowercase(), "1"),
+            _ if begins("Iterable Collection List", type_name) => declaration(name, type_name, "List.of()"),
+            _ => declaration(name, type_name, "null"),
         };
         Candidate { code, origin: Origin::Placeholder, is_certain: false }
     }
 
-    /// The likeliest first.
+    /// The declarations that suit a name, the likeliest first.
     pub fn suiting(&self, unresolved: &Unresolved) -> Vec<Candidate> {
         if let Some(flag) = flag(self.outline, unresolved) {
             return vec![flag];
         }
+
         let mut all = Vec::from_iter(self.special(unresolved));
         if matches!(unresolved.role, Role::Statement | Role::Updated | Role::Class) {
             return all;
         }
+
         let name = &*unresolved.name;
-        for (row @ Row { kind, of, value, .. }, is_certain) in self.matching_rows(unresolved) {
-            let (code, origin) = match kind {
-                _ if unresolved.role == Role::Assigned => (format!("static {of} $N;"), Origin::Usual),
-                "client" if !unresolved.is_method => (format!("static {of} $N;"), Origin::Usual),
-                "client" | "usual" => (declaration(unresolved, of, value), Origin::Usual),
-                "polled" if !unresolved.is_method && self.can_poll(of) => {
-                    (format!("static {of} $N;\n{value}"), Origin::Usual)
-                }
-                // What a method would compute or look up is not ours to invent.
-                _ if unresolved.is_method && !of.starts_with("ProducerRecord") => continue,
-                "empty" if self.is_filled(name) => (declaration(unresolved, of, value), Origin::Usual),
-                "invented" | "topic" if self.is_filled(name) || (self.has_tests && !row.is_label()) => continue,
-                "topic" => (declaration(unresolved, of, value), Origin::InventedTopic),
-                "invented" | "empty" => (declaration(unresolved, of, value), Origin::Invented),
-                _ => continue,
-            };
-            all.push(Candidate { code: self.filled(&code, name), origin, is_certain });
+        for (row, is_certain) in self.matching_rows(unresolved) {
+            if let Some((code, origin)) = self.declaration_from(row, unresolved) {
+                all.push(Candidate { code: self.filled(&code, name), origin, is_certain });
+            }
         }
-        if let (Role::Assigned, [of]) = (&unresolved.role, &unresolved.wanted[..]) {
-            all.push(Candidate { code: format!("static {of} {name};"), origin: Origin::Usual, is_certain: false });
+
+        if let (Role::Assigned, [type_name]) = (&unresolved.role, &unresolved.wanted[..]) {
+            all.push(Candidate {
+                code: format!("static {type_name} {name};"),
+                origin: Origin::Usual,
+                is_certain: false,
+            });
         }
         all
     }
 
-    /// Each with whether the name alone selects it.
+    /// The declaration that a row gives a name, with its `$` variables still in it. `None` if the row must not be used.
+    fn declaration_from(&self, row: Row, unresolved: &Unresolved) -> Option<(String, Origin)> {
+        let Row { kind, type_name, value, .. } = row;
+        let Unresolved { name, role, is_method, .. } = unresolved;
+
+        if *role == Role::Assigned || (kind == "client" && !is_method) {
+            return Some((format!("static {type_name} $N;"), Origin::Usual));
+        }
+        if kind == "polled" && !is_method && self.can_poll(type_name) {
+            return Some((format!("static {type_name} $N;\n{value}"), Origin::Usual));
+        }
+
+        let origin = match kind {
+            "client" | "usual" => Origin::Usual,
+            // What a method would compute or look up is not ours to invent.
+            _ if *is_method && !type_name.starts_with("ProducerRecord") => return None,
+            "empty" if self.is_filled(name) => Origin::Usual,
+            "invented" | "topic" if self.is_filled(name) || (self.has_tests && !row.is_label()) => return None,
+            "topic" => Origin::InventedTopic,
+            "invented" | "empty" => Origin::Invented,
+            _ => return None,
+        };
+        Some((declaration(unresolved, type_name, value), origin))
+    }
+
+    /// The rows that suit a name, its wanted type or its use, the best first. Each comes with whether the name alone
+    /// selects it.
     fn matching_rows(&self, Unresolved { name, role, wanted, key, .. }: &Unresolved) -> Vec<(Row, bool)> {
         let setting = key.as_deref().filter(|key| self.keys.is_known(key));
         let mut found = Vec::new();
         for row in rows() {
-            let is_wanted = wanted.iter().any(|of| begins(row.fits, of));
-            let is_used_so = match (role, setting) {
-                (Role::Receiver { .. }, Some(_)) => row.of == "Properties",
+            let suits_name = is_named(row.words, name);
+            let suits_type = wanted.iter().any(|type_name| begins(row.fits, type_name));
+            let suits_use = match (role, setting) {
+                (Role::Receiver { .. }, Some(_)) => row.type_name == "Properties",
                 (Role::Receiver { method, .. }, None) => {
-                    has(row.methods, method) || (row.of == "AdminClient" && begins(row.methods, method))
+                    has(row.methods, method) || (row.type_name == "AdminClient" && begins(row.methods, method))
                 }
-                (Role::Argument(_), Some(key)) if row.of == "String" && is_named(row.words, key) => true,
+                (Role::Argument(_), Some(key)) if row.type_name == "String" && is_named(row.words, key) => true,
+                // No other row can be the value of a known setting.
                 (Role::Argument(_), Some(_)) => continue,
-                (Role::Argument(parameters), None) => parameters.iter().any(|it| is_named(row.words, it)),
+                (Role::Argument(parameters), None) => parameters.iter().any(|parameter| is_named(row.words, parameter)),
                 _ => false,
             };
-            let is_certain = is_named(row.words, name);
-            if is_certain || is_wanted || is_used_so {
-                let fits = is_wanted
-                    || wanted
-                        .iter()
-                        .any(|of| of == row.of || (row.of == "int" && has("Integer long", of)));
-                found.push((
-                    (!fits, !is_certain, !is_used_so, found.len()),
-                    row,
-                    is_certain && (fits || wanted.is_empty() || row.fits.is_empty()),
-                ));
+            if !suits_name && !suits_type && !suits_use {
+                continue;
             }
+
+            let fits = suits_type || wanted.iter().any(|type_name| row.has_type(type_name));
+            let is_certain = suits_name && (fits || wanted.is_empty() || row.fits.is_empty());
+            // The type counts most, then the name, then the use, and last the order of the rows.
+            let rank = (!fits, !suits_name, !suits_use, found.len());
+            found.push((rank, row, is_certain));
         }
+
         found.shared_sort_by_key(|(rank, ..)| *rank);
         found
             .into_iter()
@@ -252,7 +308,7 @@ impl<'a> Samples<'a> {
             .collect()
     }
 
-    /// What a row cannot express.
+    /// A declaration that no row can express, such as a handler, a counter or a setting's default.
     fn special(&self, unresolved: &Unresolved) -> Option<Candidate> {
         let Unresolved { name, role, wanted, key, is_method, .. } = unresolved;
         let setting = key.as_deref().filter(|key| self.keys.is_known(key));
@@ -265,16 +321,15 @@ impl<'a> Samples<'a> {
             Role::Statement if !self.has_tests => (format!("static {}", handler(name, "")), Origin::Usual),
             _ if *is_method => return None,
             Role::Updated => (declaration(unresolved, wanted.first()?, "0"), Origin::Invented),
-            Role::Argument(_) => match (setting, wanted.iter().find(|of| of.ends_with("Options"))) {
-                (Some(key), _) => (
-                    declaration(
-                        unresolved,
-                        "String",
-                        &string_literal(&self.keys.default_of(key).filter(|it| !it.is_empty())?),
-                    ),
-                    Origin::Invented,
-                ),
-                (None, of) => (declaration(unresolved, of?, &format!("new {}()", of?)), Origin::Usual),
+            Role::Argument(_) => match setting {
+                Some(key) => {
+                    let default = self.keys.default_of(key).filter(|default| !default.is_empty())?;
+                    (declaration(unresolved, "String", &string_literal(&default)), Origin::Invented)
+                }
+                None => {
+                    let options = wanted.iter().find(|type_name| type_name.ends_with("Options"))?;
+                    (declaration(unresolved, options, &format!("new {options}()")), Origin::Usual)
+                }
             },
             Role::Receiver { .. } if is_named(SERVICES, name) && name != "executorService" && !self.has_tests => {
                 (self.object(name, &|method| handler(method, &format!("{name}."))), Origin::Usual)
@@ -282,18 +337,7 @@ impl<'a> Samples<'a> {
             Role::Receiver { method, arguments }
                 if setting.is_none() && self.is_filled(name) && !is_named("props properties", name) =>
             {
-                match (&**method, &arguments[..]) {
-                    ("contains", [item]) => {
-                        (declaration(unresolved, &format!("Set<{item}>"), "new HashSet<>()"), Origin::Usual)
-                    }
-                    ("add", [item]) => {
-                        (declaration(unresolved, &format!("List<{item}>"), "new ArrayList<>()"), Origin::Usual)
-                    }
-                    ("put" | "getOrDefault" | "putIfAbsent", [key, value]) => {
-                        (declaration(unresolved, &format!("Map<{key}, {value}>"), "new HashMap<>()"), Origin::Usual)
-                    }
-                    _ => return None,
-                }
+                (empty_collection(unresolved, method, arguments)?, Origin::Usual)
             }
             _ => return None,
         };
@@ -307,13 +351,18 @@ impl<'a> Samples<'a> {
         let mut fields = Vec::new();
         for index in (0..tokens.len()).filter(|index| tokens[*index] == class) {
             let [_, ".", name, ..] = tokens[index..] else { return None };
-            if name != "class" || !tokens[..index].ends_with(&["getLogger", "("]) {
-                let row = rows().find(|row| row.is_label() && is_named(row.words, name))?;
-                if row.kind == "topic" {
-                    origin = Origin::InventedTopic;
-                }
-                let field = self.filled(&format!("\n    static final String $N = {};", row.value), name);
-                fields.extend((!fields.contains(&field)).then_some(field));
+            let names_logger = name == "class" && tokens[..index].ends_with(&["getLogger", "("]);
+            if names_logger {
+                continue;
+            }
+
+            let row = rows().find(|row| row.is_label() && is_named(row.words, name))?;
+            if row.kind == "topic" {
+                origin = Origin::InventedTopic;
+            }
+            let field = self.filled(&format!("\n    static final String $N = {};", row.value), name);
+            if !fields.contains(&field) {
+                fields.push(field);
             }
         }
         Some((format!("static class {class} {{{}\n}}", fields.concat()), origin))
@@ -321,49 +370,62 @@ impl<'a> Samples<'a> {
 
     /// An object with each method that the listing calls on it.
     fn object(&self, name: &str, method: &dyn Fn(&str) -> String) -> String {
-        let calls = self
-            .outline
-            .tokens
-            .windows(3)
-            .filter(|it| it[0] == name && matches!(it[1], "." | "::"));
-        let mut methods = Vec::from_iter(calls.map(|it| format!("\n{}", method(it[2]))));
+        let mut methods = Vec::new();
+        for tokens in self.outline.tokens.windows(3) {
+            if let [receiver, "." | "::", called] = *tokens
+                && receiver == name
+            {
+                methods.push(format!("\n{}", method(called)));
+            }
+        }
         methods.shared_sort();
         methods.dedup();
+
         let methods = methods.concat().replace('\n', "\n    ");
         format!("static Sample_{name} {name} = new Sample_{name}();\nstatic class Sample_{name} {{{methods}\n}}")
     }
 
-    /// A collection that the listing fills itself begins empty, which is no invention.
+    /// Whether the name is a collection that the listing fills itself. To begin it empty then invents nothing.
     pub fn is_filled(&self, name: &str) -> bool {
-        self.outline.items.iter().any(|it| {
-            it.name == name && matches!(it.kind, ItemKind::Call { method } if has("put putIfAbsent add", method))
+        self.outline.items.iter().any(|item| {
+            item.name == name && matches!(item.kind, ItemKind::Call { method } if has("put putIfAbsent add", method))
         })
     }
 
+    /// The name of the first variable that seems to be a consumer.
     fn consumer(&self) -> Option<&'a str> {
         self.outline
             .mentioned
             .iter()
             .copied()
-            .find(|it| it.starts_with(char::is_lowercase) && is_named("consumer", it))
+            .find(|name| name.starts_with(char::is_lowercase) && is_named("consumer", name))
     }
 
-    /// Set-up runs first, so it cannot poll a consumer that the listing has yet to prepare. Only a consumer needs assigned partitions.
-    fn can_poll(&self, of: &str) -> bool {
-        self.outline.has_statements()
-            && !["subscribe", "assign", "props", "ConsumerConfig", "KafkaConsumer"]
-                .iter()
-                .any(|it| self.outline.has(&[it]))
-            && self
-                .consumer()
-                .map_or(of.starts_with("ConsumerRecord"), |name| self.outline.needs(name))
+    /// Whether the set-up can get a value of this type by polling.
+    fn can_poll(&self, type_name: &str) -> bool {
+        // Set-up runs first, so it cannot poll a consumer that the listing has yet to prepare.
+        let preparations = ["subscribe", "assign", "props", "ConsumerConfig", "KafkaConsumer"];
+        if !self.outline.has_statements() || preparations.iter().any(|word| self.outline.has(&[word])) {
+            return false;
+        }
+
+        match self.consumer() {
+            Some(consumer) => self.outline.needs(consumer),
+            // Without a consumer, a listing has a use for records, but not for assigned partitions.
+            None => type_name.starts_with("ConsumerRecord"),
+        }
     }
 
+    /// Replaces the `$` variables of a row's code.
     fn filled(&self, code: &str, name: &str) -> String {
+        // `inputTopic2` becomes `input-topic2`.
         let mut topic = words(name);
         topic.retain(|word| !has("topic topics name names list", word));
-        topic.extend(topic.is_empty().then(|| "my".to_owned()));
+        if topic.is_empty() {
+            topic.push("my".to_owned());
+        }
         let topic = format!("{}-topic{}", topic.join("-"), name.replace(|c: char| !c.is_ascii_digit(), ""));
+
         let consumer = self.consumer().unwrap_or("consumer");
         let values = [
             ("\\n", "\n"),
