@@ -4,7 +4,7 @@ use super::{Expected, Experiment, Fact, FactKind, RunMode};
 use crate::node::Duration;
 use crate::script::Measures;
 use crate::script::expression::{Ids, Value};
-use crate::script::program::StatementKind;
+use crate::script::program::{Program, StatementKind};
 
 /// What `steplog run --json` prints, and what the page shows beside the book's figures.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -14,10 +14,10 @@ pub struct Report {
     pub place: RunMode,
     /// No program failed, and every structural fact that was checked holds.
     pub ok: bool,
-    /// Equal in the `page` and `run` modes for the same seed; 0 if no trace is kept.
+    /// The same in the `page` and `run` modes for one seed. It is 0 if no trace is kept.
     pub trace_hash: u64,
     pub elapsed: Duration,
-    /// In the experiment's order.
+    /// The facts, in the experiment's order.
     pub facts: Vec<Judged>,
 }
 
@@ -26,7 +26,7 @@ pub struct Report {
 pub struct Judged {
     pub name: String,
     pub kind: FactKind,
-    /// `None` if what it needs was not measured.
+    /// `None` if the run has not measured what the fact needs.
     pub value: Option<Value>,
     pub expected: Expected,
     /// `None` for timing facts, and in a run that was stopped before its end.
@@ -49,9 +49,10 @@ impl Report {
     pub fn of(experiment: &Experiment, measures: &Measures, ran: Ran) -> Report {
         let judge = |fact: &Fact| {
             let is_unmeasured = measures.sends.is_empty() && fact.omits_sends(experiment);
-            let value = fact.is.value(measures).filter(|_| !is_unmeasured);
+            let value = if is_unmeasured { None } else { fact.is.value(measures) };
             let judged = ran.judged && fact.kind == FactKind::Structural;
             let holds = judged.then(|| value.as_ref().is_some_and(|value| fact.expected.holds(value)));
+
             Judged {
                 name: fact.name.clone(),
                 kind: fact.kind,
@@ -61,6 +62,7 @@ impl Report {
                 book: fact.book.as_ref().map(|book| book.value.clone()),
             }
         };
+
         let facts: Vec<Judged> = experiment.facts.iter().map(judge).collect();
         Report {
             experiment: experiment.name.clone(),
@@ -79,13 +81,14 @@ impl Fact {
     pub(crate) fn omits_sends(&self, experiment: &Experiment) -> bool {
         self.kind == FactKind::Structural
             && self.is.uses(&Ids::ALL.map(|(_, ids)| ids))
-            && experiment.programs.iter().any(|program| {
-                program.steps.iter().enumerate().any(|(index, step)| {
-                    matches!(step.what, StatementKind::Send(_))
-                        && program.blocks_around(index).any(|(_, head)| head.is_endless())
-                })
-            })
+            && experiment.programs.iter().any(sends_endlessly)
     }
+}
+
+fn sends_endlessly(program: &Program) -> bool {
+    program.steps.iter().enumerate().any(|(index, step)| {
+        matches!(step.what, StatementKind::Send(_)) && program.blocks_around(index).any(|(_, head)| head.is_endless())
+    })
 }
 
 impl Expected {

@@ -36,7 +36,7 @@ pub struct Experiment {
     /// The directory's name, as used by `steplog run` and `<step-lab experiment="…">`.
     pub name: String,
     pub title: Text,
-    /// One paragraph that describes it.
+    /// One paragraph that describes the experiment.
     pub about: Text,
     pub seed: u64,
     pub focus: Focus,
@@ -50,31 +50,32 @@ pub struct Experiment {
     pub programs: Vec<Program>,
     pub faults: Vec<Fault>,
     pub facts: Vec<Fact>,
+    /// The modes in which the experiment runs.
     pub places: Vec<RunMode>,
+    /// The other modes, each with its reason.
     pub left_out: Vec<LeftOut>,
 }
 
 impl Experiment {
-    /// Whether it may compress records: a configuration value or a program line names a codec.
+    /// Whether the experiment may compress records: a configuration value or a program line names a codec.
     pub fn names_codec(&self) -> bool {
         let nodes = self.cluster.nodes.iter().map(|node| &node.config);
         let topics = self.topics.iter().map(|topic| &topic.config);
         let clients = self.clients.iter().map(|client| &client.config);
         let values = nodes.chain(topics).chain(clients).flat_map(BTreeMap::values);
         let lines = self.programs.iter().flat_map(|program| &program.lines);
-        let mut files = self
-            .programs
-            .iter()
-            .filter_map(|program| program.source().java())
-            .flat_map(|java| &java.files);
-        values
-            .chain(lines)
-            .any(|text| Codec::ALL.iter().any(|codec| text.contains(codec.name())))
-            || files.any(|file| file.texts().any(|text| may_name_codec(text)))
+        let names_codec = |text: &String| Codec::ALL.iter().any(|codec| text.contains(codec.name()));
+        if values.chain(lines).any(names_codec) {
+            return true;
+        }
+
+        let java = self.programs.iter().filter_map(|program| program.source().java());
+        java.flat_map(|java| &java.files)
+            .any(|file| file.texts().any(|text| may_name_codec(text)))
     }
 }
 
-/// For a command line or Java, where an option or a constant can stand for a codec.
+/// Whether a command line or Java may use a codec. There, an option or a constant can stand for the codec's name.
 pub(crate) fn may_name_codec(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     text.contains("compression") || Codec::ALL.iter().any(|codec| text.contains(codec.name()))
@@ -94,7 +95,7 @@ pub struct Focus {
 pub struct Opening {
     pub at: Duration,
     pub question: Text,
-    /// One input field each.
+    /// The values that the question asks for, each with an input field.
     pub asks: Vec<Ask>,
 }
 
@@ -130,7 +131,7 @@ pub enum Role {
 }
 
 impl Role {
-    /// Its name in `process.roles`.
+    /// The role's name in `process.roles`.
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Role::Broker => "broker",
@@ -142,7 +143,7 @@ impl Role {
 /// The properties of every simulated link.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Links {
-    /// One way.
+    /// The delay in one direction.
     pub delay: Duration,
     /// The maximum random delay that is added to each write.
     pub jitter: Duration,
@@ -156,7 +157,7 @@ pub const ADMIN: &str = "admin";
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fact {
     pub name: String,
-    /// Its description for readers.
+    /// The fact's description for readers.
     pub text: Text,
     pub is: Expr,
     pub kind: FactKind,
@@ -217,7 +218,7 @@ pub enum RunMode {
 impl RunMode {
     pub const ALL: [RunMode; 4] = [RunMode::Page, RunMode::Run, RunMode::Real, RunMode::Bootstrap];
 
-    /// As in `places = […]` and in a report.
+    /// The mode's name in `places = […]` and in a report.
     pub const fn name(self) -> &'static str {
         match self {
             RunMode::Page => "page",

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::section::Section;
-use super::source::{At, Read, Source};
+use super::source::{At, Source};
 use crate::experiment::Client;
 use crate::experiment::java::{Compilation, can_be_drawn_as, executable};
 use crate::java::{self, CompileError};
@@ -77,7 +77,7 @@ pub(super) fn read<'a>(
     client: Option<&Client>,
     results: &mut Vec<At<&'a str>>,
 ) -> Option<Program> {
-    let parts = section.given("java", listing_parts);
+    let parts = section.given("java", Section::text_or_texts);
     let setup = section.given("setup", Section::text);
     let arguments = section.given("args", Section::texts).unwrap_or_default();
     let classes = section.given("classes", Section::texts).unwrap_or_default();
@@ -149,10 +149,6 @@ pub(super) fn read<'a>(
         fixed,
     };
     Some(Program { kept, ..java.into_program(&client.name) })
-}
-
-fn listing_parts<'a>(section: &mut Section<'a>, key: &'static str) -> Read<Vec<At<&'a str>>> {
-    if section.is_text(key) { Ok(vec![section.text(key)?]) } else { section.texts(key) }
 }
 
 fn optional_duration(section: &mut Section<'_>, key: &'static str) -> Option<Duration> {

@@ -53,7 +53,7 @@ const LESSON_KEYS: [&str; 9] = ["lesson", "knob", "counter", "bar", "step", "cha
 /// The built-in experiments that a file can refer to.
 #[derive(Clone, Copy)]
 pub(crate) struct Catalog<'a> {
-    /// The name and text of each.
+    /// The name and text of each experiment.
     pub experiments: &'a [(String, String)],
 }
 
@@ -64,10 +64,13 @@ impl<'a> Catalog<'a> {
     }
 
     pub fn text_of(self, name: &str) -> Result<&'a str, Message> {
-        let found = self.experiments.iter().find(|(known, _)| known == name);
-        found.map(|(_, text)| text.as_str()).ok_or_else(|| {
-            message!("file-no-built-in", name).suggesting(name, self.experiments.iter().map(|(name, _)| name.as_str()))
-        })
+        match self.experiments.iter().find(|(known, _)| known == name) {
+            Some((_, text)) => Ok(text),
+            None => {
+                let known = self.experiments.iter().map(|(name, _)| name.as_str());
+                Err(message!("file-no-built-in", name).suggesting(name, known))
+            }
+        }
     }
 
     pub fn lessons(self) -> Read<Vec<Lesson>> {
@@ -93,8 +96,9 @@ pub(crate) fn read_lesson(name: &str, file: &str, text: &str, catalog: Option<Ca
     read_with(name, file, text, catalog, &[], |document| document.lesson()).map_err(|mut errors| errors.swap_remove(0))
 }
 
-/// As [`read_lesson`], with all errors in the order of the file. The `listed` clients need no program: give them
-/// theirs with [`Lesson::with_listings`].
+/// Like [`read_lesson`], but returns all errors, in the order of the file.
+///
+/// The `listed` clients need no program, because [`Lesson::with_listings`] will give them one.
 pub(crate) fn check_lesson(
     name: &str,
     file: &str,
@@ -122,7 +126,7 @@ pub(crate) fn read_default(name: &str, file: &str, text: &str, catalog: Option<C
     })
 }
 
-/// The result of `read`, or at least one error.
+/// Parses the text and calls `read`. Returns its result, or at least one error.
 fn read_with<T>(
     name: &str,
     file: &str,
@@ -135,15 +139,17 @@ fn read_with<T>(
     let errors = RefCell::default();
     let warnings = RefCell::default();
     let source = Source { file, text: &text, listed, errors: &errors, warnings: &warnings };
+
     let value = Document::parse(name, source, catalog).and_then(|document| read(&document));
-    match (value, errors.take()) {
-        (_, errors) if !errors.is_empty() => Err(errors
+
+    let errors = errors.take();
+    if !errors.is_empty() {
+        return Err(errors
             .into_iter()
             .map(|error| with_pasted_hint(error, &text))
-            .collect()),
-        (Some(value), _) => Ok(value),
-        (None, _) => Err(vec![source.error_at(0, message!("file-invalid"))]),
+            .collect());
     }
+    value.ok_or_else(|| vec![source.error_at(0, message!("file-invalid"))])
 }
 
 /// Removes a byte order mark and turns CRLF and CR into LF, so that a file compiles the same however it was saved.
@@ -152,7 +158,7 @@ pub(crate) fn normalize(text: &str) -> Cow<'_, str> {
     if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n").into() } else { text.into() }
 }
 
-/// Adds what may have caused an error in any line, and is hard to see.
+/// Adds a hint if the error's line has a pasted character that is hard to see, and may have caused the error.
 pub(crate) fn with_pasted_hint(mut error: ReadError, text: &str) -> ReadError {
     let line = text
         .lines()
@@ -182,11 +188,13 @@ impl<'a> Document<'a> {
             source.report_at(0, message!("file-is-json"));
             return None;
         }
+
         let (table, errors) = DeTable::parse_recoverable(source.text);
         if !errors.is_empty() {
             toml_error::report(source, &errors);
             return None;
         }
+
         let table = table.into_inner();
         if table.is_empty() {
             source.report_at(0, message!("file-empty"));
@@ -205,11 +213,12 @@ impl<'a> Document<'a> {
     fn check_own_twins(&self) -> Read<()> {
         let Some(twins) = self.table.get("twin") else { return Ok(()) };
         let invalid = |byte| self.source.error_at(byte, message!("file-invalid-twin"));
-        for (key, twin) in twins
+        let twins = twins
             .get_ref()
             .as_table()
-            .ok_or_else(|| invalid(twins.span().start))?
-        {
+            .ok_or_else(|| invalid(twins.span().start))?;
+
+        for (key, twin) in twins {
             let name: &str = key.get_ref();
             let byte = key.span().start;
             let table = twin.get_ref().as_table().ok_or_else(|| invalid(byte))?;
@@ -230,9 +239,11 @@ impl<'a> Document<'a> {
     fn lesson(&self) -> Option<Lesson> {
         let (variants, full_sizes): (Vec<Variant>, Vec<FullSize>) = self.variants()?.into_iter().unzip();
         self.source.recover(self.knobs.check_effects(self.source, &variants));
+
         let defaults = self.knobs.defaults();
         let Variant { experiment, .. } = variants.iter().find(|variant| variant.choices == defaults)?;
         let warnings = self.source.warnings.take();
+
         Some(Lesson {
             name: self.name.to_string(),
             title: experiment.title.clone(),
@@ -248,42 +259,56 @@ impl<'a> Document<'a> {
         })
     }
 
-    /// Every variant, if none has an error. An error that only some variants have names the first of them.
+    /// Every variant, if none has an error.
     fn variants(&self) -> Option<Vec<(Variant, FullSize)>> {
+        // Each variant's errors are collected apart from the others.
         let earlier = self.source.errors.take();
         let combinations = self.knobs.combinations();
-        let read = |choices| (self.source.recover(self.variant(choices)), self.source.errors.take());
-        let (variants, errors): (Vec<_>, Vec<_>) = combinations.iter().map(read).unzip();
+        let mut variants = Vec::new();
+        let mut errors = Vec::new();
+        for choices in &combinations {
+            variants.push(self.source.recover(self.variant(choices)));
+            errors.push(self.source.errors.take());
+        }
         self.source.errors.replace(earlier);
+
+        if errors.iter().any(|errors| !errors.is_empty()) {
+            self.report_once(&combinations, &errors);
+            return None;
+        }
+        variants.into_iter().collect()
+    }
+
+    /// Reports each distinct error of the variants. An error that only some variants have names the first of them.
+    fn report_once(&self, combinations: &[Choices], errors_by_variant: &[Vec<ReadError>]) {
         let mut seen = Vec::new();
-        for (choices, of_variant) in combinations.iter().zip(&errors) {
-            for error in of_variant {
-                if !seen.contains(&error) {
-                    seen.push(error);
-                    let mut error = error.clone();
-                    if errors.iter().any(|other| !other.contains(&error)) {
-                        error.message =
-                            message!("file-with-choices", message = error.message, choices = describe(choices));
-                    }
-                    self.source.report(error);
+        for (choices, errors) in combinations.iter().zip(errors_by_variant) {
+            for error in errors {
+                if seen.contains(&error) {
+                    continue;
                 }
+                seen.push(error);
+
+                let mut error = error.clone();
+                let is_in_all = errors_by_variant.iter().all(|other| other.contains(&error));
+                if !is_in_all {
+                    error.message = message!("file-with-choices", message = error.message, choices = describe(choices));
+                }
+                self.source.report(error);
             }
         }
-        variants
-            .into_iter()
-            .map(|variant| variant.filter(|_| seen.is_empty()))
-            .collect()
     }
 
     /// The `full_size` on which all variants agree.
     fn full_size(&self, of_variants: &[FullSize]) -> Read<Option<String>> {
         let Some(name) = of_variants.iter().flatten().next() else { return Ok(None) };
-        if of_variants
+        let all_agree = of_variants
             .iter()
-            .any(|other| other.as_ref().is_none_or(|other| other.value != name.value))
-        {
+            .all(|other| other.as_ref().is_some_and(|other| other.value == name.value));
+        if !all_agree {
             return Err(self.source.error_at(name.byte, message!("file-full-size-varies")));
         }
+
         if name.value == self.name {
             return Err(self.source.error_at(name.byte, message!("file-full-size-is-itself")));
         }
@@ -296,9 +321,9 @@ impl<'a> Document<'a> {
     }
 
     fn variant(&self, choices: &Choices) -> Read<(Variant, FullSize)> {
-        let table = switch::resolve(self.source, &self.knobs, choices, &self.table, |key| {
-            key != "knob" && key != "twin" && LESSON_KEYS.contains(&key)
-        })?;
+        let is_presentation_key = |key: &str| key != "knob" && key != "twin" && LESSON_KEYS.contains(&key);
+        let table = switch::resolve(self.source, &self.knobs, choices, &self.table, is_presentation_key)?;
+
         let mut full_size = None;
         let present = |experiment: &Experiment, names: &Names<'_>| {
             let (presentation, name) =
@@ -333,12 +358,13 @@ impl<'a> Document<'a> {
         present: impl FnOnce(&Experiment, &Names<'_>) -> Presentation,
     ) -> Read<Variant> {
         let error = |message| self.source.error_at(name.byte, message);
-        let own = self
+
+        let in_this_file = self
             .table
             .get("twin")
             .and_then(|twins| twins.get_ref().get(name.value)?.get_ref().as_table());
         let (file, text);
-        let twin = if let Some(table) = own {
+        let twin = if let Some(table) = in_this_file {
             file = format!("[twin.{}]", name.value);
             Document::new(name.value, self.source, None, table.clone())?
         } else {
@@ -350,6 +376,7 @@ impl<'a> Document<'a> {
             let twin = Document::parse(name.value, Source { file: &file, text: &text, ..self.source }, None);
             twin.ok_or_else(|| error(message!("file-twin-has-errors", name = name.value)))?
         };
+
         let mut twin_choices = twin.knobs.defaults();
         for (knob, value) in choices.iter().filter(|(knob, _)| !self.knobs.selects_twins(knob)) {
             if twin.knobs.check(knob, value).is_err() || twin.knobs.selects_twins(knob) {
@@ -357,6 +384,7 @@ impl<'a> Document<'a> {
             }
             twin_choices.insert(knob.clone(), value.clone());
         }
+
         twin.scenario(&twin_choices, present)
     }
 }

@@ -11,20 +11,24 @@ pub(super) fn parse(text: &str, names: &Names<'_>, knobs: &[Knob]) -> Result<Vec
         let (line, column) = super::source::line_and_column(text, byte);
         ParseError { line, column, message }
     };
+
     let mut rest = text.trim_start();
     if rest.is_empty() {
         return Err(error(0, message!("file-empty-step-text")));
     }
+
     let mut fragments = Vec::new();
     let mut literal = String::new();
     // Where the open span of each kind of markup begins.
     let mut bold = None;
     let mut code = None;
+
     while let Some(first) = rest.chars().next() {
         let byte = text.len() - rest.len();
-        let toggle = |open: Option<usize>| open.xor(Some(byte));
+        let toggle = |open: Option<usize>| if open.is_some() { None } else { Some(byte) };
         let mut length = first.len_utf8();
         match first {
+            // A doubled brace stands for one.
             '{' | '}' if rest[1..].starts_with(first) => rest = &rest[1..],
             '}' => return Err(error(byte, message!("file-unopened-brace"))),
             '{' => {
@@ -37,6 +41,7 @@ pub(super) fn parse(text: &str, names: &Names<'_>, knobs: &[Knob]) -> Result<Vec
                     let before = inner.chars().take((mistake.column as usize).saturating_sub(1));
                     error(byte + 1 + before.map(char::len_utf8).sum::<usize>(), mistake.message)
                 })?;
+
                 if !literal.is_empty() {
                     fragments.push(Fragment::Text(std::mem::take(&mut literal)));
                 }
@@ -46,17 +51,24 @@ pub(super) fn parse(text: &str, names: &Names<'_>, knobs: &[Knob]) -> Result<Vec
             }
             '\\' if rest[1..].starts_with(['*', '`', '\\']) => length = 2,
             '`' => code = toggle(code),
-            '*' if code.is_none() && rest.starts_with("**") => (bold, length) = (toggle(bold), 2),
+            '*' if code.is_none() && rest.starts_with("**") => {
+                bold = toggle(bold);
+                length = 2;
+            }
             _ => {}
         }
         literal.push_str(&rest[..length]);
         rest = &rest[length..];
     }
-    match (code, bold) {
-        (Some(byte), _) => return Err(error(byte, message!("file-unclosed-code"))),
-        (_, Some(byte)) => return Err(error(byte, message!("file-unclosed-bold"))),
-        _ if literal.is_empty() => {}
-        _ => fragments.push(Fragment::Text(literal)),
+
+    if let Some(byte) = code {
+        return Err(error(byte, message!("file-unclosed-code")));
+    }
+    if let Some(byte) = bold {
+        return Err(error(byte, message!("file-unclosed-bold")));
+    }
+    if !literal.is_empty() {
+        fragments.push(Fragment::Text(literal));
     }
     Ok(fragments)
 }

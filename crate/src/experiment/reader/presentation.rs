@@ -15,7 +15,7 @@ use crate::script::Names;
 use crate::script::expression::{self, Expr, Type, Value};
 use crate::script::syntax::Cursor;
 
-/// What fits in one row on a phone.
+/// As many counters as fit in one row on a phone.
 const COUNTERS_MAX: usize = 4;
 
 /// Fewer steps explain nothing, and more take longer than a reader stays.
@@ -66,42 +66,22 @@ pub(super) fn read(
     let has_bars = !root.sections("bar", "[[bar]]").is_empty();
     let reader =
         Reader { source: root.source, experiment, names, knobs, has_bars, has_challenge: root.has("challenge") };
+
     let mut presentation = Presentation::default_for(experiment);
     let mut full_size = None;
-    let source = root.source;
     if let Some(mut section) = root.given("lesson", |root, key| root.section(key, "[lesson]")) {
-        presentation.view = source
-            .recover(reader.view(&mut section))
-            .flatten()
-            .unwrap_or_default();
-        if let Some(cells) = section.given("cells", |section, key| section.word(key, &CELLS)) {
-            presentation.cells = cells;
-            presentation.details.0.retain(|detail| *detail != Detail::Keys);
-        }
-        let clients = experiment.clients.iter().map(|client| client.name.as_str());
-        presentation.clients = source
-            .recover(section.names("clients", clients))
-            .flatten()
-            .unwrap_or(presentation.clients);
-        presentation.topics = source
-            .recover(reader.topics(&mut section))
-            .flatten()
-            .unwrap_or(presentation.topics);
-        let [shown, hidden] =
-            ["show", "hide"].map(|key| section.given(key, |section, key| section.words(key, &DETAILS)));
-        presentation.details.0.extend(shown.into_iter().flatten());
-        presentation
-            .details
-            .0
-            .retain(|detail| !hidden.iter().flatten().any(|hidden| hidden == detail));
+        reader.lesson(&mut section, &mut presentation);
         full_size = section
             .given("full_size", Section::text)
             .map(|name| At { value: name.value.to_string(), byte: name.byte });
         section.finish();
     }
+
     presentation.counters = reader.counters(root.sections("counter", "[[counter]]"));
     let bars = root.sections("bar", "[[bar]]").into_iter();
-    presentation.bars = bars.filter_map(|bar| source.recover(reader.bar(bar))).collect();
+    presentation.bars = bars
+        .filter_map(|bar| reader.source.recover(reader.bar(bar)))
+        .collect();
     presentation.steps = reader.steps(root.sections("step", "[[step]]"));
     presentation.challenge = root.given("challenge", |root, key| reader.challenge(root.section(key, "[challenge]")?));
     presentation.exercise =
@@ -121,6 +101,35 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
+    /// Applies the keys of `[lesson]` that say what is drawn.
+    fn lesson(&self, section: &mut Section<'_>, presentation: &mut Presentation) {
+        if let Some(Some(view)) = self.source.recover(self.view(section)) {
+            presentation.view = view;
+        }
+        if let Some(cells) = section.given("cells", |section, key| section.word(key, &CELLS)) {
+            presentation.cells = cells;
+            presentation.details.0.retain(|detail| *detail != Detail::Keys);
+        }
+
+        let clients = self.experiment.clients.iter().map(|client| client.name.as_str());
+        if let Some(Some(clients)) = self.source.recover(section.names("clients", clients)) {
+            presentation.clients = clients;
+        }
+        if let Some(Some(topics)) = self.source.recover(self.topics(section)) {
+            presentation.topics = topics;
+        }
+
+        let mut details = |key| {
+            section
+                .given(key, |section, key| section.words(key, &DETAILS))
+                .unwrap_or_default()
+        };
+        let shown = details("show");
+        let hidden = details("hide");
+        presentation.details.0.extend(shown);
+        presentation.details.0.retain(|detail| !hidden.contains(detail));
+    }
+
     fn view(&self, section: &mut Section<'_>) -> Read<Option<Tab>> {
         let view = section.optional("view", |section, key| section.word(key, &TABS))?;
         if view == Some(Tab::Chart) && !self.has_bars {
@@ -166,11 +175,8 @@ impl Reader<'_> {
 
     fn counters(&self, sections: Vec<Section<'_>>) -> Vec<Counter> {
         if let Some(extra) = sections.get(COUNTERS_MAX) {
-            self.source.report(extra.error(message!(
-                "file-too-many-counters",
-                count = sections.len(),
-                max = COUNTERS_MAX
-            )));
+            let message = message!("file-too-many-counters", count = sections.len(), max = COUNTERS_MAX);
+            self.source.report(extra.error(message));
         }
         sections
             .into_iter()
@@ -181,9 +187,11 @@ impl Reader<'_> {
     fn counter(&self, mut section: Section<'_>) -> Read<Counter> {
         let label = section.localized("label")?;
         let alarm = section.truth("alarm", false)?;
-        let is = match alarm {
-            true => self.typed(&mut section, "is", Type::Number, message!("file-an-alarm-counter"))?,
-            false => self.expression(section.text("is")?)?.0,
+        let is = if alarm {
+            self.typed(&mut section, "is", Type::Number, message!("file-an-alarm-counter"))?
+        } else {
+            let (expr, _) = self.expression(section.text("is")?)?;
+            expr
         };
         section.finish();
         Ok(Counter { label, is, alarm })
@@ -232,27 +240,27 @@ impl Reader<'_> {
 
     fn steps(&self, sections: Vec<Section<'_>>) -> Vec<NarrationStep> {
         let count = sections.len();
-        if let Some(section) = sections
-            .get(*STEPS.end())
-            .or(sections.last())
-            .filter(|_| !STEPS.contains(&count))
+        // The error is at the first step too many, or else at the last step.
+        if !STEPS.contains(&count)
+            && let Some(section) = sections.get(*STEPS.end()).or(sections.last())
         {
             let fix = if count < *STEPS.start() { message!("file-add-step") } else { message!("file-remove-step") };
             let (min, max) = STEPS.into_inner();
             self.source
                 .report(section.error(message!("file-step-count", min, max, count, fix)));
         }
+
         let mut steps: Vec<NarrationStep> = Vec::new();
         for (index, section) in sections.into_iter().enumerate() {
             let byte = section.byte;
             let is_last = index + 1 == count;
             let Some(step) = self.source.recover(self.step(section)) else { continue };
-            let asked = steps.iter().any(|step| step.question.is_some());
+            let has_question = steps.iter().any(|step| step.question.is_some());
             let problem = match (&step.when, &step.question) {
                 (Anchor::Start, _) if index > 0 => message!("file-start-not-first"),
                 (Anchor::End, _) if !is_last => message!("file-end-not-last"),
                 (_, Some(_)) if is_last => message!("file-question-in-last-step"),
-                (_, Some(_)) if asked => message!("file-several-questions"),
+                (_, Some(_)) if has_question => message!("file-several-questions"),
                 _ => {
                     steps.push(step);
                     continue;
@@ -269,21 +277,29 @@ impl Reader<'_> {
             "end" => Anchor::End,
             _ => Anchor::When(self.condition(&mut section, "when")?),
         };
+
         let files = section.optional("files", |section, key| self.files(section.section(key, "`files`")?))?;
         let frame = section.optional("frame", |section, key| self.frame(section.section(key, "`frame`")?))?;
         let lines = section.optional("lines", Section::ints)?.unwrap_or_default();
         // A line that does not exist is reported at the step.
         let lines: Vec<u32> = lines.iter().map(|line| line.value.try_into().unwrap_or(0)).collect();
+
+        let implied_view = if files.is_some() {
+            Some(Tab::Files)
+        } else if frame.is_some() {
+            Some(Tab::Sequence)
+        } else if !lines.is_empty() {
+            Some(Tab::Output)
+        } else {
+            None
+        };
+
         let step = NarrationStep {
             when,
             check: section.optional("check", |section, key| self.condition(section, key))?,
             text: self.narration(section.translations("text")?)?,
             topics: self.topics(&mut section)?.unwrap_or_default(),
-            view: self
-                .view(&mut section)?
-                .or(files.as_ref().map(|_| Tab::Files))
-                .or(frame.as_ref().map(|_| Tab::Sequence))
-                .or(lines.first().map(|_| Tab::Output)),
+            view: self.view(&mut section)?.or(implied_view),
             files,
             frame,
             lines,
@@ -299,6 +315,7 @@ impl Reader<'_> {
         let partition = self.names.parse_partition(&mut Cursor::new(1, name.value));
         let text = |section: &mut Section<'_>, key| Ok(section.text(key)?.value.to_string());
         let number = |section: &mut Section<'_>, key| Ok(section.int::<i64>(key, None)?.value);
+
         let focus = FilesFocus {
             partition: partition.map_err(|error| self.source.inside(name, &error))?,
             broker: section.optional("broker", |section, key| Ok(section.int(key, None)?.value))?,
@@ -310,6 +327,7 @@ impl Reader<'_> {
             steps: section.optional("steps", |section, key| Ok(section.int(key, None)?.value))?,
             compaction: section.truth("compaction", false)?,
         };
+
         let count = |keys: &[&str]| keys.iter().filter(|key| section.has(key)).count();
         let problem = if count(&["file", "batch", "offset", "timestamp", "compaction"]) > 1 {
             message!("file-several-file-targets")
@@ -353,6 +371,7 @@ impl Reader<'_> {
     fn question(&self, mut section: Section<'_>) -> Read<Prediction> {
         let text = section.localized("text")?;
         let (answer, answer_type) = self.expression(section.text("answer")?)?;
+
         let what = message!("file-a-choice-list");
         let At { value: nodes, byte } = section.list("choices", &what)?;
         let mut choices: Vec<Choice> = Vec::new();
@@ -371,6 +390,7 @@ impl Reader<'_> {
             }
             choices.push(choice);
         }
+
         if choices.len() < 2 {
             return Err(self.source.error_at(byte, must_be(&quoted("choices"), &what)));
         }
@@ -378,7 +398,7 @@ impl Reader<'_> {
         Ok(Prediction { text, choices, answer })
     }
 
-    /// A value, or `{ value, label }`.
+    /// Reads a choice, which is a value or `{ value, label }`.
     fn choice(&self, node: &Node<'_>) -> Read<Choice> {
         if !node.get_ref().is_table() {
             return Ok(Choice { value: literal(self.source, node)?, label: None });

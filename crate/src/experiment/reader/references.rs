@@ -4,6 +4,7 @@
 use crate::experiment::{ClientKind, Experiment};
 use crate::message::{Message, message};
 use crate::node::{AdminCommand, ConfigResource};
+use crate::ordered::BTreeMap;
 use crate::script::program::{ConsumerCall, On, Program, Query, StatementKind};
 use crate::script::syntax::ParseError;
 
@@ -19,19 +20,12 @@ pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<ParseErro
             StatementKind::Query { query: Query::Transaction(id) | Query::TransactionLog(id), .. } => {
                 check_id(experiment, "transactional.id", id)
             }
-            StatementKind::Restart { config, .. } => experiment
-                .client(&program.client)
-                .and_then(|client| {
-                    experiment
-                        .simulated_client_config(&client.with_overrides(config))
-                        .err()
-                })
-                .map(|error| error.why),
+            StatementKind::Restart { config, .. } => check_restart(experiment, program, config),
             StatementKind::Consumer(ConsumerCall::Acknowledge(_)) => {
                 // A program that handles the exception may be meant to show it.
-                let is_caught =
-                    program.catch_body(index).is_some() || step.callbacks.iter().any(|on| on.on == On::Error);
-                check_explicit(experiment, program).filter(|_| !is_caught)
+                let is_caught = program.catch_body(index).is_some()
+                    || step.callbacks.iter().any(|callback| callback.on == On::Error);
+                if is_caught { None } else { check_explicit(experiment, program) }
             }
             _ => None,
         };
@@ -40,6 +34,18 @@ pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<ParseErro
     errors
 }
 
+/// Checks the settings with which a program restarts its client.
+fn check_restart(
+    experiment: &Experiment,
+    program: &Program,
+    overrides: &BTreeMap<String, Option<String>>,
+) -> Option<Message> {
+    let client = experiment.client(&program.client)?.with_overrides(overrides);
+    let error = experiment.simulated_client_config(&client).err()?;
+    Some(error.why)
+}
+
+/// Checks that `name` is a producer without a program of its own, and that only one program uses it.
 pub(super) fn check_producer(experiment: &Experiment, name: &str) -> Option<Message> {
     let is_producer = experiment
         .client(name)
@@ -47,6 +53,7 @@ pub(super) fn check_producer(experiment: &Experiment, name: &str) -> Option<Mess
     if !is_producer || experiment.program_of(name).is_some() {
         return Some(message!("file-use-needs-producer", name));
     }
+
     let users = experiment
         .programs
         .iter()
@@ -55,6 +62,7 @@ pub(super) fn check_producer(experiment: &Experiment, name: &str) -> Option<Mess
     (users > 1).then(|| message!("file-producer-used-twice", name))
 }
 
+/// Checks that a program which acknowledges records has the explicit mode, at least after a restart.
 fn check_explicit(experiment: &Experiment, program: &Program) -> Option<Message> {
     const KEY: &str = "share.acknowledgement.mode";
     let is_implicit = experiment
@@ -68,6 +76,7 @@ fn check_explicit(experiment: &Experiment, program: &Program) -> Option<Message>
     (is_implicit && !changes).then(|| message!("file-acknowledge-needs-explicit", key = KEY))
 }
 
+/// Checks that some client has `id` as its value of `key`.
 fn check_id(experiment: &Experiment, key: &str, id: &str) -> Option<Message> {
     let ids = experiment.client_values(key);
     (!ids.contains(&id)).then(|| message!("file-unknown-id", key, id).suggesting(id, ids))

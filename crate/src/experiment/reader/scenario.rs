@@ -9,8 +9,8 @@ use super::section::{Section, without_positions};
 use super::settings::Settings;
 use super::source::{At, Read, Source};
 use crate::experiment::{
-    ADMIN, Ask, Client, ClientKind, Experiment, Fact, Focus, LeftOut, Links, Opening, Presentation, RunMode, Text,
-    Topic, Variant,
+    ADMIN, Ask, Client, ClientKind, Experiment, Fact, Fault, Focus, LeftOut, Links, Opening, Presentation, RunMode,
+    ServerNode, Text, Topic, Variant,
 };
 use crate::message::{Language, message};
 use crate::node::Duration;
@@ -61,30 +61,65 @@ pub(super) struct Reader<'a> {
 /// The clients of a file.
 #[derive(Default)]
 struct Clients<'a> {
-    /// Those with a valid name and kind.
+    /// The clients with a valid name and kind.
     valid: Vec<Client>,
-    /// Of all, so that an error in a client does not make every use of its name an error.
+    /// The names of all clients, so that an error in a client does not make every use of its name an error.
     names: Vec<&'a str>,
     labels: Vec<(String, Text)>,
-    /// The text of each program, with its client if that is valid.
-    programs: Vec<(Option<NameAndKind<'a>>, At<&'a str>)>,
+    scripts: Vec<Script<'a>>,
     java: Vec<Program>,
-    /// The names in their `handle_as`.
+    /// The names in the `handle_as` of the Java programs.
     java_results: Vec<At<&'a str>>,
     /// The `use` of each Java program that has one.
     used: Vec<At<&'a str>>,
 }
 
-type NameAndKind<'a> = (&'a str, ClientKind);
+/// The `program` of a client.
+struct Script<'a> {
+    /// The client's name and kind, if both are valid.
+    client: Option<(&'a str, ClientKind)>,
+    text: At<&'a str>,
+}
 
 /// The same text in both languages.
 pub(super) fn both(text: &str) -> Text {
     Text { en: text.to_string(), zh: text.to_string() }
 }
 
+impl<'a> Clients<'a> {
+    /// The names that a script can use, including those that any of the scripts declares.
+    fn declared_names<'n>(&self, topics: &'n [Topic], nodes: &[ServerNode], faults: usize) -> Names<'n>
+    where
+        'a: 'n,
+    {
+        let topics = topics
+            .iter()
+            .map(|topic| (topic.name.as_str(), topic.partitions))
+            .collect();
+        let mut announced = program::Announced { topics, ..program::Announced::default() };
+        for script in &self.scripts {
+            announced.read(script.text.value);
+        }
+
+        let mut names = Names {
+            clients: self.names.clone(),
+            topics: announced.topics,
+            nodes: nodes.iter().map(|node| node.id).collect(),
+            faults,
+            labels: announced.labels,
+            ..Names::default()
+        };
+        for script in &self.scripts {
+            names.declare(script.text.value);
+        }
+        names
+    }
+}
+
 impl<'a> Reader<'a> {
-    /// `present` reads the presentation, whose expressions use the scenario's names. If errors are reported, the result
-    /// is incomplete.
+    /// Reads the scenario. If errors are reported, the result is incomplete.
+    ///
+    /// `present` reads the presentation, whose expressions use the scenario's names.
     pub fn variant(
         self,
         name: &str,
@@ -95,39 +130,20 @@ impl<'a> Reader<'a> {
         let seed = root
             .given("seed", |root, key| root.int(key, None))
             .map_or(DEFAULT_SEED, |seed| seed.value);
+
         let mut settings = Settings::default();
         let cluster = self.cluster(&mut root, &mut settings);
         let topics = self.topics(&mut root, &cluster.nodes, &mut settings);
         let clients = self.clients(&mut root, &mut settings);
-        let faults = root.sections("fault", "[[fault]]");
-        let mut announced = program::Announced {
-            topics: topics
-                .iter()
-                .map(|topic| (topic.name.as_str(), topic.partitions))
-                .collect(),
-            ..program::Announced::default()
-        };
-        clients
-            .programs
-            .iter()
-            .for_each(|(_, text)| announced.read(text.value));
-        let mut names = Names {
-            clients: clients.names.clone(),
-            topics: announced.topics,
-            nodes: cluster.nodes.iter().map(|node| node.id).collect(),
-            faults: faults.len(),
-            labels: announced.labels,
-            ..Names::default()
-        };
-        clients
-            .programs
-            .iter()
-            .for_each(|(_, text)| names.declare(text.value));
+
+        let fault_sections = root.sections("fault", "[[fault]]");
+        let mut names = clients.declared_names(&topics, &cluster.nodes, fault_sections.len());
         let (mut programs, texts) = self.programs(&clients, &names);
-        clients
-            .java_results
-            .iter()
-            .for_each(|name| java::check_result(self.source, *name, &names));
+        for name in &clients.java_results {
+            java::check_result(self.source, *name, &names);
+        }
+
+        // Faults and facts can also name what the programs produce.
         let scripts = programs.len();
         programs.extend(clients.java);
         for (name, kind) in programs[scripts..].iter().flat_map(|program| &program.kept) {
@@ -138,23 +154,12 @@ impl<'a> Reader<'a> {
             .flat_map(|program| &program.answers)
             .map(String::as_str)
             .collect();
-        names.tables.extend(
-            programs
-                .iter()
-                .flat_map(|program| &program.tables)
-                .map(String::as_str),
-        );
-        let faults = faults.into_iter().filter_map(|section| {
-            let byte = section.byte;
-            let fault = self
-                .source
-                .recover(self.fault(section, &names, &cluster.nodes, &programs))?;
-            if let Some(warning) = conditions_of(&fault).find_map(|condition| condition.never_holds(&programs)) {
-                self.source.warn(self.source.error_at(byte, warning));
-            }
-            Some(fault)
-        });
-        let faults = faults.collect();
+        for program in &programs {
+            names.tables.extend(program.tables.iter().map(String::as_str));
+        }
+
+        let faults = self.faults(fault_sections, &names, &cluster.nodes, &programs);
+
         let (facts, unjudged) = self.facts(&mut root, &names);
         let (places, left_out) = self.run_modes(&mut root, !cluster.rules_off.is_empty());
         let mut experiment = Experiment {
@@ -174,105 +179,142 @@ impl<'a> Reader<'a> {
             places,
             left_out,
         };
+
         root.finish();
+
+        // This client creates the topics.
         if !topics.is_empty() {
             let config = BTreeMap::new();
             experiment
                 .clients
                 .push(Client { name: ADMIN.to_string(), kind: ClientKind::Admin, config });
         }
+
         settings.check(self.source, &experiment);
         self.check_programs(&experiment, &texts);
         for name in clients.used {
-            references::check_producer(&experiment, name.value)
-                .into_iter()
-                .for_each(|why| self.source.report_at(name.byte, why));
+            if let Some(why) = references::check_producer(&experiment, name.value) {
+                self.source.report_at(name.byte, why);
+            }
         }
+
         let presentation = Presentation { labels: clients.labels, ..present(&experiment, &names) };
         Variant { choices: self.choices.clone(), experiment, unjudged, presentation }
     }
 
+    /// The valid faults. Warns of a condition that cannot become true.
+    fn faults(
+        &self,
+        sections: Vec<Section<'a>>,
+        names: &Names<'_>,
+        nodes: &[ServerNode],
+        programs: &[Program],
+    ) -> Vec<Fault> {
+        let mut faults = Vec::new();
+        for section in sections {
+            let byte = section.byte;
+            let Some(fault) = self.source.recover(self.fault(section, names, nodes, programs)) else { continue };
+            if let Some(warning) = conditions_of(&fault).find_map(|condition| condition.never_holds(programs)) {
+                self.source.warn(self.source.error_at(byte, warning));
+            }
+            faults.push(fault);
+        }
+        faults
+    }
+
     fn clients(&self, root: &mut Section<'a>, settings: &mut Settings) -> Clients<'a> {
-        let mut clients = Clients::default();
         let sections = root.sections("client", "[[client]]");
         if let Some(extra) = sections.get(CLIENTS_MAX) {
-            self.source.report(extra.error(message!(
-                "file-too-many-clients",
-                count = sections.len(),
-                max = CLIENTS_MAX
-            )));
+            let message = message!("file-too-many-clients", count = sections.len(), max = CLIENTS_MAX);
+            self.source.report(extra.error(message));
         }
-        for mut section in sections.into_iter().take(CLIENTS_MAX) {
-            let name = section.checked("name", Section::text);
-            let problem = match name.map(|name| name.value) {
-                Some("") => Some(message!("file-empty-client-name")),
-                Some(ADMIN) => Some(message!("file-reserved-client-name", name = ADMIN)),
-                Some(name) if clients.names.contains(&name) => Some(message!("file-duplicate-client", name)),
-                _ => None,
-            };
-            if let Some(problem) = problem {
-                self.source.report_at(section.byte_of("name"), problem);
-            }
-            if let Some((name, label)) = name.zip(section.given("label", Section::localized)) {
-                if label.en.is_empty() || label.zh.is_empty() {
-                    self.source
-                        .report_at(section.byte_of("label"), message!("file-empty-client-label"));
-                }
-                clients.labels.push((name.value.to_string(), label));
-            }
-            let kind = section.checked("kind", |section, key| section.word(key, &KINDS));
-            let config = section.config("config");
-            if let Some(setting) = config.get("bootstrap.servers") {
-                let message = message!("file-sets-bootstrap-servers");
-                self.source.report_at(setting.byte, message);
-            }
-            let client = name.map(|name| name.value).zip(kind);
-            clients.names.extend(name.map(|name| name.value));
-            clients
-                .programs
-                .extend(section.given("program", Section::text).map(|text| (client, text)));
-            let client =
-                client.map(|(name, kind)| Client { name: name.into(), kind, config: without_positions(&config) });
-            clients
-                .java
-                .extend(java::read(self.source, &mut section, client.as_ref(), &mut clients.java_results));
-            let used = section.optional("use", Section::text).ok().flatten();
-            clients.used.extend(used.filter(|name| !name.value.is_empty()));
-            if let Some(client) = client {
-                clients.valid.push(client);
-                settings.clients.push(At { value: config, byte: section.byte });
-            }
-            section.finish();
+
+        let mut clients = Clients::default();
+        for section in sections.into_iter().take(CLIENTS_MAX) {
+            self.add_client(section, &mut clients, settings);
         }
         clients
     }
 
-    /// The programs of the valid clients, and the text of each.
+    fn add_client(&self, mut section: Section<'a>, clients: &mut Clients<'a>, settings: &mut Settings) {
+        let name = section.checked("name", Section::text).map(|name| name.value);
+        let problem = match name {
+            Some("") => Some(message!("file-empty-client-name")),
+            Some(ADMIN) => Some(message!("file-reserved-client-name", name = ADMIN)),
+            Some(name) if clients.names.contains(&name) => Some(message!("file-duplicate-client", name)),
+            _ => None,
+        };
+        if let Some(problem) = problem {
+            self.source.report_at(section.byte_of("name"), problem);
+        }
+        clients.names.extend(name);
+
+        let label = section.given("label", Section::localized);
+        if let (Some(name), Some(label)) = (name, label) {
+            if label.en.is_empty() || label.zh.is_empty() {
+                self.source
+                    .report_at(section.byte_of("label"), message!("file-empty-client-label"));
+            }
+            clients.labels.push((name.to_string(), label));
+        }
+
+        let kind = section.checked("kind", |section, key| section.word(key, &KINDS));
+        let config = section.config("config");
+        if let Some(setting) = config.get("bootstrap.servers") {
+            self.source
+                .report_at(setting.byte, message!("file-sets-bootstrap-servers"));
+        }
+
+        let name_and_kind = name.zip(kind);
+        if let Some(text) = section.given("program", Section::text) {
+            clients.scripts.push(Script { client: name_and_kind, text });
+        }
+        let client =
+            name_and_kind.map(|(name, kind)| Client { name: name.into(), kind, config: without_positions(&config) });
+        if let Some(program) = java::read(self.source, &mut section, client.as_ref(), &mut clients.java_results) {
+            clients.java.push(program);
+        }
+        if let Ok(Some(producer)) = section.optional("use", Section::text)
+            && !producer.value.is_empty()
+        {
+            clients.used.push(producer);
+        }
+
+        if let Some(client) = client {
+            clients.valid.push(client);
+            settings.clients.push(At { value: config, byte: section.byte });
+        }
+        section.finish();
+    }
+
+    /// Parses the scripts. Returns the programs of the valid clients, and the text of each.
     fn programs(&self, clients: &Clients<'a>, names: &Names<'_>) -> (Vec<Program>, Vec<At<&'a str>>) {
-        let read = |&(client, text): &(Option<(&str, ClientKind)>, At<&'a str>)| {
+        let mut programs = Vec::new();
+        let mut texts = Vec::new();
+        for &Script { client, text } in &clients.scripts {
             let Some((client, kind)) = client else {
                 // Without a valid client, the kind that fits the program best is assumed.
                 let errors = KINDS.map(|(_, kind)| program::parse_all("", kind, text.value.trim_end(), names).errors);
-                let fewest = errors.into_iter().min_by_key(Vec::len)?;
-                fewest
-                    .iter()
-                    .for_each(|error| self.source.report(self.source.inside(text, error)));
-                return None;
+                for error in &errors.into_iter().min_by_key(Vec::len).unwrap_or_default() {
+                    self.source.report(self.source.inside(text, error));
+                }
+                continue;
             };
-            let program::Parsed { program, errors, warnings } =
-                program::parse_all(client, kind, text.value.trim_end(), names);
-            warnings
-                .iter()
-                .for_each(|warning| self.source.warn(self.source.inside(text, warning)));
-            errors
-                .iter()
-                .for_each(|error| self.source.report(self.source.inside(text, error)));
-            Some((program, text))
-        };
-        clients.programs.iter().filter_map(read).unzip()
+
+            let parsed = program::parse_all(client, kind, text.value.trim_end(), names);
+            for warning in &parsed.warnings {
+                self.source.warn(self.source.inside(text, warning));
+            }
+            for error in &parsed.errors {
+                self.source.report(self.source.inside(text, error));
+            }
+            programs.push(parsed.program);
+            texts.push(text);
+        }
+        (programs, texts)
     }
 
-    /// The checks of the scripts that need the whole experiment. They precede the Java programs.
+    /// Makes the checks of the scripts that need the whole experiment. The scripts are the first of its programs.
     fn check_programs(&self, experiment: &Experiment, texts: &[At<&str>]) {
         let programs = || experiment.programs.iter().zip(texts);
         for (program, text) in programs() {
@@ -291,15 +333,20 @@ impl<'a> Reader<'a> {
                 }
             }
         }
+
         let mut bytes = 0;
-        self.source.recover(programs().try_for_each(|(program, text)| {
-            limits::add_data(experiment, program, &mut bytes).map_err(|error| self.source.inside(*text, &error))
-        }));
+        for (program, text) in programs() {
+            if let Err(error) = limits::add_data(experiment, program, &mut bytes) {
+                self.source.report(self.source.inside(*text, &error));
+                break;
+            }
+        }
     }
 
     fn focus(&self, root: &mut Section<'a>, names: &Names<'_>, topics: &[Topic]) -> Focus {
         let mut focus = Focus { apis: DEFAULT_APIS.map(str::to_string).into(), ..Focus::default() };
         let Some(mut section) = root.given("focus", |root, key| root.section(key, "[focus]")) else { return focus };
+
         for at in section.given("nodes", Section::ints).unwrap_or_default() {
             match names.nodes.iter().find(|node| i64::from(**node) == at.value) {
                 Some(node) => focus.nodes.push(*node),
@@ -308,6 +355,7 @@ impl<'a> Reader<'a> {
                     .report_at(at.byte, message!("no-such-node", id = at.value)),
             }
         }
+
         let topics = section.names("topics", topics.iter().map(|topic| topic.name.as_str()));
         focus.topics = self.source.recover(topics).flatten().unwrap_or_default();
         let apis = section.names("apis", api::all().iter().map(|api| api.name));
@@ -321,6 +369,7 @@ impl<'a> Reader<'a> {
         let Some(mut section) = root.given("opening", |root, key| root.section(key, "[opening]")) else {
             return opening;
         };
+
         opening.at = section
             .given("at", |section, key| section.duration(key, None))
             .map_or(opening.at, |at| at.value);
@@ -356,13 +405,10 @@ impl<'a> Reader<'a> {
         let mut left_out: Vec<LeftOut> = Vec::new();
         for mut section in root.sections("left_out", "[[left_out]]") {
             let mode = section.checked("place", |section, key| section.word(key, &RUN_MODES));
-            if let Some((place, reason)) = mode.zip(section.checked("reason", Section::localized)) {
-                if listed
-                    .iter()
-                    .flatten()
-                    .chain(left_out.iter().map(|left| &left.place))
-                    .any(|other| *other == place)
-                {
+            let reason = section.checked("reason", Section::localized);
+            if let (Some(place), Some(reason)) = (mode, reason) {
+                let is_listed = listed.as_ref().is_some_and(|listed| listed.contains(&place));
+                if is_listed || left_out.iter().any(|earlier| earlier.place == place) {
                     let message = message!("file-duplicate-run-mode", mode = place.name());
                     self.source.report_at(section.byte_of("place"), message);
                 }
@@ -370,20 +416,24 @@ impl<'a> Reader<'a> {
             }
             section.finish();
         }
+
         let is_possible = |mode: &RunMode| !disables_rules || matches!(mode, RunMode::Page | RunMode::Run);
         if !listed.iter().flatten().all(is_possible) {
             let message = message!("file-rules-off-on-real-nodes");
             self.source.report_at(root.byte_of("places"), message);
         }
+
+        // A mode that the file neither lists nor leaves out gets a standard reason.
         let others: Vec<RunMode> = RunMode::ALL
             .into_iter()
             .filter(|mode| left_out.iter().all(|left| left.place != *mode))
             .collect();
         let modes = listed.unwrap_or_else(|| others.iter().copied().filter(is_possible).collect());
         for place in others.into_iter().filter(|mode| !modes.contains(mode)) {
-            let reason = match is_possible(&place) {
-                true => message!("file-run-mode-unlisted"),
-                false => message!("file-run-mode-keeps-rules"),
+            let reason = if is_possible(&place) {
+                message!("file-run-mode-unlisted")
+            } else {
+                message!("file-run-mode-keeps-rules")
             };
             let reason = Text { en: reason.text(Language::English), zh: reason.text(Language::Chinese) };
             left_out.push(LeftOut { place, reason });
@@ -392,11 +442,12 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// The network of one rack, unless the file says otherwise.
+/// Reads `[links]`. The default is the network of one rack.
 fn links(root: &mut Section<'_>) -> Links {
     let LinkSpec { delay, jitter, bytes_per_second, .. } = LinkSpec::default();
     let mut links = Links { delay, jitter, bytes_per_second };
     let Some(mut section) = root.given("links", |root, key| root.section(key, "[links]")) else { return links };
+
     let mut duration = |key| {
         section
             .given(key, |section, key| section.duration(key, None))

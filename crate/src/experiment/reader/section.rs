@@ -31,14 +31,16 @@ pub(super) fn without_positions(config: &Config) -> BTreeMap<String, String> {
 
 pub(super) struct Section<'a> {
     pub source: Source<'a>,
-    /// As a reader would look for it, e.g. `[[fault]]`.
+    /// The table's name as a reader would look for it, such as `[[fault]]`.
     name: Message,
     table: &'a DeTable<'a>,
+    /// The table's position in the file.
     pub byte: usize,
+    /// The keys that have been asked for, and are therefore valid.
     known: Vec<&'static str>,
     /// The positions of the keys that were reported as misspellings of a required key.
     misspelt: Vec<usize>,
-    /// Whether it is in a list, where it may have `only`.
+    /// Whether the table is in a list, where it may have `only`.
     is_element: bool,
 }
 
@@ -71,12 +73,15 @@ impl<'a> Section<'a> {
 
     /// Reports every key that was not read.
     pub fn finish(self) {
-        let valid = || self.known.iter().copied().chain(self.is_element.then_some(ONLY_KEY));
-        let unknown = self
-            .table
-            .keys()
-            .filter(|key| !valid().any(|known| known == key.get_ref()));
-        for key in unknown.filter(|key| !self.misspelt.contains(&key.span().start)) {
+        let element_keys: &[&str] = if self.is_element { &[ONLY_KEY] } else { &[] };
+        let valid = || self.known.iter().chain(element_keys).copied();
+
+        for key in self.table.keys() {
+            let is_valid = valid().any(|known| known == key.get_ref());
+            if is_valid || self.misspelt.contains(&key.span().start) {
+                continue;
+            }
+
             let message = message!("file-unknown-key", table = self.name, key = excerpt(key.get_ref()));
             let message = match nearest(key.get_ref(), valid()) {
                 Some(nearest) => message!("did-you-mean", message, nearest),
@@ -96,10 +101,10 @@ impl<'a> Section<'a> {
         self.source.recover(result)
     }
 
-    /// As [`Section::checked`], for a key that may be absent.
+    /// Like [`Section::checked`], for a key that may be absent.
     pub fn given<T>(&mut self, key: &'static str, read: impl FnOnce(&mut Self, &'static str) -> Read<T>) -> Option<T> {
-        self.value(key)?;
-        self.checked(key, read)
+        let result = self.optional(key, read);
+        self.source.recover(result).flatten()
     }
 
     /// The position of a key's value, or of this table if it lacks the key.
@@ -115,6 +120,7 @@ impl<'a> Section<'a> {
         self.table.contains_key(key)
     }
 
+    /// The value of `key`, if the table has it. Asking for a key makes it valid.
     pub fn value(&mut self, key: &'static str) -> Option<&'a Node<'a>> {
         if !self.known.contains(&key) {
             self.known.push(key);
@@ -128,29 +134,36 @@ impl<'a> Section<'a> {
         key: &'static str,
         read: impl FnOnce(&mut Self, &'static str) -> Read<T>,
     ) -> Read<Option<T>> {
-        self.value(key).map(|_| read(self, key)).transpose()
+        match self.value(key) {
+            Some(_) => read(self, key).map(Some),
+            None => Ok(None),
+        }
     }
 
+    /// The value of a required key. `what` describes the value, for the error if the key is missing.
     pub fn needed(&mut self, key: &'static str, what: &Message) -> Read<&'a Node<'a>> {
         if let Some(value) = self.value(key) {
             return Ok(value);
         }
+
         // A key that is missing was often only misspelt.
         let misspelt = self.table.keys().find(|found| {
             let found: &str = found.get_ref();
             !self.known.contains(&found) && nearest(found, [key]).is_some()
         });
-        Err(match misspelt {
-            Some(found) => {
-                self.misspelt.push(found.span().start);
-                let message = message!("file-unknown-key", table = self.name, key = found.get_ref().to_string());
-                self.source
-                    .error_at(found.span().start, message!("did-you-mean", message, nearest = key))
-            }
-            None => self.error(message!("file-missing-key", table = self.name, key, what)),
-        })
+
+        let Some(found) = misspelt else {
+            return Err(self.error(message!("file-missing-key", table = self.name, key, what)));
+        };
+
+        self.misspelt.push(found.span().start);
+        let message = message!("file-unknown-key", table = self.name, key = found.get_ref().to_string());
+        Err(self
+            .source
+            .error_at(found.span().start, message!("did-you-mean", message, nearest = key)))
     }
 
+    /// The error that the value of `key` must be `what`.
     fn wrong(&self, key: &str, value: &Node<'a>, what: &Message) -> ReadError {
         self.source.error_at(value.span().start, must_be(&quoted(key), what))
     }
@@ -191,32 +204,23 @@ impl<'a> Section<'a> {
             .get_ref()
             .as_array()
             .and_then(|array| array.iter().map(party_of).collect());
-        parties
-            .map(|parties| (parties, value.span().start))
-            .ok_or_else(|| self.wrong(key, value, what))
+        let parties = parties.ok_or_else(|| self.wrong(key, value, what))?;
+        Ok((parties, value.span().start))
     }
 
-    /// `[[1, 2], [2, 3]]`.
+    /// A list of lists of node ids, such as `[[1, 2], [2, 3]]`.
     pub fn int_lists(&mut self, key: &'static str) -> Read<At<Vec<Vec<i32>>>> {
         let what = &message!("file-a-list-of-node-lists");
         let value = self.needed(key, what)?;
-        let list = |item: &Node<'a>| {
-            item.get_ref()
-                .as_array()?
-                .iter()
-                .map(|item| i32::try_from(int_of(item)?).ok())
-                .collect()
-        };
         let lists = value
             .get_ref()
             .as_array()
-            .and_then(|array| array.iter().map(list).collect());
-        lists
-            .map(|value_of| At { value: value_of, byte: value.span().start })
-            .ok_or_else(|| self.wrong(key, value, what))
+            .and_then(|array| array.iter().map(int_list_of).collect());
+        let lists = lists.ok_or_else(|| self.wrong(key, value, what))?;
+        Ok(At { value: lists, byte: value.span().start })
     }
 
-    /// One of these words.
+    /// Reads one of `words`, and returns the value that it stands for.
     pub fn word<T: Copy>(&mut self, key: &'static str, words: &[(&str, T)]) -> Read<T> {
         let At { value, byte } = self.text(key)?;
         one_of(self.source, value, byte, words)
@@ -252,7 +256,7 @@ impl<'a> Section<'a> {
         array.iter().map(text).collect()
     }
 
-    /// As [`Section::texts`]. A string is a list of one.
+    /// A list of strings, or a single string.
     pub fn text_or_texts(&mut self, key: &'static str) -> Read<Vec<At<&'a str>>> {
         if self.is_text(key) { Ok(vec![self.text(key)?]) } else { self.texts(key) }
     }
@@ -268,56 +272,48 @@ impl<'a> Section<'a> {
     pub fn ints(&mut self, key: &'static str) -> Read<Vec<At<i64>>> {
         let what = &message!("file-an-integer-list");
         let array = self.list(key, what)?.value;
-        let wrong = |value| self.wrong(key, value, what);
-        let int = |item| {
-            int_of(item)
-                .map(|int| At { value: int, byte: item.span().start })
-                .ok_or_else(|| wrong(item))
+        let int = |item| match int_of(item) {
+            Some(value) => Ok(At { value, byte: item.span().start }),
+            None => Err(self.wrong(key, item, what)),
         };
         array.iter().map(int).collect()
     }
 
+    /// An integer. Without a `default`, the key is required.
     pub fn int<T: TryFrom<i64>>(&mut self, key: &'static str, default: Option<T>) -> Read<At<T>> {
         if let (None, Some(value)) = (self.value(key), default) {
             return Ok(At { value, byte: self.byte });
         }
+
         let what = &message!("file-an-integer");
         let value = self.needed(key, what)?;
-        let byte = value.span().start;
         let number = int_of(value).and_then(|int| T::try_from(int).ok());
-        number
-            .map(|value| At { value, byte })
-            .ok_or_else(|| self.wrong(key, value, what))
+        let number = number.ok_or_else(|| self.wrong(key, value, what))?;
+        Ok(At { value: number, byte: value.span().start })
     }
 
-    /// `"20 ms"`, `"6.5 s"`.
+    /// A duration such as `"20 ms"` or `"6.5 s"`. Without a `default`, the key is required.
     pub fn duration(&mut self, key: &'static str, default: Option<Duration>) -> Read<At<Duration>> {
         if let (None, Some(value)) = (self.value(key), default) {
             return Ok(At { value, byte: self.byte });
         }
+
         let what = message!("file-a-string-with", content = message!("duration-example"));
         let value = self.needed(key, &what)?;
-        let duration = value.get_ref().as_str().and_then(syntax::duration);
-        let byte = value.span().start;
-        duration
-            .map(|value| At { value, byte })
-            .ok_or_else(|| self.wrong(key, value, &what))
+        let duration = duration_of(value).ok_or_else(|| self.wrong(key, value, &what))?;
+        Ok(At { value: duration, byte: value.span().start })
     }
 
-    /// A duration is a list of one.
+    /// A list of durations, or a single duration.
     pub fn one_or_more_durations(&mut self, key: &'static str) -> Read<Vec<Duration>> {
         if self.is_text(key) {
             return Ok(vec![self.duration(key, None)?.value]);
         }
+
         let what = message!("file-a-string-with", content = message!("duration-example"));
         let nodes = self.list(key, &what)?.value.iter();
         nodes
-            .map(|node| {
-                node.get_ref()
-                    .as_str()
-                    .and_then(syntax::duration)
-                    .ok_or_else(|| self.wrong(key, node, &what))
-            })
+            .map(|node| duration_of(node).ok_or_else(|| self.wrong(key, node, &what)))
             .collect()
     }
 
@@ -349,11 +345,12 @@ impl<'a> Section<'a> {
         let DeValue::Array(array) = value.get_ref() else {
             self.source
                 .report(self.wrong(key, value, &message!("file-a-table-list", name)));
-            // So that its names are still declared.
+            // A single table is still read, so that its names are declared.
             return Section::element(self.source, name.to_message(), value)
                 .into_iter()
                 .collect();
         };
+
         array
             .iter()
             .filter_map(|item| {
@@ -381,15 +378,18 @@ impl<'a> Section<'a> {
         config
     }
 
+    /// Adds the settings of a table to `config`. `prefix` is the table's dotted path, such as `linger.`.
     fn add_settings(&self, prefix: &str, table: &DeTable<'a>, config: &mut Config) {
         for (part, value) in table {
             let name = format!("{prefix}{}", part.get_ref());
-            // Keys that share their first part share its position, so only the last part's position is their own.
-            let byte = part.span().start;
-            let written_at = byte
-                .checked_sub(prefix.len())
-                .filter(|at| self.source.text.get(*at..byte) == Some(prefix));
-            let byte = written_at.unwrap_or(byte);
+            // Keys that share their first part share its position, so only the last part's position is their own. The whole
+            // key begins earlier if the prefix is written right before that part.
+            let part_byte = part.span().start;
+            let byte = match part_byte.checked_sub(prefix.len()) {
+                Some(start) if self.source.text.get(start..part_byte) == Some(prefix) => start,
+                _ => part_byte,
+            };
+
             let text = match value.get_ref() {
                 DeValue::Table(inner) if !inner.is_empty() => {
                     self.add_settings(&format!("{name}."), inner, config);
@@ -403,9 +403,12 @@ impl<'a> Section<'a> {
                     .map(|items| items.join(",")),
                 _ => scalar_text(value),
             };
+
             match text {
                 Some(_) if config.contains_key(&name) => self.source.report_at(byte, message!("file-set-twice", name)),
-                Some(value) => drop(config.insert(name, At { value, byte })),
+                Some(value) => {
+                    config.insert(name, At { value, byte });
+                }
                 None => self
                     .source
                     .report(self.wrong(&name, value, &message!("file-a-setting-value"))),
@@ -429,9 +432,11 @@ pub(super) fn translations<'a>(source: Source<'a>, name: Message, node: &'a Node
     if let Some(value) = node.get_ref().as_str() {
         return Ok([At { value, byte }; 2]);
     }
+
     let section = Section::of(source, name.clone(), node);
     let mut section =
         section.map_err(|_| source.error_at(byte, must_be(&name, &message!("file-a-localized-string"))))?;
+
     let zh = section.optional("zh", Section::text)?;
     let en = match zh {
         Some(zh) => section.optional("en", Section::text)?.unwrap_or(zh),
@@ -453,6 +458,15 @@ fn party_of(value: &Node<'_>) -> Option<At<Party>> {
     Some(At { value: party, byte: value.span().start })
 }
 
+fn int_list_of(node: &Node<'_>) -> Option<Vec<i32>> {
+    let items = node.get_ref().as_array()?;
+    items.iter().map(|item| i32::try_from(int_of(item)?).ok()).collect()
+}
+
+fn duration_of(node: &Node<'_>) -> Option<Duration> {
+    syntax::duration(node.get_ref().as_str()?)
+}
+
 /// A string, integer or boolean as text.
 pub(super) fn scalar_text(node: &Node<'_>) -> Option<String> {
     match node.get_ref() {
@@ -472,15 +486,14 @@ pub(super) fn literal(source: Source<'_>, node: &Node<'_>) -> Read<Value> {
         DeValue::Boolean(truth) => Ok(Value::Bool(*truth)),
         DeValue::String(text) => Ok(Value::Text(text.to_string())),
         DeValue::Array(array) => {
-            let texts = array.iter().map(|value| value.get_ref().as_str().map(str::to_string));
-            let numbers = array
+            if let Some(numbers) = array.iter().map(int_of).collect() {
+                return Ok(Value::List(numbers));
+            }
+            let texts: Option<Vec<String>> = array
                 .iter()
-                .map(int_of)
-                .collect::<Option<Vec<i64>>>()
-                .map(Value::List);
-            numbers
-                .or_else(|| texts.collect::<Option<Vec<String>>>().map(Value::Texts))
-                .ok_or_else(wrong)
+                .map(|value| value.get_ref().as_str().map(str::to_string))
+                .collect();
+            texts.map(Value::Texts).ok_or_else(wrong)
         }
         _ => int_of(node).map(Value::Int).ok_or_else(wrong),
     }
@@ -492,11 +505,11 @@ pub(super) fn int_of(value: &Node<'_>) -> Option<i64> {
 }
 
 fn one_of<T: Copy>(source: Source<'_>, word: &str, byte: usize, words: &[(&str, T)]) -> Read<T> {
-    let found = words.iter().find(|(spelt, _)| *spelt == word);
-    found.map(|(_, value)| *value).ok_or_else(|| {
-        let all: Vec<&str> = words.iter().map(|(spelt, _)| *spelt).collect();
-        source.error_at(byte, invalid_value(word, &all))
-    })
+    if let Some((_, value)) = words.iter().find(|(spelt, _)| *spelt == word) {
+        return Ok(*value);
+    }
+    let all: Vec<&str> = words.iter().map(|(spelt, _)| *spelt).collect();
+    Err(source.error_at(byte, invalid_value(word, &all)))
 }
 
 fn invalid_value(word: &str, valid: &[&str]) -> Message {

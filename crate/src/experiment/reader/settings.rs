@@ -20,7 +20,7 @@ pub(super) struct Settings {
 
 struct SettingError {
     message: Message,
-    /// The error is reported at the first of these that the file sets.
+    /// The keys that may have caused the error. It is reported at the first of them that the file sets.
     keys: Vec<String>,
 }
 
@@ -28,29 +28,29 @@ impl Settings {
     /// Validates every setting with the parser of the process that uses it.
     pub fn check(&self, source: Source<'_>, experiment: &Experiment) {
         let mut checker = Checker { source, reported: BTreeSet::new() };
+        let nodes = &experiment.cluster.nodes;
+        let is_controller = |node: &ServerNode| node.roles.contains(&Role::Controller);
+
+        // Topics are checked against the configuration of the first valid controller.
         let mut controller = None;
-        let has_controller = experiment
-            .cluster
-            .nodes
-            .iter()
-            .any(|node| node.roles.contains(&Role::Controller));
-        for (node, config) in experiment
-            .cluster
-            .nodes
-            .iter()
-            .zip(&self.nodes)
-            .filter(|_| has_controller)
-        {
-            let server = checker.check(config, |config| check_node(experiment, &ServerNode { config, ..node.clone() }));
-            controller = controller.or(server.filter(|_| node.roles.contains(&Role::Controller)));
+        if nodes.iter().any(is_controller) {
+            for (node, config) in nodes.iter().zip(&self.nodes) {
+                let server =
+                    checker.check(config, |config| check_node(experiment, &ServerNode { config, ..node.clone() }));
+                if controller.is_none() && is_controller(node) {
+                    controller = server;
+                }
+            }
         }
+
         if let Some(server) = &controller {
             let broker = BrokerConfigs { node: None, cluster: None, server };
             for config in &self.topics {
                 checker.check(config, |config| check_topic(&config, broker));
             }
         }
-        // A Java program checks its own, as Kafka does.
+
+        // A Java program's clients check their own settings when they are created, as in Kafka.
         let clients = experiment.clients.iter().zip(&self.clients);
         for (client, config) in clients.filter(|(client, _)| !experiment.is_created_by_program(&client.name)) {
             checker.check(config, |config| check_client(experiment, &Client { config, ..client.clone() }));
@@ -77,19 +77,22 @@ impl Checker<'_> {
                 Ok(value) => return Some(value),
                 Err(error) => error,
             };
+
             let setting = error.keys.iter().find_map(|key| remaining.remove(key));
             let byte = setting.as_ref().map_or(config.byte, |setting| setting.byte);
             if self.reported.insert(byte) {
-                let small = error
-                    .keys
-                    .first()
-                    .zip(setting.as_ref())
-                    .filter(|(key, it)| is_small_segment(key, &it.value));
-                let advised =
-                    small.map(|(_, it)| message!("file-small-segments", message = error.message, value = it.value));
-                self.source.report_at(byte, advised.unwrap_or(error.message));
+                let mut message = error.message;
+                if let (Some(key), Some(setting)) = (error.keys.first(), &setting)
+                    && is_small_segment(key, &setting.value)
+                {
+                    message = message!("file-small-segments", message, value = setting.value);
+                }
+                self.source.report_at(byte, message);
             }
-            setting?;
+            // If no key was removed, the next check would find the same error.
+            if setting.is_none() {
+                break;
+            }
         }
         None
     }
@@ -116,10 +119,12 @@ fn check_topic(config: &BTreeMap<String, String>, broker: BrokerConfigs<'_>) -> 
 
 fn check_client(experiment: &Experiment, client: &Client) -> Result<(), SettingError> {
     let Err(error) = ClientConfig::read(experiment, client, &experiment.simulated_bootstrap()) else { return Ok(()) };
-    Err(SettingError {
-        message: InvalidConfig::of_client(client, &error).to_message(),
-        keys: misplaced_group_key(client).map_or_else(|| client_keys(error), |(key, _)| vec![key.to_string()]),
-    })
+    let message = InvalidConfig::of_client(client, &error).to_message();
+    let keys = match misplaced_group_key(client) {
+        Some((key, _)) => vec![key.to_string()],
+        None => client_keys(error),
+    };
+    Err(SettingError { message, keys })
 }
 
 fn server_keys(error: config::ConfigError) -> Vec<String> {

@@ -6,7 +6,7 @@ use super::ReadError;
 use crate::message::Message;
 use crate::script::syntax::ParseError;
 
-/// No more errors are recorded: nobody reads that many.
+/// The most errors, and the most warnings, that are recorded. Nobody reads more.
 const ERRORS_MAX: usize = 50;
 
 pub(super) type Read<T> = Result<T, ReadError>;
@@ -82,7 +82,7 @@ impl Source<'_> {
     }
 }
 
-/// The byte offset in `written`, which starts with a TOML string, that follows so many characters of its value.
+/// The byte offset in `written`, which starts with a TOML string, after the first `characters` of the string's value.
 fn offset_in_string(written: &str, characters: usize) -> Option<usize> {
     let quotes = ["\"\"\"", "'''", "\"", "'"]
         .into_iter()
@@ -90,9 +90,10 @@ fn offset_in_string(written: &str, characters: usize) -> Option<usize> {
     let has_escapes = quotes.starts_with('"');
     let mut rest = &written[quotes.len()..];
     rest = rest.strip_prefix('\n').unwrap_or(rest);
+
     let mut missing = characters;
     loop {
-        let escape = rest.strip_prefix('\\').filter(|_| has_escapes);
+        let escape = if has_escapes { rest.strip_prefix('\\') } else { None };
         let length = match escape.and_then(|escape| escape.chars().next()) {
             // A backslash at the end of a line removes the whitespace after it.
             Some(c) if c.is_whitespace() => {
@@ -100,6 +101,7 @@ fn offset_in_string(written: &str, characters: usize) -> Option<usize> {
                 continue;
             }
             _ if missing == 0 => return Some(written.len() - rest.len()),
+            // The lengths of `\UXXXXXXXX`, `\uXXXX`, `\xXX` and the other escapes.
             Some('U') => 10,
             Some('u') => 6,
             Some('x') => 4,
@@ -111,7 +113,7 @@ fn offset_in_string(written: &str, characters: usize) -> Option<usize> {
     }
 }
 
-/// Both count from 1.
+/// The line and the column of a byte offset. Both count from 1.
 pub(super) fn line_and_column(text: &str, byte: usize) -> (u32, u32) {
     let before = text.get(..byte).unwrap_or(text);
     let line = before.matches('\n').count() as u32 + 1;

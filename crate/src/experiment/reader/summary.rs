@@ -15,7 +15,7 @@ pub(crate) struct Summary {
     pub title: Text,
     pub about: Text,
     pub knobs: Vec<Knob>,
-    /// The distinct texts between the placeholders of its steps, in both languages and for all knob values.
+    /// The distinct texts between the placeholders of the lesson's steps, in both languages and for all knob values.
     pub narration: Vec<String>,
 }
 
@@ -40,35 +40,35 @@ fn summary(Document { name, source, table, knobs, .. }: &Document<'_>) -> Read<S
     let defaults = knobs.defaults();
     let heading = switch::resolve(*source, knobs, &defaults, table, |key| key == "title" || key == "about")?;
     let (title, about) = title_and_about(name, &mut Section::root(*source, &heading));
+
     let mut narration = Vec::new();
-    for step in table
-        .get("step")
-        .and_then(|steps| steps.get_ref().as_array())
-        .into_iter()
-        .flatten()
-    {
-        step.get_ref()
-            .get("text")
-            .into_iter()
-            .for_each(|text| add_texts(text.get_ref(), &mut narration));
+    let steps = table.get("step").and_then(|steps| steps.get_ref().as_array());
+    for step in steps.into_iter().flatten() {
+        if let Some(text) = step.get_ref().get("text") {
+            add_texts(text.get_ref(), &mut narration);
+        }
     }
     Ok(Summary { name: name.to_string(), title, about, knobs: knobs.all.clone(), narration })
 }
 
+/// Adds the new texts of a string, or of every language and every case of a switch in a table.
 fn add_texts(value: &DeValue<'_>, texts: &mut Vec<String>) {
-    for text in value
-        .as_str()
-        .into_iter()
-        .flat_map(|text| text.split(['{', '}']).step_by(2))
-    {
-        if !texts.iter().any(|known| known == text) {
-            texts.push(text.to_owned());
+    match value {
+        DeValue::String(string) => {
+            // Every second piece is a placeholder.
+            for text in string.split(['{', '}']).step_by(2) {
+                if !texts.iter().any(|known| known == text) {
+                    texts.push(text.to_owned());
+                }
+            }
         }
+        DeValue::Table(table) => {
+            for (key, branch) in table {
+                if key.get_ref() != "knob" {
+                    add_texts(branch.get_ref(), texts);
+                }
+            }
+        }
+        _ => {}
     }
-    let branches = value
-        .as_table()
-        .into_iter()
-        .flatten()
-        .filter(|(key, _)| key.get_ref() != "knob");
-    branches.for_each(|(_, branch)| add_texts(branch.get_ref(), texts));
 }

@@ -43,6 +43,7 @@ impl<'a> Resolver<'a> {
                 .error_at(node.span().start, message!("file-nested-too-deeply", max = DEPTH_MAX)));
         }
         self.depth += 1;
+
         let value = match node.get_ref() {
             DeValue::Table(table) => match table.get(SWITCH_KEY) {
                 Some(name) => return self.switch(node, table, name),
@@ -60,7 +61,7 @@ impl<'a> Resolver<'a> {
     fn array(self, array: &DeArray<'a>) -> Read<DeArray<'a>> {
         let mut kept = DeArray::new();
         for element in array {
-            // Before the element is resolved, so that its switches need no case for the values that it excludes.
+            // `only` is tested before the element is resolved, so its switches need no case for the excluded values.
             if !self.exists(element)? {
                 continue;
             }
@@ -75,9 +76,11 @@ impl<'a> Resolver<'a> {
 
     fn exists(self, element: &Node<'a>) -> Read<bool> {
         let Some(only) = element.get_ref().get(ONLY_KEY) else { return Ok(true) };
-        Ok(matches(&self.knobs.condition(self.source, ONLY_KEY, &self.node(only)?)?, self.choices))
+        let condition = self.knobs.condition(self.source, ONLY_KEY, &self.node(only)?)?;
+        Ok(matches(&condition, self.choices))
     }
 
+    /// Resolves a switch, such as `{ knob = "acks", all = 3, else = 1 }`. `name` is the value of its `knob`.
     fn switch(self, node: &Node<'a>, table: &DeTable<'a>, name: &Node<'a>) -> Read<Node<'a>> {
         let byte = name.span().start;
         let Some(name) = name.get_ref().as_str() else {
@@ -85,15 +88,19 @@ impl<'a> Resolver<'a> {
         };
         let knob = self.knobs.named(self.source, name, byte)?;
         let chosen = self.choices.get(name).unwrap_or(&knob.default);
+
+        // A switch without cases stands for the knob's value.
         if table.len() == 1 {
-            return Ok(Spanned::new(node.span(), own_value(chosen)));
+            return Ok(Spanned::new(node.span(), toml_value(chosen)));
         }
+
         for case in table
             .keys()
             .filter(|key| ![SWITCH_KEY, ELSE_KEY].contains(&key.get_ref().as_ref()))
         {
             check_value(self.source, knob, case.get_ref(), case.span().start)?;
         }
+
         let Some(case) = table.get(chosen.as_str()).or_else(|| table.get(ELSE_KEY)) else {
             let key = if chosen.contains('.') || !chosen.is_ascii() { format!("\"{chosen}\"") } else { chosen.clone() };
             let message = message!("file-missing-case", name, key);
@@ -104,8 +111,10 @@ impl<'a> Resolver<'a> {
 }
 
 /// A knob's value as TOML: an integer or a boolean if it is written exactly like one, otherwise a string.
-fn own_value(text: &str) -> DeValue<'_> {
+fn toml_value(text: &str) -> DeValue<'_> {
     let is_typed = text.parse::<bool>().is_ok() || text.parse::<i64>().is_ok_and(|int| int.to_string() == text);
-    let typed = is_typed.then(|| DeValue::parse(text).ok()).flatten();
-    typed.map_or(DeValue::String(text.into()), Spanned::into_inner)
+    if is_typed && let Ok(value) = DeValue::parse(text) {
+        return value.into_inner();
+    }
+    DeValue::String(text.into())
 }

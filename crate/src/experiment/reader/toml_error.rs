@@ -1,4 +1,4 @@
-//! The errors of the `toml` crate, which gives them only as English texts. One that is not listed here stays English.
+//! Translates the errors of the `toml` crate, which has only English texts. An error that is not listed stays English.
 
 use super::source::Source;
 use crate::message::{Message, message};
@@ -15,6 +15,7 @@ pub(super) fn report(source: Source<'_>, errors: &[toml::de::Error]) {
             continue;
         }
         lines.push(error.line);
+
         if let Some(pasted) = find_lookalike(source.text.lines().nth(error.line as usize - 1).unwrap_or("")) {
             error.message = message!("file-line-has", message = error.message, pasted);
         } else if original.message() == INVALID_KEY {

@@ -9,6 +9,7 @@ pub(crate) fn quoted(text: &str) -> String {
     if !text.contains(['"', '\\', '{', '\n', '\r']) {
         return format!("\"{text}\"");
     }
+
     let mut quoted = String::from('`');
     for c in text.chars() {
         match c {
@@ -37,7 +38,7 @@ pub(crate) fn duration(duration: Duration) -> String {
     }
 }
 
-/// `quote` writes a string in the language at hand.
+/// Writes a value. `quote` writes a string, as TOML or as an expression needs it.
 pub(super) fn literal(value: &Value, quote: fn(&str) -> String) -> String {
     match value {
         Value::Int(number) => number.to_string(),
@@ -55,7 +56,7 @@ fn name_in<T: PartialEq>(table: &[(&'static str, T)], wanted: &T) -> &'static st
         .map_or("", |(name, _)| name)
 }
 
-/// Its spelling, and its precedence: higher binds tighter.
+/// An operator's spelling, and its precedence: higher binds tighter.
 fn operator(operator: Operator) -> (&'static str, u8) {
     match operator {
         Operator::Or => ("or", 1),
@@ -73,25 +74,26 @@ fn operator(operator: Operator) -> (&'static str, u8) {
     }
 }
 
-const NOT: u8 = 3;
+const NOT_PRECEDENCE: u8 = 3;
 
-/// In parentheses if it binds less tightly than `precedence`.
-fn operand(expr: &Expr, precedence: u8) -> String {
-    let own = match expr {
-        Expr::Not(_) => NOT,
-        Expr::Binary(of, ..) => operator(*of).1,
+/// Writes an operand, in parentheses if its precedence is below `minimum`.
+fn operand(expr: &Expr, minimum: u8) -> String {
+    let precedence = match expr {
+        Expr::Not(_) => NOT_PRECEDENCE,
+        Expr::Binary(binary, ..) => operator(*binary).1,
         _ => u8::MAX,
     };
-    if own < precedence { format!("({})", expression(expr)) } else { expression(expr) }
+    if precedence < minimum { format!("({})", expression(expr)) } else { expression(expr) }
 }
 
-/// An expression of a fact or a fault. Those that read the cluster, the simulator or a record occur in neither.
+/// Writes an expression of a fact or a fault. Neither can read the cluster, the simulator or a record, so such
+/// expressions are not written.
 pub(crate) fn expression(expr: &Expr) -> String {
-    let of_topic = |topic: &Option<String>| {
-        topic
-            .as_ref()
-            .map_or_else(String::new, |one| format!("({})", quoted(one)))
+    let of_topic = |topic: &Option<String>| match topic {
+        Some(topic) => format!("({})", quoted(topic)),
+        None => String::new(),
     };
+
     match expr {
         Expr::Value(value) => literal(value, quoted),
         Expr::Ids(ids) => name_in(&Ids::ALL, ids).to_owned(),
@@ -119,9 +121,9 @@ pub(crate) fn expression(expr: &Expr) -> String {
                 .map_or("", |signature| signature.0);
             format!("{name}({})", arguments.iter().map(expression).collect::<Vec<_>>().join(", "))
         }
-        Expr::Not(negated) => format!("not {}", operand(negated, NOT)),
-        Expr::Binary(of, left, right) => {
-            let (spelling, precedence) = operator(*of);
+        Expr::Not(negated) => format!("not {}", operand(negated, NOT_PRECEDENCE)),
+        Expr::Binary(binary, left, right) => {
+            let (spelling, precedence) = operator(*binary);
             format!("{} {spelling} {}", operand(left, precedence), operand(right, precedence + 1))
         }
         Expr::Asked(..) | Expr::Observed(..) | Expr::Record(_) | Expr::Null | Expr::Joined(_) => String::new(),
