@@ -10,7 +10,7 @@ pub struct Topic {
     pub name: String,
     pub partitions: i32,
     pub replication_factor: i16,
-    /// Each partition's replicas, the preferred leader first. Empty: the cluster chooses.
+    /// Each partition's replicas, the preferred leader first. If this is empty, the cluster chooses.
     pub assignment: Vec<Vec<i32>>,
     pub config: BTreeMap<String, String>,
 }
@@ -25,7 +25,7 @@ impl Topic {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Client {
-    /// Also its `client.id`, unless the config says otherwise.
+    /// The client's name, which is also its `client.id` unless the config says otherwise.
     pub name: String,
     pub kind: ClientKind,
     /// Kafka's own keys; the run mode sets `bootstrap.servers`.

@@ -29,6 +29,7 @@ pub(crate) use parse::{
 };
 pub use record::RecordField;
 pub(crate) use record::{DELIVERY_COUNT, no_delivery_count};
+pub(crate) use satisfiable::opposite;
 pub use types::Type;
 
 #[doc(hidden)]
@@ -54,16 +55,18 @@ pub enum Expr {
     Value(Value),
     Ids(Ids),
     Texts(Texts),
-    /// Of the batches of one topic, if it is named.
+    /// A field of each batch. If a topic is named, only its batches count.
     Batch(BatchField, Option<String>),
-    /// Of the batches of one topic, if it is named.
+    /// The codec of each batch. If a topic is named, only its batches count.
     Codecs(Option<String>),
+    /// A field of each response that a raw client has stored under this name.
     Answers(String, AnswerField),
     Counter(String),
     /// A field of the result that is stored under this name.
     Kept(String, Field),
     /// A field of a query that `wait until` repeats.
     Asked(Question, Field),
+    /// The number of rows in a table.
     Rows(String),
     /// Whether a client's n-th send has reached this state.
     Fate(SendState, String, u64),
@@ -71,19 +74,22 @@ pub enum Expr {
     ReachedAt(String),
     DeadAt(Box<Expr>),
     ServingAt(Box<Expr>),
-    /// By its index in the file.
+    /// When the fault with this index in the file began.
     FaultAt(usize),
+    /// When a client's program ended.
     Ended(String),
+    /// The sends of a list whose exception matches a pattern.
     Said(Box<Expr>, String),
+    /// The sends of a list that a client made.
     By(Box<Expr>, String),
     Call(Function, Vec<Expr>),
     Not(Box<Expr>),
     Binary(Operator, Box<Expr>, Box<Expr>),
     /// The key of each row of a table.
     Keys(String),
-    /// Read from the simulator. Only narration, counters and bars have these.
+    /// A value that is read from the simulator. Only narration, counters and bars have these.
     Observed(Observation, Vec<Argument>),
-    /// Of the current record of `for each record`.
+    /// A field of the current record of `for each record`.
     Record(RecordField),
     /// What a record's key, value or header can be compared with.
     Null,
@@ -250,7 +256,7 @@ pub(crate) trait Context {
         None
     }
 
-    /// Of the current record, or 0 if no share consumer has polled it.
+    /// The delivery count of the current record, or 0 if no share consumer has polled it.
     fn delivery_count(&self) -> i16 {
         0
     }
@@ -272,13 +278,15 @@ impl Context for Measures {
 }
 
 impl Expr {
-    /// Whether it gives milliseconds.
+    /// Whether the expression gives milliseconds.
     pub(crate) fn is_time(&self) -> bool {
         use Function::{At, Blocked, First, Last, Max, Min, SentAt, Sum, Tail, ToldAt, Waited};
         match self {
             Expr::DeadAt(_) | Expr::ServingAt(_) | Expr::FaultAt(_) | Expr::Ended(_) | Expr::ReachedAt(_) => true,
             Expr::Call(Blocked | Waited | SentAt | ToldAt, _) => true,
-            Expr::Call(First | Last | At | Min | Max | Sum | Tail, of) => of.first().is_some_and(Expr::is_time),
+            Expr::Call(First | Last | At | Min | Max | Sum | Tail, arguments) => {
+                arguments.first().is_some_and(Expr::is_time)
+            }
             Expr::Binary(Operator::Add | Operator::Subtract, left, right) => left.is_time() || right.is_time(),
             _ => false,
         }
@@ -289,7 +297,7 @@ impl Expr {
         matches!(self, Expr::Null | Expr::Record(RecordField::Key | RecordField::Value | RecordField::Header(_)))
     }
 
-    /// `None` if something in it has not been measured, e.g. the first of an empty list.
+    /// Evaluates the expression. Returns `None` if a part has no value, such as the first item of an empty list.
     pub fn value(&self, measures: &Measures) -> Option<Value> {
         self.evaluate(measures)
     }
@@ -304,14 +312,10 @@ impl Expr {
             Expr::Codecs(topic) => codecs(context.batches()?, topic.as_deref()).map(Value::Texts),
             Expr::Answers(name, field) => measures.answers(name, *field).map(Value::List),
             Expr::Rows(table) => Some(Value::Int(i64::try_from(measures.tables.get(table)?.len()).ok()?)),
-            Expr::Keys(table) => Some(Value::Texts(
-                measures
-                    .tables
-                    .get(table)?
-                    .iter()
-                    .map(|(key, _)| key.clone())
-                    .collect(),
-            )),
+            Expr::Keys(table) => {
+                let rows = measures.tables.get(table)?;
+                Some(Value::Texts(rows.iter().map(|(key, _)| key.clone()).collect()))
+            }
             Expr::Counter(name) => measures.counters.get(name).map(|n| Value::Int(*n)),
             Expr::Kept(name, field) => field_of(measures.kept.get(name)?, *field),
             Expr::Asked(question, field) => field_of(measures.asked.get(question)?, *field),
@@ -325,32 +329,33 @@ impl Expr {
             Expr::ServingAt(node) => measures.serving_at.get(&node.node_id(context)?).map(|at| ms(*at)),
             Expr::FaultAt(fault) => measures.fault_at.get(fault).map(|at| ms(*at)),
             Expr::Ended(client) => measures.ended.get(client).map(|at| ms(*at)),
-            Expr::Said(ids, text) => {
-                let said = |id: &i64| {
+            Expr::Said(ids, pattern) => {
+                let mut ids = list(ids.evaluate(context)?)?;
+                ids.retain(|id| {
                     measures
                         .exception_of(*id)
-                        .is_some_and(|error| matches_pattern(&error, text))
-                };
-                Some(Value::List(list(ids.evaluate(context)?)?.into_iter().filter(said).collect()))
+                        .is_some_and(|error| matches_pattern(&error, pattern))
+                });
+                Some(Value::List(ids))
             }
             Expr::By(ids, client) => {
-                let of = |id: &i64| measures.is_by(*id, client);
-                Some(Value::List(list(ids.evaluate(context)?)?.into_iter().filter(of).collect()))
+                let mut ids = list(ids.evaluate(context)?)?;
+                ids.retain(|id| measures.is_by(*id, client));
+                Some(Value::List(ids))
             }
             Expr::Call(function, arguments) => function::call(*function, arguments, context),
             Expr::Observed(observation, arguments) => context.observe(*observation, arguments),
             Expr::Record(field) => field.of(context.record()?, context.delivery_count()),
             Expr::Null => None,
-            Expr::Joined(parts) => Some(Value::Text(
-                parts
-                    .iter()
-                    .filter_map(|part| Some(part.evaluate(context)?.to_string()))
-                    .collect(),
-            )),
+            Expr::Joined(parts) => {
+                let values = parts.iter().filter_map(|part| part.evaluate(context));
+                Some(Value::Text(values.map(|value| value.to_string()).collect()))
+            }
             Expr::Binary(operator @ (Operator::Equal | Operator::NotEqual), a, b)
                 if a.is_nullable() || b.is_nullable() =>
             {
-                Some(Value::Bool((a.evaluate(context) == b.evaluate(context)) == (*operator == Operator::Equal)))
+                let are_equal = a.evaluate(context) == b.evaluate(context);
+                Some(Value::Bool(if *operator == Operator::Equal { are_equal } else { !are_equal }))
             }
             Expr::Not(operand) => match operand.evaluate(context)? {
                 Value::Bool(b) => Some(Value::Bool(!b)),
@@ -365,7 +370,7 @@ impl Expr {
         self.value(measures) == Some(Value::Bool(true))
     }
 
-    /// The id of a node, if it is one.
+    /// Evaluates the expression as the id of a node.
     pub fn number(&self, measures: &Measures) -> Option<i32> {
         self.node_id(measures)
     }
@@ -385,32 +390,29 @@ impl Expr {
         conjuncts
     }
 
-    /// Whether it uses a list of sends that only `drain` measures.
+    /// Whether the expression uses a list of sends that only `drain` measures.
     pub(crate) fn needs_drain(&self) -> bool {
         self.uses(&[Ids::Log, Ids::Landed, Ids::LandedTwice, Ids::Lost, Ids::FailedButLanded])
     }
 
-    /// Its operands and arguments.
+    /// The expression's operands and arguments.
     pub(crate) fn children(&self) -> Vec<&Expr> {
         match self {
             Expr::Said(inner, _) | Expr::By(inner, _) | Expr::Not(inner) => vec![inner],
             Expr::DeadAt(inner) | Expr::ServingAt(inner) => vec![inner],
             Expr::Call(_, parts) | Expr::Joined(parts) => parts.iter().collect(),
             Expr::Binary(_, a, b) => vec![a, b],
-            Expr::Observed(_, arguments) => arguments
-                .iter()
-                .filter_map(|one| if let Argument::Value(inner) = one { Some(inner) } else { None })
-                .collect(),
+            Expr::Observed(_, arguments) => arguments.iter().filter_map(Argument::expression).collect(),
             _ => Vec::new(),
         }
     }
 
-    /// Whether it uses one of these lists of sends.
+    /// Whether the expression uses one of these lists of sends.
     pub(crate) fn uses(&self, lists: &[Ids]) -> bool {
         matches!(self, Expr::Ids(ids) if lists.contains(ids)) || self.children().iter().any(|child| child.uses(lists))
     }
 
-    /// Whether it calls one of these functions of narration.
+    /// Whether the expression calls one of these functions of narration.
     pub(crate) fn calls(&self, functions: &[Observation]) -> bool {
         matches!(self, Expr::Observed(function, _) if functions.contains(function))
             || self.children().iter().any(|child| child.calls(functions))
@@ -458,7 +460,9 @@ fn binary(operator: Operator, a: Value, b: Value) -> Option<Value> {
         (DivideDown, Value::Int(a), Value::Int(b)) => {
             let quotient = a.checked_div(b)?;
             let rest = a.checked_rem(b)?;
-            Value::Int(if rest != 0 && (rest < 0) != (b < 0) { quotient - 1 } else { quotient })
+            // Rust's division rounds towards zero, which is up for a negative result.
+            let was_rounded_up = rest != 0 && (rest < 0) != (b < 0);
+            Value::Int(if was_rounded_up { quotient - 1 } else { quotient })
         }
         (Add, Value::Int(a), Value::Int(b)) => Value::Int(a.checked_add(b)?),
         (Subtract, Value::Int(a), Value::Int(b)) => Value::Int(a.checked_sub(b)?),
@@ -493,13 +497,14 @@ fn matches_pattern(text: &str, pattern: &str) -> bool {
 const WRITTEN_OUT_MAX: usize = 5;
 
 impl Value {
-    /// A list's items. A long ascending one has ranges of consecutive numbers, such as `0-141`, as in the recorded facts.
+    /// A list's items as texts. A long ascending list has ranges such as `0-141`, as in the recorded facts.
     pub(crate) fn items(&self) -> Option<Vec<String>> {
         let list = match self {
             Value::Int(_) | Value::Bool(_) | Value::Text(_) => return None,
             Value::Texts(texts) => return Some(texts.clone()),
             Value::List(list) => list,
         };
+
         let has_ranges = list.len() > WRITTEN_OUT_MAX && list.is_sorted_by(|a, b| 0 <= *a && a < b);
         let item = |run: &[i64]| match run {
             [first, .., last] => format!("{first}-{last}"),

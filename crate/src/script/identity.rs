@@ -15,13 +15,13 @@ pub(super) struct Ambiguous {
 
 /// Two ids for each drained record, in the order of reading.
 pub(super) struct DrainedIds {
-    /// The send that wrote it.
+    /// The send that wrote the record.
     pub sends: Vec<i64>,
     /// The first drained send with the same topic, key and value.
     pub originals: Vec<i64>,
 }
 
-/// Topic and value.
+/// The topic and the value of a record.
 type Content<'a> = (&'a str, &'a str);
 
 /// A drained record that could come from several sends.
@@ -36,7 +36,10 @@ struct Found {
 pub(crate) fn identifying_value(prefix: &str, key: Option<&[u8]>, value: Option<&[u8]>) -> String {
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     match value {
-        Some(value) => prefix.to_string() + &text(value.get(..value.len() - padding_len(value)).unwrap_or(value)),
+        Some(value) => {
+            let unpadded = &value[..value.len() - padding_len(value)];
+            prefix.to_string() + &text(unpadded)
+        }
         None => format!("null of {}", key.map_or_else(String::new, text)),
     }
 }
@@ -74,6 +77,7 @@ pub(super) fn polled(measures: &Measures) -> Result<Vec<i64>, Ambiguous> {
     }
 }
 
+/// Finds the send behind each drained record.
 pub(super) fn drained(sends: &[Sent], drained: &Drained) -> Result<DrainedIds, Ambiguous> {
     let mut ids = DrainedIds { sends: drained.ids.clone(), originals: drained.ids.clone() };
     let groups = repeated(sends);
@@ -81,15 +85,17 @@ pub(super) fn drained(sends: &[Sent], drained: &Drained) -> Result<DrainedIds, A
     if groups.is_empty() || drained.batches.is_empty() {
         return Ok(ids);
     }
+
+    // The positions of each repeated content among the drained records.
     let mut indexes: BTreeMap<Content<'_>, Vec<usize>> = BTreeMap::new();
     for (index, id) in drained.ids.iter().enumerate() {
-        if let Some(content) = send(sends, *id)
-            .map(content)
-            .filter(|content| groups.contains_key(content))
+        if let Some(sent) = send(sends, *id)
+            && groups.contains_key(&content(sent))
         {
-            indexes.entry(content).or_default().push(index);
+            indexes.entry(content(sent)).or_default().push(index);
         }
     }
+
     let mut copies = copies(drained, &groups);
     for (content, group) in &groups {
         let (Some(indexes), Some(&first_send)) = (indexes.get(content), group.first()) else { continue };
@@ -98,6 +104,8 @@ pub(super) fn drained(sends: &[Sent], drained: &Drained) -> Result<DrainedIds, A
             .filter(|copies| copies.len() == indexes.len());
         let copies = copies.ok_or(Ambiguous { first_send })?;
         let writers = writers(sends, group, &copies).ok_or(Ambiguous { first_send })?;
+
+        // For each key, the earliest send that wrote a copy.
         let mut originals = BTreeMap::new();
         for (copy, writer) in copies.iter().zip(&writers) {
             let original = originals.entry(&copy.key).or_insert(*writer);
@@ -116,12 +124,12 @@ fn copies(drained: &Drained, groups: &BTreeMap<Content<'_>, Vec<usize>>) -> BTre
     let mut copies: BTreeMap<usize, Vec<Found>> = BTreeMap::new();
     for fetched in &drained.batches {
         let Ok(batch) = Batch::new(&fetched.bytes) else { continue };
+        if batch.is_control_batch() {
+            continue;
+        }
         let Ok(bytes) = batch.decompressed_records(i32::MAX as usize) else { continue };
-        for record in batch
-            .records_in(&bytes)
-            .flatten()
-            .filter(|_| !batch.is_control_batch())
-        {
+
+        for record in batch.records_in(&bytes).flatten() {
             let value = identifying_value("", record.key, record.value);
             let group = groups.get(&(fetched.partition.topic.as_str(), value.as_str()));
             let Some(first_send) = group.and_then(|group| group.first()) else { continue };
@@ -136,10 +144,10 @@ fn copies(drained: &Drained, groups: &BTreeMap<Content<'_>, Vec<usize>>) -> BTre
     copies
 }
 
-/// The send of `group` that wrote each copy.
+/// The send of `group` that wrote each copy. `None` if the acknowledgements do not decide that.
 fn writers(sends: &[Sent], group: &[usize], copies: &[Found]) -> Option<Vec<usize>> {
     let mut at_offset = BTreeMap::new();
-    // By partition and timestamp. With acks=0, an acknowledgement has those but no offset.
+    // The sends by partition and timestamp. With acks=0, an acknowledgement has those but no offset.
     let mut at_time: BTreeMap<(i32, i64), Vec<usize>> = BTreeMap::new();
     let mut unacknowledged = Vec::new();
     for &id in group {
@@ -157,6 +165,7 @@ fn writers(sends: &[Sent], group: &[usize], copies: &[Found]) -> Option<Vec<usiz
             None => unacknowledged.push(id),
         }
     }
+
     let mut writers = vec![0; copies.len()];
     // The copies at offsets that no acknowledgement named.
     let mut others: BTreeMap<(i32, i64), Vec<usize>> = BTreeMap::new();
@@ -169,6 +178,7 @@ fn writers(sends: &[Sent], group: &[usize], copies: &[Found]) -> Option<Vec<usiz
                 .push(index),
         }
     }
+
     for (time, indexes) in others {
         let candidates = match (at_time.get(&time), unacknowledged.as_slice()) {
             // A partition keeps the order of sends, and a retry writes all of them again.

@@ -14,7 +14,7 @@ use crate::record::{Batch, Record};
 /// What the clients' programs have observed. Facts are evaluated on it.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Measures {
-    /// By id: sends are numbered from 0 in the order of their calls.
+    /// Every send, by its id. Sends are numbered from 0 in the order of their calls.
     pub sends: Vec<Sent>,
     /// What `drain` read, in log order; `None` until one has finished.
     pub drained: Option<Drained>,
@@ -22,7 +22,7 @@ pub struct Measures {
     pub polled: Vec<i64>,
     /// When a node's process first stopped.
     pub dead_at: BTreeMap<i32, Duration>,
-    /// When it first served again after that.
+    /// When a node first served again after that.
     pub serving_at: BTreeMap<i32, Duration>,
     /// When each fault started, by its index. For a frame fault, when it matched its frame.
     pub fault_at: BTreeMap<usize, Duration>,
@@ -68,7 +68,7 @@ impl Sent {
         self.outcome.as_ref()?.result.as_ref().err()
     }
 
-    /// Whether it is in a list that depends only on its outcome.
+    /// Whether the send is in a list. Only the lists that depend on nothing but its outcome are answered.
     pub(crate) fn is_in(&self, ids: Ids) -> bool {
         match ids {
             Ids::Sent => true,
@@ -93,7 +93,7 @@ impl Sent {
         Some(Duration(self.returned_at?.0.saturating_sub(self.sent_at.0)))
     }
 
-    /// From the call of `send()` to its callback.
+    /// The time from the call of `send()` to its callback.
     pub(crate) fn waited(&self) -> Option<Duration> {
         Some(Duration(self.outcome.as_ref()?.at.0.saturating_sub(self.sent_at.0)))
     }
@@ -137,7 +137,7 @@ pub struct Drained {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Failure {
     pub client: String,
-    /// From 0; `None` during the warm-up.
+    /// The program's line, from 0. `None` during the warm-up.
     pub line: Option<u32>,
     pub what: String,
 }
@@ -152,33 +152,27 @@ impl Measures {
             Ids::Log => self.drained_ids()?.sends,
             Ids::Landed => {
                 let mut seen = BTreeSet::new();
-                self.drained_ids()?
-                    .sends
-                    .into_iter()
-                    .filter(|id| seen.insert(*id))
-                    .collect()
+                let mut landed = self.drained_ids()?.sends;
+                landed.retain(|id| seen.insert(*id));
+                landed
             }
             Ids::LandedTwice => {
                 let mut seen = BTreeSet::new();
-                self.drained_ids()?
-                    .originals
-                    .into_iter()
-                    .filter(|id| !seen.insert(*id))
-                    .collect()
+                let mut repeated = self.drained_ids()?.originals;
+                repeated.retain(|id| !seen.insert(*id));
+                repeated
             }
             Ids::Lost => {
                 let landed = self.landed_set()?;
-                self.ids(Ids::Ok)?
-                    .into_iter()
-                    .filter(|id| !landed.contains(id))
-                    .collect()
+                let mut acknowledged = self.ids(Ids::Ok)?;
+                acknowledged.retain(|id| !landed.contains(id));
+                acknowledged
             }
             Ids::FailedButLanded => {
                 let landed = self.landed_set()?;
-                self.ids(Ids::Failed)?
-                    .into_iter()
-                    .filter(|id| landed.contains(id))
-                    .collect()
+                let mut failed = self.ids(Ids::Failed)?;
+                failed.retain(|id| landed.contains(id));
+                failed
             }
         })
     }
@@ -191,12 +185,20 @@ impl Measures {
         Some(self.drained_ids()?.sends.into_iter().collect())
     }
 
-    /// If `expr` uses a list that has no value because equal sends cannot be told apart: the first of those sends.
+    /// If `expr` uses a list that has no value because equal sends cannot be told apart, returns the first such send.
     pub(crate) fn ambiguous_send(&self, expr: &Expr) -> Option<&Sent> {
-        let drained = self.drained.as_ref().filter(|_| expr.needs_drain());
-        let ambiguous = drained.and_then(|drained| identity::drained(&self.sends, drained).err());
-        let ambiguous = ambiguous.or_else(|| identity::polled(self).err().filter(|_| expr.uses(&[Ids::Polled])))?;
-        self.sends.get(ambiguous.first_send)
+        if expr.needs_drain()
+            && let Some(drained) = &self.drained
+            && let Err(ambiguous) = identity::drained(&self.sends, drained)
+        {
+            return self.sends.get(ambiguous.first_send);
+        }
+        if expr.uses(&[Ids::Polled])
+            && let Err(ambiguous) = identity::polled(self)
+        {
+            return self.sends.get(ambiguous.first_send);
+        }
+        None
     }
 
     /// The length of a list that is stored as it is.
@@ -246,33 +248,34 @@ impl Measures {
         Some(texts)
     }
 
+    fn send(&self, id: i64) -> Option<&Sent> {
+        self.sends.get(usize::try_from(id).ok()?)
+    }
+
     pub(crate) fn acked(&self, id: i64) -> Option<&Acked> {
-        self.sends.get(usize::try_from(id).ok()?)?.acked()
+        self.send(id)?.acked()
     }
 
     /// `Class: message` of a send that failed.
     pub fn exception_of(&self, id: i64) -> Option<String> {
-        let thrown = self.sends.get(usize::try_from(id).ok()?)?.thrown()?;
+        let thrown = self.send(id)?.thrown()?;
         Some(format!("{}: {}", thrown.class, thrown.message))
     }
 
     pub(crate) fn is_by(&self, id: i64, client: &str) -> bool {
-        usize::try_from(id)
-            .ok()
-            .and_then(|id| self.sends.get(id))
-            .is_some_and(|sent| sent.client.as_ref() == client)
+        self.send(id).is_some_and(|sent| sent.client.as_ref() == client)
     }
 
     /// One field of each response that is stored under this name.
     pub(crate) fn answers(&self, name: &str, field: AnswerField) -> Option<Vec<i64>> {
-        let of = |answer: &RawResponse| match (field, *answer) {
+        let field_of = |answer: &RawResponse| match (field, *answer) {
             (AnswerField::ErrorCode, RawResponse::Answered { error_code, .. }) => Some(error_code.into()),
             (AnswerField::BaseOffset, RawResponse::Answered { base_offset, .. }) => Some(base_offset),
             (AnswerField::RecordErrors, RawResponse::Answered { record_errors, .. }) => Some(record_errors.into()),
             (AnswerField::Closed, answer) => Some((answer == RawResponse::Closed).into()),
             _ => None,
         };
-        Some(self.answers.get(name)?.iter().filter_map(of).collect())
+        Some(self.answers.get(name)?.iter().filter_map(field_of).collect())
     }
 }
 

@@ -9,7 +9,7 @@ use crate::spelling::excerpt;
 #[derive(Debug, Clone, Default)]
 pub struct Names<'a> {
     pub clients: Vec<&'a str>,
-    /// Each with its number of partitions.
+    /// The topics, each with its number of partitions.
     pub topics: Vec<(&'a str, i32)>,
     pub nodes: Vec<i32>,
     /// How many `[[fault]]`s there are.
@@ -43,22 +43,26 @@ impl<'a> Names<'a> {
             .ok_or_else(|| unknown(cursor, place, Kind::Topic, name, topics()))
     }
 
-    /// `topic-0`.
+    /// Reads a partition, such as `topic-0`.
     pub(crate) fn parse_partition(&self, cursor: &mut Cursor<'_>) -> Result<TopicPartition, ParseError> {
         let place = cursor.place();
         let name = &cursor.string_or_run(is_bare)?;
-        let found = name.rsplit_once('-').and_then(|(topic, partition)| {
-            let partition: i32 = partition.parse().ok()?;
-            let known = self
-                .topics
-                .iter()
-                .any(|(name, n)| *name == topic && (0..*n).contains(&partition));
-            known.then(|| TopicPartition { topic: topic.to_string(), partition })
-        });
-        found.ok_or_else(|| {
-            let all: Vec<String> = self.topics.iter().map(|(topic, _)| format!("{topic}-0")).collect();
-            unknown(cursor, place, Kind::Partition, name, all.iter().map(String::as_str))
-        })
+        if let Some(partition) = self.partition_named(name) {
+            return Ok(partition);
+        }
+
+        let all: Vec<String> = self.topics.iter().map(|(topic, _)| format!("{topic}-0")).collect();
+        Err(unknown(cursor, place, Kind::Partition, name, all.iter().map(String::as_str)))
+    }
+
+    fn partition_named(&self, name: &str) -> Option<TopicPartition> {
+        let (topic, partition) = name.rsplit_once('-')?;
+        let partition: i32 = partition.parse().ok()?;
+        let exists = self
+            .topics
+            .iter()
+            .any(|(known, count)| *known == topic && (0..*count).contains(&partition));
+        exists.then(|| TopicPartition { topic: topic.to_string(), partition })
     }
 
     pub(crate) fn parse_label(&self, cursor: &mut Cursor<'_>) -> Result<&'a str, ParseError> {
@@ -71,7 +75,7 @@ impl<'a> Names<'a> {
         })
     }
 
-    /// The number of a node.
+    /// Reads the id of a node.
     pub(crate) fn parse_node(&self, cursor: &mut Cursor<'_>) -> Result<i32, ParseError> {
         let place = cursor.place();
         let digits = cursor.run(is_word);
@@ -87,6 +91,7 @@ enum Kind {
     Partition,
 }
 
+/// The error for a name that is missing, or not among `all`.
 fn unknown<'n>(
     cursor: &Cursor<'_>,
     place: usize,

@@ -55,10 +55,11 @@ impl QueryKind {
     }
 }
 
+/// A query that an admin client can repeat in `wait until`.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Question {
     pub asks: QueryKind,
-    /// Without the run's suffix; `None` for a query about the quorum.
+    /// The partition, without the run's suffix. `None` for a query about the quorum.
     pub of: Option<TopicPartition>,
 }
 

@@ -51,7 +51,7 @@ impl Suffix {
     pub fn labels(&self, partitions: &[TopicPartition]) -> Vec<String> {
         let mut sorted: Vec<_> = partitions
             .iter()
-            .map(|one| (self.strip(&one.topic), one.partition))
+            .map(|partition| (self.strip(&partition.topic), partition.partition))
             .collect();
         sorted.shared_sort();
         sorted

@@ -33,10 +33,11 @@ impl std::fmt::Display for ParseError {
 const UNITS: [(&str, u128); 5] =
     [("us", 1), ("ms", 1_000), ("s", 1_000_000), ("min", 60_000_000), ("h", 3_600_000_000)];
 
-/// `20 ms`, `6.5s`, `2 min`. It must be a whole number of microseconds.
+/// Parses a duration, such as `20 ms`, `6.5s` or `2 min`. It must be a whole number of microseconds.
 pub fn duration(text: &str) -> Option<Duration> {
     let mut cursor = Cursor::new(1, text);
-    cursor.duration().filter(|_| cursor.is_at_end())
+    let duration = cursor.duration()?;
+    cursor.is_at_end().then_some(duration)
 }
 
 /// The text between two quotes, as written.
@@ -68,51 +69,66 @@ impl Quoted<'_> {
         if first != '\\' || !self.has_escapes {
             return Some((first, after));
         }
+
         let escaped = match characters.next() {
             Some(c @ ('"' | '`' | '\\' | '{' | '}' | '”')) => Some((c, characters.as_str())),
             Some('n') => Some(('\n', characters.as_str())),
             Some('r') => Some(('\r', characters.as_str())),
             Some('t') => Some(('\t', characters.as_str())),
-            Some('u') => characters
-                .as_str()
-                .split_at_checked(4)
-                .and_then(|(digits, after)| Some((char::from_u32(u32::from_str_radix(digits, 16).ok()?)?, after))),
+            Some('u') => unicode_escape(characters.as_str()),
             _ => None,
         };
         escaped.or(Some((first, after)))
     }
 }
 
+/// The character that the first four hexadecimal digits of `text` stand for, and the text after them.
+fn unicode_escape(text: &str) -> Option<(char, &str)> {
+    let (digits, after) = text.split_at_checked(4)?;
+    let code = u32::from_str_radix(digits, 16).ok()?;
+    Some((char::from_u32(code)?, after))
+}
+
+/// Whether a backslash can escape a closing quote.
+#[derive(Clone, Copy, PartialEq)]
+enum Backslash {
+    Literal,
+    Escapes,
+}
+
 /// The string that `text` starts with and the text after it. `None` if there is no opening or no closing quote.
 ///
 /// Release 0.1.0 had no escapes and accepted `"C:\dir\"`. So `\"` ends a string if the line cannot be read otherwise.
 pub(crate) fn split_string(text: &str) -> Option<(Quoted<'_>, &str)> {
-    let literal = split_at_closing_quote(text, false)?;
-    let is_readable = |after: &str| {
-        after.len() == literal.1.len() || (!after.starts_with(is_identifier) && closes_its_strings(after))
-    };
-    split_at_closing_quote(text, true)
-        .filter(|(_, after)| is_readable(after))
-        .or(Some(literal))
+    let (literal, after_literal) = split_at_closing_quote(text, Backslash::Literal)?;
+
+    if let Some((escaped, after)) = split_at_closing_quote(text, Backslash::Escapes) {
+        let ends_at_same_quote = after.len() == after_literal.len();
+        if ends_at_same_quote || (!after.starts_with(is_identifier) && closes_its_strings(after)) {
+            return Some((escaped, after));
+        }
+    }
+    Some((literal, after_literal))
 }
 
 /// Whether every string before a comment has a closing quote.
 fn closes_its_strings(mut text: &str) -> bool {
     loop {
         text = text.trim_start_matches(|c| !is_quote(c) && half_width(c) != '#');
-        match split_at_closing_quote(text, true) {
+        match split_at_closing_quote(text, Backslash::Escapes) {
             Some((_, after)) => text = after,
             None => return !text.starts_with(is_quote),
         }
     }
 }
 
-fn split_at_closing_quote(text: &str, allows_escapes: bool) -> Option<(Quoted<'_>, &str)> {
+fn split_at_closing_quote(text: &str, backslash: Backslash) -> Option<(Quoted<'_>, &str)> {
     let opening = text.chars().next().filter(|c| is_quote(*c))?;
     let inside = &text[opening.len_utf8()..];
-    let skips_escapes = allows_escapes && half_width(opening) != '\'';
+    let skips_escapes = backslash == Backslash::Escapes && half_width(opening) != '\'';
     // Full-width quotes are ordinary characters between ASCII quotes.
     let closes = |c: char| if opening.is_ascii() { c == opening } else { half_width(c) == half_width(opening) };
+
     let mut characters = inside.char_indices();
     while let Some((at, c)) = characters.next() {
         if closes(c) {
@@ -151,7 +167,7 @@ pub struct Cursor<'a> {
     pub line: u32,
     text: &'a str,
     at: usize,
-    /// About what has been taken so far.
+    /// The warnings about what has been taken so far.
     pub(crate) warnings: Vec<ParseError>,
 }
 
@@ -191,7 +207,7 @@ impl<'a> Cursor<'a> {
         found
     }
 
-    /// The longest run of such characters, after spaces; empty if there is none.
+    /// Skips spaces, and takes the longest run of characters that fit. It may be empty.
     pub fn run(&mut self, fits: fn(char) -> bool) -> &'a str {
         self.skip_spaces();
         let rest = self.rest();
@@ -206,13 +222,16 @@ impl<'a> Cursor<'a> {
         if !self.rest().starts_with(is_quote) {
             return Ok(None);
         }
+
         let Some((quoted, after)) = split_string(self.rest()) else {
             return Err(self.parse_error_at(self.at, message!("syntax-unclosed-string")));
         };
+        // As in `"{"id": 1}"`, where the first quote of the JSON has ended the string.
         if quoted.text.ends_with(['{', '[']) && after.starts_with(is_identifier) {
             let message = message!("syntax-quoted-json");
             return Err(self.parse_error_at(self.text.len() - after.len() - 1, message));
         }
+
         self.at = self.text.len() - after.len();
         Ok(Some(quoted))
     }
@@ -236,9 +255,14 @@ impl<'a> Cursor<'a> {
         if !is_object && !rest.starts_with('[') {
             return Ok(None);
         }
+
         let mut depth = 0;
         for (at, c) in outside_strings(rest) {
-            depth += i32::from(matches!(c, '{' | '[')) - i32::from(matches!(c, '}' | ']'));
+            match c {
+                '{' | '[' => depth += 1,
+                '}' | ']' => depth -= 1,
+                _ => {}
+            }
             if depth == 0 {
                 self.at += at + 1;
                 return Ok(Some(&rest[..=at]));
@@ -253,17 +277,18 @@ impl<'a> Cursor<'a> {
         let number = ahead.run(|c| c.is_ascii_digit() || c == '.');
         let unit = ahead.run(is_word);
         let (_, unit) = UNITS.iter().find(|(name, _)| *name == unit)?;
+
+        // The number is scaled to an integer, so that no fraction is rounded.
         let (whole, fraction) = number.split_once('.').unwrap_or((number, "0"));
         let scale = 10_u128.checked_pow(u32::try_from(fraction.len()).ok()?)?;
-        let scaled = whole
-            .parse::<u128>()
-            .ok()?
-            .checked_mul(scale)?
-            .checked_add(fraction.parse().ok()?)?;
-        let scaled = scaled
-            .checked_mul(*unit)
-            .filter(|scaled| scaled.is_multiple_of(scale))?;
-        let duration = Duration(u64::try_from(scaled / scale).ok()?);
+        let whole: u128 = whole.parse().ok()?;
+        let scaled = whole.checked_mul(scale)?.checked_add(fraction.parse().ok()?)?;
+        let scaled_us = scaled.checked_mul(*unit)?;
+        if !scaled_us.is_multiple_of(scale) {
+            return None;
+        }
+        let duration = Duration(u64::try_from(scaled_us / scale).ok()?);
+
         *self = ahead;
         Some(duration)
     }
@@ -283,11 +308,9 @@ impl<'a> Cursor<'a> {
     /// An error at the next token. It names punctuation that looks like ASCII but is not.
     pub(crate) fn parse_error(&mut self, mut message: Message) -> ParseError {
         self.skip_spaces();
-        if let Some(c) = self
-            .rest()
-            .chars()
-            .next()
-            .filter(|c| !c.is_ascii() && !is_identifier(*c))
+        if let Some(c) = self.rest().chars().next()
+            && !c.is_ascii()
+            && !is_identifier(c)
         {
             let code = format!("U+{:04X}", c as u32);
             message = message!("syntax-found-character", message, found = c, code);
@@ -301,6 +324,7 @@ impl<'a> Cursor<'a> {
         ParseError { line: self.line, column: before.chars().count() as u32 + 1, message }
     }
 
+    /// Skips spaces, and returns the byte offset of the next token.
     pub fn place(&mut self) -> usize {
         self.skip_spaces();
         self.at

@@ -42,14 +42,8 @@ fn multiline(text: &str) -> String {
 }
 
 fn list<T: Display>(items: impl IntoIterator<Item = T>) -> String {
-    format!(
-        "[{}]",
-        items
-            .into_iter()
-            .map(|item| item.to_string())
-            .collect::<Vec<_>>()
-            .join(", ")
-    )
+    let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
+    format!("[{}]", items.join(", "))
 }
 
 fn localized(Text { en, zh }: &Text) -> String {
@@ -68,7 +62,7 @@ fn party(party: &Party) -> String {
 }
 
 impl ConsoleSetup {
-    /// The `[console]` table, to be appended to a file. Empty if it has nothing.
+    /// The `[console]` table, to be appended to a file. It is empty if there are no commands and no files.
     pub(crate) fn to_toml(&self) -> String {
         let mut writer = Writer::default();
         if !self.commands.is_empty() {
@@ -77,9 +71,9 @@ impl ConsoleSetup {
         }
         if !self.files.is_empty() {
             writer.table("[console.files]");
-            self.files
-                .iter()
-                .for_each(|(path, text)| writer.text(&string(path), text));
+            for (path, text) in &self.files {
+                writer.text(&string(path), text);
+            }
         }
         writer.0
     }
@@ -122,11 +116,13 @@ impl Writer {
         self.value("about", localized(about));
         self.value("seed", seed);
         self.value("places", list(experiment.places.iter().map(|mode| string(mode.name()))));
+
         for left_out in &experiment.left_out {
             self.table("[[left_out]]");
             self.text("place", left_out.place.name());
             self.value("reason", localized(&left_out.reason));
         }
+
         self.table("[focus]");
         if !focus.nodes.is_empty() {
             self.value("nodes", list(&focus.nodes));
@@ -135,6 +131,7 @@ impl Writer {
             self.value("topics", list(focus.topics.iter().map(|topic| string(topic))));
         }
         self.value("apis", list(focus.apis.iter().map(|api| string(api))));
+
         let has_question = !opening.question.en.is_empty() || !opening.question.zh.is_empty();
         if has_question || opening.at != Duration::ZERO || !opening.asks.is_empty() {
             self.table("[opening]");
@@ -146,6 +143,7 @@ impl Writer {
                 self.value("label", localized(&ask.label));
             }
         }
+
         self.table("[links]");
         self.duration("delay", links.delay);
         self.duration("jitter", links.jitter);
@@ -162,11 +160,14 @@ impl Writer {
                 .filter_map(|rule| Rule::ALL.iter().find(|text| text.rule == *rule));
             self.value("rules_off", list(rules.map(|text| string(text.name))));
         }
+
         let features = cluster
             .features
             .iter()
             .map(|(name, level)| (name.clone(), level.to_string()));
         self.config("[cluster.features]", &features.collect());
+
+        // The settings that all nodes share are written once.
         let mut shared = cluster
             .nodes
             .first()
@@ -174,13 +175,14 @@ impl Writer {
             .unwrap_or_default();
         shared.retain(|key, value| cluster.nodes.iter().all(|node| node.config.get(key) == Some(&*value)));
         self.config("[cluster.config]", &shared);
+
         for node in &cluster.nodes {
             self.table("[[cluster.node]]");
             self.value("id", node.id);
-            self.value("roles", list(node.roles.iter().map(|one| string(one.name()))));
-            let mut own = node.config.clone();
-            own.retain(|key, _| !shared.contains_key(key));
-            self.config("[cluster.node.config]", &own);
+            self.value("roles", list(node.roles.iter().map(|role| string(role.name()))));
+            let mut overrides = node.config.clone();
+            overrides.retain(|key, _| !shared.contains_key(key));
+            self.config("[cluster.node.config]", &overrides);
         }
     }
 
@@ -203,6 +205,7 @@ impl Writer {
             self.value("label", localized(label));
         }
         self.text("kind", client.kind.name());
+
         match experiment.program_of(&client.name).map(Program::source) {
             Some(ProgramSource::Java(program)) => {
                 let results = experiment.results_of(&client.name);
@@ -214,6 +217,7 @@ impl Writer {
             Some(ProgramSource::Script(script)) => self.value("program", multiline(&script.lines.join("\n"))),
             None => {}
         }
+
         self.config("[client.config]", &experiment.declared_config(client));
     }
 
@@ -230,16 +234,19 @@ impl Writer {
             tables,
             fixed,
         } = program;
-        let Some((own, classes)) = files.split_first() else { return };
+        let Some((main, classes)) = files.split_first() else { return };
+
         for (key, time) in [("start_at", start_at), ("min_poll", min_poll)] {
             if *time > Duration::ZERO {
                 self.text(key, &duration(*time));
             }
         }
-        stop_at
-            .iter()
-            .for_each(|stop_at| self.text("stop_at", &duration(*stop_at)));
-        producer.iter().for_each(|producer| self.text("use", producer));
+        if let Some(stop_at) = stop_at {
+            self.duration("stop_at", *stop_at);
+        }
+        if let Some(producer) = producer {
+            self.text("use", producer);
+        }
         if *is_endless {
             self.value("endless", true);
         }
@@ -248,29 +255,27 @@ impl Writer {
                 self.value(key, list(times.iter().map(|time| string(&duration(*time)))));
             }
         }
+
         if !tables.is_empty() {
             self.value("tables", list(tables.iter().map(|table| string(table))));
         }
         if !fixed.is_empty() {
             self.value("fixed", list(fixed.keys().map(|key| string(key))));
         }
-        if !own.arguments.is_empty() {
-            self.value("args", list(own.arguments.iter().map(|argument| string(argument))));
+        if !main.arguments.is_empty() {
+            self.value("args", list(main.arguments.iter().map(|argument| string(argument))));
         }
-        let setup = String::from_iter(own.supplied.iter().flat_map(|code| [code, "\n"])) + &own.setup;
+
+        let setup = String::from_iter(main.supplied.iter().flat_map(|code| [code, "\n"])) + &main.setup;
         if !setup.is_empty() {
             self.value("setup", multiline(setup.trim_end()));
         }
-        self.value("java", multiline(own.text.trim_end()));
+        self.value("java", multiline(main.text.trim_end()));
         if !classes.is_empty() {
-            self.value(
-                "classes",
-                list(
-                    classes
-                        .iter()
-                        .map(|file| multiline([&*file.setup, &file.text].join("\n").trim())),
-                ),
-            );
+            let texts = classes
+                .iter()
+                .map(|file| multiline(format!("{}\n{}", file.setup, file.text).trim()));
+            self.value("classes", list(texts));
         }
     }
 
@@ -278,6 +283,7 @@ impl Writer {
         self.table("[[fault]]");
         let (verb, parameter) = what.spelling();
         self.text("kind", if what.is_on_frames() { "frame" } else { verb.name() });
+
         match what.node() {
             Some(NodeSelector::Node(id)) => self.value("node", id),
             Some(NodeSelector::Told(expr)) => self.text("node", &expression(expr)),
@@ -286,6 +292,7 @@ impl Writer {
         if let Some((key, value)) = parameter {
             self.value(key, value);
         }
+
         match what {
             FaultKind::CutLink { between, one_way, .. } => {
                 self.value("between", list(between.iter().map(party)));
@@ -302,6 +309,7 @@ impl Writer {
             }
             FaultKind::Down { .. } | FaultKind::Pause { .. } | FaultKind::LogDir { .. } => {}
         }
+
         if let FaultKind::Down { restart: Some(restart), .. } = what {
             self.until("start_after", "start_when", &restart.when);
             if restart.boot != Duration::ZERO {
@@ -312,6 +320,7 @@ impl Writer {
         } else if let Some(ends) = what.ends() {
             self.until("lasts", "until", ends);
         }
+
         match begins {
             When::At(at) => self.duration("at", *at),
             When::Once(condition) => self.text("when", &expression(condition)),
@@ -344,6 +353,7 @@ impl Writer {
         self.value("text", localized(&fact.text));
         self.text("is", &expression(&fact.is));
         self.text("kind", fact.kind.name());
+
         match &fact.expected {
             Expected::Value(value) => self.value("expected", literal(value, string)),
             Expected::Range { min: None, max: None } => {}
@@ -352,6 +362,7 @@ impl Writer {
                 self.value("expected", format_args!("{{ {} }}", Vec::from_iter(ends.into_iter().flatten()).join(", ")));
             }
         }
+
         if !fact.source.file.is_empty() {
             self.value("source", source(&fact.source));
         }
@@ -368,19 +379,24 @@ impl Experiment {
         self.to_labeled_toml(&Presentation::default())
     }
 
-    /// With the labels that `presentation` gives the clients.
+    /// Like [`Experiment::to_toml`], with the labels that `presentation` gives the clients.
     pub(crate) fn to_labeled_toml(&self, presentation: &Presentation) -> String {
         let mut writer = Writer::default();
         writer.header(self);
         writer.cluster(self);
-        self.topics.iter().for_each(|topic| writer.topic(topic));
+        for topic in &self.topics {
+            writer.topic(topic);
+        }
         // The reader adds the admin client of the warm-up.
-        self.clients
-            .iter()
-            .filter(|client| client.name != ADMIN)
-            .for_each(|client| writer.client(client, presentation.label(&client.name), self));
-        self.faults.iter().for_each(|fault| writer.fault(fault));
-        self.facts.iter().for_each(|fact| writer.fact(fact));
+        for client in self.clients.iter().filter(|client| client.name != ADMIN) {
+            writer.client(client, presentation.label(&client.name), self);
+        }
+        for fault in &self.faults {
+            writer.fault(fault);
+        }
+        for fact in &self.facts {
+            writer.fact(fact);
+        }
         writer.0
     }
 }

@@ -87,13 +87,14 @@ pub(crate) const FUNCTIONS: [Signature; 35] = {
     ]
 };
 
-/// `None` if what it needs was not measured.
+/// Evaluates a call. Returns `None` if what the function needs was not measured.
 pub(super) fn call(function: Function, arguments: &[Expr], context: &dyn Context) -> Option<Value> {
     if function == Function::Count
         && let Some(length) = context.known_length(arguments.first()?)
     {
         return i64::try_from(length).ok().map(Value::Int);
     }
+
     let argument = |n: usize| arguments.get(n).and_then(|argument| argument.evaluate(context));
     match argument(0)? {
         Value::List(list) => of_list(function, list, argument(1), context.measures()),
@@ -102,6 +103,7 @@ pub(super) fn call(function: Function, arguments: &[Expr], context: &dyn Context
     }
 }
 
+/// Evaluates a function whose first argument is a list of numbers. Some functions take those as ids of sends.
 fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: &Measures) -> Option<Value> {
     let number = || match second {
         Some(Value::Int(number)) => Some(number),
@@ -116,6 +118,7 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
     let times = |when: fn(&Sent) -> Option<crate::node::Duration>| {
         Value::List(sends().filter_map(when).map(whole_ms).collect())
     };
+
     Some(match function {
         Function::Count => Value::Int(i64::try_from(list.len()).ok()?),
         Function::First => Value::Int(*list.first()?),
@@ -140,7 +143,8 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
         Function::Minus | Function::Common => {
             let Some(Value::List(mut second)) = second else { return None };
             second.shared_sort();
-            let is_kept = |id: &i64| second.binary_search(id).is_ok() == (function == Function::Common);
+            let keeps_common = function == Function::Common;
+            let is_kept = |id: &i64| second.binary_search(id).is_ok() == keeps_common;
             Value::List(list.into_iter().filter(is_kept).collect())
         }
         Function::Agree => {
@@ -177,25 +181,21 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
     })
 }
 
+/// Evaluates a function whose first argument is a list of texts.
 fn of_texts(function: Function, texts: Vec<String>, second: Option<Value>) -> Option<Value> {
     Some(match (function, second) {
         (Function::Count, _) => Value::Int(i64::try_from(texts.len()).ok()?),
         (Function::First, _) => Value::Text(texts.into_iter().next()?),
         (Function::Last, _) => Value::Text(texts.into_iter().next_back()?),
         (Function::At, Some(Value::Int(n))) => Value::Text(texts.into_iter().nth(usize::try_from(n).ok()?)?),
-        (Function::StartingWith, Some(Value::Text(prefix))) => Value::Texts(
-            texts
-                .iter()
-                .filter_map(|text| text.strip_prefix(&prefix))
-                .map(str::to_string)
-                .collect(),
-        ),
-        (Function::Matching, Some(Value::Text(pattern))) => Value::Texts(
-            texts
-                .into_iter()
-                .filter(|text| matches_pattern(text, &pattern))
-                .collect(),
-        ),
+        (Function::StartingWith, Some(Value::Text(prefix))) => {
+            let rests = texts.iter().filter_map(|text| text.strip_prefix(&prefix));
+            Value::Texts(rests.map(str::to_string).collect())
+        }
+        (Function::Matching, Some(Value::Text(pattern))) => {
+            let matching = texts.into_iter().filter(|text| matches_pattern(text, &pattern));
+            Value::Texts(matching.collect())
+        }
         _ => return None,
     })
 }

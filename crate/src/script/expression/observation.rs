@@ -29,7 +29,7 @@ pub enum Observation {
     Share(ShareObservation),
 }
 
-/// Of one partition in a share group.
+/// The state of one partition in a share group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum ShareObservation {
@@ -38,7 +38,9 @@ pub enum ShareObservation {
     StartOffset,
 }
 
-/// A count over all clients, or over those of one group. It includes the reader's sends and those of `repeat forever`, which measures leave out.
+/// A count over all clients, or over those of one group.
+///
+/// It includes the reader's sends and those of `repeat forever`, which measures leave out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum TotalObservation {
@@ -51,7 +53,7 @@ pub enum TotalObservation {
     Missed,
 }
 
-/// Of the leader's files.
+/// A property of the files of a partition's leader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum FileObservation {
@@ -72,7 +74,7 @@ pub enum FileObservation {
     OffsetForTime,
 }
 
-/// Of the leader's log, or of the replica that the second argument names.
+/// A property of the leader's log, or of the replica that the second argument names.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum LogObservation {
@@ -127,9 +129,9 @@ pub enum ClientObservation {
 pub enum SendObservation {
     Values,
     Keys,
-    /// Known as soon as the record is in a batch.
+    /// Each send's partition, which is known as soon as the record is in a batch.
     Partitions,
-    /// In the leader's log, regardless of what the callback reported.
+    /// Each send's offset in the leader's log, regardless of what the callback reported.
     Offsets,
     Reordered,
     Aborted,
@@ -151,6 +153,15 @@ pub enum Argument {
     ApiKey(i16),
 }
 
+impl Argument {
+    pub(super) fn expression(&self) -> Option<&Expr> {
+        match self {
+            Argument::Value(expr) => Some(expr),
+            _ => None,
+        }
+    }
+}
+
 /// How an argument is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Parameter {
@@ -166,6 +177,7 @@ pub(super) enum Parameter {
     Api,
 }
 
+/// Name, function, parameters and result type.
 pub(super) type Signature = (&'static str, Observation, &'static [Parameter], Type);
 
 /// Every function, including those of [`Field::ALL`]. The signatures of one name are ordered by length, and each
@@ -175,8 +187,8 @@ pub(super) fn signatures() -> impl Iterator<Item = Signature> {
     let fields = Field::ALL
         .into_iter()
         .filter(|(_, field, ..)| *field != Field::Digest);
-    let cluster = fields.map(|(name, field, asks, result)| {
-        let parameters: &[Parameter] = if asks.is_about_a_partition() { &[Parameter::Partition] } else { &[] };
+    let cluster = fields.map(|(name, field, query, result)| {
+        let parameters: &[Parameter] = if query.is_about_a_partition() { &[Parameter::Partition] } else { &[] };
         (name, Observation::Cluster(field), parameters, result)
     });
     cluster.chain(SIGNATURES.iter().copied())

@@ -16,25 +16,26 @@ mod measure;
 mod observation;
 mod record;
 
+/// An expression with its type.
 type Typed = (Expr, Type);
 
 /// What an expression can read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Scope {
     Measures,
-    /// The same in a program, where a string can look as if it had placeholders.
+    /// The measures, in a program. There, a string that seems to have placeholders gets a warning.
     Program,
-    /// Also the current record of `for each record`.
+    /// The measures, and the current record of `for each record`.
     Record {
         has_delivery_count: bool,
     },
-    /// Also the simulator.
+    /// The measures and the simulator.
     Narration,
-    /// As narration. The reader acts here, so counts of sends are [`TOTALS`].
+    /// The measures and the simulator, in a challenge. The reader acts here, so counts of sends are [`TOTALS`].
     Challenge,
 }
 
-/// Unlike the lists, these include the reader's sends and those of `repeat forever`.
+/// The total that replaces the count of each list. It includes the reader's sends and those of `repeat forever`.
 const TOTALS: [(Ids, TotalObservation); 3] = [
     (Ids::Sent, TotalObservation::Sent),
     (Ids::Ok, TotalObservation::Acknowledged),
@@ -51,7 +52,7 @@ const OPERATORS_MAX: u32 = 256;
 const SPECIAL_FUNCTIONS: [&str; 10] =
     ["said", "by", "ended", "dead_at", "serving_at", "fault_at", "reached", "reached_at", "rows", "keys"];
 
-/// Operators from loosest to tightest; of one level, longer spellings first.
+/// The levels of operators, from the loosest to the tightest. Within a level, longer spellings come first.
 const LEVELS: [&[(&str, Operator)]; 5] = [
     &[("or", Operator::Or)],
     &[("and", Operator::And)],
@@ -87,29 +88,18 @@ fn measures<'a>() -> impl Iterator<Item = &'a str> {
 
 /// The names of all functions and measures.
 pub(crate) fn vocabulary() -> Vec<String> {
-    let functions = FUNCTIONS
-        .iter()
-        .map(|(name, ..)| *name)
-        .chain(SPECIAL_FUNCTIONS)
-        .chain(SendState::ALL.map(|fate| fate.0));
-    let functions = functions
-        .chain(Field::ALL.map(|field| field.0))
-        .chain(signatures().map(|(name, ..)| name));
-    let batch_fields = BatchField::ALL
-        .iter()
-        .map(|(name, _)| *name)
-        .chain([CODEC])
-        .map(|name| format!("batch.{name}"));
-    let of_record = RECORD_FIELDS
-        .map(|(name, ..)| name)
-        .into_iter()
-        .chain([record::HEADER]);
-    let mut names: Vec<String> = functions
-        .chain(measures())
-        .chain(of_record)
-        .map(str::to_string)
-        .chain(batch_fields)
-        .collect();
+    let mut words: Vec<&str> = measures().collect();
+    words.extend(FUNCTIONS.iter().map(|(name, ..)| *name));
+    words.extend(SPECIAL_FUNCTIONS);
+    words.extend(SendState::ALL.map(|(name, _)| name));
+    words.extend(Field::ALL.map(|(name, ..)| name));
+    words.extend(signatures().map(|(name, ..)| name));
+    words.extend(RECORD_FIELDS.map(|(name, ..)| name));
+    words.push(record::HEADER);
+
+    let mut names: Vec<String> = words.into_iter().map(str::to_string).collect();
+    let batch_fields = BatchField::ALL.iter().map(|(name, _)| *name).chain([CODEC]);
+    names.extend(batch_fields.map(|name| format!("batch.{name}")));
     names.shared_sort();
     names.dedup();
     names
@@ -125,7 +115,7 @@ pub(crate) fn parse_narration(text: &str, names: &Names<'_>) -> Result<Typed, Pa
     Parser::new(Cursor::new(1, text), names, Scope::Narration).until_end()
 }
 
-/// As [`parse_narration`], in a file that has a `[challenge]`.
+/// Like [`parse_narration`], in a file that has a `[challenge]`.
 pub(crate) fn parse_challenge(text: &str, names: &Names<'_>) -> Result<Typed, ParseError> {
     Parser::new(Cursor::new(1, text), names, Scope::Challenge).until_end()
 }
@@ -140,7 +130,7 @@ pub(crate) fn parse_condition(text: &str, names: &Names<'_>) -> Result<Expr, Par
     parse_condition_in(&mut Cursor::new(1, text), names, Scope::Measures)
 }
 
-/// As [`parse_condition`], for the rest of a line.
+/// Parses the rest of a line as a condition.
 pub(crate) fn parse_condition_in(cursor: &mut Cursor<'_>, names: &Names<'_>, scope: Scope) -> Result<Expr, ParseError> {
     let mut parser = Parser::new(cursor.clone(), names, scope);
     let condition = parser.whole(Type::Truth, Subject::Condition)?;
@@ -162,16 +152,29 @@ fn foreign_operator(cursor: &Cursor<'_>) -> Option<Message> {
 }
 
 /// `[]` is read as a list of numbers, but can be compared with a list of strings too.
-fn adapt_empty_list(operand: &mut Typed, other: Type) {
-    if other == Type::Texts && operand.0 == Expr::Value(Value::List(Vec::new())) {
-        *operand = (Expr::Value(Value::Texts(Vec::new())), Type::Texts);
+fn adapt_empty_list(expr: &mut Expr, found: &mut Type, other: Type) {
+    if other == Type::Texts && *expr == Expr::Value(Value::List(Vec::new())) {
+        *expr = Expr::Value(Value::Texts(Vec::new()));
+        *found = Type::Texts;
+    }
+}
+
+/// The type that both operands of an operator must have, and the type of its result.
+fn operator_types(operator: Operator, left: Type) -> (Type, Type) {
+    match operator {
+        Operator::And | Operator::Or => (Type::Truth, Type::Truth),
+        Operator::Equal | Operator::NotEqual => (left, Type::Truth),
+        Operator::Multiply | Operator::DivideDown | Operator::Add | Operator::Subtract => (Type::Number, Type::Number),
+        _ => (Type::Number, Type::Truth),
     }
 }
 
 struct Parser<'t, 'n> {
     cursor: Cursor<'t>,
     names: &'n Names<'n>,
+    /// The current nesting, up to [`NESTING_MAX`].
     depth: u32,
+    /// The number of operators so far, up to [`OPERATORS_MAX`].
     operators: u32,
     scope: Scope,
 }
@@ -202,41 +205,34 @@ impl<'t, 'n> Parser<'t, 'n> {
     fn whole(&mut self, wanted: Type, subject: Subject<'_>) -> Result<Expr, ParseError> {
         let place = self.cursor.place();
         let (expr, found) = self.until_end()?;
-        self.expect(place, found, wanted, subject).map(|()| expr)
+        self.expect(place, found, wanted, subject)?;
+        Ok(expr)
     }
 
+    /// Reads an expression whose operators are of this level of [`LEVELS`], or tighter.
     fn level(&mut self, level: usize) -> Result<Typed, ParseError> {
         let Some(operators) = LEVELS.get(level) else { return self.unary() };
         let start = self.cursor.place();
-        // Looser than a comparison, tighter than `and`.
+        // `not` is looser than a comparison, and tighter than `and`.
         if level == COMPARISON && self.cursor.take_word("not") {
             return self.not();
         }
-        let mut left = self.level(level + 1)?;
+
+        let (mut left, mut left_type) = self.level(level + 1)?;
         let mut is_chained = false;
         while let Some((spelt, operator)) = self.operator(operators) {
             let place = self.cursor.place();
-            self.operators += 1;
-            if self.operators > OPERATORS_MAX {
-                return Err(self
-                    .cursor
-                    .parse_error(message!("expression-too-many-operators", max = OPERATORS_MAX)));
-            }
-            let mut right = self.level(level + 1)?;
+            self.count_operator()?;
+            let (mut right, mut right_type) = self.level(level + 1)?;
             if matches!(operator, Operator::Equal | Operator::NotEqual) {
-                adapt_empty_list(&mut left, right.1);
-                adapt_empty_list(&mut right, left.1);
+                adapt_empty_list(&mut left, &mut left_type, right_type);
+                adapt_empty_list(&mut right, &mut right_type, left_type);
             }
-            let (operands, result) = match operator {
-                Operator::And | Operator::Or => (Type::Truth, Type::Truth),
-                Operator::Equal | Operator::NotEqual => (left.1, Type::Truth),
-                Operator::Multiply | Operator::DivideDown | Operator::Add | Operator::Subtract => {
-                    (Type::Number, Type::Number)
-                }
-                _ => (Type::Number, Type::Truth),
-            };
-            if left.1 != operands || right.1 != operands {
-                if left.0 == Expr::Null || right.0 == Expr::Null {
+
+            let (wanted, result) = operator_types(operator, left_type);
+            // Two causes of a type mismatch have clearer errors of their own.
+            if left_type != wanted || right_type != wanted {
+                if left == Expr::Null || right == Expr::Null {
                     return Err(self.cursor.parse_error_at(start, message!("expression-not-nullable")));
                 }
                 if level == COMPARISON && is_chained {
@@ -245,17 +241,29 @@ impl<'t, 'n> Parser<'t, 'n> {
                         .parse_error_at(start, message!("expression-chained-comparison")));
                 }
             }
+            self.expect(start, left_type, wanted, Subject::LeftOf(spelt))?;
+            self.expect(place, right_type, wanted, Subject::RightOf(spelt))?;
+
+            left = Expr::Binary(operator, Box::new(left), Box::new(right));
+            left_type = result;
             is_chained = true;
-            self.expect(start, left.1, operands, Subject::LeftOf(spelt))?;
-            self.expect(place, right.1, operands, Subject::RightOf(spelt))?;
-            left = (Expr::Binary(operator, Box::new(left.0), Box::new(right.0)), result);
         }
+
         if level == COMPARISON
             && let Some(message) = foreign_operator(&self.cursor)
         {
             return Err(self.cursor.parse_error(message));
         }
-        Ok(left)
+        Ok((left, left_type))
+    }
+
+    fn count_operator(&mut self) -> Result<(), ParseError> {
+        self.operators += 1;
+        if self.operators > OPERATORS_MAX {
+            let message = message!("expression-too-many-operators", max = OPERATORS_MAX);
+            return Err(self.cursor.parse_error(message));
+        }
+        Ok(())
     }
 
     fn not(&mut self) -> Result<Typed, ParseError> {
@@ -265,26 +273,25 @@ impl<'t, 'n> Parser<'t, 'n> {
         })
     }
 
+    /// Calls `read` one level of nesting deeper.
     fn deeper(&mut self, read: impl FnOnce(&mut Self) -> Result<Typed, ParseError>) -> Result<Typed, ParseError> {
         if self.depth == NESTING_MAX {
             return Err(self
                 .cursor
                 .parse_error(message!("expression-too-deep", max = NESTING_MAX)));
         }
+
         self.depth += 1;
         let typed = read(self)?;
         self.depth -= 1;
         Ok(typed)
     }
 
+    /// Takes one of these operators, if it comes next.
     fn operator(&mut self, operators: &[(&'static str, Operator)]) -> Option<(&'static str, Operator)> {
-        operators
-            .iter()
-            .copied()
-            .find(|(spelt, _)| match spelt.starts_with(is_word) {
-                true => self.cursor.take_word(spelt),
-                false => self.cursor.take(spelt),
-            })
+        operators.iter().copied().find(|(spelt, _)| {
+            if spelt.starts_with(is_word) { self.cursor.take_word(spelt) } else { self.cursor.take(spelt) }
+        })
     }
 
     fn expect(&self, place: usize, found: Type, wanted: Type, subject: Subject<'_>) -> Result<(), ParseError> {
@@ -300,7 +307,8 @@ impl<'t, 'n> Parser<'t, 'n> {
     fn operand(&mut self, level: usize, wanted: Type, subject: Subject<'_>) -> Result<Expr, ParseError> {
         let place = self.cursor.place();
         let (expr, found) = self.level(level)?;
-        self.expect(place, found, wanted, subject).map(|()| expr)
+        self.expect(place, found, wanted, subject)?;
+        Ok(expr)
     }
 
     fn unary(&mut self) -> Result<Typed, ParseError> {
@@ -320,7 +328,7 @@ impl<'t, 'n> Parser<'t, 'n> {
         let place = self.cursor.place();
         if self.cursor.take("(") {
             let inner = self.level(0)?;
-            self.close(")")?;
+            self.require(")")?;
             return Ok(inner);
         }
         if self.cursor.take("[") {
@@ -335,6 +343,7 @@ impl<'t, 'n> Parser<'t, 'n> {
         if self.cursor.rest().starts_with(|c: char| c.is_ascii_digit()) {
             return Ok((Expr::Value(Value::Int(self.number()?)), Type::Number));
         }
+
         match self.cursor.run(|c| is_identifier(c) || c == '.') {
             "" => Err(self.cursor.parse_error(message!("expression-expected-operand"))),
             "true" => Ok((Expr::Value(Value::Bool(true)), Type::Truth)),
@@ -350,14 +359,14 @@ impl<'t, 'n> Parser<'t, 'n> {
     fn number(&mut self) -> Result<i64, ParseError> {
         let place = self.cursor.place();
         if let Some(duration) = self.cursor.duration() {
-            let ms = i64::try_from(duration.as_ms())
-                .ok()
-                .filter(|_| duration.0.is_multiple_of(1000));
-            return ms.ok_or_else(|| {
-                self.cursor
-                    .parse_error_at(place, message!("expression-fractional-time"))
-            });
+            return match i64::try_from(duration.as_ms()) {
+                Ok(ms) if duration.0.is_multiple_of(1000) => Ok(ms),
+                _ => Err(self
+                    .cursor
+                    .parse_error_at(place, message!("expression-fractional-time"))),
+            };
         }
+
         let digits = self.cursor.run(|c| is_word(c) || c == '.');
         digits.parse().map_err(|_| {
             self.cursor
@@ -365,39 +374,45 @@ impl<'t, 'n> Parser<'t, 'n> {
         })
     }
 
-    /// Numbers or texts; without any, a list of numbers.
+    /// Reads a list of numbers or of texts, after its `[`. An empty list is one of numbers.
     fn list(&mut self) -> Result<Typed, ParseError> {
-        let mut list = Vec::new();
+        let mut numbers = Vec::new();
         let mut texts = Vec::new();
         while !self.cursor.take("]") {
-            if list.len() + texts.len() > 0 && !self.cursor.take(",") {
+            let is_first = numbers.is_empty() && texts.is_empty();
+            if !is_first && !self.cursor.take(",") {
                 return Err(self
                     .cursor
                     .parse_error(message!("syntax-expected-either", first = ",", second = "]")));
             }
+
             let place = self.cursor.place();
             match self.constant()? {
-                Some(text) if list.is_empty() => texts.push(text),
-                None if texts.is_empty() => list.push(if self.cursor.take("-") { -1 } else { 1 } * self.number()?),
+                Some(text) if numbers.is_empty() => texts.push(text),
+                None if texts.is_empty() => {
+                    let sign = if self.cursor.take("-") { -1 } else { 1 };
+                    numbers.push(sign * self.number()?);
+                }
                 _ => return Err(self.cursor.parse_error_at(place, message!("expression-mixed-list"))),
             }
         }
-        Ok(match texts.is_empty() {
-            true => (Expr::Value(Value::List(list)), Type::List),
-            false => (Expr::Value(Value::Texts(texts)), Type::Texts),
-        })
-    }
 
-    fn close(&mut self, bracket: &str) -> Result<(), ParseError> {
-        if self.cursor.take(bracket) {
-            Ok(())
+        if texts.is_empty() {
+            Ok((Expr::Value(Value::List(numbers)), Type::List))
         } else {
-            Err(self
-                .cursor
-                .parse_error(message!("syntax-expected-token", token = bracket)))
+            Ok((Expr::Value(Value::Texts(texts)), Type::Texts))
         }
     }
 
+    /// Takes a token that must come next.
+    fn require(&mut self, token: &str) -> Result<(), ParseError> {
+        if !self.cursor.take(token) {
+            return Err(self.cursor.parse_error(message!("syntax-expected-token", token)));
+        }
+        Ok(())
+    }
+
+    /// Reads a call, after its opening parenthesis. `place` is the position of its name.
     fn function(&mut self, place: usize, name: &str) -> Result<Typed, ParseError> {
         let typed = match name {
             name if self.is_observation(name) => self.observed(name)?,
@@ -409,81 +424,92 @@ impl<'t, 'n> Parser<'t, 'n> {
                 let ids = self.ids_of("by")?;
                 (Expr::By(Box::new(ids), self.client()?), Type::List)
             }
-            "rows" | "keys" => {
-                let table = self.table()?;
-                if name == "rows" { (Expr::Rows(table), Type::Number) } else { (Expr::Keys(table), Type::Texts) }
-            }
-            "dead_at" | "serving_at" => {
-                let node = Box::new(self.node()?);
-                (if name == "dead_at" { Expr::DeadAt(node) } else { Expr::ServingAt(node) }, Type::Number)
-            }
-            "fault_at" => {
-                let place = self.cursor.place();
-                let digits = self.cursor.run(is_word);
-                let index = digits.parse::<usize>().ok().and_then(|number| number.checked_sub(1));
-                let Some(index) = index.filter(|index| *index < self.names.faults) else {
-                    let message = message!("expression-unknown-fault", digits);
-                    return Err(self.cursor.parse_error_at(place, message));
-                };
-                (Expr::FaultAt(index), Type::Number)
-            }
-            name if let Some((_, fate)) = SendState::ALL.iter().find(|(spelt, _)| *spelt == name) => {
+            "rows" => (Expr::Rows(self.table()?), Type::Number),
+            "keys" => (Expr::Keys(self.table()?), Type::Texts),
+            "dead_at" => (Expr::DeadAt(Box::new(self.node()?)), Type::Number),
+            "serving_at" => (Expr::ServingAt(Box::new(self.node()?)), Type::Number),
+            "fault_at" => (Expr::FaultAt(self.fault_index()?), Type::Number),
+            name if let Some((_, state)) = SendState::ALL.iter().find(|(spelt, _)| *spelt == name) => {
                 let client = self.client()?;
-                self.close(",")?;
-                let place = self.cursor.place();
-                let digits = self.cursor.run(is_word);
-                let Ok(send) = digits.parse() else {
-                    let message = message!("expression-invalid-send", digits);
-                    return Err(self.cursor.parse_error_at(place, message));
-                };
-                (Expr::Fate(*fate, client, send), Type::Truth)
+                self.require(",")?;
+                (Expr::Fate(*state, client, self.send_number()?), Type::Truth)
             }
-            name if let Some((_, field, asks, found)) = Field::ALL.iter().find(|(spelt, ..)| *spelt == name) => {
-                (self.cluster_field(place, name, *field, *asks)?, *found)
+            name if let Some((_, field, query, found)) = Field::ALL.iter().find(|(spelt, ..)| *spelt == name) => {
+                (self.cluster_field(place, name, *field, *query)?, *found)
             }
             name if signatures().any(|(spelt, ..)| spelt == name) => {
                 let message = message!("expression-reads-simulator", name);
                 return Err(self.cursor.parse_error_at(place, message));
             }
-            name => {
-                let mut named = FUNCTIONS.iter().filter(|(spelt, ..)| *spelt == name).peekable();
-                let Some(mut function) = named.peek().copied() else {
-                    let all = FUNCTIONS.iter().map(|f| f.0).chain(SPECIAL_FUNCTIONS);
-                    let observations = signatures().filter(|_| self.observes()).map(|(spelt, ..)| spelt);
-                    let message =
-                        message!("expression-unknown-function", name).suggesting(name, all.chain(observations));
-                    return Err(self.cursor.parse_error_at(place, message));
-                };
-                let mut arguments: Vec<Expr> = Vec::new();
-                loop {
-                    let place = self.cursor.place();
-                    let (argument, found) = self.level(0)?;
-                    if arguments.is_empty() {
-                        function = match named.clone().find(|(_, _, of, _)| of.first() == Some(&found)) {
-                            Some(overload) => overload,
-                            None if named.clone().count() == 1 => function,
-                            None => {
-                                let message = message!("type-not-a-list", found, name);
-                                return Err(self.cursor.parse_error_at(place, message));
-                            }
-                        };
-                    }
-                    let Some(wanted) = function.2.get(arguments.len()) else { break };
-                    let subject = Subject::Argument { number: arguments.len() + 1, function: name };
-                    self.expect(place, found, *wanted, subject)?;
-                    arguments.push(argument);
-                    if arguments.len() == function.2.len() {
-                        break;
-                    }
-                    self.close(",")?;
-                }
-                (self.call(function.1, arguments), function.3)
-            }
+            name => self.ordinary_call(place, name)?,
         };
-        self.close(")")?;
+
+        self.require(")")?;
         Ok(typed)
     }
 
+    /// Reads the arguments of one of [`FUNCTIONS`].
+    fn ordinary_call(&mut self, name_place: usize, name: &str) -> Result<Typed, ParseError> {
+        let overloads = FUNCTIONS.iter().filter(|(spelt, ..)| *spelt == name);
+        let Some(first) = overloads.clone().next() else {
+            return Err(self.cursor.parse_error_at(name_place, self.unknown_function(name)));
+        };
+
+        // The type of the first argument selects the overload.
+        let place = self.cursor.place();
+        let (argument, found) = self.level(0)?;
+        let &(_, function, parameters, result) =
+            match overloads.clone().find(|(_, _, parameters, _)| parameters[0] == found) {
+                Some(overload) => overload,
+                None if overloads.count() == 1 => first,
+                None => {
+                    return Err(self
+                        .cursor
+                        .parse_error_at(place, message!("type-not-a-list", found, name)));
+                }
+            };
+        self.expect(place, found, parameters[0], Subject::Argument { number: 1, function: name })?;
+
+        let mut arguments = vec![argument];
+        for wanted in &parameters[1..] {
+            self.require(",")?;
+            let subject = Subject::Argument { number: arguments.len() + 1, function: name };
+            arguments.push(self.operand(0, *wanted, subject)?);
+        }
+        Ok((self.call(function, arguments), result))
+    }
+
+    fn unknown_function(&self, name: &str) -> Message {
+        let mut known: Vec<&str> = FUNCTIONS.iter().map(|(spelt, ..)| *spelt).collect();
+        known.extend(SPECIAL_FUNCTIONS);
+        if self.observes() {
+            known.extend(signatures().map(|(spelt, ..)| spelt));
+        }
+        message!("expression-unknown-function", name).suggesting(name, known)
+    }
+
+    /// Reads the number of a `[[fault]]`, which counts from 1, and returns its index.
+    fn fault_index(&mut self) -> Result<usize, ParseError> {
+        let place = self.cursor.place();
+        let digits = self.cursor.run(is_word);
+        match digits.parse::<usize>() {
+            Ok(number) if (1..=self.names.faults).contains(&number) => Ok(number - 1),
+            _ => Err(self
+                .cursor
+                .parse_error_at(place, message!("expression-unknown-fault", digits))),
+        }
+    }
+
+    fn send_number(&mut self) -> Result<u64, ParseError> {
+        let place = self.cursor.place();
+        let digits = self.cursor.run(is_word);
+        digits.parse().map_err(|_| {
+            self.cursor
+                .parse_error_at(place, message!("expression-invalid-send", digits))
+        })
+    }
+
+    /// Builds a call. In a challenge, a count of sends becomes one of [`TOTALS`].
     fn call(&self, function: Function, arguments: Vec<Expr>) -> Expr {
         match TOTALS.into_iter().find(|(ids, _)| arguments == [Expr::Ids(*ids)]) {
             Some((_, total)) if function == Function::Count && self.scope == Scope::Challenge => {
@@ -501,7 +527,7 @@ impl<'t, 'n> Parser<'t, 'n> {
     /// A list argument and the comma after it.
     fn ids_of(&mut self, function: &str) -> Result<Expr, ParseError> {
         let ids = self.operand(0, Type::List, Subject::Argument { number: 1, function })?;
-        self.close(",")?;
+        self.require(",")?;
         Ok(ids)
     }
 
@@ -538,6 +564,7 @@ impl<'t, 'n> Parser<'t, 'n> {
             let message = message!("expression-queries-cluster", name);
             return Err(self.cursor.parse_error_at(place, message));
         }
+
         let of = if asks.is_about_a_partition() { Some(self.names.parse_partition(&mut self.cursor)?) } else { None };
         Ok(Expr::Asked(Question { asks, of }, field))
     }

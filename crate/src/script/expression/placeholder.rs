@@ -9,20 +9,24 @@ use crate::spelling::excerpt;
 /// The placeholders of an exception.
 pub const EXCEPTION: [&str; 3] = ["class", "message", "cause"];
 
-/// If `text` starts like a placeholder: its name, and the text after its `}` if it has one. Any other brace, as in
-/// `{"id": 1}` or `{}`, is literal.
+/// If `text` starts like a placeholder, returns its name, and the text after its `}` if it has one.
+///
+/// Any other brace, as in `{"id": 1}` or `{}`, is literal.
 pub fn placeholder(text: &str) -> Option<(&str, Option<&str>)> {
     let inside = text.strip_prefix('{')?;
     if let Some((word, after)) = braced(text).filter(|(word, _)| header_name(word).is_some()) {
         return Some((word, Some(after)));
     }
+
+    // A placeholder may compute, as in `{i % 3}`.
     let after = inside.trim_start_matches(|c| is_word(c) || " %+-*".contains(c));
     let word = &inside[..inside.len() - after.len()];
     let is_name = word.trim_start().starts_with(|c: char| c.is_ascii_alphabetic());
-    (is_name && (after.is_empty() || after.starts_with('}'))).then(|| (word, after.strip_prefix('}')))
+    let is_closed_or_last = after.is_empty() || after.starts_with('}');
+    (is_name && is_closed_or_last).then(|| (word, after.strip_prefix('}')))
 }
 
-/// What is between the `{` that `text` starts with and its `}`, if that has no braces, and the text after it.
+/// Splits `{word}rest` into `word` and `rest`. The word must have no braces.
 pub fn braced(text: &str) -> Option<(&str, &str)> {
     let inside = text.strip_prefix('{')?;
     let (word, rest) = inside.split_at(inside.find(['{', '}'])?);
@@ -40,15 +44,17 @@ pub fn header_name(word: &str) -> Option<&str> {
 
 /// The field that a placeholder stands for.
 pub fn record_field(word: &str) -> Option<RecordField> {
-    let header = header_name(word).map(|name| RecordField::Header(name.to_owned()));
-    header.or(RECORD_FIELDS
-        .into_iter()
-        .find_map(|(name, field, _)| (name == word).then_some(field)))
+    if let Some(name) = header_name(word) {
+        return Some(RecordField::Header(name.to_owned()));
+    }
+    let (_, field, _) = RECORD_FIELDS.into_iter().find(|(name, ..)| *name == word)?;
+    Some(field)
 }
 
 /// Whether a statement's value can have this placeholder, in a suitable block.
 pub fn is_known(word: &str) -> bool {
-    record_field(word).is_some() || EXCEPTION.contains(&word) || word.split('%').next().map(str::trim_end) == Some("i")
+    let is_loop_index = word.split('%').next().map(str::trim_end) == Some("i");
+    record_field(word).is_some() || EXCEPTION.contains(&word) || is_loop_index
 }
 
 /// In a pattern, `{n}` is any number.
@@ -62,6 +68,7 @@ impl Cursor<'_> {
     ) -> Result<Option<Vec<Expr>>, ParseError> {
         let place = self.place();
         let Some(quoted) = self.raw_string()? else { return Ok(None) };
+
         let mut parts = Vec::new();
         let mut rest = quoted.text;
         while let Some((c, after)) = quoted.next_character(rest) {
@@ -84,18 +91,20 @@ impl Cursor<'_> {
 
     /// Takes a string in which nothing is replaced, if a quote comes next.
     pub(crate) fn constant(&mut self) -> Result<Option<String>, ParseError> {
-        Ok(self.string_parts(&|_| None)?.map(|mut parts| match parts.pop() {
-            Some(Expr::Value(Value::Text(text))) => text,
-            _ => String::new(),
-        }))
+        // With no placeholder resolved, there is at most one part.
+        let Some(mut parts) = self.string_parts(&|_| None)? else { return Ok(None) };
+        match parts.pop() {
+            Some(Expr::Value(Value::Text(text))) => Ok(Some(text)),
+            _ => Ok(Some(String::new())),
+        }
     }
 
-    /// As [`Cursor::constant`], or else a word.
+    /// Takes a string in which nothing is replaced, or else a word.
     pub(crate) fn constant_or_word(&mut self) -> Result<String, ParseError> {
         Ok(self.constant()?.unwrap_or_else(|| self.run(is_bare).to_string()))
     }
 
-    /// It is no error, because released files may rely on the literal text.
+    /// Warns that a placeholder is not replaced. That is no error, because released files may rely on the literal text.
     pub(crate) fn warn_of_literal(&mut self, place: usize, word: &str) {
         let message = message!("program-literal-placeholder", word = excerpt(word));
         self.warnings.push(self.parse_error_at(place, message));

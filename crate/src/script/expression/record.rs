@@ -19,7 +19,7 @@ pub enum RecordField {
     Topic,
     /// The last header of this name, as `Headers.lastHeader` finds it.
     Header(String),
-    /// Only for a share consumer: 1 at the first delivery.
+    /// The number of deliveries, from 1. Only a share consumer's records have it.
     DeliveryCount,
 }
 
@@ -41,7 +41,7 @@ pub(super) const RECORD_FIELDS: [(&str, RecordField, Type); 6] = [
 ];
 
 impl RecordField {
-    /// `None` for a null, and for a header that the record lacks.
+    /// The field's value in a record. `None` for a null, and for a header that the record lacks.
     pub(crate) fn of(&self, record: &ConsumerRecord, delivery_count: i16) -> Option<Value> {
         let text = |bytes: &Option<Bytes>| Some(Value::Text(String::from_utf8_lossy(bytes.as_ref()?).into_owned()));
         match self {
@@ -50,7 +50,10 @@ impl RecordField {
             RecordField::Offset => Some(Value::Int(record.offset)),
             RecordField::Partition => Some(Value::Int(record.partition.partition.into())),
             RecordField::Topic => Some(Value::Text(record.partition.topic.clone())),
-            RecordField::Header(name) => text(&record.headers.iter().rfind(|(known, _)| known == name)?.1),
+            RecordField::Header(name) => {
+                let (_, value) = record.headers.iter().rfind(|(known, _)| known == name)?;
+                text(value)
+            }
             RecordField::DeliveryCount => Some(Value::Int(delivery_count.into())),
         }
     }

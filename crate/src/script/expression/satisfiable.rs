@@ -27,18 +27,19 @@ const TRANSACTION_STATES: &[&str] =
 impl Expr {
     /// A warning, if this condition cannot become true in an experiment with these programs.
     pub(crate) fn never_holds(&self, programs: &[Program]) -> Option<Message> {
+        if let Some(reason) = (Analysis { has_sends: true }).excludes(self, true) {
+            return Some(message!("never-true", reason));
+        }
+
+        // A condition that sends could make true is still impossible if no program sends.
         let has_sends = programs.iter().any(Program::has_measured_send);
-        let reason = Analysis { has_sends: true }.excludes(self, true);
-        let reason = reason.or_else(|| {
-            Analysis { has_sends }
-                .excludes(self, true)
-                .map(|_| message!("never-any-sends"))
-        })?;
-        Some(message!("never-true", reason))
+        let needs_sends = Analysis { has_sends }.excludes(self, true).is_some();
+        needs_sends.then(|| message!("never-true", reason = message!("never-any-sends")))
     }
 }
 
 impl Program {
+    /// Whether the program may send outside `repeat forever`. Any Java program may.
     fn has_measured_send(&self) -> bool {
         let mut sends = self
             .steps
@@ -66,18 +67,24 @@ impl Analysis {
             Expr::Binary(operator @ (Operator::And | Operator::Or), a, b) => {
                 let a = self.excludes(a, wanted);
                 let b = self.excludes(b, wanted);
-                if (*operator == Operator::And) == wanted { a.or(b) } else { b.and(a) }
+                // One impossible operand rules out a true `and`, and a false `or`.
+                let needs_both = (*operator == Operator::And) == wanted;
+                if needs_both { a.or(b) } else { b.and(a) }
             }
             Expr::Binary(operator, a, b) => {
                 let operator = if wanted { *operator } else { opposite(*operator) };
-                let unknown = || unknown_text(a, b).or_else(|| unknown_text(b, a));
-                let unknown = (operator == Operator::Equal).then(unknown).flatten();
-                unknown.or_else(|| self.out_of_range(operator, a, b))
+                if operator == Operator::Equal
+                    && let Some(reason) = unknown_text(a, b).or_else(|| unknown_text(b, a))
+                {
+                    return Some(reason);
+                }
+                self.out_of_range(operator, a, b)
             }
             _ => None,
         }
     }
 
+    /// A reason, if no values in the ranges of `a` and `b` make the comparison true.
     fn out_of_range(self, operator: Operator, a: &Expr, b: &Expr) -> Option<Message> {
         let a = self.range(a);
         let b = self.range(b);
@@ -128,7 +135,8 @@ fn is_scripted(list: &Expr) -> bool {
     }
 }
 
-fn opposite(comparison: Operator) -> Operator {
+/// The comparison that is true exactly when this one is false.
+pub(crate) fn opposite(comparison: Operator) -> Operator {
     match comparison {
         Operator::Equal => Operator::NotEqual,
         Operator::NotEqual => Operator::Equal,
@@ -148,9 +156,10 @@ fn unknown_text(state: &Expr, text: &Expr) -> Option<Message> {
         Observation::Transaction(TransactionObservation::State) => ("transaction_state", TRANSACTION_STATES),
         _ => return None,
     };
-    (!known.contains(&text.as_str())).then(|| {
-        message!("never-this-state", function, text = excerpt(text))
-            .suggesting(text, known.iter().copied())
-            .with_detail(&message!("never-known-states", values = known.join(", ")))
-    })
+    if known.contains(&text.as_str()) {
+        return None;
+    }
+
+    let message = message!("never-this-state", function, text = excerpt(text)).suggesting(text, known.iter().copied());
+    Some(message.with_detail(&message!("never-known-states", values = known.join(", "))))
 }

@@ -34,7 +34,7 @@ impl StatementKind {
         }
     }
 
-    /// The condition that it tests or waits for.
+    /// The condition that the statement tests or waits for.
     pub(crate) fn condition(&self) -> Option<&Expr> {
         match self {
             StatementKind::If { condition, .. }
@@ -46,7 +46,7 @@ impl StatementKind {
         }
     }
 
-    /// Whether it is `repeat forever`.
+    /// Whether the statement is `repeat forever`.
     pub(crate) fn is_endless(&self) -> bool {
         matches!(self, StatementKind::RepeatUntil { condition, .. } if *condition == NEVER)
     }
@@ -60,7 +60,7 @@ impl StatementKind {
 }
 
 impl Program {
-    /// The topics that it sends to or reads, in order of first use.
+    /// The topics that the program sends to or reads, in order of first use.
     pub(crate) fn topics(&self) -> Vec<String> {
         let mut topics = Vec::new();
         let used = self.steps.iter().flat_map(|step| match &step.what {
@@ -83,7 +83,7 @@ impl Program {
         before.filter(move |(_, what)| what.block_end().is_some_and(|end| step <= end))
     }
 
-    /// The last step of the statement at `step`. That of an `if` or a `try` includes its `else` or `catch` blocks.
+    /// The last step of the statement at `step`. An `if` includes its `else` blocks, and a `try` its `catch`.
     pub(crate) fn statement_end(&self, step: usize) -> usize {
         let what = |index: usize| self.steps.get(index).map(|step| &step.what);
         let mut end = what(step).and_then(StatementKind::block_end).unwrap_or(step);
@@ -98,6 +98,7 @@ impl Program {
         let (_, head) = self
             .blocks_around(step)
             .rfind(|(_, head)| matches!(head, StatementKind::Try { .. }))?;
+        // The `End` of the `try` is followed by the `Catch`, and then by its body.
         Some(head.block_end()? + 2)
     }
 

@@ -45,11 +45,12 @@ pub struct JavaListing {
 }
 
 impl Program {
-    /// The listing of `Experiment::java`, as far as it is known without the other clients. For a raw client, a comment.
+    /// The listing of `Experiment::java`, as far as it is known without the other clients. A raw client gets a comment.
     pub fn as_java(&self, client: &Client) -> Vec<JavaLine> {
         if client.kind == ClientKind::Raw {
             return vec![JavaLine { text: "// kafka-clients cannot send raw requests.".to_string(), of: None }];
         }
+
         let alone = Surroundings { programs: std::slice::from_ref(self), ..Surroundings::default() };
         let listing = Writer::translate(self, client, &alone, &[]).listing();
         listing
@@ -64,7 +65,7 @@ impl Program {
 pub(crate) struct Surroundings<'a> {
     pub name: &'a str,
     pub title: &'a str,
-    /// One for each broker.
+    /// The configuration of each broker.
     pub broker_configs: &'a [&'a BTreeMap<String, String>],
     pub topics: &'a [Topic],
     pub clients: &'a [Client],
@@ -73,7 +74,7 @@ pub(crate) struct Surroundings<'a> {
 }
 
 impl Surroundings<'_> {
-    /// `None` for an unknown client, a raw client, or a client without a program.
+    /// A client's script in Java. `None` for an unknown client, a raw client, or a client without a script.
     pub fn java(&self, client: &str) -> Option<JavaListing> {
         // The first pass finds out which signals and counters the programs share.
         let first_pass = self
@@ -81,6 +82,7 @@ impl Surroundings<'_> {
             .iter()
             .filter_map(|client| self.translate(&client.name, &[]));
         let peers: Vec<Peer> = first_pass.map(Writer::into_peer).collect();
+
         let writer = self.translate(client, &peers)?;
         let listing = writer.listing();
         let class_name = file::class_name(self, client);
@@ -119,6 +121,7 @@ fn highlighted(listing: &[Line], line: u32) -> usize {
         .filter_map(|java| java.of)
         .filter(|of| *of >= line)
         .min();
+
     let Some(next) = next else { return listing.len().saturating_sub(1) };
     let candidates = listing.iter().enumerate().filter(|(_, java)| java.of == Some(next));
     candidates

@@ -22,7 +22,7 @@ mod statement;
 pub use java::{JavaLine, JavaListing};
 pub(crate) use java::{Surroundings, string_literal};
 pub use parse::Announced;
-pub(crate) use parse::{HANDLED, Parsed, STATEMENTS, parse_all};
+pub(crate) use parse::{HANDLED, STATEMENTS, parse_all};
 use plugins::{Interceptor, PartitionerRules};
 pub use source::JavaProgram;
 pub(crate) use source::ProgramSource;
@@ -37,7 +37,7 @@ pub use crate::compat::script::parse_program as parse;
 /// A client's program: its lines as the reader sees them, and what they do.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Program {
-    /// Whose program it is.
+    /// The name of the client that runs the program.
     pub client: String,
     pub lines: Vec<String>,
     pub steps: Vec<Step>,
@@ -63,7 +63,7 @@ impl Program {
         }
     }
 
-    /// Whether it processes records, itself or in its workers.
+    /// Whether the program processes records, itself or in its workers.
     pub(crate) fn handles_records(&self) -> bool {
         self.kept.iter().any(|(_, kind)| *kind == QueryKind::Records)
     }
@@ -77,7 +77,7 @@ impl Program {
         }
     }
 
-    /// That of the first such step.
+    /// The time for each record, at the first step that has one.
     pub(crate) fn processing_time(&self) -> Duration {
         (0..self.steps.len())
             .find_map(|step| self.processing_time_at(step))
@@ -98,7 +98,7 @@ impl Program {
     }
 
     pub fn producer_plugins(&self) -> ProducerPlugins {
-        let interceptor = |one: &Interceptor| Box::new(one.clone()) as Box<dyn ProducerInterceptor>;
+        let interceptor = |rules: &Interceptor| Box::new(rules.clone()) as Box<dyn ProducerInterceptor>;
         ProducerPlugins {
             partitioner: self.partitioner.as_ref().map(Partitioner::boxed),
             interceptors: self.interceptors.iter().map(interceptor).collect(),
@@ -106,7 +106,7 @@ impl Program {
     }
 
     pub fn consumer_plugins(&self) -> ConsumerPlugins {
-        let interceptor = |one: &Interceptor| Box::new(one.clone()) as Box<dyn ConsumerInterceptor>;
+        let interceptor = |rules: &Interceptor| Box::new(rules.clone()) as Box<dyn ConsumerInterceptor>;
         ConsumerPlugins { interceptors: self.interceptors.iter().map(interceptor).collect() }
     }
 }
@@ -117,23 +117,23 @@ pub struct Step {
     /// Index into [`Program::lines`].
     pub line: u32,
     pub what: StatementKind,
-    /// The `on` lines below it.
+    /// The `on` lines below the statement.
     pub callbacks: Vec<Callback>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StatementKind {
-    /// `end` is the index of the [`StatementKind::End`] that belongs to it.
+    /// A loop with a count. `end` is the index of its [`StatementKind::End`].
     Repeat {
         times: u64,
         every: Duration,
         end: u32,
     },
-    /// As [`StatementKind::Repeat`], once for each record of the last poll, drain or select.
+    /// A loop over the records of the last poll, drain or select.
     ForEachRecord {
         end: u32,
     },
-    /// `head` is the index of the first step of its block.
+    /// The end of a block. `head` is the index of the block's first step.
     End {
         head: u32,
     },
@@ -182,7 +182,7 @@ pub enum StatementKind {
         /// Index into [`Program::kept`].
         kept: u32,
     },
-    /// Its topics do not have the run's suffix.
+    /// An admin client's call. Its topics do not have the run's suffix.
     Admin(AdminCommand),
     RepeatUntil {
         condition: Expr,
@@ -205,7 +205,7 @@ pub enum StatementKind {
         client: String,
     },
     Crash,
-    /// A key without a value is removed from the client's config.
+    /// Restarts the client with changed settings. A key without a value is removed from its config.
     Restart {
         config: BTreeMap<String, Option<String>>,
         after: Duration,
@@ -238,7 +238,7 @@ pub struct SendRecord {
     pub topic: String,
     pub key: Option<Datum>,
     pub value: Option<Datum>,
-    /// Not validated: the partition may not exist.
+    /// The partition is not validated, so it may not exist.
     pub partition: Option<i32>,
     /// Milliseconds since the epoch.
     pub timestamp: Option<i64>,
@@ -292,10 +292,10 @@ impl On {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Action {
-    /// Index into [`Program::counters`].
+    /// Increments the counter with this index in [`Program::counters`].
     Count(u32),
     Print(Template),
-    /// Only in a rebalance listener.
+    /// Commits the consumer's positions. Only a rebalance listener can.
     CommitSync,
     /// Only in `on assigned`: seeks to the offsets saved in this table of [`Program::tables`].
     SeekToSaved(u32),
@@ -317,7 +317,7 @@ pub struct RawSend {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Number {
     Is(i64),
-    /// `{i}`.
+    /// The loop's iteration, written as `{i}`.
     Turn,
 }
 
@@ -359,7 +359,7 @@ impl Template {
         self.fill_with(iteration, words, None)
     }
 
-    /// As [`Template::fill`], also with the fields of a record and its delivery count.
+    /// Like [`Template::fill`], also with the fields of a record and its delivery count.
     pub(crate) fn fill_with(
         &self,
         iteration: u64,
@@ -379,9 +379,8 @@ impl Template {
                     filled.extend(field.of(record, delivery_count).map(|value| value.to_string()));
                 }
                 None => {
-                    filled += &modulus(word)
-                        .map_or(iteration, |modulus| iteration % modulus)
-                        .to_string()
+                    let number = modulus(word).map_or(iteration, |modulus| iteration % modulus);
+                    filled += &number.to_string();
                 }
             }
             rest = after;

@@ -1,6 +1,6 @@
 //! Parses a program, line by line. An error in one line does not hide the errors in the others.
 
-use super::{ConsumerCall, On, Program, StatementKind, Step};
+use super::{ConsumerCall, On, Program, SendRecord, StatementKind, Step};
 use crate::message::{Message, message};
 use crate::node::Duration;
 use crate::pasted::half_width;
@@ -90,13 +90,13 @@ const ERRORS_MAX: usize = 20;
 const DEPTH_MAX: usize = 32;
 
 pub(crate) struct Parsed {
-    /// If there are errors, it must not be run, but it still declares its names.
+    /// With errors, the program must not be run, but it still declares its names.
     pub program: Program,
     pub errors: Vec<ParseError>,
     pub warnings: Vec<ParseError>,
 }
 
-/// As [`Program::parse`], with all errors.
+/// Parses the program of `client`, and returns all its errors and warnings.
 pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> Parsed {
     let mut parser = Parser {
         names,
@@ -109,6 +109,7 @@ pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Name
         invalid_at: None,
         errors: Vec::new(),
     };
+
     let mut warnings = Vec::new();
     for (number, line) in (1..).zip(text.lines().map(str::trim_end)) {
         let mut cursor = Cursor::new(number, without_comment(line));
@@ -120,7 +121,8 @@ pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Name
             break;
         }
     }
-    // An invalid line may be the one that these checks miss.
+
+    // These checks could mistake an invalid line for a missing one, so they need a program without errors.
     if parser.errors.is_empty() {
         parser.close_blocks(0);
         let errors = [parser.check_partitioner(), parser.check_block_order()];
@@ -133,6 +135,13 @@ pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Name
     Parsed { program: parser.program, errors: parser.errors, warnings }
 }
 
+/// The most recent statement, to which `on` lines belong.
+#[derive(Clone, Copy)]
+struct LastStatement {
+    depth: usize,
+    step: u32,
+}
+
 struct Parser<'a> {
     names: &'a Names<'a>,
     kind: ClientKind,
@@ -141,8 +150,7 @@ struct Parser<'a> {
     program: Program,
     /// The steps of the blocks that are open, outermost first; a line's depth is how many there are.
     open: Vec<u32>,
-    /// Depth and step of the line before, for `on ok`, which belongs to a send.
-    last: Option<(usize, u32)>,
+    last: Option<LastStatement>,
     /// The leading whitespace of each level of indentation, up to that of the previous line.
     indents: Vec<String>,
     /// The depth of the previous statement, if it was invalid. Its `on` lines are skipped.
@@ -151,7 +159,7 @@ struct Parser<'a> {
 }
 
 impl Parser<'_> {
-    /// The cursor is at the start of `text`, and ends before its comment.
+    /// Parses one line. The cursor is at the start of `text`, and ends before its comment.
     fn line(&mut self, text: &str, cursor: &mut Cursor<'_>) -> Result<(), ParseError> {
         let index = self.program.lines.len() as u32;
         let code = cursor.rest();
@@ -159,55 +167,74 @@ impl Parser<'_> {
         if cursor.is_at_end() {
             return Ok(());
         }
+
         let Some(depth) = self.depth_of(&code[..cursor.place()]) else {
             return Err(cursor.parse_error(message!("program-unmatched-indentation")));
         };
+
         if self.plugin(cursor, index, depth)? {
             return expect_end(cursor);
         }
-        if cursor.clone().take_word("on") && cursor.rest()[2..].starts_with(char::is_whitespace) {
+        let is_callback = cursor.clone().take_word("on") && cursor.rest()[2..].starts_with(char::is_whitespace);
+        if is_callback {
             let is_skipped = self.invalid_at.is_some_and(|statement| depth > statement);
             return if is_skipped { Ok(()) } else { self.callback(cursor, index, depth) };
         }
+
         if depth > self.open.len() {
             return Err(cursor.parse_error(message!("program-unexpected-indentation")));
         }
         self.close_blocks(depth);
+        match self.whole_statement(cursor, depth) {
+            Ok(what) => {
+                self.invalid_at = None;
+                self.add_step(what, index, depth);
+                Ok(())
+            }
+            Err(error) => {
+                self.invalid_at = Some(depth);
+                self.add_step(placeholder_for(code), index, depth);
+                Err(error)
+            }
+        }
+    }
+
+    /// A statement that must reach the end of its line.
+    fn whole_statement(&mut self, cursor: &mut Cursor<'_>, depth: usize) -> Read<StatementKind> {
+        if depth > DEPTH_MAX {
+            return Err(cursor.parse_error(message!("program-too-deep", max = DEPTH_MAX)));
+        }
+        let what = self.statement(cursor)?;
+        expect_end(cursor)?;
+        Ok(what)
+    }
+
+    fn add_step(&mut self, what: StatementKind, line: u32, depth: usize) {
         let step = self.program.steps.len() as u32;
-        let parsed = match depth > DEPTH_MAX {
-            true => Err(cursor.parse_error(message!("program-too-deep", max = DEPTH_MAX))),
-            false => self
-                .statement(cursor)
-                .and_then(|what| expect_end(cursor).map(|()| what)),
-        };
-        self.invalid_at = parsed.is_err().then_some(depth);
-        let (what, result) = match parsed {
-            Ok(what) => (what, Ok(())),
-            Err(error) => (placeholder_for(code), Err(error)),
-        };
         if what.block_end().is_some() {
             self.open.push(step);
         }
-        self.program
-            .steps
-            .push(Step { line: index, what, callbacks: Vec::new() });
-        self.last = Some((depth, step));
-        result
+        self.program.steps.push(Step { line, what, callbacks: Vec::new() });
+        self.last = Some(LastStatement { depth, step });
     }
 
     /// The level of a line with this leading whitespace. The first line is at level 0, however it is indented.
+    ///
+    /// Returns `None` if the whitespace neither matches an open level nor extends the innermost one.
     fn depth_of(&mut self, indent: &str) -> Option<usize> {
-        match self.indents.iter().position(|known| known == indent) {
-            Some(depth) => self.indents.truncate(depth + 1),
-            None if self
-                .indents
-                .last()
-                .is_none_or(|outer| indent.starts_with(outer.as_str())) =>
-            {
-                self.indents.push(indent.to_string());
-            }
-            None => return None,
+        if let Some(depth) = self.indents.iter().position(|known| known == indent) {
+            self.indents.truncate(depth + 1);
+            return Some(depth);
         }
+
+        let is_deeper = self
+            .indents
+            .last()
+            .is_none_or(|outer| indent.starts_with(outer.as_str()));
+        if !is_deeper {
+            return None;
+        }
+        self.indents.push(indent.to_string());
         Some(self.indents.len() - 1)
     }
 
@@ -221,6 +248,7 @@ impl Parser<'_> {
                 let message = message!("program-empty-block");
                 self.errors.push(ParseError { line: *line + 1, column: 1, message });
             }
+
             what.set_block_end(end);
             let line = *line;
             self.program
@@ -240,6 +268,7 @@ impl Parser<'_> {
             return Err(cursor.parse_error_at(place, message!("program-misplaced-increment", word)));
         }
         self.reject_if_share(cursor, place, share::keyword_problem(word))?;
+
         match word {
             "repeat" => self.repeat(cursor),
             "if" => Ok(StatementKind::If { condition: self.block_condition(cursor)?, end: 0 }),
@@ -258,12 +287,16 @@ impl Parser<'_> {
             "for" => self.for_each_record(cursor),
             "db" => self.database(cursor),
             "produce_raw" => self.produce_raw(cursor, None),
-            "send" => self.send(cursor, false),
-            "await" if cursor.take_word("send") => self.send(cursor, true),
-            "await" if cursor.is_at_end() => match self.has_sent() {
-                true => Ok(StatementKind::Await),
-                false => Err(cursor.parse_error_at(place, message!("program-await-without-send"))),
-            },
+            "send" => self.send(cursor).map(StatementKind::Send),
+            "await" if cursor.take_word("send") => {
+                Ok(StatementKind::Send(SendRecord { awaited: true, ..self.send(cursor)? }))
+            }
+            "await" if cursor.is_at_end() => {
+                if !self.has_sent() {
+                    return Err(cursor.parse_error_at(place, message!("program-await-without-send")));
+                }
+                Ok(StatementKind::Await)
+            }
             "await" => Err(cursor.parse_error(message!("program-not-awaitable"))),
             "print" => self.print(cursor),
             "construct" => self.construct(cursor),
@@ -315,13 +348,16 @@ impl Parser<'_> {
 
     fn wait(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, ParseError> {
         if cursor.take_word("until") {
+            // Only an admin client can query the cluster.
+            let queries_cluster = self.kind == ClientKind::Admin;
             return self
-                .condition(cursor, self.kind == ClientKind::Admin)
+                .condition_with(cursor, queries_cluster)
                 .map(StatementKind::WaitUntil);
         }
         if !cursor.take_word("for") {
             return span(cursor).map(StatementKind::Wait);
         }
+
         let place = cursor.place();
         let client = self.names.parse_client(cursor)?;
         if client == self.program.client {
@@ -349,7 +385,7 @@ impl Parser<'_> {
             .any(|step| matches!(step.what, StatementKind::Send(_) | StatementKind::Await))
     }
 
-    /// `construct producer(acks=1, client.id="a b")`.
+    /// Reads the rest of `construct producer(acks=1, client.id="a b")`.
     fn construct(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, ParseError> {
         let place = cursor.place();
         let kind = match cursor.run(is_name) {
@@ -358,9 +394,8 @@ impl Parser<'_> {
             "share-consumer" => ClientKind::ShareConsumer,
             "admin" => ClientKind::Admin,
             _ => {
-                return Err(
-                    cursor.parse_error_at(place, expected_one_of(&["producer", "consumer", "share-consumer", "admin"]))
-                );
+                let message = expected_one_of(&["producer", "consumer", "share-consumer", "admin"]);
+                return Err(cursor.parse_error_at(place, message));
             }
         };
         Ok(StatementKind::Construct { kind, config: control::client_config(cursor)? })
@@ -368,8 +403,8 @@ impl Parser<'_> {
 
     /// The statement right above an `on` line, if it accepts that kind of callback.
     fn callback_target(&mut self, on: On, depth: usize) -> Option<&mut Step> {
-        let (of, step) = self.last?;
-        let step = self.program.steps.get_mut(step as usize)?;
+        let last = self.last?;
+        let step = self.program.steps.get_mut(last.step as usize)?;
         let fits = match step.what {
             StatementKind::Consumer(ConsumerCall::Subscribe(_) | ConsumerCall::SubscribePattern(_)) => on != On::Throw,
             _ if On::REBALANCE.contains(&on) => false,
@@ -385,7 +420,7 @@ impl Parser<'_> {
             | StatementKind::Transaction(_) => on != On::Throw,
             _ => false,
         };
-        (fits && depth == of + 1).then_some(step)
+        (fits && depth == last.depth + 1).then_some(step)
     }
 }
 
@@ -393,12 +428,16 @@ impl Program {
     /// Parses the program of `client`, and returns its first error.
     pub(crate) fn parse(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> Result<Program, ParseError> {
         let Parsed { program, errors, .. } = parse_all(client, kind, text, names);
-        errors.into_iter().next().map_or(Ok(program), Err)
+        match errors.into_iter().next() {
+            Some(error) => Err(error),
+            None => Ok(program),
+        }
     }
 
     /// An error at the first character of a statement.
     pub(crate) fn error_at(&self, step: &Step, message: Message) -> ParseError {
-        Cursor::new(step.line + 1, self.lines.get(step.line as usize).map_or("", String::as_str)).parse_error(message)
+        let line = self.lines.get(step.line as usize).map_or("", String::as_str);
+        Cursor::new(step.line + 1, line).parse_error(message)
     }
 }
 
@@ -422,11 +461,11 @@ pub(super) fn without_comment(text: &str) -> &str {
 
 /// The index of `name` in `names`. A new name is appended.
 fn index_of(names: &mut Vec<String>, name: &str) -> u32 {
-    let at = names.iter().position(|known| known == name).unwrap_or(names.len());
-    if at == names.len() {
-        names.push(name.to_string());
+    if let Some(index) = names.iter().position(|known| known == name) {
+        return index as u32;
     }
-    at as u32
+    names.push(name.to_string());
+    (names.len() - 1) as u32
 }
 
 fn expect(cursor: &mut Cursor<'_>, token: &str) -> Result<(), ParseError> {

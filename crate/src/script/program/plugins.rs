@@ -23,9 +23,11 @@ pub enum Key {
     Any,
 }
 
+/// The partition that a rule selects.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum To {
     Partition(i32),
+    /// One of these partitions, by the hash of the key.
     Hash(Vec<i32>),
 }
 
@@ -52,10 +54,10 @@ impl Partitioner for PartitionerRules {
         let key = record.key.as_deref();
         match self.rule_for(key) {
             Some((_, To::Partition(partition))) => *partition,
-            Some((_, To::Hash(over))) => {
-                let count = i32::try_from(over.len()).unwrap_or(i32::MAX);
-                let at = usize::try_from(partition_for_key(key.unwrap_or_default(), count)).ok();
-                at.and_then(|at| over.get(at)).copied().unwrap_or(0)
+            Some((_, To::Hash(partitions))) => {
+                let count = i32::try_from(partitions.len()).unwrap_or(i32::MAX);
+                let index = usize::try_from(partition_for_key(key.unwrap_or_default(), count)).ok();
+                index.and_then(|index| partitions.get(index)).copied().unwrap_or(0)
             }
             // Unreachable for a parsed program: its last rule matches every key.
             None => 0,
@@ -83,6 +85,7 @@ pub struct Calls {
     pub errors: u64,
 }
 
+/// An `on` line of an interceptor.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hook {
     pub when: When,
@@ -90,6 +93,7 @@ pub struct Hook {
     pub line: u32,
 }
 
+/// The event at which a hook runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum When {
     Configure,
@@ -100,6 +104,7 @@ pub enum When {
     Close,
 }
 
+/// What a hook does.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Does {
     Print(Template),
@@ -137,12 +142,15 @@ impl Interceptor {
 
     /// The prefix that this interceptor adds to a value; empty if it throws.
     fn prefix(&self) -> String {
-        let throws = self.hooks(When::Send).any(|does| matches!(does, Does::Throw(_)));
-        let prefixes = self.hooks(When::Send).filter_map(|does| match does {
-            Does::Prefix(prefix) if !throws => Some(prefix.as_str()),
-            _ => None,
-        });
-        prefixes.collect::<Vec<&str>>().into_iter().rev().collect()
+        let mut combined = String::new();
+        for does in self.hooks(When::Send) {
+            match does {
+                Does::Throw(_) => return String::new(),
+                Does::Prefix(prefix) => combined.insert_str(0, prefix),
+                Does::Print(_) | Does::Header(..) => {}
+            }
+        }
+        combined
     }
 }
 
@@ -193,6 +201,7 @@ impl ProducerInterceptor for Interceptor {
             ("partition", partition.to_string()),
             ("offset", metadata.offset.to_string()),
         ];
+
         match exception {
             None => {
                 self.calls.acks += 1;
@@ -225,8 +234,8 @@ impl ConsumerInterceptor for Interceptor {
         records: Vec<ConsumerRecord>,
         console: &mut Console,
     ) -> Result<Vec<ConsumerRecord>, Exception> {
-        self.run(When::Consume, &[("count", records.len().to_string())], console)
-            .map(|()| records)
+        self.run(When::Consume, &[("count", records.len().to_string())], console)?;
+        Ok(records)
     }
 
     fn close(&mut self, console: &mut Console) {

@@ -1,7 +1,8 @@
 //! A client's program is a script or Java.
 //!
-//! Released code constructs [`Program`] and `Experiment` field by field, so neither can gain a field, and `steplog list --json`
-//! prints the steps. Java is therefore stored as a single step. Only this file reads or writes that step.
+//! Released code constructs [`Program`] and `Experiment` field by field, so neither can gain a field, and
+//! `steplog list --json` prints the steps. Java is therefore stored as a single step. Only this file reads or writes
+//! that step.
 
 use serde::{Deserialize, Serialize};
 
@@ -31,28 +32,29 @@ impl<'a> ProgramSource<'a> {
 pub struct JavaProgram {
     /// The program's own listing, then those whose classes it uses.
     pub(crate) files: Vec<Source>,
-    /// Since t = 0.
+    /// When the process starts, since t = 0.
     pub(crate) start_at: Duration,
-    /// When it gets Ctrl-C, since t = 0.
+    /// When the process gets Ctrl-C, since t = 0.
     pub(crate) stop_at: Option<Duration>,
-    /// The run does not wait for it to end.
+    /// The run does not wait for the program to end.
     pub(crate) is_endless: bool,
-    /// How long after its first, second… exit with an error it starts again. With any, such an exit does not fail the run.
+    /// For each exit with an error, in order, the delay until the program starts again. If there are any, such an exit
+    /// does not fail the run.
     pub(crate) restart_after: Vec<Duration>,
     /// How long the supplied `handle` takes. The times repeat by offset.
     pub(crate) processing: Vec<Duration>,
     /// A poll that finds no record waits at least this long.
     pub(crate) min_poll: Duration,
-    /// A declared producer without a program, which stands for the first one that it creates.
+    /// A declared producer without a program, which stands for the first producer that this program creates.
     pub(crate) producer: Option<String>,
-    /// Those of the database that are known from the start.
+    /// The database's tables that are known from the start.
     pub(crate) tables: Vec<String>,
-    /// Settings of its clients that replace the program's own: the file's `fixed`, and the reader's.
+    /// Client settings that replace the program's own: the file's `fixed`, and the reader's.
     pub(crate) fixed: BTreeMap<String, String>,
 }
 
 impl JavaProgram {
-    /// It starts at once, and runs until it ends.
+    /// A program that starts at once, and runs until it ends.
     pub(crate) fn new(files: Vec<Source>) -> JavaProgram {
         JavaProgram {
             files,
@@ -75,13 +77,8 @@ impl JavaProgram {
     }
 
     pub(crate) fn into_program(self, client: &str) -> Program {
-        let lines = self
-            .files
-            .iter()
-            .take(1)
-            .flat_map(|file| file.text.lines())
-            .map(str::to_owned)
-            .collect();
+        let text = self.files.first().map_or("", |file| &file.text);
+        let lines = text.lines().map(str::to_owned).collect();
         let tables = self.tables.clone();
         let steps = vec![Step { line: 0, what: StatementKind::Java(self), callbacks: Vec::new() }];
         Program { client: client.to_owned(), lines, steps, tables, ..Program::default() }
@@ -96,12 +93,12 @@ impl Program {
         }
     }
 
-    /// Whether it creates, configures and closes its clients itself. Otherwise the run mode starts them for it.
+    /// Whether the program creates, configures and closes its clients itself. Otherwise the run mode starts them.
     pub(crate) fn creates_clients(&self) -> bool {
         self.source().java().is_some()
     }
 
-    /// Another declared client that receives its sends.
+    /// Another declared client that receives the program's sends.
     pub(crate) fn producer(&self) -> Option<&str> {
         match self.source() {
             ProgramSource::Script(script) => script.used_producer(),

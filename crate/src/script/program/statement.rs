@@ -11,7 +11,7 @@ use crate::script::expression::Expr;
 /// The timeout of each `poll()` in `poll until`.
 pub(crate) const POLL_UNTIL_TIMEOUT: Duration = Duration::from_ms(250);
 
-/// Without a pause, a loop whose body never waits would stop the virtual clock.
+/// The shortest pause of a loop without a count. Without one, a body that never waits would stop the virtual clock.
 pub(crate) const INTERVAL_MIN: Duration = Duration::from_ms(1);
 
 /// The pause between two attempts of a query with `until`.

@@ -1,7 +1,8 @@
 //! Reads the names of what a run measures: lists of sends, fields of batches, stored results and counters.
 
 use super::{CODEC, Parser, Typed, measures};
-use crate::message::message;
+use crate::message::{Message, message};
+use crate::script::QueryKind;
 use crate::script::expression::record::RECORD_FIELDS;
 use crate::script::expression::{AnswerField, BatchField, Expr, Ids, Texts, Type};
 use crate::script::syntax::ParseError;
@@ -20,6 +21,7 @@ impl Parser<'_, '_> {
                 .suggesting(spelt, BatchField::ALL.iter().map(|(field, _)| *field).chain([CODEC]));
             return Err(self.cursor.parse_error_at(place, message));
         }
+
         let topic = if self.cursor.take("(") { Some(self.topic()?) } else { None };
         Ok(match field {
             Some(field) => (Expr::Batch(field, topic), Type::List),
@@ -30,10 +32,11 @@ impl Parser<'_, '_> {
     /// A topic of the experiment and the closing parenthesis.
     fn topic(&mut self) -> Result<String, ParseError> {
         let topic = self.names.parse_topic(&mut self.cursor)?.to_string();
-        self.close(")")?;
+        self.require(")")?;
         Ok(topic)
     }
 
+    /// Resolves a name that is not followed by arguments.
     pub(super) fn measure(&mut self, place: usize, name: &str) -> Result<Typed, ParseError> {
         if let Some((_, ids)) = Ids::ALL.iter().find(|(spelt, _)| *spelt == name) {
             return Ok((Expr::Ids(*ids), Type::List));
@@ -41,48 +44,64 @@ impl Parser<'_, '_> {
         if let Some((_, texts)) = Texts::ALL.iter().find(|(spelt, _)| *spelt == name) {
             return Ok((Expr::Texts(*texts), Type::Texts));
         }
-        if let Some((answer, field)) = name.split_once('.')
-            && self.names.answers.contains(&answer)
-        {
-            if let Some((_, field)) = AnswerField::ALL.iter().find(|(spelt, _)| *spelt == field) {
-                return Ok((Expr::Answers(answer.to_string(), *field), Type::List));
+
+        if let Some((result, field)) = name.split_once('.') {
+            let error = |message| self.cursor.parse_error_at(place, message);
+            if self.names.answers.contains(&result) {
+                return response_field(result, field).map_err(error);
             }
-            let message = message!("expression-unknown-response-field", field)
-                .suggesting(field, AnswerField::ALL.map(|(spelt, _)| spelt));
-            return Err(self.cursor.parse_error_at(place, message));
-        }
-        if let Some((kept, field)) = name.split_once('.')
-            && let Some((_, asks)) = self.names.kept.iter().find(|(known, _)| *known == kept)
-        {
-            if let Some((_, field, found)) = asks.fields().find(|(spelt, ..)| *spelt == field) {
-                return Ok((Expr::Kept(kept.to_string(), field), found));
+            if let Some((_, query)) = self.names.kept.iter().find(|(known, _)| *known == result) {
+                return result_field(result, *query, field).map_err(error);
             }
-            let fields: Vec<&str> = asks.fields().map(|(spelt, ..)| spelt).collect();
-            let known = message!("expression-result-fields", fields = fields.join(", "));
-            let unknown = message!("expression-unknown-result-field", kept, field).suggesting(field, fields);
-            return Err(self.cursor.parse_error_at(place, unknown.with_detail(&known)));
         }
         if self.names.counters.contains(&name) {
             return Ok((Expr::Counter(name.to_string()), Type::Number));
         }
+        Err(self.cursor.parse_error_at(place, self.unknown_measure(name)))
+    }
+
+    fn unknown_measure(&self, name: &str) -> Message {
         if name == "leader" {
             let topic = self.names.topics.first().map_or("TOPIC", |(topic, _)| *topic);
-            let message = match self.observes() || self.names.asks {
-                true => message!("expression-leader-needs-argument", topic),
-                false => message!("expression-leader-needs-query", topic),
+            return if self.observes() || self.names.asks {
+                message!("expression-leader-needs-argument", topic)
+            } else {
+                message!("expression-leader-needs-query", topic)
             };
-            return Err(self.cursor.parse_error_at(place, message));
         }
-        let of_record = RECORD_FIELDS
-            .map(|(name, ..)| name)
-            .into_iter()
-            .filter(|_| self.has_record());
+
+        let mut known: Vec<&str> = measures().collect();
+        known.extend(&self.names.counters);
+        if self.has_record() {
+            known.extend(RECORD_FIELDS.map(|(name, ..)| name));
+        }
+
         let unknown = message!("expression-unknown-measure", name = excerpt(name));
-        let message = match nearest(name, measures().chain(self.names.counters.iter().copied()).chain(of_record)) {
+        match nearest(name, known) {
+            Some(nearest) => message!("did-you-mean", message = unknown, nearest),
             None if self.has_record() => unknown.with_detail(&message!("expression-needs-quotes")),
             None => unknown,
-            Some(nearest) => message!("did-you-mean", message = unknown, nearest),
-        };
-        Err(self.cursor.parse_error_at(place, message))
+        }
     }
+}
+
+/// A field of the responses that a raw client stores under the name `responses`.
+fn response_field(responses: &str, field: &str) -> Result<Typed, Message> {
+    if let Some((_, field)) = AnswerField::ALL.iter().find(|(spelt, _)| *spelt == field) {
+        return Ok((Expr::Answers(responses.to_string(), *field), Type::List));
+    }
+    let known = AnswerField::ALL.map(|(spelt, _)| spelt);
+    Err(message!("expression-unknown-response-field", field).suggesting(field, known))
+}
+
+/// A field of the result of a query, which is stored under the name `kept`.
+fn result_field(kept: &str, query: QueryKind, field: &str) -> Result<Typed, Message> {
+    if let Some((_, field, found)) = query.fields().find(|(spelt, ..)| *spelt == field) {
+        return Ok((Expr::Kept(kept.to_string(), field), found));
+    }
+
+    let fields: Vec<&str> = query.fields().map(|(spelt, ..)| spelt).collect();
+    let known = message!("expression-result-fields", fields = fields.join(", "));
+    let unknown = message!("expression-unknown-result-field", kept, field).suggesting(field, fields);
+    Err(unknown.with_detail(&known))
 }

@@ -10,6 +10,7 @@ use crate::wire::api;
 
 impl Parser<'_, '_> {
     pub(super) fn is_observation(&self, function: &str) -> bool {
+        // `keys` of a table is also a function of facts.
         let is_of_table = function == "keys" && self.names.tables.contains(&self.cursor.clone().run(is_identifier));
         self.observes() && !is_of_table && signatures().any(|(name, ..)| name == function)
     }
@@ -21,14 +22,14 @@ impl Parser<'_, '_> {
         while let Some((_, observation, parameters, result)) = named.next() {
             for parameter in parameters.iter().skip(arguments.len()) {
                 if !arguments.is_empty() {
-                    self.close(",")?;
+                    self.require(",")?;
                 }
                 arguments.push(self.argument(function, *parameter)?);
             }
-            let has_more = match arguments.is_empty() && named.peek().is_some() {
-                true => !self.cursor.clone().take(")"),
-                false => self.cursor.clone().take(","),
-            };
+
+            let is_first_optional = arguments.is_empty() && named.peek().is_some();
+            let has_more =
+                if is_first_optional { !self.cursor.clone().take(")") } else { self.cursor.clone().take(",") };
             if !has_more {
                 return Ok((Expr::Observed(observation, arguments), result));
             }
@@ -71,13 +72,11 @@ impl Parser<'_, '_> {
     fn one_of<T: Copy>(&mut self, all: &[(&str, T)], unknown: fn(&str) -> Message) -> Result<T, ParseError> {
         let place = self.cursor.place();
         let word = self.cursor.run(is_name);
-        all.iter()
-            .find(|(name, _)| *name == word)
-            .map(|(_, value)| *value)
-            .ok_or_else(|| {
-                self.cursor
-                    .parse_error_at(place, unknown(word).suggesting(word, all.iter().map(|(name, _)| *name)))
-            })
+        if let Some((_, value)) = all.iter().find(|(name, _)| *name == word) {
+            return Ok(*value);
+        }
+        let message = unknown(word).suggesting(word, all.iter().map(|(name, _)| *name));
+        Err(self.cursor.parse_error_at(place, message))
     }
 }
 

@@ -14,16 +14,17 @@ impl Parser<'_, '_> {
         matches!(self.scope, Scope::Record { .. })
     }
 
-    /// Whether a name is one for the current record. A counter of the same name hides it.
+    /// Whether a name refers to the current record. A counter or a stored result of the same name hides it.
     pub(super) fn is_of_record(&self, name: &str) -> bool {
         let is_function = name == DELIVERY_COUNT && self.cursor.clone().take("(");
         let is_field = !is_function && RECORD_FIELDS.iter().any(|(field, ..)| *field == name);
         let is_header = matches!(name.split('.').next(), Some(HEADER | "headers"));
-        let is_result =
-            |first: &str| self.names.answers.contains(&first) || self.names.kept.iter().any(|(kept, _)| *kept == first);
-        (is_field || is_header || name == "null")
-            && !self.names.counters.contains(&name)
-            && !name.split_once('.').is_some_and(|(first, _)| is_result(first))
+        let is_result = name.split_once('.').is_some_and(|(result, _)| {
+            self.names.answers.contains(&result) || self.names.kept.iter().any(|(kept, _)| *kept == result)
+        });
+        let is_hidden = is_result || self.names.counters.contains(&name);
+
+        (is_field || is_header || name == "null") && !is_hidden
     }
 
     /// Takes a string if a quote comes next, with the record's fields in it.
@@ -31,6 +32,7 @@ impl Parser<'_, '_> {
         let Scope::Record { has_delivery_count } = self.scope else {
             return Ok(self.constant()?.map(|text| Expr::Value(Value::Text(text))));
         };
+
         let field = |word: &str| {
             placeholder::record_field(word).filter(|field| has_delivery_count || *field != RecordField::DeliveryCount)
         };
@@ -47,7 +49,7 @@ impl Parser<'_, '_> {
         if self.scope == Scope::Program || self.has_record() { self.cursor.constant() } else { self.cursor.string() }
     }
 
-    /// What follows the `{` at `brace`.
+    /// Reads a field in braces, after the `{` at the position `brace`.
     pub(super) fn placeholder(&mut self, brace: usize) -> Result<Typed, ParseError> {
         let place = self.cursor.place();
         let name = self.cursor.run(is_identifier);
@@ -56,8 +58,9 @@ impl Parser<'_, '_> {
                 .cursor
                 .parse_error_at(brace, message!("expression-needless-braces")));
         }
+
         let field = self.record_field(place, name)?;
-        self.close("}")?;
+        self.require("}")?;
         Ok(field)
     }
 
@@ -70,22 +73,25 @@ impl Parser<'_, '_> {
         if name == DELIVERY_COUNT && matches!(self.scope, Scope::Record { has_delivery_count: false }) {
             return Err(self.cursor.parse_error_at(place, no_delivery_count()));
         }
+
         if let Some((_, field, found)) = RECORD_FIELDS.into_iter().find(|(field, ..)| *field == name) {
             return Ok((Expr::Record(field), found));
         }
         if name == "null" {
             return Ok((Expr::Null, Type::Text));
         }
+
         if name != HEADER || !self.cursor.take("(") {
             return Err(self
                 .cursor
                 .parse_error_at(place, message!("expression-unknown-record-field", field = excerpt(name))));
         }
+
         let header = self.cursor.constant_or_word()?;
         if header.is_empty() {
             return Err(self.cursor.parse_error(message!("expression-expected-header")));
         }
-        self.close(")")?;
+        self.require(")")?;
         Ok((Expr::Record(RecordField::Header(header)), Type::Text))
     }
 }

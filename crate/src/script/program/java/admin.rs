@@ -5,7 +5,7 @@ use super::writer::Writer;
 use crate::node::{AdminCommand, ConfigResource, NewTopic, TopicPartition};
 use crate::script::expression::Expr;
 use crate::script::program::{Query, StatementKind, Step};
-use crate::script::{ClientKind, QueryKind, Question};
+use crate::script::{Client, ClientKind, QueryKind, Question};
 
 /// Java's keywords, and the variables of the generated code.
 const RESERVED: &str = "abstract assert boolean break byte case catch char class const continue default do double else \
@@ -28,20 +28,13 @@ impl Writer<'_> {
                     ConfigResource::ClusterDefault => ("BROKER", String::new()),
                     ConfigResource::Group(id) => ("GROUP", id.clone()),
                 };
-                let change = |(key, value): &(String, Option<String>)| {
-                    let (value, operation) = value
-                        .as_deref()
-                        .map_or(("null".into(), "DELETE"), |to| (string(to), "SET"));
-                    format!(
-                        "new AlterConfigOp(new ConfigEntry({}, {value}), AlterConfigOp.OpType.{operation})",
-                        string(key)
-                    )
-                };
                 let resource = format!("new ConfigResource(ConfigResource.Type.{kind}, {})", string(&name));
-                format!(
-                    "incrementalAlterConfigs(Map.of({resource}, List.of({})))",
-                    list(&mut changes.iter().map(change))
-                )
+                let changes = list(
+                    &mut changes
+                        .iter()
+                        .map(|(key, value)| config_change(key, value.as_deref())),
+                );
+                format!("incrementalAlterConfigs(Map.of({resource}, List.of({changes})))")
             }
             AdminCommand::ElectLeaders { partition, unclean } => {
                 let kind = if *unclean { "UNCLEAN" } else { "PREFERRED" };
@@ -90,37 +83,50 @@ impl Writer<'_> {
 
     /// Whether a share consumer has this `group.id`, from the start or after a `restart`.
     fn is_share_group(&self, id: &str) -> bool {
-        self.surroundings
+        let mut share_consumers = self
+            .surroundings
             .clients
             .iter()
-            .filter(|client| client.kind == ClientKind::ShareConsumer)
-            .any(|client| {
-                let steps = self
-                    .surroundings
-                    .program_of(&client.name)
-                    .into_iter()
-                    .flat_map(|program| &program.steps);
-                let later = steps.filter_map(|step| match &step.what {
-                    StatementKind::Restart { config, .. } => config.get("group.id")?.as_ref(),
-                    _ => None,
-                });
-                later.chain(client.config.get("group.id")).any(|group| group == id)
-            })
+            .filter(|client| client.kind == ClientKind::ShareConsumer);
+        share_consumers.any(|client| self.joins_group(client, id))
     }
 
+    fn joins_group(&self, client: &Client, id: &str) -> bool {
+        let steps = self
+            .surroundings
+            .program_of(&client.name)
+            .map_or(&[][..], |program| &program.steps);
+        let later = steps.iter().filter_map(|step| match &step.what {
+            StatementKind::Restart { config, .. } => config.get("group.id")?.as_ref(),
+            _ => None,
+        });
+        later.chain(client.config.get("group.id")).any(|group| group == id)
+    }
+
+    /// Assigns the value of `call` to the variable for the result `kept`. With `until`, it repeats the call.
     fn store(&mut self, step: &Step, class: &'static str, call: &str, kept: u32, until: Option<&Expr>) {
         let name = self.program.kept.get(kept as usize).map_or("", |(name, _)| name);
         let variable = identifier(name);
         if !self.results.iter().any(|(_, known)| *known == variable) {
             self.results.push((class, variable.clone()));
         }
+
         let mut java = format!("{variable} = {call};");
         if let Some(condition) = until {
-            java = format!("waitUntil(() -> {{\n{java}\nreturn {};\n}});", self.condition(condition, true));
+            java = format!("waitUntil(() -> {{\n{java}\nreturn {};\n}});", self.condition(condition));
         }
         self.call(step, &java);
         self.hide(&format!("report(\"result\", {}, {variable});", string(name)));
     }
+}
+
+/// An `AlterConfigOp` that sets a key, or deletes it if there is no value.
+fn config_change(key: &str, value: Option<&str>) -> String {
+    let (value, operation) = match value {
+        Some(value) => (string(value), "SET"),
+        None => ("null".to_owned(), "DELETE"),
+    };
+    format!("new AlterConfigOp(new ConfigEntry({}, {value}), AlterConfigOp.OpType.{operation})", string(key))
 }
 
 /// The type of a question's answer, and the call that returns it.
@@ -138,7 +144,7 @@ pub(super) fn request(question: &Question) -> Option<(&'static str, String)> {
     Some((class, format!("{method}({})", arguments.unwrap_or_default())))
 }
 
-/// The variable for a result. A capitalized name could hide a class.
+/// The variable for a result. A name gets a `_` if it is reserved, or is capitalized and so could hide a class.
 pub(super) fn identifier(name: &str) -> String {
     let stem = name.trim_end_matches(|c: char| c == '_' || c.is_ascii_digit());
     let is_free = stem.starts_with(|c: char| c.is_ascii_lowercase()) && !RESERVED.split(' ').any(|word| word == stem);
@@ -148,11 +154,15 @@ pub(super) fn identifier(name: &str) -> String {
 pub(super) fn new_topic(topic: &NewTopic) -> String {
     let layout = match topic.assignment.as_slice() {
         [] => format!("{}, (short) {}", topic.partitions, topic.replication_factor),
-        assignment => map((0..)
-            .zip(assignment)
-            .map(|(index, ids)| format!("{index}, {}", nodes(ids)))
-            .collect()),
+        assignment => {
+            let entries = assignment
+                .iter()
+                .enumerate()
+                .map(|(index, ids)| format!("{index}, {}", nodes(ids)));
+            map(entries.collect())
+        }
     };
+
     let mut java = format!("new NewTopic({}, {layout})", string(&topic.name));
     if !topic.configs.is_empty() {
         let configs = topic
@@ -164,7 +174,7 @@ pub(super) fn new_topic(topic: &NewTopic) -> String {
     java
 }
 
-/// `Map.of` takes at most ten entries.
+/// A map of entries that are written as `key, value`. `Map.of` takes at most ten.
 fn map(entries: Vec<String>) -> String {
     match entries.len() {
         0..=10 => format!("Map.of({})", entries.join(", ")),

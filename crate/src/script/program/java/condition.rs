@@ -5,7 +5,7 @@ use super::admin::{identifier, request};
 use super::file::class_name;
 use super::source::{comment, list, number, string};
 use super::writer::{Peer, Writer, delivery_count};
-use crate::script::expression::{Expr, Function, Operator, RecordField, SendState, Value};
+use crate::script::expression::{Expr, Function, Operator, RecordField, SendState, Value, opposite};
 use crate::script::program::{Program, StatementKind};
 use crate::script::{Field, QueryKind};
 
@@ -14,128 +14,155 @@ struct Java {
     text: String,
     /// Higher binds tighter.
     precedence: u8,
-    /// Compared with `equals`.
+    /// Whether the value is compared with `equals`.
     is_object: bool,
 }
 
+/// Java's precedences, from the loosest to the tightest.
+const OR: u8 = 1;
+const AND: u8 = 2;
+const EQUALITY: u8 = 3;
+const RELATION: u8 = 4;
+const SUM: u8 = 5;
+const PRODUCT: u8 = 6;
 const PRIMARY: u8 = 7;
 
 impl Java {
+    fn primitive(text: String) -> Java {
+        Java { text, precedence: PRIMARY, is_object: false }
+    }
+
+    fn object(text: String) -> Java {
+        Java { text, precedence: PRIMARY, is_object: true }
+    }
+
+    /// The text, in parentheses if it binds less tightly than `precedence`.
     fn operand(&self, precedence: u8) -> String {
         if self.precedence < precedence { format!("({})", self.text) } else { self.text.clone() }
     }
 }
 
 impl<'a> Writer<'a> {
-    /// An expression that is true while `condition` is `wanted`. The user decides what a client cannot measure.
-    pub fn condition(&mut self, condition: &Expr, wanted: bool) -> String {
-        let java = self.expression(condition, !wanted);
-        self.or_ask_user(condition, java, wanted)
-    }
-
-    fn or_ask_user(&self, condition: &Expr, java: Option<Java>, wanted: bool) -> String {
-        match java {
-            // javac rejects code that a constant loop condition makes unreachable.
-            Some(java) if is_constant(condition) => format!("Boolean.valueOf({})", java.text),
-            Some(java) => java.text,
-            None => format!("{}askUser({})", if wanted { "" } else { "!" }, string(self.condition_source())),
+    /// An expression that is true while `condition` holds. The user decides what a client cannot measure.
+    pub fn condition(&mut self, condition: &Expr) -> String {
+        match self.expression(condition) {
+            Some(java) => loop_safe(condition, java),
+            None => self.question_for_user(),
         }
     }
 
+    /// An expression that is true while `condition` does not hold.
+    pub fn negated_condition(&mut self, condition: &Expr) -> String {
+        match self.negation(condition) {
+            Some(java) => loop_safe(condition, java),
+            None => format!("!{}", self.question_for_user()),
+        }
+    }
+
+    fn question_for_user(&self) -> String {
+        format!("askUser({})", string(self.condition_source()))
+    }
+
+    /// The condition of the current line, as the script has it.
     fn condition_source(&self) -> &'a str {
         let source = self.source().trim_end_matches([':', '：']);
+        if let Some(condition) = source.trim_start_matches("else ").strip_prefix("if ") {
+            return condition;
+        }
         source
-            .trim_start_matches("else ")
-            .strip_prefix("if ")
-            .or_else(|| Some(source.split_once(" until ")?.1))
-            .unwrap_or(source)
+            .split_once(" until ")
+            .map_or(source, |(_, condition)| condition)
     }
 
-    fn expression(&mut self, expr: &Expr, negated: bool) -> Option<Java> {
-        let (text, is_object) = match expr {
-            Expr::Not(operand) => return self.expression(operand, !negated),
-            _ if let Some(operand) = after_minus(expr) => {
-                // `--` would be a decrement.
-                let precedence = PRIMARY + u8::from(after_minus(operand).is_some());
-                (format!("-{}", self.expression(operand, false)?.operand(precedence)), false)
-            }
-            Expr::Binary(operator, a, b) => return self.binary(*operator, a, b, negated),
-            Expr::Value(Value::Int(value)) => (number(*value), false),
-            Expr::Value(Value::Bool(value)) => (value.to_string(), false),
-            Expr::Value(Value::Text(text)) => (string(text), true),
+    /// Translates an expression. Returns `None` if a client cannot measure it.
+    fn expression(&mut self, expr: &Expr) -> Option<Java> {
+        if let Some(operand) = after_minus(expr) {
+            // `--` would be a decrement, so a second minus gets parentheses.
+            let precedence = if after_minus(operand).is_some() { PRIMARY + 1 } else { PRIMARY };
+            return Some(Java::primitive(format!("-{}", self.expression(operand)?.operand(precedence))));
+        }
+
+        Some(match expr {
+            Expr::Not(operand) => self.negation(operand)?,
+            Expr::Binary(operator, a, b) => self.binary(*operator, a, b, Writer::expression)?,
+            Expr::Value(Value::Int(value)) => Java::primitive(number(*value)),
+            Expr::Value(Value::Bool(value)) => Java::primitive(value.to_string()),
+            Expr::Value(Value::Text(text)) => Java::object(string(text)),
             Expr::Value(Value::List(items)) => {
-                (format!("List.of({})", list(&mut items.iter().map(|item| number(*item)))), true)
+                Java::object(format!("List.of({})", list(&mut items.iter().map(|item| number(*item)))))
             }
-            Expr::Null => ("null".to_string(), true),
+            Expr::Null => Java::object("null".to_string()),
             Expr::Record(field) => field_of_record(&self.scope().subject, field),
-            Expr::Joined(parts) => {
-                let record = self.scope().subject;
-                let part = |part: &Expr| match part {
-                    Expr::Record(field) => Some(field_as_text(&record, field)),
-                    Expr::Value(Value::Text(text)) => Some(string(text)),
-                    _ => None,
-                };
-                let parts: Vec<String> = parts.iter().map(part).collect::<Option<_>>()?;
-                (if let [only] = &parts[..] { only.clone() } else { format!("({})", parts.join(" + ")) }, true)
+            Expr::Joined(parts) => concatenation(&self.scope().subject, parts)?,
+            Expr::Reached(label) => Java::primitive(format!("reached({})", self.read(&signal_name(label), label)?)),
+            Expr::Fate(state, client, index) => {
+                let (state, _) = SendState::ALL.iter().find(|(_, known)| known == state)?;
+                let client = self.read(&sends_name(client), client)?;
+                Java::primitive(format!("sendWas(\"{state}\", {client}, {})", number(*index as i64)))
             }
-            Expr::Reached(label) => (format!("reached({})", self.read(&signal_name(label), label)?), false),
-            Expr::Fate(fate, client, index) => {
-                let (fate, _) = SendState::ALL.iter().find(|(_, known)| known == fate)?;
-                (
-                    format!(
-                        "sendWas(\"{fate}\", {}, {})",
-                        self.read(&sends_name(client), client)?,
-                        number(*index as i64)
-                    ),
-                    false,
-                )
+            Expr::Counter(name) => self.count(name)?,
+            Expr::Kept(name, Field::Count) if self.is_handled(name) => self.count(name)?,
+            Expr::Kept(name, field) => self.result_field(name, *field)?,
+            Expr::Asked(question, field) => {
+                let (_, call) = request(question)?;
+                field_of(&call, question.asks, *field)?
             }
-            Expr::Counter(name) => (format!("count({})", self.read(name, name)?), false),
-            Expr::Kept(name, Field::Count) if self.is_handled(name) => {
-                (format!("count({})", self.read(name, name)?), false)
-            }
-            Expr::Kept(name, field) => {
-                let variable = identifier(name);
-                self.results.iter().find(|(_, known)| *known == variable)?;
-                field_of(&variable, self.program.kept.iter().find(|(known, _)| known == name)?.1, *field)?
-            }
-            Expr::Asked(question, field) => field_of(&request(question)?.1, question.asks, *field)?,
-            Expr::Rows(table) => (format!("db.rows({}).size()", string(table)), false),
+            Expr::Rows(table) => Java::primitive(format!("db.rows({}).size()", string(table))),
             Expr::Call(Function::Sum, arguments) => {
-                (format!("sumOf({})", self.expression(arguments.first()?, false)?.text), false)
+                Java::primitive(format!("sumOf({})", self.expression(arguments.first()?)?.text))
             }
             Expr::Call(Function::Count, arguments) => {
-                (format!("{}.size()", self.expression(arguments.first()?, false)?.text), false)
+                Java::primitive(format!("{}.size()", self.expression(arguments.first()?)?.text))
             }
             _ => return None,
-        };
-        Some(Java { text: if negated { format!("!{text}") } else { text }, precedence: PRIMARY, is_object })
+        })
     }
 
-    fn binary(&mut self, operator: Operator, a: &Expr, b: &Expr, negated: bool) -> Option<Java> {
-        let (plain, opposite, precedence) = match operator {
-            Operator::Or => ("||", "&&", 1 + u8::from(negated)),
-            Operator::And => ("&&", "||", 2 - u8::from(negated)),
-            Operator::Equal => ("==", "!=", 3),
-            Operator::NotEqual => ("!=", "==", 3),
-            Operator::Less => ("<", ">=", 4),
-            Operator::LessOrEqual => ("<=", ">", 4),
-            Operator::Greater => (">", "<=", 4),
-            Operator::GreaterOrEqual => (">=", "<", 4),
-            Operator::Add => ("+", "", 5),
-            Operator::Subtract => ("-", "", 5),
-            Operator::Multiply => ("*", "", 6),
-            Operator::DivideDown => ("/", "", PRIMARY),
+    /// Translates the opposite of a condition. It moves the negation inwards, so `not a < b` becomes `a >= b`.
+    fn negation(&mut self, condition: &Expr) -> Option<Java> {
+        match condition {
+            Expr::Not(operand) => self.expression(operand),
+            Expr::Binary(Operator::And, a, b) => self.binary(Operator::Or, a, b, Writer::negation),
+            Expr::Binary(Operator::Or, a, b) => self.binary(Operator::And, a, b, Writer::negation),
+            Expr::Binary(comparison, a, b) => self.binary(opposite(*comparison), a, b, Writer::expression),
+            _ => {
+                let java = self.expression(condition)?;
+                Some(Java { text: format!("!{}", java.text), ..java })
+            }
+        }
+    }
+
+    /// Translates an operation, whose operands are translated by `translate`.
+    fn binary(
+        &mut self,
+        operator: Operator,
+        a: &Expr,
+        b: &Expr,
+        translate: fn(&mut Self, &Expr) -> Option<Java>,
+    ) -> Option<Java> {
+        let (symbol, precedence) = match operator {
+            Operator::Or => ("||", OR),
+            Operator::And => ("&&", AND),
+            Operator::Equal => ("==", EQUALITY),
+            Operator::NotEqual => ("!=", EQUALITY),
+            Operator::Less => ("<", RELATION),
+            Operator::LessOrEqual => ("<=", RELATION),
+            Operator::Greater => (">", RELATION),
+            Operator::GreaterOrEqual => (">=", RELATION),
+            Operator::Add => ("+", SUM),
+            Operator::Subtract => ("-", SUM),
+            Operator::Multiply => ("*", PRODUCT),
+            Operator::DivideDown => ("/", PRIMARY),
         };
-        let symbol = if negated { opposite } else { plain };
-        let negates_operands = negated && precedence <= 2;
+
         // The receiver of `equals` must not be null.
         let (a, b) = if a.is_nullable() && *b != Expr::Null { (b, a) } else { (a, b) };
         let has_null = *a == Expr::Null || *b == Expr::Null;
         let is_nullable = a.is_nullable();
-        let a = self.expression(a, negates_operands)?;
-        let b = self.expression(b, negates_operands)?;
-        let not = if (operator == Operator::Equal) != negated { "" } else { "!" };
+        let a = translate(self, a)?;
+        let b = translate(self, b)?;
+
+        let not = if operator == Operator::Equal { "" } else { "!" };
         let text = match operator {
             Operator::DivideDown => format!("Math.floorDiv({}, {})", a.text, b.text),
             _ if is_nullable && !has_null => format!("{not}Objects.equals({}, {})", a.text, b.text),
@@ -145,6 +172,22 @@ impl<'a> Writer<'a> {
         Some(Java { text, precedence, is_object: false })
     }
 
+    /// The value of a counter that programs share.
+    fn count(&mut self, name: &str) -> Option<Java> {
+        Some(Java::primitive(format!("count({})", self.read(name, name)?)))
+    }
+
+    /// A field of a query's result. `None` unless this program has stored the result by now.
+    fn result_field(&self, name: &str, field: Field) -> Option<Java> {
+        let variable = identifier(name);
+        if !self.results.iter().any(|(_, known)| *known == variable) {
+            return None;
+        }
+        let (_, query) = self.program.kept.iter().find(|(known, _)| known == name)?;
+        field_of(&variable, *query, field)
+    }
+
+    /// Whether a program's `handle` counts under this name.
     fn is_handled(&self, name: &str) -> bool {
         self.surroundings
             .programs
@@ -197,6 +240,7 @@ impl<'a> Writer<'a> {
         if predecessors(self.program).any(|(step, _)| step == self.step) {
             return;
         }
+
         let label = finished(self.surroundings, client);
         let finished = match self.read(&signal_name(&label), &label) {
             Some(label) => format!("reached({label})"),
@@ -205,30 +249,57 @@ impl<'a> Writer<'a> {
         self.hide(&format!("waitUntil(() -> {finished});"));
     }
 
-    /// Only a wait for the state of the cluster is shown as code.
+    /// Translates `wait until`. Only a wait for the state of the cluster is shown as code, and any other as a comment.
     pub fn wait_until(&mut self, condition: &Expr) {
-        let java = self.expression(condition, false);
+        let java = self.expression(condition);
         let mut questions = Vec::new();
         condition.questions(&mut questions);
         let is_shown = !questions.is_empty() && java.is_some();
-        let java = self.or_ask_user(condition, java, true);
-        if !is_shown {
-            let signal = match condition {
-                Expr::Reached(label) => self
-                    .peer_that_writes(&signal_name(label))
-                    .map(|peer| (&peer.client, label)),
-                _ => None,
-            };
-            self.show(&comment(&match signal {
-                Some((client, label)) => format!("Wait until {client} signals \"{label}\"."),
-                None => format!("Wait until {}.", self.condition_source()),
-            }));
+
+        let test = match java {
+            Some(java) => loop_safe(condition, java),
+            None => self.question_for_user(),
+        };
+        let wait = format!("waitUntil(() -> {test});");
+        if is_shown {
+            self.show(&wait);
+        } else {
+            self.show(&comment(&self.describe_wait(condition)));
+            self.hide(&wait);
         }
-        self.add(is_shown, &format!("waitUntil(() -> {java});"));
+    }
+
+    fn describe_wait(&self, condition: &Expr) -> String {
+        if let Expr::Reached(label) = condition
+            && let Some(peer) = self.peer_that_writes(&signal_name(label))
+        {
+            return format!("Wait until {} signals \"{label}\".", peer.client);
+        }
+        format!("Wait until {}.", self.condition_source())
     }
 }
 
-/// Whether its translation is a constant expression for javac. A division is a method call.
+/// The text of a translated condition. A constant is wrapped, because javac rejects the code that a constant loop
+/// condition makes unreachable.
+fn loop_safe(condition: &Expr, java: Java) -> String {
+    if is_constant(condition) { format!("Boolean.valueOf({})", java.text) } else { java.text }
+}
+
+/// A string with placeholders, as a concatenation of its texts and the fields of `record`.
+fn concatenation(record: &str, parts: &[Expr]) -> Option<Java> {
+    let mut texts = Vec::new();
+    for part in parts {
+        texts.push(match part {
+            Expr::Record(field) => field_as_text(record, field),
+            Expr::Value(Value::Text(text)) => string(text),
+            _ => return None,
+        });
+    }
+    let joined = texts.join(" + ");
+    Some(Java::object(if texts.len() == 1 { joined } else { format!("({joined})") }))
+}
+
+/// Whether the translation is a constant expression for javac. A division is not, because it is a method call.
 fn is_constant(expr: &Expr) -> bool {
     match expr {
         Expr::Value(Value::Int(_) | Value::Bool(_)) => true,
@@ -265,7 +336,7 @@ pub(super) fn owner<'a>(surroundings: &Surroundings<'a>, client: &'a str) -> &'a
         .programs
         .iter()
         .find(|program| program.used_producer() == Some(client))
-        .map_or(client, |by| &by.client)
+        .map_or(client, |program| &program.client)
 }
 
 /// The label that a program signals at its end.
@@ -273,7 +344,7 @@ pub(super) fn finished(surroundings: &Surroundings<'_>, client: &str) -> String 
     class_name(surroundings, owner(surroundings, client)) + ".finished"
 }
 
-/// Keeps labels apart from counters.
+/// The key of a label's signal. Its suffix keeps it apart from a counter of the same name.
 fn signal_name(label: &str) -> String {
     format!("{label}.signal")
 }
@@ -286,50 +357,51 @@ fn has(keys: &[String], key: &str) -> bool {
     keys.iter().any(|known| known == key)
 }
 
-/// A field of a `ConsumerRecord`, and whether it is an object.
-fn field_of_record(record: &str, field: &RecordField) -> (String, bool) {
+/// A field of a `ConsumerRecord`.
+fn field_of_record(record: &str, field: &RecordField) -> Java {
     match field {
-        RecordField::Key => (format!("{record}.key()"), true),
-        RecordField::Value => (format!("{record}.value()"), true),
-        RecordField::Offset => (format!("{record}.offset()"), false),
-        RecordField::Partition => (format!("{record}.partition()"), false),
-        RecordField::Topic => (format!("{record}.topic()"), true),
-        RecordField::Header(name) => (format!("headerOf({record}, {})", string(name)), true),
-        RecordField::DeliveryCount => (delivery_count(record), false),
+        RecordField::Key => Java::object(format!("{record}.key()")),
+        RecordField::Value => Java::object(format!("{record}.value()")),
+        RecordField::Offset => Java::primitive(format!("{record}.offset()")),
+        RecordField::Partition => Java::primitive(format!("{record}.partition()")),
+        RecordField::Topic => Java::object(format!("{record}.topic()")),
+        RecordField::Header(name) => Java::object(format!("headerOf({record}, {})", string(name))),
+        RecordField::DeliveryCount => Java::primitive(delivery_count(record)),
     }
 }
 
-/// The same as a `String`, which is empty for a null.
+/// A field of a `ConsumerRecord` as a `String`, which is empty for a null.
 pub(super) fn field_as_text(record: &str, field: &RecordField) -> String {
-    match field_of_record(record, field) {
-        (object, true) => format!("Objects.toString({object}, \"\")"),
-        (number, false) => format!("String.valueOf({number})"),
-    }
+    let Java { text, is_object, .. } = field_of_record(record, field);
+    if is_object { format!("Objects.toString({text}, \"\")") } else { format!("String.valueOf({text})") }
 }
 
-/// A field of a query's result, and whether it is an object.
-fn field_of(result: &str, asks: QueryKind, field: Field) -> Option<(String, bool)> {
-    let (pattern, is_object) = match (asks, field) {
-        (QueryKind::Describe, Field::Leader) => ("leaderOf(@)", false),
-        (QueryKind::Describe, Field::Replicas) => ("@.replicas().stream().map(Node::id).toList()", true),
-        (QueryKind::Describe, Field::Isr) => ("sortedIds(@.isr())", true),
-        (QueryKind::Describe, Field::Elr) => ("sortedIds(@.elr())", true),
-        (QueryKind::Describe, Field::LastKnownElr) => ("sortedIds(@.lastKnownElr())", true),
-        (QueryKind::Offsets, Field::Earliest) => ("@.earliest()", false),
-        (QueryKind::Offsets, Field::Latest) => ("@.latest()", false),
-        (QueryKind::Quorum, Field::Controller) => ("@.leaderId()", false),
-        (QueryKind::Quorum, Field::ControllerEpoch) => ("@.leaderEpoch()", false),
-        (QueryKind::Group, Field::State) => ("@.state()", true),
-        (QueryKind::Group, Field::Members) => ("@.members()", true),
-        (QueryKind::Group, Field::PartitionCounts) => ("@.partitionCounts()", true),
-        (QueryKind::Group, Field::Committed) => ("@.committedOffsets()", true),
-        (QueryKind::Group, Field::Lag) => ("@.lag()", true),
-        (QueryKind::Transaction, Field::State) => ("@.state().toString()", true),
-        (QueryKind::Transaction, Field::ProducerId) => ("@.producerId()", false),
-        (QueryKind::Transaction, Field::ProducerEpoch) => ("@.producerEpoch()", false),
-        (QueryKind::Position, Field::Offset) => ("@", false),
-        (QueryKind::GroupMetadata, Field::Generation) => ("@.generationId()", false),
+/// A field of a query's result.
+fn field_of(result: &str, query: QueryKind, field: Field) -> Option<Java> {
+    // `@` stands for the result.
+    let primitive = |pattern: &str| Java::primitive(pattern.replace('@', result));
+    let object = |pattern: &str| Java::object(pattern.replace('@', result));
+
+    Some(match (query, field) {
+        (QueryKind::Describe, Field::Leader) => primitive("leaderOf(@)"),
+        (QueryKind::Describe, Field::Replicas) => object("@.replicas().stream().map(Node::id).toList()"),
+        (QueryKind::Describe, Field::Isr) => object("sortedIds(@.isr())"),
+        (QueryKind::Describe, Field::Elr) => object("sortedIds(@.elr())"),
+        (QueryKind::Describe, Field::LastKnownElr) => object("sortedIds(@.lastKnownElr())"),
+        (QueryKind::Offsets, Field::Earliest) => primitive("@.earliest()"),
+        (QueryKind::Offsets, Field::Latest) => primitive("@.latest()"),
+        (QueryKind::Quorum, Field::Controller) => primitive("@.leaderId()"),
+        (QueryKind::Quorum, Field::ControllerEpoch) => primitive("@.leaderEpoch()"),
+        (QueryKind::Group, Field::State) => object("@.state()"),
+        (QueryKind::Group, Field::Members) => object("@.members()"),
+        (QueryKind::Group, Field::PartitionCounts) => object("@.partitionCounts()"),
+        (QueryKind::Group, Field::Committed) => object("@.committedOffsets()"),
+        (QueryKind::Group, Field::Lag) => object("@.lag()"),
+        (QueryKind::Transaction, Field::State) => object("@.state().toString()"),
+        (QueryKind::Transaction, Field::ProducerId) => primitive("@.producerId()"),
+        (QueryKind::Transaction, Field::ProducerEpoch) => primitive("@.producerEpoch()"),
+        (QueryKind::Position, Field::Offset) => primitive("@"),
+        (QueryKind::GroupMetadata, Field::Generation) => primitive("@.generationId()"),
         _ => return None,
-    };
-    Some((pattern.replace('@', result), is_object))
+    })
 }

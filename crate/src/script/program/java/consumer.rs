@@ -11,6 +11,7 @@ use crate::script::program::{
 const NEW_RECORDS: &str = "records = new ArrayList<>();";
 
 impl Writer<'_> {
+    /// Whether the program needs the variable `records`.
     pub fn uses_records(&self) -> bool {
         self.has(|what| {
             matches!(
@@ -36,22 +37,26 @@ impl Writer<'_> {
 
     pub fn poll(&mut self, step: &Step, timeout: Duration) {
         let poll = poll(timeout);
-        self.guarded(step, &mut |writer| match (writer.uses_records(), writer.collects_records()) {
-            (false, _) => writer.show(&format!("{poll};")),
-            (true, false) => writer.show(&format!("records = {poll};")),
-            (true, true) => {
+        self.guarded(step, &mut |writer| {
+            if !writer.uses_records() {
+                writer.show(&format!("{poll};"));
+            } else if !writer.collects_records() {
+                writer.show(&format!("records = {poll};"));
+            } else {
                 writer.show_preamble(NEW_RECORDS);
                 writer.show(&format!("{poll}.forEach(records::add);"));
             }
         });
     }
 
+    /// A loop that polls while the Java condition `unfinished` holds.
     fn poll_while(&mut self, unfinished: &str) {
         let mut poll = poll(POLL_UNTIL_TIMEOUT);
         if self.uses_records() {
             self.show_preamble(NEW_RECORDS);
             poll += ".forEach(records::add)";
         }
+
         self.show_preamble("do {");
         self.show(&format!("{poll};\n}} while ({unfinished});"));
     }
@@ -76,8 +81,8 @@ impl Writer<'_> {
     pub fn consumer_call(&mut self, step: &Step, call: &ConsumerCall) {
         let java = match call {
             ConsumerCall::Subscribe(topics) => {
-                return self
-                    .subscribe(step, &format!("List.of({})", list(&mut topics.iter().map(|name| string(name)))));
+                let topics = list(&mut topics.iter().map(|name| string(name)));
+                return self.subscribe(step, &format!("List.of({topics})"));
             }
             ConsumerCall::SubscribePattern(pattern) => {
                 return self.subscribe(step, &format!("Pattern.compile({})", string(pattern)));
@@ -88,7 +93,7 @@ impl Writer<'_> {
                     PollGoal::Records(count) => format!("records.size() < {}", number(*count as i64)),
                     PollGoal::Assigned => "consumer.assignment().isEmpty()".to_string(),
                     PollGoal::CaughtUp => "!isCaughtUp()".to_string(),
-                    PollGoal::Condition(condition) => self.condition(condition, false),
+                    PollGoal::Condition(condition) => self.negated_condition(condition),
                 };
                 return self.guarded(step, &mut |writer| writer.poll_while(&unfinished));
             }
@@ -104,6 +109,7 @@ impl Writer<'_> {
             }
             ConsumerCall::CommitAsync(offsets) => {
                 let offsets = self.offsets(offsets);
+                // The overload that takes offsets also takes a callback.
                 let end = if offsets.is_some() && step.callbacks.is_empty() { ", null);" } else { ");" };
                 return self.with_callback(step, "consumer.commitAsync", offsets.as_deref(), "offsets", end);
             }
@@ -126,6 +132,7 @@ impl Writer<'_> {
         if !On::REBALANCE.iter().any(|on| handles(step, *on)) {
             return self.call(step, &format!("consumer.subscribe({topics});"));
         }
+
         self.guarded(step, &mut |writer| {
             writer.show(&format!("consumer.subscribe({topics}, new ConsumerRebalanceListener() {{"));
             for (on, event) in On::REBALANCE.into_iter().zip(["Assigned", "Revoked", "Lost"]) {
@@ -153,6 +160,7 @@ impl Writer<'_> {
             }
             Offsets::Explicit(of, offset) => (partition(&of.topic, of.partition), number(*offset)),
         };
+
         Some(format!("Map.of({partition}, new OffsetAndMetadata({arguments}))"))
     }
 
@@ -171,22 +179,35 @@ impl Writer<'_> {
             WorkersCall::Submit { duration, kept } => {
                 self.show(&format!("workers.submit({}.key(), () -> {{", self.scope().subject));
                 self.sleep(duration);
-                self.handle(false, kept);
+                self.handle_record(kept);
                 self.show("});");
             }
             WorkersCall::Wait => self.show("workers.awaitIdle();"),
         }
     }
 
-    pub fn handle(&mut self, all: bool, kept: u32) {
+    /// Handles the current record, and counts it as the result `kept` if a condition reads that.
+    pub fn handle_record(&mut self, kept: u32) {
+        self.show(&format!("handle({});", self.scope().subject));
+        if let Some(increment) = self.increment(kept) {
+            self.hide(&format!("{increment};"));
+        }
+    }
+
+    /// Does the same as [`Writer::handle_record`] for each of `records`.
+    pub fn handle_all(&mut self, kept: u32) {
+        let record = self.new_record();
+        self.show(&format!("records.forEach({record} -> handle({record}));"));
+        if let Some(increment) = self.increment(kept) {
+            self.hide(&format!("records.forEach({record} -> {increment});"));
+        }
+    }
+
+    /// Notes that the program writes the result `kept`. Returns the call that counts it, if a condition reads it.
+    fn increment(&mut self, kept: u32) -> Option<String> {
         let name = self.program.kept.get(kept as usize).map_or("", |(name, _)| name);
         self.writes.push(name.to_string());
-        let record = if all { self.new_record() } else { self.scope().subject };
-        let for_each = |call: String| if all { format!("records.forEach({record} -> {call});") } else { call + ";" };
-        self.show(&for_each(format!("handle({record})")));
-        if self.is_read(name) {
-            self.hide(&for_each(format!("increment({})", string(name))));
-        }
+        self.is_read(name).then(|| format!("increment({})", string(name)))
     }
 
     fn table(&self, index: u32) -> String {

@@ -14,7 +14,9 @@ impl Writer<'_> {
     pub fn main(&mut self, plugin_settings: &[String]) {
         self.line = None;
         self.settings("props", self.client);
-        plugin_settings.iter().for_each(|setting| self.show(setting));
+        for setting in plugin_settings {
+            self.show(setting);
+        }
         if self.client.kind == ClientKind::Producer {
             self.track_sends("props", &self.client.name);
         }
@@ -22,9 +24,16 @@ impl Writer<'_> {
             self.hide("var originalProps = (Properties) props.clone();");
         }
         self.create_client();
-        self.add(self.program.used_producer().is_none(), "");
+        // A program that uses a producer shows its blank line after that producer is created.
+        if self.program.used_producer().is_none() {
+            self.show("");
+        } else {
+            self.hide("");
+        }
+
         let steps = &self.program.steps;
         self.block(0, steps.len());
+
         self.line = None;
         if self.has_workers() {
             self.hide("workers.close();");
@@ -33,6 +42,7 @@ impl Writer<'_> {
         if !is_stopped && self.has(|what| matches!(what, StatementKind::Send(send) if !send.awaited)) {
             self.hide("producer.flush();");
         }
+
         for name in &self.program.counters {
             self.hide(&format!("report(\"count\", {0}, count({0}));", string(name)));
         }
@@ -69,12 +79,16 @@ impl Writer<'_> {
         self.show("");
     }
 
-    /// The steps `start..end` of one block. `crash()` throws, and a hidden `try` block ends where the program continues.
+    /// Translates the steps `start..end` of one block.
+    ///
+    /// `crash()` throws, and a hidden `try` block ends where the program continues.
     fn block(&mut self, start: usize, end: usize) {
         let steps = &self.program.steps;
         let mut catches_crash = false;
         let mut index = start;
-        while let Some(step) = steps.get(index).filter(|_| index < end) {
+        while index < end
+            && let Some(step) = steps.get(index)
+        {
             let last = step.what.block_end().unwrap_or(index);
             if catches_crash && matches!(step.what, StatementKind::Restart { .. }) {
                 self.hide("} catch (Crash crash) {\n// Continues with the restart.\n}");
@@ -84,6 +98,7 @@ impl Writer<'_> {
                 self.hide("try {");
                 catches_crash = true;
             }
+
             self.comments_above(step.line);
             self.translate_step(index);
             if last > index {
@@ -92,6 +107,7 @@ impl Writer<'_> {
             }
             index = last + 1;
         }
+
         if catches_crash {
             self.hide("} catch (Crash crash) {");
             self.kill();
@@ -111,13 +127,14 @@ impl Writer<'_> {
         let what = |index: usize| self.program.steps.get(index).map(|step| &step.what);
         let last = self.program.statement_end(index);
         let mut crashes = (index..=last).filter(|index| matches!(what(*index), Some(StatementKind::Crash)));
-        crashes.any(|crash| {
-            self.program
-                .restart_after(crash)
-                .map_or(start == 0, |at| last < at && at < end)
+        crashes.any(|crash| match self.program.restart_after(crash) {
+            Some(restart) => last < restart && restart < end,
+            // Only the outermost block catches a crash that ends the program.
+            None => start == 0,
         })
     }
 
+    /// Copies the script's comment lines that stand right above `line`.
     fn comments_above(&mut self, line: u32) {
         let lines = self.program.lines.get(..line as usize).unwrap_or_default();
         let count = lines
@@ -135,26 +152,31 @@ impl Writer<'_> {
         let depth = self.depth(StatementKind::is_loop) + 1;
         let i = nested("i", depth);
         let is_counted = self.counts_iterations(self.step);
+
         let java = match &step.what {
             StatementKind::Repeat { times, .. } => format!("for (int {i} = 0; {i} < {times}; {i}++) {{"),
             endless if endless.is_endless() && is_counted => {
                 format!("for (int {i} = 0; !Thread.interrupted(); {i}++) {{")
             }
             endless if endless.is_endless() => "while (!Thread.interrupted()) {".to_string(),
-            StatementKind::RepeatUntil { condition, .. } => match self.condition(condition, false) {
-                unfinished if is_counted => format!("for (int {i} = 0; {unfinished}; {i}++) {{"),
-                unfinished => format!("while ({unfinished}) {{"),
-            },
+            StatementKind::RepeatUntil { condition, .. } => {
+                let unfinished = self.negated_condition(condition);
+                if is_counted {
+                    format!("for (int {i} = 0; {unfinished}; {i}++) {{")
+                } else {
+                    format!("while ({unfinished}) {{")
+                }
+            }
             _ => {
                 let record = self.new_record();
-                match is_counted {
-                    true => {
-                        format!("for (int {i} = 0; {i} < records.size(); {i}++) {{\nvar {record} = records.get({i});")
-                    }
-                    false => format!("for (var {record} : records) {{"),
+                if is_counted {
+                    format!("for (int {i} = 0; {i} < records.size(); {i}++) {{\nvar {record} = records.get({i});")
+                } else {
+                    format!("for (var {record} : records) {{")
                 }
             }
         };
+
         self.show(&java);
         if self.steps_of_loop(self.step).any(callback_uses_iteration) {
             self.show(&format!("int {} = {i}; // A callback needs a final variable.", nested("n", depth)));
@@ -182,9 +204,12 @@ impl Writer<'_> {
     }
 
     pub fn close_block(&mut self, head: usize) {
+        // A following `} else` or `} catch` closes the block.
+        if self.program.statement_end(head) > self.step {
+            return;
+        }
+
         match self.program.steps.get(head).map(|step| &step.what) {
-            // `} else` or `} catch` closes it.
-            _ if self.program.statement_end(head) > self.step => return,
             Some(StatementKind::Repeat { every, .. }) if *every > Duration::ZERO => self.sleep(*every),
             Some(StatementKind::RepeatUntil { every, .. }) if every.as_ms() > 1 => self.sleep(*every),
             _ => {}
@@ -198,6 +223,7 @@ impl Writer<'_> {
             Duration::ZERO => self.show("// The application restarts."),
             _ => self.show(&format!("Thread.sleep({}); // Then the application restarts.", milliseconds(after))),
         }
+
         if self.restarts_with_overrides() {
             self.hide("props = (Properties) originalProps.clone();");
         }
@@ -207,6 +233,7 @@ impl Writer<'_> {
                 None => format!("props.remove({});", string(key)),
             });
         }
+
         self.create_client();
         if self.program.used_producer().is_some() {
             self.show(NEW_USED_PRODUCER);
@@ -222,12 +249,18 @@ impl Writer<'_> {
         if self.has_workers() {
             self.hide("workers.abort();");
         }
-        let producer = if self.program.used_producer().is_some() { ", producer" } else { "" };
-        match (self.is_share_consumer(), producer) {
-            (true, "") => self.hide("killShareConsumer();"),
-            (true, _) => self.hide("kill(producer);\nkillShareConsumer();"),
-            (false, _) => self.hide(&format!("kill({}{producer});", variable(self.client.kind))),
+
+        let uses_producer = self.program.used_producer().is_some();
+        if self.is_share_consumer() {
+            if uses_producer {
+                self.hide("kill(producer);");
+            }
+            self.hide("killShareConsumer();");
+        } else {
+            let producer = if uses_producer { ", producer" } else { "" };
+            self.hide(&format!("kill({}{producer});", variable(self.client.kind)));
         }
+
         if self.uses_records() {
             self.hide("records = List.of();");
         }
@@ -263,7 +296,7 @@ fn uses_iteration(what: &StatementKind) -> bool {
 fn callback_uses_iteration(step: &Step) -> bool {
     step.callbacks
         .iter()
-        .any(|on| matches!(&on.action, Action::Print(text) if text.uses_iteration()))
+        .any(|callback| matches!(&callback.action, Action::Print(text) if text.uses_iteration()))
 }
 
 pub(super) fn constructor(kind: ClientKind) -> &'static str {

@@ -9,8 +9,10 @@ use super::writer::Writer;
 use crate::node::NewTopic;
 use crate::script::{ClientKind, Topic};
 
-/// Fields and helpers. A section starts with `# NAME` and is included if the code uses that identifier, so it must come
-/// before the sections that it uses. Of `NAME shared` and `NAME local`, the first is for programs that share state.
+/// The fields and helpers of generated programs.
+///
+/// A section starts with `# NAME` and is included if the code uses that identifier, so it must come before the sections
+/// that it uses. Of `NAME shared` and `NAME local`, the first is for programs that share state.
 const SUPPORT: &str = include_str!("support.txt");
 
 /// Each package, followed by the classes that may be imported from it.
@@ -42,29 +44,55 @@ const IMPORTS: [&str; 19] = [
     "org.apache.kafka.common.utils Utils",
 ];
 
-/// `ByHandApp` for `by-hand`. No imported class ends in `App`; a name that is taken gets the client's number.
+/// The class of a client's program, such as `ByHandApp` for `by-hand`.
+///
+/// No imported class ends in `App`. A name that an earlier client has taken gets this client's number.
 pub(super) fn class_name(surroundings: &Surroundings<'_>, client: &str) -> String {
     let stem = pascal_case(client);
     let earlier = || surroundings.clients.iter().take_while(|other| other.name != client);
-    match earlier().any(|other| pascal_case(&other.name).eq_ignore_ascii_case(&stem)) {
-        true => format!("{stem}App{}", earlier().count() + 1),
-        false => format!("{stem}App"),
-    }
+    let is_taken = earlier().any(|other| pascal_case(&other.name).eq_ignore_ascii_case(&stem));
+    if is_taken { format!("{stem}App{}", earlier().count() + 1) } else { format!("{stem}App") }
 }
 
+/// The text of the file `<class>.java`.
 pub(super) fn complete(writer: &Writer<'_>, class: &str) -> String {
-    let surroundings = writer.surroundings;
-    let main = main_method(writer);
-    let code = indented(&mut writer.classes.iter(), "    ") + &main;
+    let code = indented(&mut writer.classes.iter(), "    ") + &main_method(writer);
     let mut fields = String::new();
-    let mut used = Vec::new();
     for (class, name) in &writer.results {
         fields += &format!("    static {class} {name};\n");
     }
+    let mut used = Vec::new();
     collect_identifiers(&format!("{fields}{code}"), &mut used);
+
     let is_shared = writer.partners().next().is_some();
     let variant = if is_shared { " shared" } else { " local" };
-    let directory = format!("{}-state", pascal_case(surroundings.name));
+    let directory = format!("{}-state", pascal_case(writer.surroundings.name));
+    let mut helpers = String::new();
+    for (name, text) in SUPPORT.split("# ").filter_map(|section| section.split_once('\n')) {
+        if !used.iter().any(|word| word == name.trim_end_matches(variant)) {
+            continue;
+        }
+
+        let text = fill_section(text, writer, &directory);
+        collect_identifiers(&text, &mut used);
+        let lines = text.trim_end().lines().map(|line| with_margin("    ", line));
+        let is_field = !text.contains('{');
+        if is_field {
+            fields.extend(lines);
+        } else {
+            helpers.push('\n');
+            helpers.extend(lines);
+        }
+    }
+
+    let body = format!("{}\npublic class {class} {{\n{fields}\n{code}{helpers}}}\n", imports(&used));
+    let keeps_state = used.iter().any(|word| word == "STATE");
+    let state = keeps_state.then_some(directory.as_str());
+    format!("{}\n{body}", header(writer, class, state, body.is_ascii()))
+}
+
+/// Replaces the `$` variables in a section of [`SUPPORT`].
+fn fill_section(text: &str, writer: &Writer<'_>, directory: &str) -> String {
     let records = if writer.collects_records() { "List" } else { "Iterable" };
     let config = match writer.client.kind {
         ClientKind::Producer => "ProducerConfig",
@@ -72,39 +100,27 @@ pub(super) fn complete(writer: &Writer<'_>, class: &str) -> String {
         ClientKind::Admin | ClientKind::Raw => "AdminClientConfig",
     };
     let consumer = if writer.is_share_consumer() { "KafkaShareConsumer" } else { "KafkaConsumer" };
-    let mut helpers = String::new();
-    for (name, text) in SUPPORT.split("# ").filter_map(|section| section.split_once('\n')) {
-        if !used.iter().any(|word| word == name.trim_end_matches(variant)) {
-            continue;
-        }
-        let text = text
-            .replace("$DIRECTORY", &directory)
-            .replace("$RECORDS", records)
-            .replace("$CONFIG", config);
-        let text = text.replace("$CONSUMER", consumer);
-        collect_identifiers(&text, &mut used);
-        let lines = text.trim_end().lines().map(|line| with_margin("    ", line));
-        match text.contains('{') {
-            true => helpers.extend(["\n".to_string()].into_iter().chain(lines)),
-            false => fields.extend(lines),
-        }
-    }
-    let uses = |name: &str| used.iter().any(|word| word == name);
-    let mut imports = String::new();
-    for (package, classes) in IMPORTS.iter().filter_map(|line| line.split_once(' ')) {
-        imports.extend(
-            classes
-                .split(' ')
-                .filter(|class| uses(class))
-                .map(|class| format!("import {package}.{class};\n")),
-        );
-    }
-    let body = format!("{imports}\npublic class {class} {{\n{fields}\n{code}{helpers}}}\n");
-    let state = uses("STATE").then_some(directory.as_str());
-    format!("{}\n{body}", header(writer, class, state, body.is_ascii()))
+
+    text.replace("$DIRECTORY", directory)
+        .replace("$RECORDS", records)
+        .replace("$CONFIG", config)
+        .replace("$CONSUMER", consumer)
 }
 
-/// The margin does not count towards a line's width, so that lines wrap as in the listing.
+/// The imports for the identifiers that a file uses.
+fn imports(used: &[String]) -> String {
+    let mut imports = String::new();
+    for (package, classes) in IMPORTS.iter().filter_map(|line| line.split_once(' ')) {
+        for class in classes.split(' ') {
+            if used.iter().any(|word| word == class) {
+                imports += &format!("import {package}.{class};\n");
+            }
+        }
+    }
+    imports
+}
+
+/// Lays out lines behind a margin. The margin does not count towards their width, so they wrap as in the listing.
 fn indented(lines: &mut dyn Iterator<Item = &Line>, margin: &str) -> String {
     layout(lines)
         .iter()
@@ -117,29 +133,20 @@ fn with_margin(margin: &str, line: &str) -> String {
 }
 
 fn main_method(writer: &Writer<'_>) -> String {
-    let surroundings = writer.surroundings;
     let mut preamble = vec!["if (args.length > 0) bootstrapServers = args[0];".to_string()];
-    for topic in surroundings.topics {
+    for topic in writer.surroundings.topics {
         if writer
             .program
             .steps
             .iter()
             .any(|step| needs_topic(&step.what, &topic.name))
         {
-            let configs = topic
-                .config
-                .iter()
-                .map(|(key, value)| (key.clone(), value.clone()))
-                .collect();
-            let Topic { name, partitions, replication_factor, assignment, .. } = topic.clone();
-            let topic = NewTopic { name, partitions, replication_factor, assignment, configs };
-            preamble.push(match replication_factor > 1 || !topic.assignment.is_empty() {
-                true => format!("createReplicatedTopic({}, {partitions});", new_topic(&topic)),
-                false => format!("createTopic({});", new_topic(&topic)),
-            });
+            preamble.push(topic_creation(topic));
         }
     }
+
     preamble.push(String::new());
+
     let preamble: Vec<Line> = preamble
         .into_iter()
         .map(|text| Line { text, ..Line::default() })
@@ -148,17 +155,36 @@ fn main_method(writer: &Writer<'_>) -> String {
     format!("    public static void main(String[] args) throws Exception {{\n{body}    }}\n")
 }
 
-/// The comment that says how to run the program, and how it differs from the experiment.
-fn header(writer: &Writer<'_>, class: &str, state: Option<&str>, is_ascii: bool) -> String {
-    let surroundings = writer.surroundings;
-    let mut cluster = match surroundings.broker_configs.len() {
+/// The statement that creates a topic of the experiment.
+fn topic_creation(topic: &Topic) -> String {
+    let Topic { name, partitions, replication_factor, assignment, config } = topic.clone();
+    let is_replicated = replication_factor > 1 || !assignment.is_empty();
+    let configs = config.into_iter().collect();
+    let topic = new_topic(&NewTopic { name, partitions, replication_factor, assignment, configs });
+    if is_replicated {
+        format!("createReplicatedTopic({topic}, {partitions});")
+    } else {
+        format!("createTopic({topic});")
+    }
+}
+
+/// The command that starts a cluster like the experiment's, with the settings of its first broker.
+fn cluster_command(surroundings: &Surroundings<'_>) -> String {
+    let mut command = match surroundings.broker_configs.len() {
         1 => "steplog broker --memory".to_string(),
         count => format!("steplog cluster {count} --port 9092"),
     };
-    for (key, value) in surroundings.broker_configs.iter().take(1).copied().flatten() {
-        cluster += &format!(" --set {key}={value}");
+    if let Some(&config) = surroundings.broker_configs.first() {
+        for (key, value) in config {
+            command += &format!(" --set {key}={value}");
+        }
     }
-    let encoding = if is_ascii { "" } else { " -Dfile.encoding=UTF-8" };
+    command
+}
+
+/// The comment that says how to run the program, and how it differs from the experiment.
+fn header(writer: &Writer<'_>, class: &str, state: Option<&str>, is_ascii: bool) -> String {
+    let surroundings = writer.surroundings;
     let mut text = [
         format!("Client {} of the steplog experiment {}:", writer.client.name, surroundings.name),
         surroundings.title.to_string(),
@@ -169,31 +195,43 @@ fn header(writer: &Writer<'_>, class: &str, state: Option<&str>, is_ascii: bool)
     ]
     .map(|line| comment(&line))
     .to_vec();
+
     let command = |text: &str| comment(text).replacen("// ", "//   ", 1);
-    text.push(command(&cluster));
+    let encoding = if is_ascii { "" } else { " -Dfile.encoding=UTF-8" };
+    text.push(command(&cluster_command(surroundings)));
     text.push("// and run this file with kafka-clients 4.3.0 and its dependencies:".to_string());
     text.push(command(&format!("java{encoding} -cp \"$KAFKA_HOME/libs/*\" {class}.java localhost:9092")));
-    let mut note = |note: String| text.push(comment(&note));
+
+    text.extend(notes(writer, state).iter().map(|note| comment(note)));
+    text.iter().map(|line| format!("{}\n", line.trim_end())).collect()
+}
+
+/// What else the header must say: the other programs to run, the directory with the state, and missing faults.
+fn notes(writer: &Writer<'_>, state: Option<&str>) -> Vec<String> {
+    let surroundings = writer.surroundings;
     let file = |client: &str| {
         let has_java = writer.peers.iter().any(|peer| peer.client == client);
         if has_java { class_name(surroundings, client) + ".java" } else { client.to_string() }
     };
     let earlier = list(&mut predecessors(writer.program).map(|(_, client)| file(owner(surroundings, client))));
-    if !earlier.is_empty() {
-        note(format!("Run first: {earlier}"));
-    }
     let partners = list(&mut writer.partners().map(|peer| file(&peer.client)));
+
+    let mut notes = Vec::new();
+    if !earlier.is_empty() {
+        notes.push(format!("Run first: {earlier}"));
+    }
     if !partners.is_empty() {
-        note(format!("Run at the same time, in the same directory: {partners}"));
+        notes.push(format!("Run at the same time, in the same directory: {partners}"));
     }
     if !earlier.is_empty() || !partners.is_empty() {
-        note(format!("All programs, if you have installed steplog: steplog java {} --out DIR", surroundings.name));
+        notes
+            .push(format!("All programs, if you have installed steplog: steplog java {} --out DIR", surroundings.name));
     }
     if let Some(directory) = state {
-        note(format!("State is kept in ./{directory}. Delete it before you start over."));
+        notes.push(format!("State is kept in ./{directory}. Delete it before you start over."));
     }
     if surroundings.has_faults {
-        note("The experiment also injects broker or network faults. This program does not.".to_string());
+        notes.push("The experiment also injects broker or network faults. This program does not.".to_string());
     }
-    text.iter().map(|line| format!("{}\n", line.trim_end())).collect()
+    notes
 }

@@ -13,16 +13,19 @@ impl Writer<'_> {
             self.partitioner(partitioner);
             settings.push("props.put(\"partitioner.class\", KeyPartitioner.class);".to_string());
         }
+
         let mut classes: Vec<String> = Vec::new();
         for interceptor in &self.program.interceptors {
             let stem = pascal_case(interceptor.name.trim_end_matches("Interceptor"));
             let mut class = format!("{stem}Interceptor");
+            // Kafka's interfaces are named `ProducerInterceptor` and `ConsumerInterceptor`.
             if ["Producer", "Consumer"].contains(&stem.as_str()) || classes.contains(&class) {
                 class += &(classes.len() + 1).to_string();
             }
             self.interceptor(interceptor, &class);
             classes.push(class);
         }
+
         if !classes.is_empty() {
             settings.push(format!("props.put(\"interceptor.classes\", List.of({}.class));", classes.join(".class, ")));
         }
@@ -36,6 +39,7 @@ impl Writer<'_> {
              public int partition(String topic, Object key, byte[] keyBytes, Object value, byte[] valueBytes, \
              Cluster cluster) {",
         );
+
         for (line, (key, to)) in (partitioner.line + 1..).zip(&partitioner.rules) {
             let condition = match key {
                 Key::Is(text) => format!("if ({}.equals(key)) ", string(text)),
@@ -46,16 +50,14 @@ impl Writer<'_> {
             let partition = match to {
                 To::Partition(partition) => partition.to_string(),
                 To::Hash(over) => {
-                    format!(
-                        "List.of({}).get(murmur2(keyBytes) % {})",
-                        list(&mut over.iter().map(i32::to_string)),
-                        over.len()
-                    )
+                    let partitions = list(&mut over.iter().map(i32::to_string));
+                    format!("List.of({partitions}).get(murmur2(keyBytes) % {})", over.len())
                 }
             };
             self.line = Some(line);
             self.show(&format!("{condition}return {partition};"));
         }
+
         self.line = Some(partitioner.line);
         self.show("}");
         self.hide("public void configure(Map<String, ?> configs) {}\npublic void close() {}");
@@ -70,6 +72,7 @@ impl Writer<'_> {
         if counts_calls(interceptor) {
             self.show("int sends, acks, errors;");
         }
+
         self.method(interceptor, When::Configure, "void configure(Map<String, ?> configs)", None);
         if is_consumer {
             let signature = "ConsumerRecords<String, String> onConsume(ConsumerRecords<String, String> polled)";
@@ -80,16 +83,17 @@ impl Writer<'_> {
             self.method(interceptor, When::Send, signature, Some("return record;"));
             self.on_acknowledgement(interceptor);
         }
+
         self.method(interceptor, When::Close, "void close()", None);
         self.show("}\n");
     }
 
-    /// A method that does nothing is hidden.
+    /// Writes an interceptor's method for one event, ending in `result`. A method that does nothing is hidden.
     fn method(&mut self, interceptor: &Interceptor, when: When, signature: &str, result: Option<&str>) {
         let is_shown = has_body(interceptor, when);
         self.add(is_shown, &format!("public {signature} {{"));
         let throws = self.hooks(interceptor, when);
-        if let Some(result) = result.filter(|_| !throws) {
+        if !throws && let Some(result) = result {
             self.add(is_shown, result);
         }
         self.add(is_shown, "}");
@@ -101,6 +105,7 @@ impl Writer<'_> {
         if !ok && !error {
             return;
         }
+
         self.show("public void onAcknowledgement(RecordMetadata metadata, Exception e) {");
         self.show(if ok { "if (e == null) {" } else { "if (e != null) {" });
         self.hooks(interceptor, When::Ack);
@@ -116,6 +121,7 @@ impl Writer<'_> {
         if let Some(counter) = counter(interceptor, when) {
             self.show(counter);
         }
+
         let subject = match when {
             When::Send => "record",
             When::Consume => "polled",
@@ -123,6 +129,7 @@ impl Writer<'_> {
         };
         let scope = Scope { iteration: "0".to_string(), subject: subject.to_string(), exception: "e".to_string() };
         let mut throws = false;
+
         for hook in interceptor.hooks.iter().filter(|hook| hook.when == when) {
             self.line = Some(hook.line);
             self.show(&match &hook.does {
@@ -143,14 +150,17 @@ impl Writer<'_> {
     }
 }
 
+/// Whether the interceptor prints its counts when it is closed, and so needs counters.
 fn counts_calls(interceptor: &Interceptor) -> bool {
     let mut on_close = interceptor.hooks.iter().filter(|hook| hook.when == When::Close);
     on_close.any(|hook| matches!(&hook.does, Does::Print(text) if text.placeholders().next().is_some()))
 }
 
 fn counter(interceptor: &Interceptor, when: When) -> Option<&'static str> {
+    if !counts_calls(interceptor) {
+        return None;
+    }
     match when {
-        _ if !counts_calls(interceptor) => None,
         When::Send => Some("sends++;"),
         When::Ack => Some("acks++;"),
         When::Error => Some("errors++;"),

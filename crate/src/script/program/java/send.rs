@@ -14,11 +14,13 @@ impl Writer<'_> {
         if catches {
             self.show_preamble("try {");
         }
-        let future =
-            if !send.awaited && self.has(|what| matches!(what, StatementKind::Await)) { "future = " } else { "" };
+
+        let is_awaited_later = !send.awaited && self.has(|what| matches!(what, StatementKind::Await));
+        let future = if is_awaited_later { "future = " } else { "" };
         let method = format!("{future}producer.send");
         let record = record(send, &self.scope());
         self.with_callback(step, &method, Some(&record), "metadata", if send.awaited { ").get();" } else { ");" });
+
         if ignores_failure {
             self.ignore_failure();
         }
@@ -32,12 +34,11 @@ impl Writer<'_> {
 
     pub fn await_send(&mut self) {
         let mut earlier = self.program.steps.iter().take(self.step);
-        if !earlier
-            .rfind(|step| matches!(step.what, StatementKind::Send(_)))
-            .is_some_and(|send| handles(send, On::Error))
-        {
+        let last_send = earlier.rfind(|step| matches!(step.what, StatementKind::Send(_)));
+        if !last_send.is_some_and(|send| handles(send, On::Error)) {
             return self.show("future.get();");
         }
+
         self.show_preamble("try {");
         self.show("future.get();");
         self.ignore_failure();
@@ -49,6 +50,8 @@ impl Writer<'_> {
     }
 
     /// Calls `method` with the step's `on ok` and `on error` lines as its last argument.
+    ///
+    /// `result` names the callback's first parameter, and `end` is the text that closes the call.
     pub fn with_callback(&mut self, step: &Step, method: &str, argument: Option<&str>, result: &str, end: &str) {
         let call = format!("{method}({}", argument.unwrap_or_default());
         let ok = handles(step, On::Ok);
@@ -56,28 +59,37 @@ impl Writer<'_> {
         if !ok && !error {
             return self.show(&format!("{call}{end}"));
         }
+
         let scope = Scope { subject: result.to_string(), ..self.callback_scope() };
         let e = &scope.exception;
         let comma = if argument.is_none() { "" } else { ", " };
         self.show(&format!("{call}{comma}({result}, {e}) -> {{"));
         self.skip_if_killed();
-        let condition = format!("if ({e} {} null)", if ok { "==" } else { "!=" });
+        self.callback_branches(step, &scope);
+        self.show(&format!("}}{end}"));
+    }
+
+    /// The `if` and `else` of a callback. They get braces only if one of them has several statements.
+    fn callback_branches(&mut self, step: &Step, scope: &Scope) {
         let count = |on| step.callbacks.iter().filter(|callback| callback.on == on).count();
         let has_braces = count(On::Ok) > 1 || count(On::Error) > 1;
+        let comparison = if handles(step, On::Ok) { "==" } else { "!=" };
+        let condition = format!("if ({} {comparison} null)", scope.exception);
+        let heads = [condition.as_str(), if has_braces { "} else" } else { "else" }];
+
         let branches = [On::Ok, On::Error].into_iter().filter(|on| handles(step, *on));
-        for (on, head) in branches.zip([condition.as_str(), if has_braces { "} else" } else { "else" }]) {
+        for (on, head) in branches.zip(heads) {
             if has_braces {
                 self.show(&format!("{head} {{"));
             }
-            self.actions(step, on, &scope);
-            if let Some(action) = self.lines.last_mut().filter(|_| !has_braces) {
+            self.actions(step, on, scope);
+            if !has_braces && let Some(action) = self.lines.last_mut() {
                 action.text = format!("{head} {}", action.text);
             }
         }
         if has_braces {
             self.show("}");
         }
-        self.show(&format!("}}{end}"));
     }
 
     pub fn callback_scope(&self) -> Scope {
@@ -120,6 +132,8 @@ fn record(send: &SendRecord, scope: &Scope) -> String {
         Some(size) => format!("pad({}, {size})", text(&datum.text, scope)),
         None => text(&datum.text, scope),
     };
+
+    // A constructor that takes a later argument also takes the earlier ones.
     let has_timestamp = send.timestamp.is_some() || !send.headers.is_empty();
     let has_partition = send.partition.is_some() || has_timestamp;
     let mut arguments = vec![string(&send.topic)];
@@ -136,8 +150,10 @@ fn record(send: &SendRecord, scope: &Scope) -> String {
     if has_partition || send.key.is_some() {
         arguments.push(send.key.as_ref().map_or_else(null, datum));
     }
+
     // Without the cast, two constructors can match.
     arguments.push(send.value.as_ref().map_or_else(|| "(String) null".to_string(), datum));
+
     if !send.headers.is_empty() {
         let header = |(name, value): &(String, Option<Datum>)| {
             format!("header({}, {})", string(name), value.as_ref().map_or_else(null, datum))

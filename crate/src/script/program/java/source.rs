@@ -10,17 +10,19 @@ const BREAK_COLUMN_MIN: usize = 28;
 /// Type arguments and a lambda's parameters stay on one line.
 const UNBROKEN: [&str; 4] = ["<String, ", "<TopicPartition, ", "(metadata, ", "(offsets, "];
 
-/// One line. [`layout`] indents it.
+/// One line of Java. [`layout`] indents it.
 #[derive(Default)]
 pub(super) struct Line {
     pub text: String,
+    /// The index of the program's line that this one belongs to.
     pub of: Option<u32>,
-    /// Whether the listing has it. The complete program has every line.
+    /// Whether the listing has this line. The complete program has every line.
     pub shown: bool,
-    /// It only prepares for its statement, so another line is highlighted if there is one.
+    /// The line only prepares for its statement, so another line is highlighted if there is one.
     pub is_preamble: bool,
 }
 
+/// A Java string literal.
 pub(crate) fn string(text: &str) -> String {
     let mut literal = String::from('"');
     for c in text.chars() {
@@ -38,7 +40,7 @@ pub(super) fn number(value: i64) -> String {
     if i32::try_from(value).is_ok() { value.to_string() } else { format!("{value}L") }
 }
 
-/// Backslashes are doubled because javac reads Unicode escapes in comments too.
+/// A line comment. Backslashes are doubled, because javac reads Unicode escapes in comments too.
 pub(super) fn comment(text: &str) -> String {
     format!("// {}", text.replace('\\', "\\\\").replace(char::is_control, " ").trim())
 }
@@ -54,7 +56,7 @@ pub(super) fn pascal_case(name: &str) -> String {
     joined.trim_start_matches(|c: char| c.is_ascii_digit()).to_string()
 }
 
-/// `i`, `i2`, `i3`: Java does not let a local variable hide another one.
+/// A variable's name at a depth of nesting: `i`, `i2`, `i3`. Java does not let a local variable hide another one.
 pub(super) fn nested(name: &str, depth: usize) -> String {
     if depth > 1 { format!("{name}{depth}") } else { name.to_string() }
 }
@@ -73,7 +75,9 @@ fn code(line: &str) -> String {
     let mut quoted = false;
     let mut escaped = false;
     for byte in line.bytes() {
-        quoted ^= byte == b'"' && !escaped;
+        if byte == b'"' && !escaped {
+            quoted = !quoted;
+        }
         escaped = quoted && byte == b'\\' && !escaped;
         code.push(if quoted || !byte.is_ascii() { '"' } else { char::from(byte) });
     }
@@ -97,7 +101,10 @@ pub(super) fn layout(lines: &mut dyn Iterator<Item = &Line>) -> Vec<Line> {
     let mut laid_out = Vec::new();
     let mut depth = 0_usize;
     for line in lines {
-        depth = depth.saturating_sub(usize::from(line.text.starts_with('}')));
+        if line.text.starts_with('}') {
+            depth = depth.saturating_sub(1);
+        }
+
         let indent = "    ".repeat(depth);
         let mut text = format!("{indent}{}", line.text);
         while let Some((first, rest)) = break_position(&text).and_then(|at| text.split_at_checked(at)) {
@@ -105,7 +112,10 @@ pub(super) fn layout(lines: &mut dyn Iterator<Item = &Line>) -> Vec<Line> {
             text = format!("{indent}        {}", rest.trim_start());
         }
         laid_out.push(Line { text: text.trim_end().to_string(), ..*line });
-        depth += usize::from(code(&line.text).ends_with('{'));
+
+        if code(&line.text).ends_with('{') {
+            depth += 1;
+        }
     }
     laid_out
 }
@@ -116,21 +126,19 @@ fn break_position(line: &str) -> Option<usize> {
     if code.len() <= COLUMNS {
         return None;
     }
+
     let start = BREAK_COLUMN_MIN.max(code.len() - code.trim_start().len() + 1);
     let mut depth = 0;
     let mut best = None;
     for at in 0..code.len() {
         let (before, after) = code.split_at_checked(at)?;
-        depth += i32::from(before.ends_with('(')) - i32::from(before.ends_with(')'));
-        let penalty = match after.as_bytes() {
-            [b'&' | b'|', b'&' | b'|', ..] => 0,
-            _ if before.ends_with(", ") && !UNBROKEN.iter().any(|start| before.ends_with(start)) => 0,
-            _ if after.starts_with("implements ") || (depth == 0 && before.ends_with(") ") && after != "{") => 0,
-            [b'+' | b'?' | b':', b' ', ..] if before.ends_with(' ') => 1,
-            [b'.', ..] if before.ends_with(')') && !before.ends_with("getClass()") => 1,
-            [next, ..] if before.ends_with('(') && *next != b')' => 3,
-            _ => continue,
-        };
+        if before.ends_with('(') {
+            depth += 1;
+        } else if before.ends_with(')') {
+            depth -= 1;
+        }
+        let Some(penalty) = break_penalty(before, after, depth) else { continue };
+
         let cost = 2 * depth + penalty;
         if at > COLUMNS && best.is_some() {
             break;
@@ -140,4 +148,20 @@ fn break_position(line: &str) -> Option<usize> {
         }
     }
     best.map(|(at, _)| at)
+}
+
+/// How bad a line break between `before` and `after` looks, within `depth` parentheses. `None` if none is allowed.
+fn break_penalty(before: &str, after: &str, depth: i32) -> Option<i32> {
+    let follows_comma = before.ends_with(", ") && !UNBROKEN.iter().any(|start| before.ends_with(start));
+    // As in `if (…) statement`.
+    let follows_head = depth == 0 && before.ends_with(") ") && after != "{";
+
+    match after.as_bytes() {
+        [b'&' | b'|', b'&' | b'|', ..] => Some(0),
+        _ if follows_comma || follows_head || after.starts_with("implements ") => Some(0),
+        [b'+' | b'?' | b':', b' ', ..] if before.ends_with(' ') => Some(1),
+        [b'.', ..] if before.ends_with(')') && !before.ends_with("getClass()") => Some(1),
+        [next, ..] if before.ends_with('(') && *next != b')' => Some(3),
+        _ => None,
+    }
 }

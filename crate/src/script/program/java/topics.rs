@@ -12,6 +12,7 @@ pub(super) fn needs_topic(statement: &StatementKind, name: &str) -> bool {
         condition.questions(&mut questions);
         questions.iter().any(in_question)
     };
+
     match statement {
         StatementKind::Send(send) => send.topic == name,
         StatementKind::Assign { topic, .. }

@@ -28,7 +28,9 @@ pub(super) struct Writer<'a> {
     pub lines: Vec<Line>,
     /// The type and name of each variable that holds a query's result.
     pub results: Vec<(&'static str, String)>,
+    /// The signals and counters that the program's conditions read.
     pub reads: Vec<String>,
+    /// The signals and counters that the program writes.
     pub writes: Vec<String>,
     /// The index of the step being translated.
     pub step: usize,
@@ -51,20 +53,20 @@ impl<'a> Writer<'a> {
         surroundings: &'a Surroundings<'a>,
         peers: &'a [Peer],
     ) -> Writer<'a> {
-        let (classes, lines, results, reads, writes) = Default::default();
         let mut writer = Writer {
             program,
             client,
             surroundings,
             peers,
-            classes,
-            lines,
-            results,
-            reads,
-            writes,
+            classes: Vec::new(),
+            lines: Vec::new(),
+            results: Vec::new(),
+            reads: Vec::new(),
+            writes: Vec::new(),
             step: 0,
             line: None,
         };
+
         let plugin_settings = writer.plugins();
         writer.classes = std::mem::take(&mut writer.lines);
         writer.main(&plugin_settings);
@@ -91,7 +93,7 @@ impl<'a> Writer<'a> {
         self.add(true, text);
     }
 
-    /// As [`Writer::show`], for one line that only prepares for its statement.
+    /// Shows one line that only prepares for its statement.
     pub fn show_preamble(&mut self, text: &str) {
         self.lines
             .push(Line { text: text.to_string(), of: self.line, shown: true, is_preamble: true });
@@ -132,12 +134,12 @@ impl<'a> Writer<'a> {
         nested("e", self.depth(|head| matches!(head, StatementKind::Catch { .. })) + 1)
     }
 
-    /// As [`Writer::new_exception`], for a record.
+    /// A name for a record that differs from those of the loops around the current step.
     pub fn new_record(&self) -> String {
         nested("record", self.depth(|head| matches!(head, StatementKind::ForEachRecord { .. })) + 1)
     }
 
-    /// An admin client's futures wrap the exception that a program prints.
+    /// The exception to print for a caught one. An admin client's futures wrap it.
     fn reason(&self, exception: &str) -> String {
         if self.client.kind == ClientKind::Admin { format!("unwrap({exception})") } else { exception.to_string() }
     }
@@ -145,17 +147,17 @@ impl<'a> Writer<'a> {
     pub fn statement(&mut self, step: &Step) {
         let scope = self.scope();
         match &step.what {
-            // No script has it.
+            // A script never has this statement.
             StatementKind::Java(_) => {}
             StatementKind::Repeat { .. } | StatementKind::ForEachRecord { .. } | StatementKind::RepeatUntil { .. } => {
                 self.open_loop(step)
             }
             StatementKind::If { condition, .. } => {
-                let condition = self.condition(condition, true);
+                let condition = self.condition(condition);
                 self.show(&format!("if ({condition}) {{"));
             }
             StatementKind::Else { condition: Some(condition), .. } => {
-                let condition = self.condition(condition, true);
+                let condition = self.condition(condition);
                 self.show(&format!("}} else if ({condition}) {{"));
             }
             StatementKind::Else { condition: None, .. } => self.show("} else {"),
@@ -190,7 +192,8 @@ impl<'a> Writer<'a> {
             StatementKind::Poll(timeout) => self.poll(step, *timeout),
             StatementKind::Drain { topic } => self.drain(topic),
             StatementKind::Consumer(call) => self.consumer_call(step, call),
-            StatementKind::Handle { all, kept } => self.handle(*all, *kept),
+            StatementKind::Handle { all: true, kept } => self.handle_all(*kept),
+            StatementKind::Handle { all: false, kept } => self.handle_record(*kept),
             StatementKind::Workers(call) => self.workers_call(call),
             StatementKind::Row(row) => self.insert(row),
             StatementKind::Database(call) => self.database_call(call),
@@ -224,12 +227,13 @@ impl<'a> Writer<'a> {
         self.guarded(step, &mut |writer| writer.show(java));
     }
 
-    /// As [`Writer::call`], for a call that `write` adds.
+    /// Like [`Writer::call`], for a call that `write` adds.
     pub fn guarded(&mut self, step: &Step, write: &mut dyn FnMut(&mut Self)) {
         let catches = handles(step, On::Error);
         if catches {
             self.show_preamble("try {");
         }
+
         write(self);
         self.actions(step, On::Ok, &self.scope());
         if catches {
@@ -284,7 +288,7 @@ pub(super) fn variable(kind: ClientKind) -> &'static str {
     }
 }
 
-/// A row of `db.select` has no delivery count.
+/// A record's delivery count. It is 0 for a row of `db.select`, which has none.
 pub(super) fn delivery_count(record: &str) -> String {
     format!("{record}.deliveryCount().orElse((short) 0)")
 }
@@ -295,7 +299,6 @@ pub(super) fn milliseconds(span: Duration) -> String {
 
 /// A `String` expression: `v{i}` becomes `"v" + i`.
 pub(super) fn text(template: &Template, scope: &Scope) -> String {
-    let Scope { iteration, subject, exception } = scope;
     let mut parts = Vec::new();
     let mut rest = template.0.as_str();
     let mut literal = String::new();
@@ -306,29 +309,42 @@ pub(super) fn text(template: &Template, scope: &Scope) -> String {
             literal += BRACE;
             continue;
         }
+
         let before = std::mem::take(&mut literal);
-        let header = header_name(word).map(|name| RecordField::Header(name.to_owned()));
-        let is_string = header.is_some() || ["key", "value", "topic", "class", "message", "cause"].contains(&word);
+        let is_string =
+            header_name(word).is_some() || ["key", "value", "topic", "class", "message", "cause"].contains(&word);
+        // An expression that would begin with a number begins with `""`, so that `+` concatenates.
         if !before.is_empty() || (parts.is_empty() && !is_string) {
             parts.push(string(&before));
         }
-        parts.push(match (word, modulus(word)) {
-            (_, Some(modulus)) => format!("{iteration} % {}", number(modulus.min(i64::MAX as u64) as i64)),
-            ("i", _) => iteration.clone(),
-            ("metadata" | "sends" | "acks" | "errors", _) => word.to_string(),
-            ("partitions", _) => "sorted(partitions)".to_string(),
-            ("partition_count", _) => "partitions.size()".to_string(),
-            (DELIVERY_COUNT, _) => delivery_count(subject),
-            ("class", _) => format!("{exception}.getClass().getSimpleName()"),
-            ("message", _) => format!("{exception}.getMessage()"),
-            ("cause", _) => format!("causeOf({exception})"),
-            _ if let Some(header) = &header => field_as_text(subject, header),
-            _ => format!("{subject}.{word}()"),
-        });
+        parts.push(placeholder_value(word, scope));
     }
+
     literal += rest;
     if !literal.is_empty() || parts.is_empty() {
         parts.push(string(&literal));
     }
     parts.join(" + ")
+}
+
+/// The Java expression for a word in braces.
+fn placeholder_value(word: &str, Scope { iteration, subject, exception }: &Scope) -> String {
+    if let Some(modulus) = modulus(word) {
+        return format!("{iteration} % {}", number(modulus.min(i64::MAX as u64) as i64));
+    }
+    if let Some(name) = header_name(word) {
+        return field_as_text(subject, &RecordField::Header(name.to_owned()));
+    }
+
+    match word {
+        "i" => iteration.clone(),
+        "metadata" | "sends" | "acks" | "errors" => word.to_string(),
+        "partitions" => "sorted(partitions)".to_string(),
+        "partition_count" => "partitions.size()".to_string(),
+        DELIVERY_COUNT => delivery_count(subject),
+        "class" => format!("{exception}.getClass().getSimpleName()"),
+        "message" => format!("{exception}.getMessage()"),
+        "cause" => format!("causeOf({exception})"),
+        _ => format!("{subject}.{word}()"),
+    }
 }

@@ -13,6 +13,7 @@ impl Parser<'_> {
     pub(super) fn admin(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<AdminCommand> {
         self.require_kind(ClientKind::Admin, cursor, place, word)?;
         expect(cursor, "(")?;
+
         let command = match word {
             "create_topic" => AdminCommand::CreateTopics { topics: vec![new_topic(cursor)?] },
             "delete_topic" => AdminCommand::DeleteTopics { topics: vec![self.names.parse_topic(cursor)?.to_string()] },
@@ -29,56 +30,60 @@ impl Parser<'_> {
             _ => {
                 let partition = self.names.parse_partition(cursor)?;
                 expect(cursor, ",")?;
-                let place = cursor.place();
                 match word {
-                    "elect" => {
-                        let unclean = match cursor.run(is_word) {
-                            "preferred" => false,
-                            "unclean" => true,
-                            _ => {
-                                return Err(cursor.parse_error_at(
-                                    place,
-                                    message!("syntax-expected-either", first = "preferred", second = "unclean"),
-                                ));
-                            }
-                        };
-                        AdminCommand::ElectLeaders { partition, unclean }
-                    }
+                    "elect" => AdminCommand::ElectLeaders { partition, unclean: is_unclean(cursor)? },
                     "reassign" => AdminCommand::Reassign { partition, replicas: nodes(cursor)? },
-                    _ => {
-                        let offset = cursor.run(is_word).parse();
-                        let offset = offset
-                            .map_err(|_| cursor.parse_error_at(place, message!("program-expected-first-offset")))?;
-                        AdminCommand::DeleteRecords { partition, offset }
-                    }
+                    _ => AdminCommand::DeleteRecords { partition, offset: first_offset(cursor)? },
                 }
             }
         };
+
         expect(cursor, ")")?;
         Ok(command)
     }
 
-    /// `node 1`, `group billing`, or a topic, which may be named `group`.
+    /// Reads `node 1`, `group billing`, or a topic, which may be named `group`.
     fn config_resource(&self, cursor: &mut Cursor<'_>) -> Read<ConfigResource> {
         let mut ahead = cursor.clone();
         if ahead.run(is_bare) == "group" && !ahead.take(",") {
             *cursor = ahead;
             return query::id(cursor).map(ConfigResource::Group);
         }
-        Ok(match cursor.take_word("node") {
-            true => ConfigResource::Broker(self.names.parse_node(cursor)?),
-            false => ConfigResource::Topic(self.names.parse_topic(cursor)?.to_string()),
-        })
+        if cursor.take_word("node") {
+            return Ok(ConfigResource::Broker(self.names.parse_node(cursor)?));
+        }
+        Ok(ConfigResource::Topic(self.names.parse_topic(cursor)?.to_string()))
     }
 }
 
-/// `t, partitions 2, replication_factor 3, min.insync.replicas=2`.
+/// Reads the type of an election.
+fn is_unclean(cursor: &mut Cursor<'_>) -> Read<bool> {
+    let place = cursor.place();
+    match cursor.run(is_word) {
+        "preferred" => Ok(false),
+        "unclean" => Ok(true),
+        _ => {
+            let message = message!("syntax-expected-either", first = "preferred", second = "unclean");
+            Err(cursor.parse_error_at(place, message))
+        }
+    }
+}
+
+/// Reads the first offset that `delete_records` keeps.
+fn first_offset(cursor: &mut Cursor<'_>) -> Read<i64> {
+    let place = cursor.place();
+    let offset = cursor.run(is_word).parse();
+    offset.map_err(|_| cursor.parse_error_at(place, message!("program-expected-first-offset")))
+}
+
+/// Reads a new topic, such as `t, partitions 2, replication_factor 3, min.insync.replicas=2`.
 fn new_topic(cursor: &mut Cursor<'_>) -> Read<NewTopic> {
     let place = cursor.place();
     let name = cursor.constant_or_word()?;
     if name.is_empty() {
         return Err(cursor.parse_error_at(place, message!("program-expected-new-topic")));
     }
+
     let mut topic = NewTopic { name, partitions: 1, replication_factor: 1, ..NewTopic::default() };
     while cursor.take(",") {
         if cursor.take_word("partitions") {
@@ -99,7 +104,7 @@ fn new_topic(cursor: &mut Cursor<'_>) -> Read<NewTopic> {
     Ok(topic)
 }
 
-/// `[1, 2]`.
+/// Reads a list of nodes, such as `[1, 2]`.
 fn nodes(cursor: &mut Cursor<'_>) -> Read<Vec<i32>> {
     expect(cursor, "[")?;
     let nodes = separated(cursor, number::<i32>)?;
@@ -115,15 +120,19 @@ pub(super) fn number<N: std::str::FromStr>(cursor: &mut Cursor<'_>) -> Read<N> {
         .map_err(|_| cursor.parse_error_at(place, message!("syntax-expected-integer")))
 }
 
-/// `retention.ms=1000`, `cleanup.policy="compact,delete"`, `retention.ms=null`.
+/// Reads a setting, such as `retention.ms=1000`, `cleanup.policy="compact,delete"` or `retention.ms=null`.
 pub(super) fn change(cursor: &mut Cursor<'_>) -> Read<Change> {
     let place = cursor.place();
     let key = cursor.run(is_name).to_string();
     if key.is_empty() || !cursor.take("=") {
         return Err(cursor.parse_error_at(place, message!("program-expected-setting")));
     }
-    let value = cursor
-        .constant()?
-        .or_else(|| Some(cursor.run(|c| is_bare(c) || c == ':').to_string()).filter(|value| value != "null"));
-    Ok((key, value))
+
+    if let Some(quoted) = cursor.constant()? {
+        return Ok((key, Some(quoted)));
+    }
+    match cursor.run(|c| is_bare(c) || c == ':') {
+        "null" => Ok((key, None)),
+        value => Ok((key, Some(value.to_string()))),
+    }
 }

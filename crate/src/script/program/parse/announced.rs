@@ -9,7 +9,7 @@ use crate::script::{Names, QueryKind};
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Announced<'a> {
     pub labels: Vec<&'a str>,
-    /// Each with its number of partitions.
+    /// The topics, each with its number of partitions.
     pub topics: Vec<(&'a str, i32)>,
 }
 
@@ -19,9 +19,12 @@ impl<'a> Announced<'a> {
         for line in program.lines() {
             let mut cursor = Cursor::new(1, line);
             match cursor.run(is_word) {
-                "reach" => self
-                    .labels
-                    .extend(Some(cursor.run(is_identifier)).filter(|label| !label.is_empty())),
+                "reach" => {
+                    let label = cursor.run(is_identifier);
+                    if !label.is_empty() {
+                        self.labels.push(label);
+                    }
+                }
                 "create_topic" if cursor.take("(") => {
                     let name = topic(&mut cursor);
                     self.topics.push((name, partitions(cursor.rest())));
@@ -29,9 +32,9 @@ impl<'a> Announced<'a> {
                 "create_partitions" if cursor.take("(") => {
                     let name = topic(&mut cursor);
                     cursor.take(",");
-                    if self.topics.iter().any(|(known, _)| *known == name) {
-                        self.topics
-                            .extend(cursor.run(is_word).parse().ok().map(|total| (name, total)));
+                    let exists = self.topics.iter().any(|(known, _)| *known == name);
+                    if exists && let Ok(total) = cursor.run(is_word).parse() {
+                        self.topics.push((name, total));
                     }
                 }
                 _ => {}
@@ -42,16 +45,16 @@ impl<'a> Announced<'a> {
 
 /// A topic's name, with or without quotes.
 fn topic<'a>(cursor: &mut Cursor<'a>) -> &'a str {
-    cursor
-        .raw_string()
-        .ok()
-        .flatten()
-        .map_or_else(|| cursor.run(is_bare), |quoted| quoted.text)
+    match cursor.raw_string() {
+        Ok(Some(quoted)) => quoted.text,
+        _ => cursor.run(is_bare),
+    }
 }
 
 /// The partition count in the remaining arguments of a `create_topic`.
 fn partitions(rest: &str) -> i32 {
     if let Some((_, after)) = rest.split_once("assignment") {
+        // Each partition has a list of replicas, inside the outer list.
         return after.matches('[').count().saturating_sub(1) as i32;
     }
     let after = rest.split_once("partitions").map_or("", |(_, after)| after);
@@ -65,17 +68,24 @@ impl<'a> Names<'a> {
         for line in program.lines() {
             let mut cursor = Cursor::new(1, line);
             match cursor.run(is_word) {
-                name if cursor.take("=") => self
-                    .kept
-                    .extend(result_type(cursor.run(is_word)).map(|asks| (name, asks))),
-                "handle" => self.kept.push((handle_arguments(&mut cursor).1, QueryKind::Records)),
+                name if cursor.take("=") => {
+                    if let Some(query) = result_type(cursor.run(is_word)) {
+                        self.kept.push((name, query));
+                    }
+                }
+                "handle" => {
+                    let (_, name) = handle_arguments(&mut cursor);
+                    self.kept.push((name, QueryKind::Records));
+                }
                 "workers" => self.kept.push((HANDLED, QueryKind::Records)),
                 "db" if !cursor.run(is_name).is_empty() && cursor.take("(") => {
                     self.tables.push(cursor.run(is_identifier))
                 }
                 "on" if !cursor.run(is_word).is_empty() && cursor.take(":") => {
                     let name = cursor.run(is_identifier);
-                    self.counters.extend(cursor.take("+=").then_some(name));
+                    if cursor.take("+=") {
+                        self.counters.push(name);
+                    }
                 }
                 _ => {}
             }

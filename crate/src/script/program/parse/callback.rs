@@ -26,6 +26,7 @@ impl Parser<'_> {
             }
         };
         expect(cursor, ":")?;
+
         let Some(step) = self.callback_target(on, depth) else {
             let message = match on {
                 On::Throw => message!("program-callback-needs-send"),
@@ -34,24 +35,18 @@ impl Parser<'_> {
             };
             return Err(cursor.parse_error_at(place, message));
         };
-        let words: &[&str] = match (on, &step.what) {
+
+        let placeholders: &[&str] = match (on, &step.what) {
             (On::Ok, StatementKind::Send(_)) => &METADATA,
             (On::Ok, _) => &[],
             (On::Assigned | On::Revoked | On::Lost, _) => &["partitions", "partition_count"],
             _ => &EXCEPTION,
         };
+
         let problem = share::callback_problem(on, &step.what);
         self.reject_if_share(cursor, place, problem)?;
-        let action = match cursor.take_word("print") {
-            true => Action::Print(self.text_with(cursor, words)?),
-            false if On::REBALANCE.contains(&on) && cursor.take_word("commit_sync") => Action::CommitSync,
-            false if on == On::Assigned && cursor.take("db.seek") => {
-                let table = self.table(cursor)?;
-                expect(cursor, ")")?;
-                Action::SeekToSaved(table)
-            }
-            false => Action::Count(self.counter(cursor)?),
-        };
+        let action = self.action(cursor, on, placeholders)?;
+
         expect_end(cursor)?;
         if let Some(step) = self.callback_target(on, depth) {
             step.callbacks.push(Callback { on, action, line });
@@ -59,7 +54,23 @@ impl Parser<'_> {
         Ok(())
     }
 
-    /// `name += 1`.
+    /// Reads what an `on` line does. A `print` may use these placeholders.
+    fn action(&mut self, cursor: &mut Cursor<'_>, on: On, placeholders: &[&str]) -> Result<Action, ParseError> {
+        if cursor.take_word("print") {
+            return Ok(Action::Print(self.text_with(cursor, placeholders)?));
+        }
+        if On::REBALANCE.contains(&on) && cursor.take_word("commit_sync") {
+            return Ok(Action::CommitSync);
+        }
+        if on == On::Assigned && cursor.take("db.seek") {
+            let table = self.table(cursor)?;
+            expect(cursor, ")")?;
+            return Ok(Action::SeekToSaved(table));
+        }
+        Ok(Action::Count(self.counter(cursor)?))
+    }
+
+    /// Reads `name += 1`, and returns the counter's index.
     fn counter(&mut self, cursor: &mut Cursor<'_>) -> Result<u32, ParseError> {
         let place = cursor.place();
         let name = cursor.run(is_identifier);

@@ -21,6 +21,7 @@ impl Parser<'_> {
             "commit_async" => ConsumerCall::CommitAsync(self.offsets(cursor)?),
             _ => ConsumerCall::SeekToCommitted,
         };
+
         self.reject_if_share(cursor, place, share::call_problem(&call))?;
         Ok(StatementKind::Consumer(call))
     }
@@ -47,17 +48,19 @@ impl Parser<'_> {
             ["assigned"] => PollGoal::Assigned,
             ["caught", "up"] => PollGoal::CaughtUp,
             [_, "record" | "records"] => PollGoal::Records(admin::number(cursor)?),
-            _ => return self.condition(cursor, false).map(PollGoal::Condition),
+            _ => return self.condition(cursor).map(PollGoal::Condition),
         };
+        // The goal has been matched against the whole rest of the line.
         cursor.run(|_| true);
         Ok(goal)
     }
 
-    /// Nothing, `(record)` or `(t-0, 3)`.
+    /// Reads the offsets to commit: nothing, `(record)` or `(t-0, 3)`.
     fn offsets(&self, cursor: &mut Cursor<'_>) -> Read<Offsets> {
         if !cursor.take("(") || cursor.take(")") {
             return Ok(Offsets::Polled);
         }
+
         let place = cursor.place();
         let offsets = if cursor.clone().run(is_name) == "record" {
             cursor.run(is_name);
@@ -105,12 +108,14 @@ impl Parser<'_> {
     pub(super) fn transaction_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<StatementKind> {
         let is_send_offsets = word == "send_offsets";
         if self.program.used_producer().is_none() && (is_send_offsets || self.kind != ClientKind::Producer) {
-            let message = match is_send_offsets {
-                true => message!("program-needs-use", word),
-                false => message!("program-needs-producer", word),
+            let message = if is_send_offsets {
+                message!("program-needs-use", word)
+            } else {
+                message!("program-needs-producer", word)
             };
             return Err(cursor.parse_error_at(place, message));
         }
+
         Ok(StatementKind::Transaction(match word {
             "init_transactions" => TransactionCall::Init,
             "begin_transaction" => TransactionCall::Begin,
@@ -127,6 +132,7 @@ pub(super) fn handle_arguments<'a>(cursor: &mut Cursor<'a>) -> (bool, &'a str) {
     (all, if cursor.take_word("as") { cursor.run(is_identifier) } else { HANDLED })
 }
 
+/// Reads an offset, or one of the words that this statement has for the `beginning` and the `end`.
 fn start_at(cursor: &mut Cursor<'_>, beginning: &str, end: &str) -> Read<StartAt> {
     let place = cursor.place();
     match cursor.run(is_word) {

@@ -25,27 +25,22 @@ impl Parser<'_> {
             expect(cursor, "until")?;
             return Ok(StatementKind::RepeatUntil { condition: self.block_condition(cursor)?, every, end: 0 });
         }
+
         let place = cursor.place();
-        let Some(times) = cursor
-            .run(is_word)
-            .parse()
-            .ok()
-            .filter(|times| (1..=TIMES_MAX).contains(times))
-        else {
+        let Ok(times @ 1..=TIMES_MAX) = cursor.run(is_word).parse::<u64>() else {
             return Err(cursor.parse_error_at(place, message!("program-expected-count", max = TIMES_MAX)));
         };
-        let outer = self
-            .open
-            .iter()
-            .filter_map(|head| match self.program.steps.get(*head as usize)?.what {
-                StatementKind::Repeat { times, .. } => Some(times),
-                _ => None,
-            });
-        let total = outer.fold(times, u64::saturating_mul);
+        let mut total = times;
+        for head in self.open_blocks() {
+            if let StatementKind::Repeat { times: outer, .. } = head {
+                total = total.saturating_mul(*outer);
+            }
+        }
         if total > TIMES_MAX {
             let message = message!("program-too-many-iterations", total, max = TIMES_MAX);
             return Err(cursor.parse_error_at(place, message));
         }
+
         let every = interval(cursor)?;
         expect(cursor, ":")?;
         Ok(StatementKind::Repeat { times, every, end: 0 })
@@ -54,18 +49,28 @@ impl Parser<'_> {
     /// A condition followed by the `:` that opens a block.
     pub(super) fn block_condition(&self, cursor: &mut Cursor<'_>) -> Result<Expr, ParseError> {
         let has_colon = cursor.strip_suffix(':');
-        let condition = self.condition(cursor, false)?;
-        if has_colon { Ok(condition) } else { Err(cursor.parse_error(message!("syntax-expected-token", token = ":"))) }
+        let condition = self.condition(cursor)?;
+        if !has_colon {
+            return Err(cursor.parse_error(message!("syntax-expected-token", token = ":")));
+        }
+        Ok(condition)
     }
 
-    /// A condition that extends to the end of the line.
-    pub(super) fn condition(&self, cursor: &mut Cursor<'_>, queries_cluster: bool) -> Result<Expr, ParseError> {
-        let own = self.program.kept.iter().map(|(name, asks)| (name.as_str(), *asks));
-        let kept = own.chain(self.names.kept.iter().copied()).collect();
+    /// A condition that extends to the end of the line, and does not query the cluster.
+    pub(super) fn condition(&self, cursor: &mut Cursor<'_>) -> Result<Expr, ParseError> {
+        self.condition_with(cursor, false)
+    }
+
+    pub(super) fn condition_with(&self, cursor: &mut Cursor<'_>, queries_cluster: bool) -> Result<Expr, ParseError> {
+        // This program's results come first, so they hide those of the same name in other programs.
+        let local = self.program.kept.iter().map(|(name, query)| (name.as_str(), *query));
+        let kept = local.chain(self.names.kept.iter().copied()).collect();
         let names = Names { asks: queries_cluster, kept, ..self.names.clone() };
-        let scope = match self.is_for_each_record() {
-            true => Scope::Record { has_delivery_count: self.kind == ClientKind::ShareConsumer },
-            false => Scope::Program,
+
+        let scope = if self.is_for_each_record() {
+            Scope::Record { has_delivery_count: self.kind == ClientKind::ShareConsumer }
+        } else {
+            Scope::Program
         };
         parse_condition_in(cursor, &names, scope)
     }
@@ -81,6 +86,7 @@ impl Parser<'_> {
         let is_conditional = |head: &StatementKind| {
             matches!(head, StatementKind::If { .. } | StatementKind::Else { condition: Some(_), .. })
         };
+
         for (index, step) in steps.iter().enumerate() {
             let message = match step.what {
                 StatementKind::Try { end } if !matches!(what(end as usize + 1), Some(StatementKind::Catch { .. })) => {
@@ -109,10 +115,15 @@ impl Parser<'_> {
 
     /// Whether any block around the current line matches.
     pub(super) fn is_inside(&self, matches: impl Fn(&StatementKind) -> bool) -> bool {
+        self.open_blocks().any(matches)
+    }
+
+    /// The first statement of each block around the current line, outermost first.
+    fn open_blocks(&self) -> impl Iterator<Item = &StatementKind> {
         self.open
             .iter()
             .filter_map(|head| self.program.steps.get(*head as usize))
-            .any(|step| matches(&step.what))
+            .map(|step| &step.what)
     }
 }
 
@@ -131,7 +142,7 @@ pub(super) fn restart(cursor: &mut Cursor<'_>) -> Result<StatementKind, ParseErr
     Ok(StatementKind::Restart { config, after })
 }
 
-/// `(acks=1, client.id="a b")`.
+/// Reads a client's settings, such as `(acks=1, client.id="a b")`.
 pub(super) fn client_config(cursor: &mut Cursor<'_>) -> Result<BTreeMap<String, Option<String>>, ParseError> {
     expect(cursor, "(")?;
     let mut config = BTreeMap::new();

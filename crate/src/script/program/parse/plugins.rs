@@ -6,7 +6,8 @@ use crate::script::ClientKind;
 use crate::script::program::plugins::{Calls, Does, Hook, Interceptor, Key, PartitionerRules, To, When};
 use crate::script::syntax::{Cursor, ParseError, is_bare, is_word};
 
-const PRODUCERS: [(&str, When, &[&str]); 5] = [
+/// The events of a producer's interceptor: the word after `on`, the event, and the placeholders that `print` can use.
+const PRODUCER_EVENTS: [(&str, When, &[&str]); 5] = [
     ("configure", When::Configure, &[]),
     ("send", When::Send, &["topic", "key", "value"]),
     ("ack", When::Ack, &["metadata", "topic", "partition", "offset"]),
@@ -14,7 +15,8 @@ const PRODUCERS: [(&str, When, &[&str]); 5] = [
     ("close", When::Close, &["sends", "acks", "errors"]),
 ];
 
-const CONSUMERS: [(&str, When, &[&str]); 3] =
+/// The events of a consumer's interceptor.
+const CONSUMER_EVENTS: [(&str, When, &[&str]); 3] =
     [("configure", When::Configure, &[]), ("consume", When::Consume, &["count"]), ("close", When::Close, &[])];
 
 /// Which block the lines that are indented belong to.
@@ -25,7 +27,7 @@ pub(super) enum Plugin {
 }
 
 impl Parser<'_> {
-    /// Whether the line begins such a block, or belongs to one.
+    /// Parses the line if it begins a plugin's block or belongs to one, and returns whether it does.
     pub(super) fn plugin(&mut self, cursor: &mut Cursor<'_>, line: u32, depth: usize) -> Result<bool, ParseError> {
         if depth > 0 {
             match self.plugin {
@@ -35,8 +37,9 @@ impl Parser<'_> {
             }
             return Ok(true);
         }
+
         let place = cursor.place();
-        let is_new = if cursor.take_word("partitioner") {
+        let plugin = if cursor.take_word("partitioner") {
             if self.program.partitioner.is_some() || self.kind != ClientKind::Producer {
                 return Err(cursor.parse_error_at(place, message!("program-misplaced-partitioner")));
             }
@@ -48,25 +51,24 @@ impl Parser<'_> {
             if name.is_empty() || self.program.interceptors.iter().any(|other| other.name == name) {
                 return Err(cursor.parse_error_at(name_at, message!("program-interceptor-name")));
             }
-            let hooks = Vec::new();
-            let calls = Calls::default();
-            self.program
-                .interceptors
-                .push(Interceptor { name, line, hooks, calls });
+            let interceptor = Interceptor { name, line, hooks: Vec::new(), calls: Calls::default() };
+            self.program.interceptors.push(interceptor);
             Plugin::Interceptor
         } else {
             self.plugin = None;
             return Ok(false);
         };
+
         if !self.program.steps.is_empty() {
             return Err(cursor.parse_error_at(place, message!("program-plugin-not-first")));
         }
-        self.plugin = Some(is_new);
+        self.plugin = Some(plugin);
         self.reject_if_share(cursor, place, Some(message!("program-share-interceptor")))?;
-        expect(cursor, ":").map(|()| true)
+        expect(cursor, ":")?;
+        Ok(true)
     }
 
-    /// `key vip: 0`, `others: hash 1, 2`.
+    /// Reads a partitioner's rule, such as `key vip: 0` or `others: hash 1, 2`.
     fn rule(&mut self, cursor: &mut Cursor<'_>) -> Result<(), ParseError> {
         let place = cursor.place();
         let rules = self
@@ -77,6 +79,7 @@ impl Parser<'_> {
         if rules.iter().any(|(key, _)| *key == Key::Any) {
             return Err(cursor.parse_error_at(place, message!("program-rule-after-others")));
         }
+
         let key = match cursor.run(is_word) {
             "others" => Key::Any,
             "key" => match cursor.run(is_bare) {
@@ -85,14 +88,16 @@ impl Parser<'_> {
                 key => Key::Is(key.to_string()),
             },
             _ => {
-                return Err(cursor
-                    .parse_error_at(place, message!("syntax-expected-either", first = "key …:", second = "others:")));
+                let message = message!("syntax-expected-either", first = "key …:", second = "others:");
+                return Err(cursor.parse_error_at(place, message));
             }
         };
+
         expect(cursor, ":")?;
-        let to = match cursor.take_word("hash") {
-            false => To::Partition(partition(cursor)?),
-            true => To::Hash(separated(cursor, partition)?),
+        let to = if cursor.take_word("hash") {
+            To::Hash(separated(cursor, partition)?)
+        } else {
+            To::Partition(partition(cursor)?)
         };
         if let Some(partitioner) = &mut self.program.partitioner {
             partitioner.rules.push((key, to));
@@ -100,20 +105,22 @@ impl Parser<'_> {
         Ok(())
     }
 
-    /// `on send: prefix "x-"`.
+    /// Reads an interceptor's hook, such as `on send: prefix "x-"`.
     fn hook(&mut self, cursor: &mut Cursor<'_>, line: u32) -> Result<(), ParseError> {
         let place = cursor.place();
         let known: &[(&str, When, &[&str])] = match self.kind {
-            ClientKind::Consumer | ClientKind::ShareConsumer => &CONSUMERS,
-            _ => &PRODUCERS,
+            ClientKind::Consumer | ClientKind::ShareConsumer => &CONSUMER_EVENTS,
+            _ => &PRODUCER_EVENTS,
         };
         let all = || known.iter().map(|(name, ..)| *name);
+
         cursor.take_word("on");
         let word = cursor.run(is_word);
         let Some((_, when, words)) = known.iter().find(|(name, ..)| *name == word) else {
             let expected = message!("program-expected-callback", words = all().collect::<Vec<_>>().join(", "));
             return Err(cursor.parse_error_at(place, expected.suggesting(word, all())));
         };
+
         expect(cursor, ":")?;
         let place = cursor.place();
         let does = match (cursor.run(is_word), when) {
@@ -132,13 +139,14 @@ impl Parser<'_> {
                 return Err(cursor.parse_error_at(place, message));
             }
         };
+
         if let Some(interceptor) = self.program.interceptors.last_mut() {
             interceptor.hooks.push(Hook { when: *when, does, line });
         }
         Ok(())
     }
 
-    /// A partitioner needs a last rule for every key.
+    /// Checks that a partitioner ends with `others:`, so that every key has a partition.
     pub(super) fn check_partitioner(&self) -> Result<(), ParseError> {
         let Some(partitioner) = &self.program.partitioner else { return Ok(()) };
         if partitioner.rules.last().is_some_and(|(key, _)| *key == Key::Any) {

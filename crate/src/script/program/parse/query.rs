@@ -26,6 +26,7 @@ impl Parser<'_> {
             check_result_name(cursor, place, name)?;
             return self.produce_raw(cursor, Some(name));
         }
+
         let Some(asks) = result_type(word) else {
             let all: Vec<&str> = QueryKind::ALL
                 .iter()
@@ -36,12 +37,14 @@ impl Parser<'_> {
             let message = message!("program-no-result", word).suggesting(word, all.iter().copied());
             return Err(cursor.parse_error_at(word_at, message.with_detail(&expected_one_of(&all))));
         };
+
         let kind = match asks {
             QueryKind::Position | QueryKind::EndOffsets | QueryKind::GroupMetadata => ClientKind::Consumer,
             _ => ClientKind::Admin,
         };
         self.require_kind(kind, cursor, word_at, word)?;
         let kept = self.declare_result(cursor, place, name, asks)?;
+
         expect(cursor, "(")?;
         let query = match asks {
             QueryKind::Group => Query::Group(id(cursor)?),
@@ -55,19 +58,14 @@ impl Parser<'_> {
             QueryKind::EndOffsets => Query::EndOffsets(self.names.parse_topic(cursor)?.to_string()),
             QueryKind::GroupMetadata => Query::GroupMetadata,
             _ => {
-                let of = asks
-                    .is_about_a_partition()
-                    .then(|| self.names.parse_partition(cursor))
-                    .transpose()?;
+                let of = if asks.is_about_a_partition() { Some(self.names.parse_partition(cursor)?) } else { None };
                 expect(cursor, ")")?;
                 return Ok(StatementKind::Ask { question: Question { asks, of }, kept });
             }
         };
+
         expect(cursor, ")")?;
-        let until = cursor
-            .take_word("until")
-            .then(|| self.condition(cursor, false))
-            .transpose()?;
+        let until = if cursor.take_word("until") { Some(self.condition(cursor)?) } else { None };
         Ok(StatementKind::Query { query, kept, until })
     }
 
@@ -83,21 +81,25 @@ impl Parser<'_> {
         if asks != QueryKind::Records || name.is_ascii() {
             check_result_name(cursor, place, name)?;
         }
+
         let results = &mut self.program.kept;
         // Another program may overwrite a query's result, but not the records that `handle` collects.
-        let overwritten =
-            asks == QueryKind::Records && self.names.kept.iter().any(|other| other.0 == name && other.1 != asks);
-        if overwritten || results.iter().any(|other| other.0 == name && other.1 != asks) {
+        let overwritten = asks == QueryKind::Records
+            && self
+                .names
+                .kept
+                .iter()
+                .any(|(known, kind)| *known == name && *kind != asks);
+        let has_other_type = results.iter().any(|(known, kind)| known == name && *kind != asks);
+        if overwritten || has_other_type {
             return Err(cursor.parse_error_at(place, message!("program-result-conflict", name)));
         }
-        let index = results
-            .iter()
-            .position(|(known, _)| known == name)
-            .unwrap_or_else(|| {
-                results.push((name.to_string(), asks));
-                results.len() - 1
-            });
-        Ok(index as u32)
+
+        if let Some(index) = results.iter().position(|(known, _)| known == name) {
+            return Ok(index as u32);
+        }
+        results.push((name.to_string(), asks));
+        Ok((results.len() - 1) as u32)
     }
 }
 

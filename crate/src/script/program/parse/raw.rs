@@ -1,4 +1,4 @@
-//! `produce_raw(topic-0, {pid: 7, sequence: {i}})`.
+//! Parses a raw client's request, such as `produce_raw(topic-0, {pid: 7, sequence: {i}})`.
 
 use super::{Parser, expect, expected_one_of, index_of};
 use crate::message::message;
@@ -17,14 +17,17 @@ impl Parser<'_> {
     ) -> Result<StatementKind, ParseError> {
         expect(cursor, "(")?;
         let TopicPartition { topic, partition } = self.names.parse_partition(cursor)?;
+
         let mut fields = Vec::new();
         let mut instead = None;
         if cursor.take(",") {
             expect(cursor, "{")?;
             while !cursor.take("}") {
-                if !(fields.is_empty() && instead.is_none()) {
+                let is_first = fields.is_empty() && instead.is_none();
+                if !is_first {
                     expect(cursor, ",")?;
                 }
+
                 let place = cursor.place();
                 let name = cursor.run(is_word);
                 if name == TOPIC {
@@ -41,6 +44,7 @@ impl Parser<'_> {
                 fields.push((*field, self.field_value(cursor, *domain)?));
             }
         }
+
         expect(cursor, ")")?;
         let answer = kept.map(|name| index_of(&mut self.program.answers, name));
         Ok(StatementKind::ProduceRaw(RawSend { topic, partition, instead, fields, answer }))
@@ -51,12 +55,14 @@ impl Parser<'_> {
         let (min, max) = match domain {
             RawDomain::Words(words) => {
                 let word = cursor.run(is_word);
-                let found = words.iter().position(|spelt| *spelt == word);
-                let found = found.and_then(|at| i64::try_from(at).ok()).map(Number::Is);
-                return found.ok_or_else(|| cursor.parse_error_at(place, expected_one_of(words)));
+                return match words.iter().position(|spelt| *spelt == word) {
+                    Some(index) => Ok(Number::Is(index as i64)),
+                    None => Err(cursor.parse_error_at(place, expected_one_of(words))),
+                };
             }
             RawDomain::Number(min, max) => (min, max),
         };
+
         if cursor.take("{i}") {
             if !self.is_inside(StatementKind::is_loop) {
                 return Err(cursor.parse_error_at(place, message!("program-needs-loop")));
@@ -64,9 +70,9 @@ impl Parser<'_> {
             return Ok(Number::Turn);
         }
         let digits = cursor.run(|c| c.is_ascii_digit() || c == '-');
-        let number = digits.parse().ok().filter(|number| (min..=max).contains(number));
-        number
-            .map(Number::Is)
-            .ok_or_else(|| cursor.parse_error_at(place, message!("program-expected-raw-number", min, max)))
+        match digits.parse() {
+            Ok(number) if (min..=max).contains(&number) => Ok(Number::Is(number)),
+            _ => Err(cursor.parse_error_at(place, message!("program-expected-raw-number", min, max))),
+        }
     }
 }

@@ -1,4 +1,4 @@
-//! `send(topic, key, value, …)`: the record and its options.
+//! Parses the record and the options of `send(topic, key, value, …)`.
 
 use super::{Parser, expect};
 use crate::message::message;
@@ -12,17 +12,23 @@ const EXTRAS: [&str; 3] = ["partition", "timestamp", "header"];
 const SIZE_MAX: u32 = 8 << 20;
 
 impl Parser<'_> {
-    pub(super) fn send(&mut self, cursor: &mut Cursor<'_>, awaited: bool) -> Result<StatementKind, ParseError> {
+    /// Reads the arguments of a `send` that is not awaited.
+    pub(super) fn send(&mut self, cursor: &mut Cursor<'_>) -> Result<SendRecord, ParseError> {
         expect(cursor, "(")?;
         let topic = self.names.parse_topic(cursor)?.to_string();
         expect(cursor, ",")?;
-        let key = None;
-        let value = self.datum(cursor)?;
-        let partition = None;
-        let timestamp = None;
-        let headers = Vec::new();
-        let timestamp_counts = false;
-        let mut record = SendRecord { topic, key, value, partition, timestamp, timestamp_counts, headers, awaited };
+        // The second argument is taken for the value, until a third shows that it is the key.
+        let mut record = SendRecord {
+            topic,
+            key: None,
+            value: self.datum(cursor)?,
+            partition: None,
+            timestamp: None,
+            timestamp_counts: false,
+            headers: Vec::new(),
+            awaited: false,
+        };
+
         let mut has_key = false;
         while cursor.take(",") {
             let mut ahead = cursor.clone();
@@ -65,34 +71,34 @@ impl Parser<'_> {
                 }
             }
         }
+
         if cursor.clone().take("=") {
             return Err(cursor.parse_error(message!("program-named-argument")));
         }
         if !cursor.take(")") {
             return Err(cursor.parse_error(message!("program-unquoted-value")));
         }
-        Ok(StatementKind::Send(record))
+        Ok(record)
     }
 
-    /// A key, value or header; `null` is none.
+    /// Reads a key, a value or a header's value. `null` gives `None`.
     fn datum(&self, cursor: &mut Cursor<'_>) -> Result<Option<Datum>, ParseError> {
         if cursor.clone().run(|c| is_bare(c) || c == '{') == "null" && cursor.take_word("null") {
             return Ok(None);
         }
+
         let text = self.template(cursor)?;
-        let mut size = None;
-        if cursor.take_word("of") {
-            let place = cursor.place();
-            size = cursor
-                .run(is_word)
-                .parse()
-                .ok()
-                .filter(|size| (1..=SIZE_MAX).contains(size));
-            if size.is_none() || !cursor.take_word("bytes") {
-                return Err(cursor.parse_error_at(place, message!("program-expected-size", max = SIZE_MAX)));
-            }
-        }
+        let size = if cursor.take_word("of") { Some(padded_size(cursor)?) } else { None };
         Ok(Some(Datum { text, size }))
+    }
+}
+
+/// Reads the `100 bytes` of `value of 100 bytes`.
+fn padded_size(cursor: &mut Cursor<'_>) -> Result<u32, ParseError> {
+    let place = cursor.place();
+    match cursor.run(is_word).parse() {
+        Ok(size @ 1..=SIZE_MAX) if cursor.take_word("bytes") => Ok(size),
+        _ => Err(cursor.parse_error_at(place, message!("program-expected-size", max = SIZE_MAX))),
     }
 }
 
@@ -103,8 +109,9 @@ fn is_number(cursor: &Cursor<'_>) -> bool {
         .starts_with(|c: char| c == '-' || c.is_ascii_digit())
 }
 
-fn number<N: std::str::FromStr>(cursor: &mut Cursor<'_>, is_second: bool, word_at: usize) -> Result<N, ParseError> {
-    if is_second {
+/// Reads the number of the option at `word_at`, which must not be a duplicate.
+fn number<N: std::str::FromStr>(cursor: &mut Cursor<'_>, is_duplicate: bool, word_at: usize) -> Result<N, ParseError> {
+    if is_duplicate {
         return Err(cursor.parse_error_at(word_at, message!("program-duplicate-option")));
     }
     let place = cursor.place();

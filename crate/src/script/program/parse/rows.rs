@@ -1,4 +1,4 @@
-//! `for each record:` and the toy database's `db.insert(orders, {key}, {value})`.
+//! Parses `for each record:` and the toy database's statements, such as `db.insert(orders, {key}, {value})`.
 
 use super::{Parser, expect, index_of};
 use crate::message::message;
@@ -64,7 +64,7 @@ impl Parser<'_> {
         Ok(what)
     }
 
-    /// `(` and a table's name.
+    /// Reads `(` and a table's name, and returns the table's index.
     pub(super) fn table(&mut self, cursor: &mut Cursor<'_>) -> Result<u32, ParseError> {
         expect(cursor, "(")?;
         match cursor.run(is_identifier) {
@@ -73,7 +73,7 @@ impl Parser<'_> {
         }
     }
 
-    /// `,` and a key or value.
+    /// Reads `,` and a key or value.
     fn column(&self, cursor: &mut Cursor<'_>) -> Result<Template, ParseError> {
         expect(cursor, ",")?;
         self.template(cursor)

@@ -8,10 +8,11 @@ use crate::script::program::{ConsumerCall, Offsets, On, PollGoal, StatementKind}
 use crate::script::syntax::{Cursor, is_word};
 
 impl Parser<'_> {
-    /// `acknowledge` or `acknowledge(release)`.
+    /// Reads the rest of `acknowledge` or `acknowledge(release)`.
     pub(super) fn acknowledge(&self, cursor: &mut Cursor<'_>, place: usize) -> Read<StatementKind> {
         self.require_kind(ClientKind::ShareConsumer, cursor, place, "acknowledge")?;
         self.require_record(cursor, place, "acknowledge")?;
+
         let mut kind = AcknowledgeType::Accept;
         if cursor.take("(") && !cursor.take(")") {
             let place = cursor.place();
@@ -21,9 +22,8 @@ impl Parser<'_> {
                 "reject" => AcknowledgeType::Reject,
                 "renew" => AcknowledgeType::Renew,
                 _ => {
-                    return Err(
-                        cursor.parse_error_at(place, expected_one_of(&["accept", "release", "reject", "renew"]))
-                    );
+                    let message = expected_one_of(&["accept", "release", "reject", "renew"]);
+                    return Err(cursor.parse_error_at(place, message));
                 }
             };
             expect(cursor, ")")?;
@@ -50,6 +50,7 @@ pub(super) fn keyword_problem(word: &str) -> Option<Message> {
     })
 }
 
+/// Why a share consumer cannot make this call.
 pub(super) fn call_problem(call: &ConsumerCall) -> Option<Message> {
     Some(match call {
         ConsumerCall::SubscribePattern(_) => message!("program-share-pattern"),
@@ -61,11 +62,11 @@ pub(super) fn call_problem(call: &ConsumerCall) -> Option<Message> {
     })
 }
 
+/// Why a share consumer's statement cannot have this callback.
 pub(super) fn callback_problem(on: On, statement: &StatementKind) -> Option<Message> {
     match statement {
         StatementKind::Consumer(ConsumerCall::CommitAsync(_)) => Some(message!("program-share-callback")),
-        _ => On::REBALANCE
-            .contains(&on)
-            .then(|| message!("program-share-listener")),
+        _ if On::REBALANCE.contains(&on) => Some(message!("program-share-listener")),
+        _ => None,
     }
 }

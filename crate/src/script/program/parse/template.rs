@@ -9,11 +9,11 @@ use crate::script::program::{BRACE, RECORD, StatementKind, Template, modulus};
 use crate::script::syntax::{Cursor, ParseError, Quoted, is_bare, is_identifier};
 use crate::spelling::excerpt;
 
-/// Among the placeholders of a line, it stands for every header.
+/// In a list of a line's placeholders, this stands for every header.
 const HEADER: &str = "header(NAME)";
 
 impl Parser<'_> {
-    /// A word, a string or a JSON value.
+    /// Reads a word, a string or a JSON value.
     pub(super) fn template(&self, cursor: &mut Cursor<'_>) -> Result<Template, ParseError> {
         let place = cursor.place();
         let quoted = match cursor.json()? {
@@ -21,36 +21,45 @@ impl Parser<'_> {
             None => cursor.raw_string()?,
         };
         if let Some(quoted) = quoted {
-            return self.checked(cursor, place, quoted, &self.words());
+            return self.checked(cursor, place, quoted, &self.placeholders());
         }
+
         let text = leading_word(cursor.rest());
         cursor.take(text);
         if text.is_empty() {
             return Err(cursor.parse_error(message!("program-expected-value")));
         }
-        let template = self.checked(cursor, place, Quoted { text, has_escapes: false }, &self.words())?;
-        if template.0.contains("{{}") || text.matches('{').count() != text.matches('}').count() {
+
+        let template = self.checked(cursor, place, Quoted { text, has_escapes: false }, &self.placeholders())?;
+        let has_literal_brace = template.0.contains("{{}");
+        if has_literal_brace || text.matches('{').count() != text.matches('}').count() {
             return Err(cursor.parse_error_at(place, message!("program-unquoted-braces")));
         }
         Ok(template)
     }
 
     /// The placeholders of the current line, other than `{i}`.
-    fn words(&self) -> Vec<&'static str> {
-        let record: &[&str] = if self.is_for_each_record() { &RECORD } else { &[] };
-        let exception: &[&str] =
-            if self.is_inside(|head| matches!(head, StatementKind::Catch { .. })) { &EXCEPTION } else { &[] };
-        let delivery = (self.is_for_each_record() && self.kind == ClientKind::ShareConsumer).then_some(DELIVERY_COUNT);
-        let header = self.is_for_each_record().then_some(HEADER);
-        [record, header.as_slice(), delivery.as_slice(), exception].concat()
+    fn placeholders(&self) -> Vec<&'static str> {
+        let mut words = Vec::new();
+        if self.is_for_each_record() {
+            words.extend(RECORD);
+            words.push(HEADER);
+            if self.kind == ClientKind::ShareConsumer {
+                words.push(DELIVERY_COUNT);
+            }
+        }
+        if self.is_inside(|head| matches!(head, StatementKind::Catch { .. })) {
+            words.extend(EXCEPTION);
+        }
+        words
     }
 
-    /// A string in quotes.
+    /// Reads a string in quotes that may use the placeholders of the current line.
     pub(super) fn text(&self, cursor: &mut Cursor<'_>) -> Result<Template, ParseError> {
-        self.text_with(cursor, &self.words())
+        self.text_with(cursor, &self.placeholders())
     }
 
-    /// A string in quotes that may use these placeholders.
+    /// Reads a string in quotes that may use these placeholders.
     pub(super) fn text_with(&self, cursor: &mut Cursor<'_>, words: &[&str]) -> Result<Template, ParseError> {
         let place = cursor.place();
         let quoted = cursor
@@ -59,34 +68,37 @@ impl Parser<'_> {
         self.checked(cursor, place, quoted, words)
     }
 
-    /// `place` is that of `quoted`.
+    /// Turns the string at `place` into a template, and checks that its placeholders are among `words`.
     fn checked(&self, cursor: &mut Cursor<'_>, place: usize, quoted: Quoted<'_>, words: &[&str]) -> Read<Template> {
         let mut template = String::new();
         let mut rest = quoted.text;
         while let Some((c, after)) = quoted.next_character(rest) {
+            // Where a line has no headers, `{header(…)}` is literal text.
             let found = placeholder(rest).filter(|(word, _)| header_name(word).is_none() || words.contains(&HEADER));
-            rest = match (found, c) {
-                (Some((word, after)), _) => {
-                    let unclosed = || message!("program-unclosed-placeholder", word = excerpt(word));
-                    let after = after.ok_or_else(|| cursor.parse_error_at(place, unclosed()))?;
-                    let word = self
-                        .known_placeholder(word, words)
-                        .map_err(|message| cursor.parse_error_at(place, message))?;
-                    template += &format!("{{{word}}}");
-                    after
+            if let Some((word, after_placeholder)) = found {
+                let Some(after_placeholder) = after_placeholder else {
+                    let message = message!("program-unclosed-placeholder", word = excerpt(word));
+                    return Err(cursor.parse_error_at(place, message));
+                };
+                let word = self
+                    .known_placeholder(word, words)
+                    .map_err(|message| cursor.parse_error_at(place, message))?;
+                template += &format!("{{{word}}}");
+                rest = after_placeholder;
+                continue;
+            }
+
+            if c == '{' {
+                if let Some((word, _)) = braced(rest)
+                    && self.is_expression(word)
+                {
+                    cursor.warn_of_literal(place, word);
                 }
-                (None, '{') => {
-                    if let Some((word, _)) = braced(rest).filter(|(word, _)| self.is_expression(word)) {
-                        cursor.warn_of_literal(place, word);
-                    }
-                    template += &format!("{{{BRACE}}}");
-                    after
-                }
-                (None, _) => {
-                    template.push(c);
-                    after
-                }
-            };
+                template += &format!("{{{BRACE}}}");
+            } else {
+                template.push(c);
+            }
+            rest = after;
         }
         Ok(Template(template))
     }
@@ -111,6 +123,7 @@ impl Parser<'_> {
         if let Some(name) = header_name(word) {
             return Ok(format!("header({name})"));
         }
+
         let spelling = match word.split_once('%') {
             Some((left, right)) => format!("{} % {}", left.trim_end(), right.trim()),
             None => word.to_string(),
@@ -122,6 +135,7 @@ impl Parser<'_> {
                 Err(message!("program-needs-loop"))
             };
         }
+
         if words.contains(&word) {
             return Ok(spelling);
         }
@@ -131,6 +145,7 @@ impl Parser<'_> {
         if record_field(word).is_some() && words.is_empty() {
             return Err(message!("program-needs-record", word = format!("{{{word}}}")));
         }
+
         let known = ["i"]
             .iter()
             .chain(words)
@@ -144,11 +159,14 @@ impl Parser<'_> {
 /// The unquoted value that `text` starts with. Its placeholders may contain spaces and operators.
 fn leading_word(text: &str) -> &str {
     let mut rest = text;
-    while let Some(after) = placeholder(rest)
-        .and_then(|(_, after)| after)
-        .or_else(|| rest.strip_prefix(|c| is_bare(c) || c == '{' || c == '}'))
-    {
-        rest = after;
+    loop {
+        if let Some((_, Some(after))) = placeholder(rest) {
+            rest = after;
+        } else if let Some(after) = rest.strip_prefix(|c| is_bare(c) || c == '{' || c == '}') {
+            rest = after;
+        } else {
+            break;
+        }
     }
     &text[..text.len() - rest.len()]
 }

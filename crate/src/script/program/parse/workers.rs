@@ -16,6 +16,8 @@ impl Parser<'_> {
         expect(cursor, ".")?;
         let method_at = cursor.place();
         let method = cursor.run(is_word);
+
+        // `workers.start` must be the first statement, apart from `use`.
         let first = self
             .program
             .steps
@@ -24,6 +26,7 @@ impl Parser<'_> {
         // An invalid earlier line may have been the start.
         let is_started =
             first.is_some_and(|step| matches!(step.what, StatementKind::Workers(_))) || !self.errors.is_empty();
+
         match method {
             "start" if first.is_none() => start(cursor),
             "submit" if is_started => {
@@ -44,14 +47,10 @@ impl Parser<'_> {
 fn start(cursor: &mut Cursor<'_>) -> Read<WorkersCall> {
     expect(cursor, "(")?;
     let place = cursor.place();
-    let Some(threads) = cursor
-        .run(is_word)
-        .parse()
-        .ok()
-        .filter(|threads| (1..=THREADS_MAX).contains(threads))
-    else {
+    let Ok(threads @ 1..=THREADS_MAX) = cursor.run(is_word).parse() else {
         return Err(cursor.parse_error_at(place, message!("program-expected-threads", max = THREADS_MAX)));
     };
+
     let by_key = cursor.take(",");
     if by_key && !(cursor.take_word("by") && cursor.take_word("key")) {
         return Err(cursor.parse_error(message!("syntax-expected-token", token = "by key")));
