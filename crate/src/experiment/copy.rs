@@ -6,7 +6,8 @@
 use super::reader::{Catalog, read_lesson};
 use crate::message::{Argument, Language, Message, message};
 
-/// By header, the keys that tie a file to our recordings of Kafka. They would be wrong once the copy is edited.
+/// The keys that tie a file to our recordings of Kafka, each after its table's header. They would be wrong once the
+/// copy is edited.
 const OMITTED: [(&str, &str); 3] = [("[lesson]", "full_size"), ("[[fact]]", "source"), ("[[fact]]", "book")];
 
 /// The file of `name`, followed by each of its twins as `[twin.NAME]`. `language` is for the comments that it adds.

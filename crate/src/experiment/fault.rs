@@ -87,16 +87,16 @@ pub enum Direction {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum When {
     At(Duration),
-    /// As soon as the condition is true.
+    /// The fault starts as soon as the condition is true.
     Once(Expr),
 }
 
 /// When a fault ends.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Until {
-    /// This long after the fault's start.
+    /// The fault ends this long after its start.
     After(Duration),
-    /// As soon as the condition is true.
+    /// The fault ends as soon as the condition is true.
     Once(Expr),
 }
 

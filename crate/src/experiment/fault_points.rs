@@ -17,8 +17,8 @@ impl ExerciseFault {
     }
 }
 
-/// At most `limit` numbers below `count`, so that every prefix is a useful sample: the first, the last, and then the
-/// middle of each gap.
+/// Chooses at most `limit` numbers below `count`: the first, the last, and then the middle of each gap. In that order,
+/// every prefix is a useful sample.
 pub(crate) fn spread(count: usize, limit: usize) -> Vec<usize> {
     let last = count.saturating_sub(1);
     let mut order = vec![0, last];

@@ -46,7 +46,7 @@ pub struct Lesson {
 #[non_exhaustive]
 pub struct Knob {
     pub name: String,
-    /// Without a label, the name is shown as code.
+    /// The text beside the knob. Without one, the name is shown as code.
     pub label: Option<Text>,
     pub values: Vec<KnobValue>,
     pub default: String,

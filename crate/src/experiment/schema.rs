@@ -46,7 +46,7 @@ pub struct Experiment {
     pub links: Links,
     /// The file's clients in order, then the warm-up's admin client if there are topics to create.
     pub clients: Vec<Client>,
-    /// At most one for each client.
+    /// The clients' programs. A client has at most one.
     pub programs: Vec<Program>,
     pub faults: Vec<Fault>,
     pub facts: Vec<Fact>,

@@ -562,6 +562,7 @@ mod tests {
             printed: vec!["sent 0".into(), "ok".into(), "sent 1".into()],
             ..Measures::default()
         };
+
         let names = Names::default();
         for text in [
             "partitions(ok) == [2, 2, 0] and runs(partitions(ok)) == [2, 1]",

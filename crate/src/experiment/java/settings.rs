@@ -138,9 +138,9 @@ pub(super) fn listed_settings(
 
     // Only the first map is validated.
     let mut config = Config::new();
+    let first_map = puts.first().map(|(_, call)| &call.receiver);
     for (key, call) in &puts {
-        let (_, first) = puts[0];
-        if call.receiver == first.receiver
+        if Some(&call.receiver) == first_map
             && let Some(Some(value)) = call.arguments.last()
         {
             config.insert(key.to_string(), value.clone());

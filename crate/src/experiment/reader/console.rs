@@ -7,7 +7,7 @@ use crate::message::message;
 use crate::script::syntax::is_bare;
 use crate::spelling::excerpt;
 
-/// As many commands as fit in the empty console on a phone.
+/// The number of commands that fit in the empty console on a phone.
 const COMMANDS_MAX: usize = 8;
 
 const FILES_MAX: usize = 16;

@@ -10,7 +10,7 @@ use crate::message::{Argument, message};
 use crate::ordered::BTreeMap;
 use crate::script::syntax::is_bare;
 
-/// As many knobs as fit beside the views on one screen.
+/// The number of knobs that fit beside the views on one screen.
 const KNOBS_MAX: usize = 3;
 
 /// Every combination is compiled, downloaded with the lesson and tested.

@@ -15,7 +15,7 @@ use crate::script::Names;
 use crate::script::expression::{self, Expr, Type, Value};
 use crate::script::syntax::Cursor;
 
-/// As many counters as fit in one row on a phone.
+/// The number of counters that fit in one row on a phone.
 const COUNTERS_MAX: usize = 4;
 
 /// Fewer steps explain nothing, and more take longer than a reader stays.

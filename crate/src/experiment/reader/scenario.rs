@@ -159,8 +159,8 @@ impl<'a> Reader<'a> {
         }
 
         let faults = self.faults(fault_sections, &names, &cluster.nodes, &programs);
-
         let (facts, unjudged) = self.facts(&mut root, &names);
+
         let (places, left_out) = self.run_modes(&mut root, !cluster.rules_off.is_empty());
         let mut experiment = Experiment {
             name: name.to_string(),
@@ -179,7 +179,6 @@ impl<'a> Reader<'a> {
             places,
             left_out,
         };
-
         root.finish();
 
         // This client creates the topics.

@@ -382,8 +382,8 @@ impl<'a> Section<'a> {
     fn add_settings(&self, prefix: &str, table: &DeTable<'a>, config: &mut Config) {
         for (part, value) in table {
             let name = format!("{prefix}{}", part.get_ref());
-            // Keys that share their first part share its position, so only the last part's position is their own. The whole
-            // key begins earlier if the prefix is written right before that part.
+            // Keys that share their first part share its position, so only the last part's position is their own.
+            // The whole key begins earlier if the prefix is written right before that part.
             let part_byte = part.span().start;
             let byte = match part_byte.checked_sub(prefix.len()) {
                 Some(start) if self.source.text.get(start..part_byte) == Some(prefix) => start,

@@ -297,7 +297,7 @@ pub enum Action {
     Print(Template),
     /// Commits the consumer's positions. Only a rebalance listener can.
     CommitSync,
-    /// Only in `on assigned`: seeks to the offsets saved in this table of [`Program::tables`].
+    /// Seeks to the offsets saved in this table of [`Program::tables`]. Only `on assigned` can.
     SeekToSaved(u32),
 }
 

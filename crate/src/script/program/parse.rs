@@ -325,14 +325,7 @@ impl Parser<'_> {
             "" => Err(cursor.parse_error(message!("program-expected-statement"))),
             "sleep" => Err(cursor.parse_error_at(place, message!("program-use-wait"))),
             "elif" | "elsif" | "elseif" => Err(cursor.parse_error_at(place, message!("program-use-else-if", word))),
-            other => {
-                let unknown = message!("program-unknown-statement", word = excerpt(other));
-                let message = match nearest(other, STATEMENTS.iter().copied()) {
-                    None => unknown.with_detail(&expected_one_of(STATEMENTS)),
-                    Some(nearest) => message!("did-you-mean", message = unknown, nearest),
-                };
-                Err(cursor.parse_error_at(place, message))
-            }
+            other => Err(cursor.parse_error_at(place, unknown_statement(other))),
         }
     }
 
@@ -438,6 +431,14 @@ impl Program {
     pub(crate) fn error_at(&self, step: &Step, message: Message) -> ParseError {
         let line = self.lines.get(step.line as usize).map_or("", String::as_str);
         Cursor::new(step.line + 1, line).parse_error(message)
+    }
+}
+
+fn unknown_statement(word: &str) -> Message {
+    let unknown = message!("program-unknown-statement", word = excerpt(word));
+    match nearest(word, STATEMENTS.iter().copied()) {
+        None => unknown.with_detail(&expected_one_of(STATEMENTS)),
+        Some(nearest) => message!("did-you-mean", message = unknown, nearest),
     }
 }
 

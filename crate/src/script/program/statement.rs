@@ -72,7 +72,7 @@ pub enum TransactionCall {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum WorkersCall {
-    /// With `by_key`, a record's key selects its thread. Otherwise the first idle thread takes it.
+    /// Starts the pool. With `by_key`, a record's key selects its thread. Otherwise the first idle thread takes it.
     Start {
         threads: u8,
         by_key: bool,

@@ -93,7 +93,8 @@ struct Needs {
 impl Needs {
     /// What a listing seems to need, before it has been checked.
     fn assumed(outline: &Outline<'_>, all: &[Outline<'_>]) -> Needs {
-        // With an effect, it is a fragment. So it gets its missing imports, without which a check might not reach the name.
+        // A listing that needs one of `EFFECTS` counts as a fragment. It then gets its missing imports too, without
+        // which a check might not reach the name.
         let has_effect = EFFECTS
             .iter()
             .any(|name| outline.needs(name) && !all.iter().any(|other| other.declares(name)));

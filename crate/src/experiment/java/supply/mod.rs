@@ -1,8 +1,8 @@
 //! Writes set-up for the names that a listing lacks and that are not customary.
 //!
 //! It takes one unresolved name at a time, and tries declarations for it until the compiler accepts one: first that of
-//! an [`earlier`] listing, and then the [`samples`] that suit its use. A value that must not be invented is only offered
-//! to the reader.
+//! an [`earlier`] listing, and then the [`samples`] that suit its use. A value that must not be invented is only
+//! offered to the reader.
 
 mod earlier;
 mod flags;
@@ -253,7 +253,7 @@ impl Supplier<'_> {
         }
     }
 
-    /// Replaces the customary `handle`, which takes only a record, with one that takes anything, if that fixes an error.
+    /// Supplies a `handle` that takes any arguments, if that fixes an error. The customary one takes only a record.
     fn widen_handle(&mut self, analysis: &Analysis) -> Option<Analysis> {
         let is_customary = self.outline.needs("handle") && !self.has_declared("handle");
         if !is_customary || self.samples.has_tests {
@@ -382,8 +382,8 @@ impl Supplier<'_> {
 
         if let Some(similar) = unresolved.similar.iter().find(|similar| !self.has_declared(similar)) {
             // As in `partitions.add(partition)`.
-            let is_collection_of_it = name.strip_suffix('s') == Some(similar) && self.samples.is_filled(name);
-            if !is_collection_of_it {
+            let is_filled_plural = name.strip_suffix('s') == Some(similar) && self.samples.is_filled(name);
+            if !is_filled_plural {
                 return Some(similar);
             }
         }

@@ -17,6 +17,7 @@ impl Parser<'_> {
         expect(cursor, "(")?;
         let topic = self.names.parse_topic(cursor)?.to_string();
         expect(cursor, ",")?;
+
         // The second argument is taken for the value, until a third shows that it is the key.
         let mut record = SendRecord {
             topic,
@@ -34,6 +35,7 @@ impl Parser<'_> {
             let mut ahead = cursor.clone();
             let place = ahead.place();
             let word = ahead.run(is_word);
+
             // `partition` alone is a value like any other.
             match word {
                 "partition" if is_number(&ahead) => {
@@ -44,21 +46,13 @@ impl Parser<'_> {
                     *cursor = ahead;
                     record.timestamp = Some(number(cursor, record.timestamp.is_some(), place)?);
                     if cursor.take("+") {
-                        let place = cursor.place();
-                        if !cursor.take("{i}") || !self.is_inside(StatementKind::is_loop) {
-                            let wanted = message!("program-expected-iteration");
-                            return Err(cursor.parse_error_at(place, wanted));
-                        }
+                        self.expect_iteration(cursor)?;
                         record.timestamp_counts = true;
                     }
                 }
                 "header" if ahead.rest().starts_with(' ') => {
                     *cursor = ahead;
-                    let name = cursor.run(is_bare).to_string();
-                    if name.is_empty() || !cursor.take("=") {
-                        return Err(cursor.parse_error(message!("program-expected-header")));
-                    }
-                    record.headers.push((name, self.datum(cursor)?));
+                    record.headers.push(self.header(cursor)?);
                 }
                 _ if has_key || record.partition.is_some() || record.timestamp.is_some() => {
                     let wanted = message!("program-expected-send-option");
@@ -79,6 +73,24 @@ impl Parser<'_> {
             return Err(cursor.parse_error(message!("program-unquoted-value")));
         }
         Ok(record)
+    }
+
+    /// Reads the `{i}` of `timestamp 5 + {i}`, which needs a loop.
+    fn expect_iteration(&self, cursor: &mut Cursor<'_>) -> Result<(), ParseError> {
+        let place = cursor.place();
+        if !cursor.take("{i}") || !self.is_inside(StatementKind::is_loop) {
+            return Err(cursor.parse_error_at(place, message!("program-expected-iteration")));
+        }
+        Ok(())
+    }
+
+    /// Reads a header's `name=value`.
+    fn header(&self, cursor: &mut Cursor<'_>) -> Result<(String, Option<Datum>), ParseError> {
+        let name = cursor.run(is_bare).to_string();
+        if name.is_empty() || !cursor.take("=") {
+            return Err(cursor.parse_error(message!("program-expected-header")));
+        }
+        Ok((name, self.datum(cursor)?))
     }
 
     /// Reads a key, a value or a header's value. `null` gives `None`.

@@ -169,6 +169,7 @@ fn admin_statements_parse_to_queries_and_commands() {
     assert_eq!(program.kept, [("x".to_string(), QueryKind::Describe), ("y".to_string(), QueryKind::Quorum)]);
     let StatementKind::Ask { question, kept } = &program.steps[2].what else { panic!("{program:?}") };
     assert_eq!((question.of.as_ref().unwrap().partition, *kept), (0, 0));
+
     let admin = |text: &str| match read_admin(text).unwrap().steps.remove(0).what {
         StatementKind::Admin(command) => command,
         other => panic!("{other:?}"),
@@ -182,12 +183,14 @@ fn admin_statements_parse_to_queries_and_commands() {
     };
     let created = admin("create_topic(u, partitions 2, replication_factor 4, min.insync.replicas=2)");
     assert_eq!(created, AdminCommand::CreateTopics { topics: vec![topic] });
+
     let changes = vec![("retention.ms".to_string(), None), ("a".to_string(), Some("b c".to_string()))];
     let resource = ConfigResource::Broker(2);
     assert_eq!(
         admin("alter_config(node 2, retention.ms=null, a=\"b c\")"),
         AdminCommand::AlterConfigs { resource, changes }
     );
+
     let partition = TopicPartition { topic: "t".to_string(), partition: 1 };
     assert_eq!(
         admin("elect(t-1, unclean)"),
