@@ -3,7 +3,7 @@
 //! A data set has few records, so that each step can have each fault. But a program may commit only at every tenth
 //! record, or once a minute. A backlog repeats the records that it has polled, with a number added to each value.
 
-use super::requirements::stored_records;
+use super::requirements::{Stored, stored_records};
 use super::trace::ProgramTrace;
 use crate::experiment::Control;
 use crate::experiment::exercise::{Condition, Exercise};
@@ -16,34 +16,32 @@ pub(super) const PART_RECORDS: usize = 101;
 pub(super) struct Backlog {
     /// Each is a [`Control::Send`].
     pub sends: Vec<Control>,
-    /// The values that it lists are repeated like the records.
+    /// The exercise, whose listed values are repeated like the records.
     pub exercise: Exercise,
 }
 
 impl Backlog {
-    /// `None` if the program has polled no record, or so many that it needs no backlog.
+    /// Repeats the polled records. Returns `None` if the program has polled none, or so many that it needs no backlog.
     pub fn new(lab: &Lab, trace: &ProgramTrace, exercise: &Exercise, producer: &str) -> Option<Backlog> {
         let mut originals = stored_records(lab, trace);
         originals.retain(|stored| trace.history.was_returned(&stored.record));
         if !(1..2 * PART_RECORDS).contains(&originals.len()) {
             return None;
         }
+
         let copies = 1..=(2 * PART_RECORDS).div_ceil(originals.len());
 
         let mut sends = Vec::new();
         for copy in copies.clone() {
-            sends.extend(originals.iter().map(|original| {
-                Control::Send {
+            for Stored { record, key, .. } in &originals {
+                sends.push(Control::Send {
                     client: producer.to_owned(),
-                    topic: original.record.partition.topic.clone(),
-                    key: original
-                        .key
-                        .as_ref()
-                        .map(|key| String::from_utf8_lossy(key).into_owned()),
-                    value: Some(numbered(&original.record.value, copy)),
-                    partition: Some(original.record.partition.partition),
-                }
-            }));
+                    topic: record.partition.topic.clone(),
+                    key: key.as_ref().map(|key| String::from_utf8_lossy(key).into_owned()),
+                    value: Some(numbered(&record.value, copy)),
+                    partition: Some(record.partition.partition),
+                });
+            }
         }
 
         let mut exercise = exercise.clone();
@@ -55,6 +53,7 @@ impl Backlog {
                 }
             }
         }
+
         Some(Backlog { sends, exercise })
     }
 }

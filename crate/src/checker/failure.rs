@@ -9,7 +9,7 @@ use super::history::Subject;
 use super::points::{Point, Variation};
 use super::requirements::{Unmet, find_record};
 use super::round::Round;
-use super::step::{Step, StepKind};
+use super::step::{Call, Step, StepKind};
 use super::trial::{DURATION_MAX, Problem, Taken, Trial};
 use crate::experiment::Experiment;
 use crate::experiment::exercise::{ExerciseFault, FAILURES_MAX, ITEM};
@@ -23,7 +23,7 @@ use crate::spelling::excerpt;
 
 /// A line that concerns one item more often than this, in a run without faults, is in an endless loop.
 const REPEATS_MAX: usize = 20;
-/// Of a stack trace.
+/// How many lines of a stack trace a failure quotes.
 const QUOTED_LINES_MAX: usize = 6;
 
 #[derive(Debug, Clone, Serialize)]
@@ -44,7 +44,7 @@ pub struct Failure {
     pub(crate) line: Option<u32>,
     /// The run, as the actions of a share link after the one that has the program.
     pub(crate) actions: Vec<String>,
-    /// The process to look at, and where.
+    /// The process that the page shows, at the time `us` and the event `event`.
     program: String,
     us: i64,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -53,112 +53,156 @@ pub struct Failure {
 
 impl Failure {
     pub(super) fn of(round: &Round, problem: &Problem) -> Result<Failure, RunError> {
-        let (items, concerned) = match problem {
-            Problem::Unmet(unmet) | Problem::TooManyEvents(Some(unmet))
-                if let Unmet::Requirement { subjects, call, .. } = unmet =>
-            {
-                (subjects.as_slice(), *call)
-            }
-            Problem::EndlessRetry(value) => (std::slice::from_ref(value), None),
-            _ => (&[][..], None),
-        };
         let trial = &round.trial;
+        let items = items_of(problem);
         let item = items.first().map(String::as_str);
-        let steps = &trial.trace.steps;
         let last_fault = trial.points.last();
         let repeated = trial.trace.repeated_step(REPEATS_MAX);
-        let call = match last_fault {
-            Some(point) => [&point.step, &point.previous]
-                .into_iter()
-                .flatten()
-                .find_map(Step::call),
-            None => repeated.and_then(|(step, _)| step.call()),
-        };
-        let call = call
-            .or(concerned)
-            .or_else(|| steps.iter().rev().filter(|it| it.concerns(item)).find_map(Step::call));
-        let is_named = matches!(problem, Problem::Unmet(Unmet::Requirement { item: named, .. }) if item == Some(named));
-        let mut causes: Vec<_> = trial
-            .points
-            .iter()
-            .map(|point| cause(point, item, is_named))
-            .collect();
-        if let ([first, second], Some(point)) = (causes.as_mut_slice(), last_fault) {
-            // The first cause may name another item, so "it" would be ambiguous.
-            let later = message!("check-later", cause = cause(point, item, false));
-            *second = if first == second { message!("check-again") } else { later };
-        } else if causes.is_empty() && (repeated.is_some() || !matches!(problem, Problem::Stopped(_))) {
-            causes.push(match repeated {
-                Some((step, count)) => message!("check-repeats", step = phrase(step, None, false), count),
-                None if matches!(problem, Problem::Unmet(_)) && trial.ignores_handle() => message!("check-no-handle"),
-                None => message!("check-no-fault"),
-            });
+
+        let mut description = describe(problem);
+        let mut causes = fault_causes(trial, problem, item);
+        if last_fault.is_none() {
+            causes.extend(cause_without_fault(trial, problem, repeated));
+
+            let is_endless = repeated.is_some() || matches!(problem, Problem::TooManyEvents(_) | Problem::NeverIdle);
+            if is_endless && let Some(feedback) = feedback_loop(trial) {
+                match problem {
+                    // The usual advice about a poll's timeout would not help.
+                    Problem::TooManyEvents(None) => description = feedback,
+                    _ => causes.push(feedback),
+                }
+            }
         }
-        let is_endless = repeated.is_some() || matches!(problem, Problem::TooManyEvents(_) | Problem::NeverIdle);
-        let mut feedback = if is_endless && last_fault.is_none() { feedback_loop(trial) } else { None };
-        // The usual advice about a poll's timeout would not help.
-        let described = feedback.take_if(|_| matches!(problem, Problem::TooManyEvents(None)));
-        causes.extend(feedback);
-        causes.extend(trial.trace.has_zombie(&trial.lab).then(|| message!("check-zombie")));
-        let begun = trial.lab.begun().unwrap_or_default();
-        let own = call
-            .map(|call| call.at)
-            .or(steps.last().map(|step| step.at))
-            .unwrap_or(trial.trace.active_at);
-        let at = trial.before_fault.map_or(own, |(_, at)| at);
-        let knob = round
-            .choice
-            .clone()
-            .map(|(name, it)| Entry::from_start(UserAction::Knob { name, value: it.value }));
-        let owner = last_fault
-            .map(|point| point.owner)
-            .or(trial.trace.owners().next())
-            .unwrap_or(0);
+        if trial.trace.has_zombie(&trial.lab) {
+            causes.push(message!("check-zombie"));
+        }
+
+        let call = call_to_show(trial, problem, repeated.map(|(step, _)| step));
+        let at = match (trial.before_fault, call) {
+            (Some((_, at)), _) => at,
+            (None, Some(call)) => call.at,
+            (None, None) => trial.trace.steps.last().map_or(trial.trace.active_at, |step| step.at),
+        };
+        let owner = match last_fault {
+            Some(point) => point.owner,
+            None => trial.trace.owners().next().unwrap_or(0),
+        };
+
         Ok(Failure {
-            problem: described.unwrap_or_else(|| describe(problem)),
+            problem: description,
             causes,
             history: history(round, items),
             exception: exception(trial),
             faults: trial.points.iter().map(|point| point.fault).collect(),
             line: call.map(|call| call.line),
-            actions: knob
-                .iter()
-                .chain(&journal(trial, &round.experiment)?)
-                .map(Entry::to_string)
-                .collect(),
+            actions: link_actions(round)?,
             program: trial.name_of(owner).clone(),
-            us: since(begun, at),
+            us: since(trial.lab.begun().unwrap_or_default(), at),
             event: trial.before_fault.map(|(event, _)| event),
         })
     }
 }
 
-fn history(Round { trial, baseline, .. }: &Round, items: &[String]) -> Vec<Message> {
-    let Some(item) = items.first() else { return Vec::new() };
-    let known = [&trial.trace.history, baseline]
-        .into_iter()
-        .map(|run| run.sources_of(item))
-        .find(|it| !it.is_empty());
-    let sources = known.unwrap_or_else(|| Vec::from_iter(find_record(&trial.lab, &trial.trace, item)));
-    let name_of = |owner| (trial.trace.owners().count() > 1).then(|| trial.name_of(owner).clone());
-    let is_sent = trial
-        .trace
-        .steps
-        .iter()
-        .any(|step| step.kind == StepKind::Send && step.concerns(Some(item)));
-    let setting = weakening_setting(trial).filter(|_| is_sent && !trial.points.is_empty());
-    setting
-        .into_iter()
-        .chain(trial.trace.history.describe(&Subject { items, sources }, &name_of))
-        .collect()
+/// The items whose history explains the problem.
+fn items_of(problem: &Problem) -> &[String] {
+    match problem {
+        Problem::Unmet(Unmet::Requirement { subjects, .. })
+        | Problem::TooManyEvents(Some(Unmet::Requirement { subjects, .. })) => subjects,
+        Problem::EndlessRetry(value) => std::slice::from_ref(value),
+        _ => &[],
+    }
 }
 
-/// The one by which the program's producer gives up a guarantee of Kafka's defaults.
+/// The call whose line the failure points to. `repeated` is the step of an endless loop.
+fn call_to_show(trial: &Trial, problem: &Problem, repeated: Option<&Step>) -> Option<Call> {
+    let at_cause = match trial.points.last() {
+        Some(point) => point.step.iter().chain(&point.previous).find_map(Step::call),
+        None => repeated.and_then(Step::call),
+    };
+    if at_cause.is_some() {
+        return at_cause;
+    }
+
+    if let Problem::Unmet(unmet) | Problem::TooManyEvents(Some(unmet)) = problem
+        && let Unmet::Requirement { call: Some(call), .. } = unmet
+    {
+        return Some(*call);
+    }
+
+    let item = items_of(problem).first().map(String::as_str);
+    let latest_first = trial.trace.steps.iter().rev();
+    latest_first.filter(|step| step.concerns(item)).find_map(Step::call)
+}
+
+/// One sentence for each fault of the run.
+fn fault_causes(trial: &Trial, problem: &Problem, item: Option<&str>) -> Vec<Message> {
+    let is_named = matches!(problem, Problem::Unmet(Unmet::Requirement { item: named, .. }) if item == Some(named));
+    let mut causes = Vec::from_iter(trial.points.iter().map(|point| cause(point, item, is_named)));
+
+    if let [first, second] = causes.as_mut_slice() {
+        *second = if first == second {
+            message!("check-again")
+        } else {
+            // The first cause may name another item, so "it" would be ambiguous.
+            message!("check-later", cause = cause(&trial.points[1], item, false))
+        };
+    }
+    causes
+}
+
+/// Explains a run that has failed without any fault. `repeated` is the step of an endless loop, and its count.
+fn cause_without_fault(trial: &Trial, problem: &Problem, repeated: Option<(&Step, usize)>) -> Option<Message> {
+    if let Some((step, count)) = repeated {
+        return Some(message!("check-repeats", step = phrase(step, None, false), count));
+    }
+
+    match problem {
+        Problem::Stopped(_) => None,
+        Problem::Unmet(_) if trial.ignores_handle() => Some(message!("check-no-handle")),
+        _ => Some(message!("check-no-fault")),
+    }
+}
+
+/// The actions of a share link that replay the run: the choice of its data set, and then its journal.
+fn link_actions(round: &Round) -> Result<Vec<String>, RunError> {
+    let mut entries = journal(&round.trial, &round.experiment)?;
+    if let Some((name, choice)) = round.choice.clone() {
+        entries.insert(0, Entry::from_start(UserAction::Knob { name, value: choice.value }));
+    }
+    Ok(entries.iter().map(Entry::to_string).collect())
+}
+
+/// What happened to the items in the round's current run.
+fn history(Round { trial, baseline, .. }: &Round, items: &[String]) -> Vec<Message> {
+    let Some(item) = items.first() else { return Vec::new() };
+
+    let mut sources = trial.trace.history.sources_of(item);
+    if sources.is_empty() {
+        sources = baseline.sources_of(item);
+    }
+    if sources.is_empty() {
+        sources.extend(find_record(&trial.lab, &trial.trace, item));
+    }
+
+    let mut sentences = Vec::new();
+    let sends_item = |step: &Step| step.kind == StepKind::Send && step.concerns(Some(item));
+    if !trial.points.is_empty() && trial.trace.steps.iter().any(sends_item) {
+        sentences.extend(weakening_setting(trial));
+    }
+
+    let has_several_instances = trial.trace.owners().count() > 1;
+    let name_of = |owner| has_several_instances.then(|| trial.name_of(owner).clone());
+    sentences.extend(trial.trace.history.describe(&Subject { items, sources }, &name_of));
+    sentences
+}
+
+/// Names the setting by which the program's producer gives up a guarantee of Kafka's defaults.
 fn weakening_setting(trial: &Trial) -> Option<Message> {
-    let mut configs = trial
+    let config = trial
         .clients()
-        .filter_map(|client| trial.lab.running_client(client)?.producer_config());
-    let config = configs.find(|config| !config.idempotence)?;
+        .filter_map(|client| trial.lab.running_client(client)?.producer_config())
+        .find(|config| !config.idempotence)?;
+
     Some(match (config.acks, config.retries) {
         (0, _) => message!("history-acks-0"),
         (1, _) => message!("history-acks-1"),
@@ -168,48 +212,48 @@ fn weakening_setting(trial: &Trial) -> Option<Message> {
 }
 
 /// Names a topic that the program sends to, and from which it has read many records.
-fn feedback_loop(trial @ Trial { lab, trace, .. }: &Trial) -> Option<Message> {
-    let positions = trial.consumers().flat_map(|consumer| consumer.positions);
-    let far = positions.filter(|(_, offset)| offset.is_some_and(|offset| offset > REPEATS_MAX as i64));
-    let read = Vec::from_iter(far.map(|(partition, _)| partition.topic));
-    let written = trace.steps.iter().flat_map(|step| step.kind.topics());
-    let topic = written
-        .filter_map(|id| lab.metadata()?.topic_by_id(id))
-        .find(|topic| read.contains(&topic.name))?;
+fn feedback_loop(trial: &Trial) -> Option<Message> {
+    let mut read_topics = Vec::new();
+    for (partition, position) in trial.consumers().flat_map(|consumer| consumer.positions) {
+        if position.is_some_and(|offset| offset > REPEATS_MAX as i64) {
+            read_topics.push(partition.topic);
+        }
+    }
+
+    let written_topics = trial.trace.steps.iter().flat_map(|step| step.kind.topics());
+    let topic = written_topics
+        .filter_map(|id| trial.lab.metadata()?.topic_by_id(id))
+        .find(|topic| read_topics.contains(&topic.name))?;
     Some(message!("check-reads-own-records", topic = excerpt(&topic.name)))
 }
 
-/// As a JVM prints them.
+/// The run's uncaught exceptions, as a JVM prints them.
 pub(super) fn uncaught(trial: &Trial) -> Option<Message> {
     let quote = |(thread, stack_trace): &(String, String)| {
         let lines: Vec<&str> = stack_trace.lines().take(QUOTED_LINES_MAX).collect();
         Message::verbatim(format!("Exception in thread \"{thread}\" {}", lines.join("\n").replace('\t', "  ")))
     };
+
     let all = &trial.trace.uncaught;
     (!all.is_empty()).then(|| Message::joined(all.iter().map(quote).collect(), "\n"))
 }
 
 fn exception(trial: &Trial) -> Option<Message> {
+    if let Some(uncaught) = uncaught(trial) {
+        return Some(uncaught);
+    }
+
     // The exit status after a signal is no error.
     let is_signalled = trial
         .points
         .iter()
         .any(|point| point.fault == ExerciseFault::Shutdown);
-    uncaught(trial)
-        .or_else(|| {
-            trial
-                .instances()
-                .find_map(|instance| instance.last_error)
-                .filter(|_| !is_signalled)
-                .cloned()
-        })
-        .or_else(|| {
-            trial
-                .trace
-                .task_failure
-                .as_ref()
-                .map(|exception| message!("check-task-failed", exception))
-        })
+    if !is_signalled && let Some(error) = trial.instances().find_map(|instance| instance.last_error) {
+        return Some(error.clone());
+    }
+
+    let exception = trial.trace.task_failure.as_ref()?;
+    Some(message!("check-task-failed", exception))
 }
 
 fn describe(problem: &Problem) -> Message {
@@ -220,6 +264,7 @@ fn describe(problem: &Problem) -> Message {
         }
         Unmet::Offline(name) => message!("check-offline", partition = format!("{}-{}", name.topic, name.partition)),
     };
+
     match problem {
         Problem::Unmet(unmet) => describe_unmet(unmet),
         Problem::NoSteps => message!("check-no-steps"),
@@ -231,29 +276,38 @@ fn describe(problem: &Problem) -> Message {
     }
 }
 
-/// `is_named` says whether the sentence before it is about the item.
+/// The step at which a sentence says that the fault happened. What a crash prevents matters most for the item.
+fn interrupted_step<'a>(point: &'a Point, item: Option<&str>) -> Option<&'a Step> {
+    let is_prevented = |step: &Step| step.owner == point.owner && step.at >= point.at;
+    if point.fault == ExerciseFault::Crash
+        && let Some(step) = point
+            .run
+            .iter()
+            .find(|step| is_prevented(step) && step.concerns(item))
+    {
+        return Some(step);
+    }
+    point.step.as_ref()
+}
+
+/// Describes one fault. `is_named` says whether the preceding sentence is about the item.
 fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
-    // What a crash prevents matters most for the item.
-    let mut prevented = point
-        .run
-        .iter()
-        .filter(|step| point.fault == ExerciseFault::Crash && step.owner == point.owner && step.at >= point.at);
-    let step = prevented.find(|step| step.concerns(item)).or(point.step.as_ref());
+    let step = interrupted_step(point, item);
     let has_response = step.is_none_or(|step| !matches!(step.kind, StepKind::Produce { has_response: false, .. }));
     let record = excerpt(step.and_then(|step| step.items.first()).map_or("", String::as_str));
+
     let steps = [step, point.previous.as_ref()];
-    let is_alone = is_named
-        && steps
-            .iter()
-            .flatten()
-            .all(|step| step.concerns(item) || step.items.is_empty());
-    let [step, previous] = steps.map(|step| step.map(|step| phrase(step, item, is_alone)));
+    let is_about_other_item = |step: &&Step| !step.items.is_empty() && !step.concerns(item);
+    let uses_pronoun = is_named && !steps.iter().flatten().any(is_about_other_item);
+    let [step, previous] = steps.map(|step| step.map(|step| phrase(step, item, uses_pronoun)));
+
     let Some(step) = step else {
         return match point.variation {
             Some(Variation::InstanceAtStart) => message!("check-instance-at-start"),
             _ => message!("check-crash-after", after = Message::list(Vec::from_iter(previous))),
         };
     };
+
     let seconds = point.duration_max().as_ms() / 1000;
     match point.fault {
         ExerciseFault::Crash => match previous {
@@ -267,8 +321,12 @@ fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
         ExerciseFault::Hang => message!("check-hang", record, seconds),
         ExerciseFault::RetriableError => {
             // Every batch of the request fails.
-            let concerned = item.filter(|_| point.step.as_ref().is_some_and(|step| step.concerns(item)));
-            message!("check-retriable-error", record = concerned.map_or(record, excerpt))
+            let is_in_request = point.step.as_ref().is_some_and(|step| step.concerns(item));
+            let record = match item {
+                Some(item) if is_in_request => excerpt(item),
+                _ => record,
+            };
+            message!("check-retriable-error", record)
         }
         ExerciseFault::Reject => message!("check-reject", record),
         ExerciseFault::Outage => message!("check-outage", seconds),
@@ -286,17 +344,22 @@ fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
     }
 }
 
-/// A clause in the past tense. The item that the problem names is "it" if the sentence has no other.
-fn phrase(step: &Step, item: Option<&str>, is_alone: bool) -> Message {
-    let what = match step.items.first() {
-        _ if step.concerns(item) && is_alone => message!("check-it"),
-        _ if step.concerns(item) => message!("check-item", item = excerpt(item.unwrap_or_default())),
-        _ if step.kind.commits_offsets() => message!("check-offsets"),
-        first => message!("check-item", item = excerpt(first.map_or("", String::as_str))),
+/// Describes a step as a clause in the past tense. With `uses_pronoun`, the clause calls the item "it".
+fn phrase(step: &Step, item: Option<&str>, uses_pronoun: bool) -> Message {
+    let what = if step.concerns(item) && uses_pronoun {
+        message!("check-it")
+    } else if step.concerns(item) {
+        message!("check-item", item = excerpt(item.unwrap_or_default()))
+    } else if step.kind.commits_offsets() {
+        message!("check-offsets")
+    } else {
+        message!("check-item", item = excerpt(step.items.first().map_or("", String::as_str)))
     };
-    let who = step
-        .line
-        .map_or_else(|| message!("check-the-program"), |line| message!("check-line", line));
+    let who = match step.line {
+        Some(line) => message!("check-line", line),
+        None => message!("check-the-program"),
+    };
+
     match &step.kind {
         StepKind::Handle { .. } => message!("check-step-handle", who, what),
         StepKind::Write { table, value: Some(_) } => message!("check-step-write", who, what, table = excerpt(table)),
@@ -318,6 +381,7 @@ fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<Entry>, Ru
     if trial.taken.is_empty() {
         return Ok(Vec::new());
     }
+
     let mut run = WarmUp::new(Arc::clone(experiment), None)?.finish()?;
     for Taken { at, ordinal, trace_hash, intervention } in trial.taken.iter().cloned() {
         let us = since(trial.lab.begun().unwrap_or_default(), at);
@@ -328,12 +392,14 @@ fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<Entry>, Ru
             }
             other => (usize::MAX, Placement::AtOrdinal(ordinal, other)),
         };
+
         run.set_horizon(TimePosition { us, events });
         while run.advance() {}
-        let intervention = run
-            .locate(&placement)
-            .filter(|_| run.lab().world().trace_hash().value() == trace_hash);
-        run.act(intervention.ok_or(ReplayDiverged { branch: 0, ordinal })?);
+
+        match run.locate(&placement) {
+            Some(intervention) if run.lab().world().trace_hash().value() == trace_hash => run.act(intervention),
+            _ => return Err(ReplayDiverged { branch: 0, ordinal }.into()),
+        };
     }
     Ok(run.entries())
 }

@@ -7,29 +7,30 @@ use crate::node::{Duration, EffectKind, Instant};
 use crate::sim::{Event, FrameAction, WriteId};
 use crate::wire::{ErrorCode, Uuid, without_size};
 
-/// From the cut that loses a response until both ends notice it.
+/// The time from the cut that loses a response until both ends notice it.
 pub(super) const CONNECTION_CLOSES_AFTER: Duration = Duration::from_ms(10);
 /// Longer than the default `request.timeout.ms`, after which a client retries by itself.
 pub(super) const RESPONSE_DELAY: Duration = Duration::from_ms(35_000);
 
 #[derive(Clone, Default)]
 pub(super) struct FrameFaults {
-    /// The requests whose responses are to be lost, and those whose responses are to be late.
+    /// The requests whose responses are to be lost.
     lost: Vec<Request>,
+    /// The requests whose responses are to be late.
     slow: Vec<Request>,
     refusals: Vec<Refusal>,
 }
 
-/// Fails each Produce request that has one record.
+/// Fails each Produce request that contains a certain record.
 #[derive(Clone)]
 struct Refusal {
     topic: Uuid,
     value: String,
     error: ErrorCode,
     failures: u32,
-    /// Its cause is fixed once the program has started more often than this, unless it is permanent.
+    /// The error ends once the program has started more often than this, unless it is permanent.
     starts_max: usize,
-    /// `None` if the error is permanent.
+    /// When the error ends, or `None` if it is permanent.
     until: Option<Instant>,
 }
 
@@ -39,12 +40,13 @@ impl Refusal {
         let is_over = self
             .until
             .is_some_and(|until| request.at > until || self.failures == FAILURES_MAX || starts > self.starts_max);
-        // As in the choice of points.
+        // Not even idempotence survives a retriable error in a producer's first batch.
         let is_exempt = *is_first && self.error == ErrorCode::NOT_ENOUGH_REPLICAS;
-        !is_over
-            && !is_exempt
-            && request.kind.topics().any(|topic| topic == self.topic)
-            && request.items.contains(&self.value)
+        if is_over || is_exempt {
+            return false;
+        }
+
+        request.kind.topics().any(|topic| topic == self.topic) && request.items.contains(&self.value)
     }
 }
 
@@ -57,29 +59,36 @@ pub(super) struct Affected {
 }
 
 impl FrameFaults {
-    /// The cause of a rejection is fixed at some time only if the program `is_restarted` after an error.
+    /// Starts the point's fault. A rejection is permanent, unless the program `is_restarted` after an error.
     pub fn begin(&mut self, point: &Point, is_restarted: bool, starts: usize) {
         let Some(step) = &point.step else { return };
+
         let (error, until) = match point.fault {
-            ExerciseFault::LostResponse | ExerciseFault::Expiry => return self.lost.extend(step.request),
-            ExerciseFault::Slow => return self.slow.extend(step.request),
+            ExerciseFault::LostResponse | ExerciseFault::Expiry => {
+                self.lost.extend(step.request);
+                return;
+            }
+            ExerciseFault::Slow => {
+                self.slow.extend(step.request);
+                return;
+            }
             ExerciseFault::Reject => (ErrorCode::INVALID_RECORD, is_restarted.then_some(point.at + LONG_FAULT)),
             _ if point.is(Variation::LongRetriableError) => {
                 (ErrorCode::NOT_ENOUGH_REPLICAS, Some(point.at + point.duration_max()))
             }
             // A program that sleeps between its sends must still have the batch in its retries when it sends the next.
             _ => {
-                let last_send = point
-                    .run
-                    .iter()
-                    .rfind(|step| step.kind == StepKind::Send)
-                    .map_or(point.at, |it| it.at);
-                let remaining = last_send.max(point.at).since(point.at);
+                let last_send = point.run.iter().rfind(|step| step.kind == StepKind::Send);
+                let last_send_at = last_send.map_or(point.at, |send| send.at);
+                let remaining = last_send_at.max(point.at).since(point.at);
                 (ErrorCode::NOT_ENOUGH_REPLICAS, Some(point.at + LONG_FAULT.min(remaining + remaining)))
             }
         };
-        if let Some((topic, value)) = step.kind.topics().next().zip(step.items.first().cloned()) {
-            // It outlasts one restart, because a program may recover with other code.
+
+        if let Some(topic) = step.kind.topics().next()
+            && let Some(value) = step.items.first().cloned()
+        {
+            // The error outlasts one restart, because a program may recover with other code.
             self.refusals
                 .push(Refusal { topic, value, error, failures: 0, starts_max: starts + 1, until });
         }
@@ -93,7 +102,7 @@ impl FrameFaults {
             .map(|refusal| &refusal.value)
     }
 
-    /// `requests` are the program's in this event.
+    /// The frames of this event that get a fault. `requests` are those that the program has sent in it.
     pub fn affected(&mut self, event: &Event, requests: &[Step], starts: usize) -> Vec<Affected> {
         let mut affected = Vec::new();
         for step in requests {
@@ -117,6 +126,7 @@ impl FrameFaults {
                 refusal.failures += 1;
             }
         }
+
         for (effect, sent) in (0..).zip(event.effects()) {
             let EffectKind::Send { conn, chunks } = &sent.kind else { continue };
             let is_response = |request: &mut Request| {
@@ -124,6 +134,7 @@ impl FrameFaults {
                     && without_size(chunks.clone())
                         .is_some_and(|frame| frame.starts_with(&request.correlation_id.to_be_bytes()))
             };
+
             if self.slow.extract_if(.., is_response).count() > 0 {
                 let write = WriteId { ordinal: event.id.ordinal, effect };
                 affected.push(Affected { write, action: FrameAction::Hold(RESPONSE_DELAY), is_repeat: false });

@@ -7,10 +7,11 @@ use crate::message::{Message, message};
 use crate::node::{ConsumerRecord, TopicPartition};
 use crate::spelling::excerpt;
 
-/// Of a run. The history of a longer one says that it is incomplete.
+/// How many entries a run keeps. The history of a longer run says that it is incomplete.
 const ENTRIES_MAX: usize = 2_000;
-/// Of an item. The middle of a longer history is left out, except for its faults.
+/// How many sentences describe an item. The middle of a longer history is left out, except for its faults.
 const SENTENCES_MAX: usize = 14;
+/// How many values one sentence lists.
 const NAMED_MAX: usize = 4;
 
 #[derive(Debug, Clone)]
@@ -20,7 +21,7 @@ pub(super) struct Record {
     pub value: String,
 }
 
-/// `handle` gets the deserialized value, which can differ from the polled bytes.
+/// Records are equal by position: `handle` gets the deserialized value, which can differ from the polled bytes.
 impl PartialEq for Record {
     fn eq(&self, other: &Record) -> bool {
         (self.offset, &self.partition) == (other.offset, &other.partition)
@@ -32,6 +33,7 @@ impl Record {
         Record { partition: record.partition.clone(), offset: record.offset, value: text_of(record.value.as_deref()) }
     }
 
+    /// Whether the record is in this partition, at this offset or after it.
     pub fn is_from(&self, partition: &TopicPartition, offset: i64) -> bool {
         self.partition == *partition && self.offset >= offset
     }
@@ -39,12 +41,12 @@ impl Record {
 
 #[derive(Debug, Clone)]
 pub(super) enum Incident {
-    /// Only the first `returned` have reached the program.
+    /// A poll has fetched these records. Only the first `returned` have reached the program.
     Polled {
         records: Vec<Record>,
         returned: usize,
     },
-    /// With a line, by a seek.
+    /// The consumer's position was set. If the entry has a line, a seek has set it.
     Positioned(TopicPartition, i64),
     Committed {
         partition: TopicPartition,
@@ -54,7 +56,7 @@ pub(super) enum Incident {
     },
     Step(Step),
     Threw(Step),
-    /// With the class of the exception.
+    /// A call has failed with an exception of this class.
     Failed(Step, &'static str),
     Acknowledged(Vec<String>, TopicPartition, i64),
     RolledBack(Vec<String>),
@@ -89,7 +91,7 @@ struct Entry {
     incident: Incident,
 }
 
-/// A keyframe shares the entries.
+/// The incidents of one run, oldest first. A keyframe shares the entries with its run.
 #[derive(Debug, Clone, Default)]
 pub(super) struct History {
     entries: Vec<Arc<Entry>>,
@@ -108,31 +110,33 @@ impl History {
         self.add(owner, line, Incident::Polled { returned: records.len(), records });
     }
 
-    /// The process's last poll has stopped at this offset.
+    /// Records that the process's last poll has stopped at this offset.
     pub fn unread(&mut self, owner: usize, partition: &TopicPartition, offset: i64) {
-        let last = self
-            .entries
-            .iter_mut()
-            .rfind(|it| it.owner == owner && matches!(it.incident, Incident::Polled { .. }));
-        if let Some(Entry { incident: Incident::Polled { records, returned }, .. }) = last.map(Arc::make_mut) {
-            *returned = records
+        let is_own_poll = |entry: &Entry| entry.owner == owner && matches!(entry.incident, Incident::Polled { .. });
+        let Some(last_poll) = self.entries.iter_mut().rfind(|entry| is_own_poll(entry)) else { return };
+
+        if let Incident::Polled { records, returned } = &mut Arc::make_mut(last_poll).incident
+            && let Some(first_unread) = records[..*returned]
                 .iter()
-                .take(*returned)
-                .take_while(|record| !record.is_from(partition, offset))
-                .count();
+                .position(|record| record.is_from(partition, offset))
+        {
+            *returned = first_unread;
         }
     }
 
     pub fn add_commit(&mut self, request: &Step, partition: &TopicPartition, to: i64) {
         let from = self.committed_offset(partition);
-        let is_in_transaction = request.kind == StepKind::SendOffsets;
-        if from == to && self.committed.iter().any(|(of, _)| of == partition) {
+        let is_repeat = from == to && self.committed.iter().any(|(known, _)| known == partition);
+        if is_repeat {
             return;
         }
+
+        let is_in_transaction = request.kind == StepKind::SendOffsets;
         if !is_in_transaction {
-            self.committed.retain(|(of, _)| of != partition);
+            self.committed.retain(|(known, _)| known != partition);
             self.committed.push((partition.clone(), to));
         }
+
         let incident = Incident::Committed { partition: partition.clone(), from, to, is_in_transaction };
         self.add(request.owner, request.line, incident);
     }
@@ -140,7 +144,7 @@ impl History {
     fn committed_offset(&self, partition: &TopicPartition) -> i64 {
         self.committed
             .iter()
-            .find(|(of, _)| of == partition)
+            .find(|(known, _)| known == partition)
             .map_or(0, |(_, offset)| *offset)
     }
 
@@ -158,20 +162,21 @@ impl History {
             .any(|record| record.offset < self.committed_offset(&record.partition))
     }
 
-    /// The fetched record with this value. Otherwise the likely ones of the last poll before the program first wrote the item.
+    /// The records that an item comes from: the fetched record with this value, or else the likely ones of the last
+    /// poll before the program first wrote the item.
     pub fn sources_of(&self, item: &str) -> Vec<Record> {
         let mut polls: Vec<(usize, &[Record])> = Vec::new();
         for Entry { owner, incident, .. } in self.entries.iter().map(|entry| &**entry) {
             match incident {
-                Incident::Polled { records, .. } if let Some(it) = records.iter().find(|it| it.value == item) => {
-                    return vec![it.clone()];
+                Incident::Polled { records, returned } => {
+                    if let Some(record) = records.iter().find(|record| record.value == item) {
+                        return vec![record.clone()];
+                    }
+                    polls.push((*owner, &records[..*returned]));
                 }
-                Incident::Polled { records, returned } => polls.push((*owner, &records[..*returned])),
                 Incident::Step(step) if step.concerns(Some(item)) => {
-                    return polls
-                        .iter()
-                        .rfind(|(of, _)| of == owner)
-                        .map_or_else(Vec::new, |(_, it)| most_similar(it, item));
+                    let last_poll = polls.iter().rfind(|(poller, _)| poller == owner);
+                    return last_poll.map_or_else(Vec::new, |(_, records)| most_similar(records, item));
                 }
                 _ => {}
             }
@@ -179,47 +184,66 @@ impl History {
         Vec::new()
     }
 
-    /// `name_of` gives the name of a process, if the run has several.
+    /// Tells the subject's history in sentences. `name_of` gives the name of a process, if the run has several.
     pub fn describe(&self, subject: &Subject<'_>, name_of: &dyn Fn(usize) -> Option<String>) -> Vec<Message> {
-        // `holders` are the processes whose last poll had the subject.
         let mut sentences = Vec::<Sentence>::new();
+        // The processes whose last poll had the subject.
         let mut holders = Vec::new();
+
         for (index, Entry { owner, line, incident }) in self.entries.iter().map(|entry| &**entry).enumerate() {
+            let earlier = &self.entries[..index];
             let sentence = subject
                 .sentence(incident, *line)
-                .or_else(|| subject.near_miss(incident, *owner, &self.entries[..index]));
+                .or_else(|| subject.near_miss(incident, *owner, earlier));
             if let Incident::Polled { .. } = incident {
                 holders.retain(|holder| holder != owner);
-                holders.extend(sentence.is_some().then_some(*owner));
+                if sentence.is_some() {
+                    holders.push(*owner);
+                }
             }
             let Some(sentence) = sentence else { continue };
-            let is_news = match incident {
+
+            let is_relevant = match incident {
                 Incident::Started => index > 0,
                 // Every run starts somewhere.
                 Incident::Positioned(_, 0) => !sentences.is_empty(),
                 Incident::FoundRow { key, .. } => holders.contains(owner) || subject.items.contains(key),
                 // Each later transaction has a later offset too.
                 Incident::Committed { is_in_transaction: true, .. } => {
-                    holders.contains(owner) || subject.is_aborted(&self.entries[..index])
+                    holders.contains(owner) || subject.is_aborted(earlier)
                 }
                 _ => true,
             };
-            let name = name_of(*owner).filter(|_| !matches!(incident, Incident::BrokerCrashed(_)));
-            let sentence = match (name, line) {
-                (Some(name), Some(line)) => message!("history-process-and-line", name, line).with_detail(&sentence),
-                (Some(name), None) => Message::verbatim(name).with_detail(&sentence),
-                (None, Some(line)) => message!("check-line", line).with_detail(&sentence),
-                (None, None) => sentence,
+            if !is_relevant {
+                continue;
+            }
+
+            let process = match incident {
+                Incident::BrokerCrashed(_) => None,
+                _ => name_of(*owner),
             };
+            let text = with_origin(sentence, process, *line);
             match sentences.last_mut() {
-                _ if !is_news => {}
-                Some(last) if last.text == sentence => last.count += 1,
-                _ => sentences.push(Sentence { text: sentence, count: 1, is_fault: incident.is_fault() }),
+                Some(last) if last.text == text => last.count += 1,
+                _ => sentences.push(Sentence { text, count: 1, is_fault: incident.is_fault() }),
             }
         }
-        let mut sentences = shortened(&sentences);
-        sentences.extend((self.entries.len() == ENTRIES_MAX).then(|| message!("history-incomplete")));
-        sentences
+
+        let mut messages = shortened(&sentences);
+        if self.entries.len() == ENTRIES_MAX {
+            messages.push(message!("history-incomplete"));
+        }
+        messages
+    }
+}
+
+/// Puts the name of the process and the line before a sentence.
+fn with_origin(sentence: Message, process: Option<String>, line: Option<u32>) -> Message {
+    match (process, line) {
+        (Some(name), Some(line)) => message!("history-process-and-line", name, line).with_detail(&sentence),
+        (Some(name), None) => Message::verbatim(name).with_detail(&sentence),
+        (None, Some(line)) => message!("check-line", line).with_detail(&sentence),
+        (None, None) => sentence,
     }
 }
 
@@ -238,21 +262,20 @@ impl Sentence {
     }
 }
 
+/// Keeps the first and the last sentences, and the faults. Each stretch between them is replaced by its length.
 fn shortened(sentences: &[Sentence]) -> Vec<Message> {
     let (start, rest) = sentences.split_at(sentences.len().min(SENTENCES_MAX / 2));
     let (middle, end) = rest.split_at(rest.len().saturating_sub(SENTENCES_MAX / 2));
-    let middle = middle
-        .chunk_by(|one, other| !one.is_fault && !other.is_fault)
-        .map(|part| match part {
+
+    let mut messages = Vec::from_iter(start.iter().map(Sentence::message));
+    for stretch in middle.chunk_by(|one, other| !one.is_fault && !other.is_fault) {
+        messages.push(match stretch {
             [only] => only.message(),
-            _ => message!("history-more", count = part.len()),
+            _ => message!("history-more", count = stretch.len()),
         });
-    start
-        .iter()
-        .map(Sentence::message)
-        .chain(middle)
-        .chain(end.iter().map(Sentence::message))
-        .collect()
+    }
+    messages.extend(end.iter().map(Sentence::message));
+    messages
 }
 
 /// What a history is about.
@@ -273,23 +296,26 @@ impl Subject<'_> {
         end.is_some_and(|(commits, items)| !commits && self.among(items).is_some())
     }
 
-    /// What a process does right after it has met the subject, and that misses it: a commit that stops one short, or
-    /// a send of other bytes after `poll` has thrown.
+    /// Describes a step that narrowly misses the subject, right after the process has dealt with it: a commit that
+    /// stops one offset short, or a send of other bytes after `poll` has thrown.
     fn near_miss(&self, incident: &Incident, owner: usize, earlier: &[Arc<Entry>]) -> Option<Message> {
-        let mut own = earlier
+        let mut latest_first = earlier
             .iter()
             .rev()
             .filter(|entry| entry.owner == owner)
             .map(|entry| &entry.incident);
+
         match incident {
             Incident::Committed { partition, to, is_in_transaction: false, .. } => {
                 let what = self.sources_in(partition, *to..to.saturating_add(1))?;
-                let is_work = |it: &&Incident| matches!(it, Incident::Step(step) if !step.kind.commits_offsets());
-                self.sentence(own.find(is_work)?, None)?;
-                Some(message!("history-commit-short", place = place(partition, *to), what))
+                let is_work =
+                    |incident: &&Incident| matches!(incident, Incident::Step(step) if !step.kind.commits_offsets());
+                let last_work = latest_first.find(is_work)?;
+                let was_on_subject = self.sentence(last_work, None).is_some();
+                was_on_subject.then(|| message!("history-commit-short", place = place(partition, *to), what))
             }
             Incident::Step(Step { kind: StepKind::Send, .. }) => {
-                let poll = own.find(|it| matches!(it, Incident::Polled { .. }))?;
+                let poll = latest_first.find(|incident| matches!(incident, Incident::Polled { .. }))?;
                 let Incident::Polled { records, returned: 0 } = poll else { return None };
                 let unreadable = records.first().filter(|record| self.sources.contains(record))?;
                 Some(message!("history-send-other", what = excerpt(&unreadable.value)))
@@ -298,25 +324,30 @@ impl Subject<'_> {
         }
     }
 
+    /// Lists those of `values` that belong to the subject.
     fn among(&self, values: &[String]) -> Option<Message> {
-        let is_own = |value: &&String| self.items.contains(value) || self.sources.iter().any(|it| it.value == **value);
-        named(&mut values.iter().filter(is_own))
+        let is_subject =
+            |value: &&String| self.items.contains(value) || self.sources.iter().any(|source| source.value == **value);
+        named(&mut values.iter().filter(is_subject))
     }
 
+    /// Lists the subject's records that lie in this range of offsets.
     fn sources_in(&self, partition: &TopicPartition, offsets: std::ops::Range<i64>) -> Option<Message> {
         let within = self
             .sources
             .iter()
-            .filter(|it| it.partition == *partition && offsets.contains(&it.offset));
+            .filter(|source| source.partition == *partition && offsets.contains(&source.offset));
         named(&mut within.map(|record| &record.value))
     }
 
-    /// `None` if it is about something else.
+    /// Describes an incident, unless it is about something else than the subject.
     fn sentence(&self, incident: &Incident, line: Option<u32>) -> Option<Message> {
         Some(match incident {
             Incident::Polled { records, returned: 0 } => {
                 let first = records.first()?;
-                self.sources.iter().find(|source| records.contains(source))?;
+                if !self.sources.iter().any(|source| records.contains(source)) {
+                    return None;
+                }
                 message!(
                     "history-poll-threw",
                     what = excerpt(&first.value),
@@ -324,10 +355,10 @@ impl Subject<'_> {
                 )
             }
             Incident::Polled { records, returned } => {
-                let own = records[..*returned]
+                let sources = records[..*returned]
                     .iter()
                     .filter(|record| self.sources.contains(record));
-                message!("history-polled", what = named(&mut own.map(|record| &record.value))?)
+                message!("history-polled", what = named(&mut sources.map(|record| &record.value))?)
             }
             Incident::Positioned(partition, offset) => {
                 let place = place(partition, *offset);
@@ -345,10 +376,12 @@ impl Subject<'_> {
                 } else {
                     message!("history-back", place, what)
                 };
-                match (is_in_transaction, line) {
-                    (true, _) => message!("history-send-offsets", place),
-                    (false, Some(_)) => message!("history-commit", place),
-                    (false, None) => message!("history-auto-commit", place),
+                if *is_in_transaction {
+                    message!("history-send-offsets", place)
+                } else if line.is_some() {
+                    message!("history-commit", place)
+                } else {
+                    message!("history-auto-commit", place)
                 }
             }
             Incident::Step(step) => self.step_sentence(step)?,
@@ -370,7 +403,8 @@ impl Subject<'_> {
                 message!("history-acknowledged", what = self.among(items)?, place = place(partition, *offset))
             }
             Incident::FoundRow { table, key } => message!("history-found", key = excerpt(key), table = excerpt(table)),
-            Incident::RolledBack(items) => self.among(items).map(|_| message!("history-rolled-back"))?,
+            Incident::RolledBack(items) if self.among(items).is_none() => return None,
+            Incident::RolledBack(_) => message!("history-rolled-back"),
             Incident::Uncaught { thread, class } => message!("history-uncaught", thread = excerpt(thread), class),
             Incident::Started => message!("history-started"),
             Incident::Exited(code) => message!("runner-java-exit", code),
@@ -404,18 +438,15 @@ fn place(of: &TopicPartition, offset: i64) -> Message {
     message!("history-offset", offset, topic = of.topic, partition = of.partition)
 }
 
-/// A value that is made from a record often ends as that does, as `invoice-31` and `order-31` do.
+/// The records whose values share the longest suffix with the item. A value that is made from a record often ends as
+/// that does, as `invoice-31` and `order-31` do.
 fn most_similar(records: &[Record], item: &str) -> Vec<Record> {
     let similarity = |record: &Record| {
-        let shared = record
-            .value
-            .bytes()
-            .rev()
-            .zip(item.bytes().rev())
-            .take_while(|(one, other)| one == other)
-            .count();
-        shared.saturating_sub(1)
+        let from_end = record.value.bytes().rev().zip(item.bytes().rev());
+        let suffix_len = from_end.take_while(|(one, other)| one == other).count();
+        suffix_len.saturating_sub(1)
     };
+
     let best = records.iter().map(similarity).max();
     records
         .iter()
@@ -424,13 +455,18 @@ fn most_similar(records: &[Record], item: &str) -> Vec<Record> {
         .collect()
 }
 
-/// The first few different ones. `None` if there is none.
+/// Lists the first few distinct values. Returns `None` if there is no value.
 fn named(values: &mut dyn Iterator<Item = &String>) -> Option<Message> {
     let mut names = Vec::new();
     for name in values.map(|value| Message::verbatim(excerpt(value))) {
-        if names.len() <= NAMED_MAX && !names.contains(&name) {
-            names.push(if names.len() < NAMED_MAX { name } else { Message::verbatim("…") });
+        if names.contains(&name) {
+            continue;
         }
+        if names.len() == NAMED_MAX {
+            names.push(Message::verbatim("…"));
+            break;
+        }
+        names.push(name);
     }
     (!names.is_empty()).then(|| Message::list(names))
 }

@@ -5,7 +5,9 @@ use crate::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
 use crate::history::action::{FrameFaultKind, UserAction};
 use crate::wire::ErrorCode;
 
-/// The likeliest first. An action may belong to several kinds: a hang ends with a crash, and an expiry is a long outage.
+/// The kinds of fault that an action may belong to, the likeliest first.
+///
+/// There can be several: a hang ends with a crash, and an expiry is a long outage.
 pub(crate) fn kinds_of(action: &UserAction) -> &'static [ExerciseFault] {
     match action {
         UserAction::FrameFault { fault: FrameFaultKind::CutAfter, .. } => &[ExerciseFault::LostResponse],

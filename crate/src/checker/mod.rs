@@ -53,7 +53,7 @@ pub(crate) enum CheckError {
 }
 
 pub(crate) struct Checker {
-    /// With the reader's program.
+    /// The data sets, with the reader's program in place of the starter.
     data_sets: Vec<DataSet>,
     round: Round,
     /// The last round, from when it is known until it begins.
@@ -66,18 +66,19 @@ pub(crate) struct Checker {
     is_threaded: bool,
     /// The program's consumer commits automatically, and the exercise has crashes.
     risks_auto_commit: bool,
-    /// Of a run without faults that has passed all the same.
+    /// The uncaught exceptions of a run without faults that has passed all the same.
     uncaught: Option<Message>,
 }
 
 impl Checker {
-    /// `text` replaces the exercise's starter.
+    /// Prepares the check of the program `text`, which replaces the exercise's starter.
     pub fn new(mut data_sets: Vec<DataSet>, text: &str) -> Result<Checker, CheckError> {
         for DataSet { experiment, exercise, .. } in &mut data_sets {
             experiment
                 .replace_java(&exercise.client, text)
                 .map_err(CheckError::Compile)?;
         }
+
         let first = data_sets.first().ok_or(CheckError::NoExercise)?.clone();
         let round = Round::new(first, RoundKind::First).map_err(CheckError::Run)?;
         Ok(Checker {
@@ -96,12 +97,19 @@ impl Checker {
     /// How many runs have passed, and how many there may be in all.
     #[cfg(target_arch = "wasm32")]
     pub fn progress(&self) -> (usize, usize) {
-        let rounds = self.data_sets.len() + usize::from(self.is_threaded) + usize::from(self.risks_auto_commit);
+        let extra_rounds = [self.is_threaded, self.risks_auto_commit]
+            .into_iter()
+            .filter(|is_needed| *is_needed);
+        let rounds = self.data_sets.len() + extra_rounds.count();
         let later_rounds = rounds.saturating_sub(self.rounds);
-        (
-            self.runs.total(),
-            self.runs.total() + self.round.runs_left(later_rounds) + usize::from(self.backlog.is_some()),
-        )
+
+        let mut runs_left = self.round.runs_left(later_rounds);
+        if self.backlog.is_some() {
+            runs_left += 1;
+        }
+
+        let passed = self.runs.total();
+        (passed, passed + runs_left)
     }
 
     #[cfg(target_arch = "wasm32")]
@@ -109,31 +117,29 @@ impl Checker {
         self.runs.survived(&self.round).collect()
     }
 
-    /// Simulates until there is a verdict, or `should_pause` returns true. It is asked before each event.
+    /// Simulates until there is a verdict, or until `should_pause`, which is called before each event, returns true.
     pub fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Option<Verdict>, RunError> {
         while !should_pause() {
             if generate_scheduled() {
                 continue;
             }
+
             let problem = match self.round.advance() {
                 Status::Running => continue,
                 Status::Failed(problem) => Some(problem),
                 Status::Passed => None,
             };
+
             let trial = &self.round.trial;
             self.runs.add(&trial.points);
             if let Some(problem) = problem {
                 return Ok(Some(Verdict::failed(&self.runs, &self.round, Failure::of(&self.round, &problem)?)));
             }
+
             if trial.points.is_empty() && self.round.kind != RoundKind::Backlog {
-                self.is_threaded |= trial.trace.is_threaded;
-                self.risks_auto_commit |=
-                    self.round.commits_automatically && self.round.exercise.faults.contains(&ExerciseFault::Crash);
-                self.uncaught = self.uncaught.take().or_else(|| failure::uncaught(trial));
-                if self.rounds == self.data_sets.len() {
-                    self.backlog = self.round.with_backlog();
-                }
+                self.plan_later_rounds();
             }
+
             if !self.round.start_next_run(&self.first_faults) && !self.start_next_round()? {
                 return Ok(Some(Verdict::passed(&self.runs, &self.data_sets, self.uncaught.take())));
             }
@@ -141,18 +147,40 @@ impl Checker {
         Ok(None)
     }
 
-    /// False if the round that has passed was the last.
-    fn start_next_round(&mut self) -> Result<bool, RunError> {
-        let next = match (self.data_sets.get(self.rounds), self.data_sets.last(), self.round.kind) {
-            (Some(next), ..) => Some(Round::new(next.clone(), RoundKind::OtherData)?),
-            (.., RoundKind::DueAutoCommit | RoundKind::Backlog) => self.backlog.take(),
-            (_, Some(last), RoundKind::First | RoundKind::OtherData) if self.is_threaded => {
-                Some(Round::new(last.clone(), RoundKind::OtherSchedule)?)
+    /// Notes which further rounds the program needs, after a run without faults has passed.
+    fn plan_later_rounds(&mut self) {
+        let round = &self.round;
+        self.is_threaded |= round.trial.trace.is_threaded;
+        self.risks_auto_commit |= round.commits_automatically && round.exercise.faults.contains(&ExerciseFault::Crash);
+
+        if self.uncaught.is_none() {
+            self.uncaught = failure::uncaught(&round.trial);
+        }
+        if self.rounds == self.data_sets.len() {
+            self.backlog = round.with_backlog();
+        }
+    }
+
+    /// The round after the current one: the other data sets, another schedule, earlier commits, and last the backlog.
+    fn next_round(&mut self) -> Result<Option<Round>, RunError> {
+        if let Some(data_set) = self.data_sets.get(self.rounds) {
+            return Round::new(data_set.clone(), RoundKind::OtherData).map(Some);
+        }
+
+        let kind = match self.round.kind {
+            RoundKind::First | RoundKind::OtherData if self.is_threaded => RoundKind::OtherSchedule,
+            RoundKind::First | RoundKind::OtherData | RoundKind::OtherSchedule if self.risks_auto_commit => {
+                RoundKind::DueAutoCommit
             }
-            (_, Some(last), _) if self.risks_auto_commit => Some(Round::new(last.clone(), RoundKind::DueAutoCommit)?),
-            _ => self.backlog.take(),
+            _ => return Ok(self.backlog.take()),
         };
-        let Some(next) = next else { return Ok(false) };
+        let Some(last) = self.data_sets.last() else { return Ok(self.backlog.take()) };
+        Round::new(last.clone(), kind).map(Some)
+    }
+
+    /// Returns false if the round that has passed was the last.
+    fn start_next_round(&mut self) -> Result<bool, RunError> {
+        let Some(next) = self.next_round()? else { return Ok(false) };
         self.round = next;
         self.rounds += 1;
         Ok(true)

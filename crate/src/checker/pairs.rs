@@ -12,32 +12,37 @@ const PAIRS_MAX: usize = 20;
 /// Chance would rarely choose these pairs of an exception and a shutdown, so they come first.
 const SHUTDOWNS_IN_FAILING_CALL: usize = 3;
 const SHUTDOWNS_IN_NEXT_CALL: usize = 2;
-/// No further pair is chosen after they have had this many events, so that a program that polls often is checked in time.
+/// No further pair is chosen after the pairs have had this many events, so that a program that polls often is checked
+/// in time.
 const EVENTS_MAX: u64 = 50_000;
-/// For each kind of first fault, and in addition to the other pairs.
+/// How many following crashes each kind of first fault gets, in addition to the other pairs.
 const FOLLOWING_CRASHES_MAX: usize = 4;
 
 /// A situation in which an exception or a rejection finds mistakes that it does not find alone. One pair tries each.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Situation {
-    /// At a step that the program takes only after the first fault.
+    /// The second fault is at a step that the program takes only after the first.
     InErrorHandler { first: ExerciseFault, second: ExerciseFault, line: Option<u32> },
     /// Records have piled up during a crash, so one `poll` returns more of them than any without faults.
     InBacklog(ExerciseFault),
-    /// Twice before one commit. A program may remember only the last failure.
+    /// The fault occurs twice before one commit. A program may remember only the last failure.
     Repeated(ExerciseFault),
 }
 
 impl Situation {
     fn of(first: &Point, second: &Point, has_larger_poll: bool) -> Option<Situation> {
-        let is_error = matches!(second.fault, ExerciseFault::Throw | ExerciseFault::Reject);
-        let step = second.step.as_ref().filter(|_| is_error)?;
+        if !matches!(second.fault, ExerciseFault::Throw | ExerciseFault::Reject) {
+            return None;
+        }
+
+        let step = second.step.as_ref()?;
         if is_new(step, &first.run) {
             Some(Situation::InErrorHandler { first: first.fault, second: second.fault, line: step.line })
         } else if first.fault == ExerciseFault::Crash && has_larger_poll {
             Some(Situation::InBacklog(second.fault))
         } else {
-            let is_commit_between = |it: &Step| it.kind.commits_offsets() && first.at < it.at && it.at < second.at;
+            let is_commit_between =
+                |step: &Step| step.kind.commits_offsets() && first.at < step.at && step.at < second.at;
             let is_repeated = first.fault == second.fault && !second.run.iter().any(is_commit_between);
             is_repeated.then_some(Situation::Repeated(second.fault))
         }
@@ -46,28 +51,44 @@ impl Situation {
 
 /// Whether the run has no step that writes to the same topics, or that does the same on the same line.
 fn is_new(step: &Step, run: &[Step]) -> bool {
-    match step.kind {
-        StepKind::Produce { .. } => step
-            .kind
-            .topics()
-            .any(|topic| run.iter().flat_map(|it| it.kind.topics()).all(|known| known != topic)),
-        _ => run
-            .iter()
-            .all(|it| (it.line, it.kind.table()) != (step.line, step.kind.table())),
+    if let StepKind::Produce { .. } = step.kind {
+        let is_written = |topic| {
+            run.iter()
+                .flat_map(|other| other.kind.topics())
+                .any(|known| known == topic)
+        };
+        return !step.kind.topics().all(is_written);
     }
+
+    !run.iter()
+        .any(|other| other.line == step.line && other.kind.table() == step.kind.table())
 }
 
 /// A fault that has passed alone.
 struct Single {
     point: Point,
     /// The points after it in its run.
-    following: Vec<(Point, Option<Situation>)>,
+    following: Vec<Following>,
 }
 
-/// Indices into [`Pairs::singles`] and [`Single::following`].
-type Pair = (usize, usize);
+/// A candidate for the second fault of a pair.
+struct Following {
+    point: Point,
+    situation: Option<Situation>,
+}
 
-/// Both lists are sorted by the kind of the first fault: the pairs must not depend on which kind was tried first.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Pair {
+    /// An index into [`Pairs::singles`].
+    first: usize,
+    /// An index into [`Single::following`].
+    second: usize,
+}
+
+/// Chooses the pairs of one round.
+///
+/// `singles` and `following_crashes` are sorted by the kind of the first fault, because the pairs must not depend on
+/// which kind was tried first.
 pub(super) struct Pairs {
     singles: Vec<Single>,
     /// The pairs of a fault and a crash after a commit that are still to be tried, the next one last.
@@ -82,16 +103,21 @@ impl Pairs {
         Pairs { singles: Vec::new(), following_crashes: Vec::new(), chosen: Vec::new(), rng, events: 0 }
     }
 
-    /// How many there may still be. `is_sampled` says whether the round calls [`Pairs::add_single`].
+    /// How many pairs may still be tried. `is_sampled` says whether the round calls [`Pairs::add_single`].
     #[cfg(target_arch = "wasm32")]
     pub fn left(&self, is_sampled: bool) -> usize {
-        self.following_crashes.len() + if is_sampled { PAIRS_MAX - self.chosen.len() } else { 0 }
+        let sampled = if is_sampled { PAIRS_MAX - self.chosen.len() } else { 0 };
+        self.following_crashes.len() + sampled
     }
 
     pub fn count_event(&mut self) {
-        self.events += u64::from(!self.chosen.is_empty());
+        if !self.chosen.is_empty() {
+            self.events += 1;
+        }
     }
 
+    /// Adds a fault that has passed alone, and the points that can follow it.
+    ///
     /// `points` are those of the run in which `first` has passed. `has_larger_poll` compares that run with the one
     /// without faults.
     pub fn add_single(&mut self, first: &Point, points: impl Iterator<Item = Point>, has_larger_poll: bool) {
@@ -99,16 +125,18 @@ impl Pairs {
         let follows = |next: &Point| next.begins() > first.at && (is_repeatable || next.fault != first.fault);
         let following = points.filter(Point::is_paired).filter(follows).map(|next| {
             let situation = Situation::of(first, &next, has_larger_poll);
-            (next, situation)
+            Following { point: next, situation }
         });
+
         let index = self.singles.partition_point(|other| other.point.fault <= first.fault);
         self.singles
             .insert(index, Single { point: first.clone(), following: following.collect() });
     }
 
-    /// `steps` are those of the run in which `first` has passed. An error handler or a rebalance listener may have
-    /// committed records that are still in work, so the crash comes there. Without such a place, the first rebalance
-    /// gets a crash after the next commit, or else at its end.
+    /// Pairs `first` with a later crash. `steps` are those of the run in which `first` has passed.
+    ///
+    /// An error handler or a rebalance listener may have committed records that are still being processed, so the crash
+    /// comes there. Without such a step, the first rebalance gets a crash after the next commit, or else at its end.
     pub fn add_following_crash(&mut self, first: &Point, steps: &Arc<[Step]>) {
         let chosen = self
             .following_crashes
@@ -118,52 +146,73 @@ impl Pairs {
         if chosen == FOLLOWING_CRASHES_MAX {
             return;
         }
+
         let mut crashes = points(ExerciseFault::Crash, steps, POINTS_MAX);
         crashes.retain(|crash| crash.begins() > first.at);
+        let mut crash = crashes.iter().find(|crash| crash.is_after_its_commit());
         let is_first_rebalance = first.fault == ExerciseFault::Rebalance && chosen == 0;
-        let usual = crashes.iter().find(|crash| crash.follows_commit()).or(crashes.last());
-        let early = crashes.iter().find(|crash| crash.is_after_its_commit());
-        if let Some(crash) = early.or(usual.filter(|_| is_first_rebalance)) {
-            let index = self
-                .following_crashes
-                .partition_point(|pair| pair[0].fault <= first.fault);
-            self.following_crashes
-                .insert(index, vec![first.clone(), crash.clone()]);
+        if crash.is_none() && is_first_rebalance {
+            crash = crashes.iter().find(|crash| crash.follows_commit()).or(crashes.last());
         }
+        let Some(crash) = crash else { return };
+
+        let index = self
+            .following_crashes
+            .partition_point(|pair| pair[0].fault <= first.fault);
+        self.following_crashes
+            .insert(index, vec![first.clone(), crash.clone()]);
     }
 
-    /// `None` after the last.
+    /// The two points of the next run, or `None` after the last pair.
     pub fn take_next(&mut self) -> Option<Vec<Point>> {
         let Some(pair) = self.choose() else { return self.following_crashes.pop() };
+
         self.chosen.push(pair);
         let (first, second) = self.points_of(pair);
         Some(vec![first.clone(), second.clone()])
     }
 
-    fn points_of(&self, (first, second): Pair) -> (&Point, &Point) {
-        (&self.singles[first].point, &self.singles[first].following[second].0)
+    fn points_of(&self, pair: Pair) -> (&Point, &Point) {
+        let single = &self.singles[pair.first];
+        (&single.point, &single.following[pair.second].point)
     }
 
-    fn situation_of(&self, (first, second): Pair) -> Option<Situation> {
-        self.singles[first].following[second].1
+    fn situation_of(&self, pair: Pair) -> Option<Situation> {
+        self.singles[pair.first].following[pair.second].situation
     }
 
+    fn untried(&self) -> Vec<Pair> {
+        let mut untried = Vec::new();
+        for (first, single) in self.singles.iter().enumerate() {
+            let pairs = (0..single.following.len()).map(|second| Pair { first, second });
+            untried.extend(pairs.filter(|pair| !self.chosen.contains(pair)));
+        }
+        untried
+    }
+
+    /// Chooses a shutdown after an exception first, then each new situation, and then at random.
     fn choose(&mut self) -> Option<Pair> {
-        let singles = self.singles.iter().enumerate();
-        let all = singles.flat_map(|(first, single)| (0..single.following.len()).map(move |second| (first, second)));
-        let mut untried = Vec::from_iter(all.filter(|pair| !self.chosen.contains(pair)));
+        let mut untried = self.untried();
         if untried.is_empty() || self.chosen.len() == PAIRS_MAX || self.events > EVENTS_MAX {
             return None;
         }
+
         // A loop that retries `while (running)` also ends at a shutdown.
-        let is_in_failing_call = |pair: &Pair| self.points_of(*pair).1.is_in_failing_call();
+        let is_in_failing_call = |pair: &Pair| {
+            let (_, second) = self.points_of(*pair);
+            second.is_in_failing_call()
+        };
         // A program that waits for its workers may overlook that one has failed.
         let is_in_next_call = |pair: &Pair| {
             let (first, second) = self.points_of(*pair);
             first.fault == ExerciseFault::Throw && second.is(Variation::ShutdownInCall)
         };
         let tried = Vec::from_iter(self.chosen.iter().filter_map(|pair| self.situation_of(*pair)));
-        let is_new_situation = |pair: &Pair| self.situation_of(*pair).is_some_and(|it| !tried.contains(&it));
+        let is_new_situation = |pair: &Pair| {
+            self.situation_of(*pair)
+                .is_some_and(|situation| !tried.contains(&situation))
+        };
+
         if self.chosen.len() < SHUTDOWNS_IN_FAILING_CALL && untried.iter().any(is_in_failing_call) {
             untried.retain(is_in_failing_call);
         } else if self.chosen.len() < SHUTDOWNS_IN_FAILING_CALL + SHUTDOWNS_IN_NEXT_CALL
@@ -173,6 +222,7 @@ impl Pairs {
         } else if let Some(earliest) = untried.iter().copied().find(is_new_situation) {
             return Some(earliest);
         }
+
         Some(untried[self.rng.below(untried.len() as u64) as usize])
     }
 }

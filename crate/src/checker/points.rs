@@ -10,7 +10,7 @@ use crate::experiment::fault_points::spread;
 use crate::node::{Duration, Instant};
 use crate::ordered::BTreeSet;
 
-/// Of one kind of fault in one run.
+/// How many points one kind of fault has in one run.
 pub(super) const POINTS_MAX: usize = 100;
 /// How long before its step a fault may act. Each action has a microsecond of its own.
 pub(super) const LEAD: Duration = Duration::from_us(10);
@@ -47,7 +47,7 @@ impl Variation {
         })
     }
 
-    /// `None` unless it is the long form of a short fault.
+    /// How long the variation lasts, if it is the long form of a short fault.
     fn long_duration(self) -> Option<Duration> {
         match self {
             Variation::LongRetriableError => Some(LONG_FAULT),
@@ -56,7 +56,7 @@ impl Variation {
         }
     }
 
-    /// Its points, given all those of the usual form.
+    /// The variation's points, given all those of the usual form.
     fn points(self, usual: &[Point]) -> Vec<Point> {
         let points = match self {
             Variation::ShutdownInCall => Vec::from_iter(late_in_call(usual)),
@@ -72,11 +72,12 @@ impl Variation {
     }
 }
 
-/// Whether any form of it lasts long, in an exercise that has no other kind.
+/// Whether any form of the fault lasts long, in an exercise that has no other kind.
 pub(super) fn can_last_long(fault: ExerciseFault) -> bool {
     fault.is_long() || Variation::of(fault) == Some(Variation::LongRetriableError)
 }
 
+/// A fault, and the moment in a run at which it is injected.
 #[derive(Debug, Clone)]
 pub(super) struct Point {
     pub fault: ExerciseFault,
@@ -85,16 +86,16 @@ pub(super) struct Point {
     pub at: Instant,
     /// The program's client.
     pub owner: usize,
-    /// `None` at the start of the process, and after its last step.
+    /// The step that the fault affects. There is none at the start of the process, and after its last step.
     pub step: Option<Step>,
     /// The last earlier step of the same process.
     pub previous: Option<Step>,
-    /// All steps of the run in which it was found.
+    /// All steps of the run in which the point was found.
     pub run: Arc<[Step]>,
 }
 
 impl Point {
-    /// Before this instant, its run is the same as the one without it.
+    /// The instant until which the run is the same as one without this fault.
     pub fn begins(&self) -> Instant {
         Instant(self.at.0.saturating_sub(LEAD.0 + 1))
     }
@@ -107,15 +108,22 @@ impl Point {
         self.step.as_ref().is_some_and(|step| step.kind == StepKind::Fail)
     }
 
-    /// Whether its step works on a record whose offset has been committed already, so that a crash may lose it.
-    /// The step may have another name for the record. That is known only if no other record is in work.
+    /// Whether the point's step works on a record whose offset is committed already, so that a crash may lose it.
+    ///
+    /// The step may have another name for the record. That is known only if no other record is being processed.
     pub fn is_after_its_commit(&self) -> bool {
-        let Some(step) = self.step.as_ref().filter(|step| !step.kind.commits_offsets()) else { return false };
-        // A transaction's own requests follow its offsets in every program, but a call of `send` does not.
-        let is_commit = |it: &Step| {
-            it.kind == StepKind::CommitOffsets || (it.kind == StepKind::SendOffsets && step.kind == StepKind::Send)
+        let Some(step) = &self.step else { return false };
+        if step.kind.commits_offsets() {
+            return false;
+        }
+
+        let is_commit = |other: &Step| match other.kind {
+            StepKind::CommitOffsets => true,
+            // A transaction's own requests follow its offsets in every program, but a call of `send` does not.
+            StepKind::SendOffsets => step.kind == StepKind::Send,
+            _ => false,
         };
-        let mut commits = self.run.iter().filter(|it| is_commit(it) && it.at < self.at);
+        let mut commits = self.run.iter().filter(|other| is_commit(other) && other.at < self.at);
         commits.any(|commit| step.is_all_committed || commit.items.iter().any(|item| step.items.contains(item)))
     }
 
@@ -133,25 +141,51 @@ impl Point {
             .unwrap_or(self.fault.duration_max())
     }
 
-    /// The long form of a short fault is not, because a second fault could then make a send expire.
+    /// Whether the point may be in a pair. The long form of a short fault may not, because a second fault could then
+    /// make a send expire.
     pub fn is_paired(&self) -> bool {
         self.fault.is_paired() && self.variation.and_then(Variation::long_duration).is_none()
     }
 }
 
-/// In the order of their steps. Of more than `limit`, it takes an even sample.
+/// The points of one kind of fault in the order of their steps, followed by those of its variation.
+///
+/// If there are more than `limit` steps for the fault, they are sampled evenly.
 pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) -> Vec<Point> {
-    let is_repeat = |step: &Step| {
-        let mut earlier = steps
+    let point = |at, owner, step| {
+        let previous = steps
             .iter()
-            .filter(|it| it.at < step.at && it.kind.topics().eq(step.kind.topics()));
-        earlier.any(|it| it.concerns(step.items.first().map(String::as_str)))
+            .rfind(|earlier| earlier.owner == owner && earlier.at < at);
+        Point { fault, variation: None, at, owner, step, previous: previous.cloned(), run: Arc::clone(steps) }
     };
-    let applies = |step: &Step| match (fault, &step.kind) {
+
+    let mut usual = Vec::new();
+    for step in steps.iter().filter(|step| can_affect(fault, step, steps)) {
+        usual.push(point(instant_of(fault, step), step.owner, Some(step.clone())));
+    }
+    if fault == ExerciseFault::Crash
+        && let Some(last) = steps.last()
+    {
+        usual.push(point(right_after(last.at), last.owner, None));
+    }
+    if fault == ExerciseFault::Crash || fault.is_once_in_a_run() {
+        usual.dedup_by_key(|point| (point.at, point.owner));
+    }
+
+    let mut points = sample(&usual, limit);
+    if let Some(variation) = Variation::of(fault) {
+        points.extend(variation.points(&usual));
+    }
+    points
+}
+
+/// Whether the fault is tried at this step of `run`.
+fn can_affect(fault: ExerciseFault, step: &Step, run: &[Step]) -> bool {
+    match (fault, &step.kind) {
         // A broker accepts any sequence number from a new producer, so not even idempotence survives the first one failing.
         (ExerciseFault::RetriableError, StepKind::Produce { is_first: true, .. }) => false,
         // An invalid record would have been rejected the first time.
-        (ExerciseFault::Reject, StepKind::Produce { .. }) if is_repeat(step) => false,
+        (ExerciseFault::Reject, StepKind::Produce { .. }) if is_resend(step, run) => false,
         (ExerciseFault::Slow, StepKind::Produce { has_response: false, .. }) => false,
         (_, StepKind::Fail) => fault == ExerciseFault::Shutdown,
         (_, kind) if let Some(api) = kind.api() => fault.apis().contains(&api),
@@ -160,38 +194,25 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
         (ExerciseFault::Hang | ExerciseFault::Rebalance, StepKind::Handle { .. }) => true,
         (ExerciseFault::Rebalance, StepKind::CommitDatabase) => true,
         _ => false,
-    };
-    let point = |at, owner, step| {
-        let previous = steps
-            .iter()
-            .rfind(|earlier| earlier.owner == owner && earlier.at < at)
-            .cloned();
-        Point { fault, variation: None, at, owner, step, previous, run: Arc::clone(steps) }
-    };
-    let at = |step: &Step| match step.kind {
-        StepKind::Handle { called_at }
-            if matches!(fault, ExerciseFault::Hang | ExerciseFault::Throw | ExerciseFault::Shutdown) =>
-        {
-            called_at
+    }
+}
+
+/// Whether an earlier request of `run` has written the first record of `request` to the same topics.
+fn is_resend(request: &Step, run: &[Step]) -> bool {
+    let first_item = request.items.first().map(String::as_str);
+    run.iter().any(|other| {
+        other.at < request.at && other.kind.topics().eq(request.kind.topics()) && other.concerns(first_item)
+    })
+}
+
+/// The [`Point::at`] of this fault at this step.
+fn instant_of(fault: ExerciseFault, step: &Step) -> Instant {
+    match (fault, &step.kind) {
+        (ExerciseFault::Hang | ExerciseFault::Throw | ExerciseFault::Shutdown, StepKind::Handle { called_at }) => {
+            *called_at
         }
         _ => step.at,
-    };
-    let mut points: Vec<_> = steps
-        .iter()
-        .filter(|step| applies(step))
-        .map(|step| point(at(step), step.owner, Some(step.clone())))
-        .collect();
-    if fault == ExerciseFault::Crash {
-        points.extend(steps.last().map(|last| point(right_after(last.at), last.owner, None)));
     }
-    if fault == ExerciseFault::Crash || fault.is_once_in_a_run() {
-        points.dedup_by_key(|point| (point.at, point.owner));
-    }
-    let variations = Variation::of(fault).map(|variation| variation.points(&points));
-    sample(&points, limit)
-        .into_iter()
-        .chain(variations.into_iter().flatten())
-        .collect()
 }
 
 /// The instant of a point whose fault acts only after `event`. A fault may act one `LEAD` before its point.
@@ -199,6 +220,7 @@ fn right_after(event: Instant) -> Instant {
     event + LEAD + LEAD
 }
 
+/// At most `limit` of the points, spread evenly.
 pub(super) fn sample(points: &[Point], limit: usize) -> Vec<Point> {
     let kept = spread(points.len(), limit);
     points
@@ -211,23 +233,24 @@ pub(super) fn sample(points: &[Point], limit: usize) -> Vec<Point> {
 
 fn first_of_each_topic(points: &[Point]) -> Vec<Point> {
     let mut seen = BTreeSet::new();
-    let is_first = |point: &&Point| {
-        point
-            .step
-            .iter()
-            .flat_map(|step| step.kind.topics())
-            .any(|topic| seen.insert(topic))
-    };
-    points.iter().filter(is_first).cloned().collect()
+    let mut firsts = Vec::new();
+    for point in points {
+        if let Some(step) = &point.step
+            && step.kind.topics().any(|topic| seen.insert(topic))
+        {
+            firsts.push(point.clone());
+        }
+    }
+    firsts
 }
 
-/// Right after the start of the process that has the first of these points.
+/// A point right after the start of the process that has the first of these points.
 fn at_start(points: &[Point]) -> Option<Point> {
     let first = points.first()?;
     Some(Point { at: right_after(first.step.as_ref()?.started_at), step: None, previous: None, ..first.clone() })
 }
 
-/// In the first call of `handle` that succeeds. In a run with a failing call, the first one after that.
+/// A point two thirds into the first call of `handle` that succeeds, or the first one after a failing call.
 fn late_in_call(points: &[Point]) -> Option<Point> {
     let failure = points.iter().position(Point::is_in_failing_call).unwrap_or(0);
     points[failure..].iter().find_map(|point| {

@@ -25,21 +25,23 @@ pub(super) enum Unmet {
     Offline(TopicPartition),
 }
 
+/// The result of reading topics. The error is a partition without a running leader.
 type Read<T> = Result<T, TopicPartition>;
 
 pub(super) fn first_unmet<'a>(
-    mut requirements: impl Iterator<Item = &'a Requirement>,
+    requirements: impl Iterator<Item = &'a Requirement>,
     lab: &Lab,
     trace: &ProgramTrace,
 ) -> Option<Unmet> {
     let state = State { lab, trace };
-    let unmet = |Requirement { condition, text, .. }: &Requirement| {
-        let Some(item) = state.violation(condition)? else { return Ok(None) };
-        let subjects = state.subjects(condition, &item)?;
-        let call = call(trace, condition);
-        Ok(Some(Unmet::Requirement { text: text.clone(), item, subjects, call }))
-    };
-    requirements.find_map(|requirement| unmet(requirement).unwrap_or_else(|partition| Some(Unmet::Offline(partition))))
+    for requirement in requirements {
+        match state.check(requirement) {
+            Ok(None) => {}
+            Ok(Some(unmet)) => return Some(unmet),
+            Err(partition) => return Some(Unmet::Offline(partition)),
+        }
+    }
+    None
 }
 
 fn peak(trace: &ProgramTrace, condition: &Condition) -> Peak {
@@ -51,6 +53,7 @@ fn peak(trace: &ProgramTrace, condition: &Condition) -> Peak {
     }
 }
 
+/// The call to point to if the condition is violated.
 fn call(trace: &ProgramTrace, condition: &Condition) -> Option<Call> {
     let commits = trace.steps.iter().filter(|step| step.kind.commits_offsets());
     match condition {
@@ -65,6 +68,15 @@ struct State<'a> {
 }
 
 impl State<'_> {
+    fn check(&self, Requirement { condition, text, .. }: &Requirement) -> Read<Option<Unmet>> {
+        let Some(item) = self.violation(condition)? else { return Ok(None) };
+
+        let subjects = self.subjects(condition, &item)?;
+        let call = call(self.trace, condition);
+        Ok(Some(Unmet::Requirement { text: text.clone(), item, subjects, call }))
+    }
+
+    /// The first item or the number that violates the condition.
     fn violation(&self, condition: &Condition) -> Read<Option<String>> {
         let peak = peak(self.trace, condition).value;
         Ok(match condition {
@@ -75,99 +87,106 @@ impl State<'_> {
                     .into_iter()
                     .find(|item| within.contains(item) == is_forbidden)
             }
-            Condition::NoDuplicates(items) => {
-                let items = self.items(items)?;
-                items
-                    .iter()
-                    .enumerate()
-                    .find(|(index, item)| items[..*index].contains(item))
-                    .map(|(_, item)| item.clone())
-            }
+            Condition::NoDuplicates(items) => first_duplicate(&self.items(items)?),
             Condition::InOrder { items, topic } => first_out_of_order(self.items(items)?, &self.records(topic)?),
-            Condition::Committed { group, topic } => {
-                let offsets = groups(self.lab)
-                    .into_iter()
-                    .filter(|known| known.id == *group)
-                    .flat_map(|known| known.offsets);
-                let offsets: Vec<_> = offsets.collect();
-                let committed = |record: &Record| offsets.iter().find(|of| of.partition == record.partition)?.committed;
-                self.records(topic)?
-                    .into_iter()
-                    .find(|it| committed(it) <= Some(it.offset))
-                    .map(|record| record.value)
-            }
-            Condition::Row { table, key, value } => {
-                let rows = self.lab.programs().measures().tables.get(table).into_iter().flatten();
-                let values: Vec<&str> = rows.filter(|row| row.0 == *key).map(|row| row.1.as_str()).collect();
-                (values != [value]).then(|| if values.is_empty() { text_of(None) } else { values.join(", ") })
-            }
-            Condition::Copies { topic, from } => {
-                let originals = self.read(from)?;
-                let is_copy = |stored: &Stored| originals.iter().any(|original| stored.is_copy_of(original));
-                self.read(topic)?
-                    .into_iter()
-                    .find(|stored| !is_copy(stored))
-                    .map(|stored| stored.record.value)
-            }
+            Condition::Committed { group, topic } => self.first_uncommitted(group, topic)?,
+            Condition::Row { table, key, value } => self.wrong_row(table, key, value),
+            Condition::Copies { topic, from } => self.first_without_original(topic, from)?,
             Condition::PollsWithin(most) => (peak > most.0).then(|| (peak / 1000).to_string()),
             Condition::UnhandledAtMost(most) => (peak > *most as u64).then(|| peak.to_string()),
             Condition::ParallelAtLeast(least) => (peak < *least as u64).then(|| peak.to_string()),
         })
     }
 
+    fn first_uncommitted(&self, group: &str, topic: &str) -> Read<Option<String>> {
+        let matching = groups(self.lab).into_iter().filter(|known| known.id == group);
+        let offsets = Vec::from_iter(matching.flat_map(|known| known.offsets));
+
+        for record in self.records(topic)? {
+            let entry = offsets.iter().find(|entry| entry.partition == record.partition);
+            let committed = entry.and_then(|entry| entry.committed);
+            if committed.is_none_or(|next| next <= record.offset) {
+                return Ok(Some(record.value));
+            }
+        }
+        Ok(None)
+    }
+
+    /// What the table has for `key`, unless that is exactly one row with the expected value.
+    fn wrong_row(&self, table: &str, key: &str, expected: &str) -> Option<String> {
+        let rows = self.lab.programs().measures().tables.get(table).into_iter().flatten();
+        let values: Vec<&str> = rows
+            .filter(|(row_key, _)| row_key == key)
+            .map(|(_, value)| value.as_str())
+            .collect();
+
+        match values[..] {
+            [] => Some(text_of(None)),
+            [only] if only == expected => None,
+            _ => Some(values.join(", ")),
+        }
+    }
+
+    /// The first value in `topic` whose record is not a copy of one in `source_topic`.
+    fn first_without_original(&self, topic: &str, source_topic: &str) -> Read<Option<String>> {
+        let originals = self.read(source_topic)?;
+        for stored in self.read(topic)? {
+            if !originals.iter().any(|original| stored.is_copy_of(original)) {
+                return Ok(Some(stored.record.value));
+            }
+        }
+        Ok(None)
+    }
+
     fn items(&self, Items { values, topics, tables, handled, acknowledged }: &Items) -> Read<Vec<String>> {
         let measures = self.lab.programs().measures();
-        let clients = &self.lab.experiment().clients;
+
         let mut items = values.clone();
         for topic in topics {
             items.extend(self.records(topic)?.into_iter().map(|record| record.value));
         }
         let rows = tables.iter().filter_map(|table| measures.tables.get(table)).flatten();
         items.extend(rows.map(|(key, _)| key.clone()));
-        items.extend(self.trace.handled.iter().filter(|_| *handled).cloned());
-        let is_tested = |name: &str| self.trace.owners().any(|owner| clients[owner].name == name);
-        let sends = measures
-            .sends
-            .iter()
-            .filter(|sent| *acknowledged && sent.acked().is_some() && is_tested(&sent.client));
-        items.extend(sends.map(|sent| sent.value.to_string()));
+
+        if *handled {
+            items.extend_from_slice(&self.trace.handled);
+        }
+        if *acknowledged {
+            let clients = &self.lab.experiment().clients;
+            let is_tested = |name: &str| self.trace.owners().any(|owner| clients[owner].name == name);
+            let sends = measures
+                .sends
+                .iter()
+                .filter(|sent| sent.acked().is_some() && is_tested(&sent.client));
+            items.extend(sends.map(|sent| sent.value.to_string()));
+        }
         Ok(items)
     }
 
     /// What a `read_committed` consumer gets, partition by partition.
     fn read(&self, topic: &str) -> Read<Vec<Stored>> {
-        let lab = self.lab;
-        let mut all = Vec::new();
-        for partition in 0..lab
+        let partitions = self
+            .lab
             .topics()
             .iter()
             .find(|known| known.name == topic)
-            .map_or(1, |known| known.partitions)
-        {
+            .map_or(1, |known| known.partitions);
+
+        let mut all = Vec::new();
+        for partition in 0..partitions {
             let name = TopicPartition { topic: topic.to_owned(), partition };
-            let is_running = |node: &i32| {
-                lab.servers()
-                    .get(node)
-                    .is_some_and(|it| lab.world().state(*it) == ProcessState::Running)
-            };
-            let leader = latest_leader(lab, topic, partition)
-                .map(|(node, _)| node)
-                .filter(is_running);
-            let mut add = |it: crate::record::Record<'_>| {
-                all.push(Stored {
-                    record: Record { partition: name.clone(), offset: it.offset, value: text_of(it.value) },
-                    key: it.key.map(<[u8]>::to_vec),
-                    headers: it
-                        .headers()
-                        .map(|(key, value)| (key.to_vec(), value.map(<[u8]>::to_vec)))
-                        .collect(),
-                });
-            };
-            leader
-                .and_then(|node| ReplicaLog::read_committed(lab, &name, node, &mut add))
-                .ok_or(name)?;
+            let Some(leader) = self.running_leader(&name) else { return Err(name) };
+
+            let mut add = |record: crate::record::Record<'_>| all.push(Stored::new(&name, &record));
+            ReplicaLog::read_committed(self.lab, &name, leader, &mut add).ok_or(name)?;
         }
         Ok(all)
+    }
+
+    fn running_leader(&self, name: &TopicPartition) -> Option<i32> {
+        let (leader, _) = latest_leader(self.lab, &name.topic, name.partition)?;
+        let process = self.lab.servers().get(&leader)?;
+        (self.lab.world().state(*process) == ProcessState::Running).then_some(leader)
     }
 
     fn records(&self, topic: &str) -> Read<Vec<Record>> {
@@ -178,12 +197,9 @@ impl State<'_> {
     fn subjects(&self, condition: &Condition, item: &String) -> Read<Vec<String>> {
         Ok(match condition {
             Condition::InOrder { items, .. } => {
-                let earlier = self
-                    .items(items)?
-                    .into_iter()
-                    .take_while(|earlier| earlier != item)
-                    .last();
-                [item.clone()].into_iter().chain(earlier).collect()
+                let items = self.items(items)?;
+                let predecessor = items.into_iter().take_while(|earlier| earlier != item).last();
+                [item.clone()].into_iter().chain(predecessor).collect()
             }
             Condition::Row { key, .. } => vec![key.clone()],
             Condition::PollsWithin(_) | Condition::UnhandledAtMost(_) | Condition::ParallelAtLeast(_) => Vec::new(),
@@ -192,6 +208,7 @@ impl State<'_> {
     }
 }
 
+/// A record in a topic, with the parts that a copy must keep.
 pub(super) struct Stored {
     pub record: Record,
     pub key: Option<Vec<u8>>,
@@ -199,20 +216,32 @@ pub(super) struct Stored {
 }
 
 impl Stored {
+    fn new(partition: &TopicPartition, record: &crate::record::Record<'_>) -> Stored {
+        let headers = record
+            .headers()
+            .map(|(key, value)| (key.to_vec(), value.map(<[u8]>::to_vec)));
+        Stored {
+            record: Record { partition: partition.clone(), offset: record.offset, value: text_of(record.value) },
+            key: record.key.map(<[u8]>::to_vec),
+            headers: headers.collect(),
+        }
+    }
+
     fn is_copy_of(&self, original: &Stored) -> bool {
-        (&self.record.value, &self.key) == (&original.record.value, &original.key)
+        self.record.value == original.record.value
+            && self.key == original.key
             && original.headers.iter().all(|header| self.headers.contains(header))
     }
 }
 
-/// Those of all the experiment's topics.
+/// The records of all the experiment's topics that can be read.
 pub(super) fn stored_records(lab: &Lab, trace: &ProgramTrace) -> Vec<Stored> {
-    let topics = lab
-        .experiment()
-        .topics
-        .iter()
-        .filter_map(|topic| (State { lab, trace }).read(&topic.name).ok());
-    topics.flatten().collect()
+    let state = State { lab, trace };
+    let topics = lab.experiment().topics.iter();
+    topics
+        .filter_map(|topic| state.read(&topic.name).ok())
+        .flatten()
+        .collect()
 }
 
 /// The first record with this value in the experiment's topics.
@@ -223,15 +252,24 @@ pub(super) fn find_record(lab: &Lab, trace: &ProgramTrace, value: &str) -> Optio
         .find(|record| record.value == value)
 }
 
+fn first_duplicate(items: &[String]) -> Option<String> {
+    let index = (0..items.len()).find(|&index| items[..index].contains(&items[index]))?;
+    Some(items[index].clone())
+}
+
 /// The first item that is missing, in another partition than the first item, or ahead of the one before it.
 fn first_out_of_order(items: Vec<String>, records: &[Record]) -> Option<String> {
     let mut previous: Option<&Record> = None;
-    items.into_iter().find(|item| {
-        let mut copies = records.iter().filter(|record| record.value == *item);
-        let Some(first) = copies.next() else { return true };
-        copies.any(|copy| copy.partition != first.partition)
-            || previous
-                .replace(first)
-                .is_some_and(|it| !first.is_from(&it.partition, it.offset))
-    })
+    for item in items {
+        let mut copies = records.iter().filter(|record| record.value == item);
+        let Some(first) = copies.next() else { return Some(item) };
+
+        let is_scattered = copies.any(|copy| copy.partition != first.partition);
+        let follows_previous = previous.is_none_or(|previous| first.is_from(&previous.partition, previous.offset));
+        if is_scattered || !follows_previous {
+            return Some(item);
+        }
+        previous = Some(first);
+    }
+    None
 }

@@ -22,8 +22,9 @@ use crate::node::Rng;
 use crate::sim::NoTrace;
 use crate::sorting::SharedSort;
 
-/// Of one kind of fault in a later round: of a short and of a long fault.
+/// How many points a short kind of fault has in a later round.
 const LATER_POINTS_MAX: usize = 9;
+/// How many points a long kind of fault has in a later round.
 const LATER_LONG_POINTS_MAX: usize = 3;
 const BACKLOG_CRASHES_MAX: usize = 3;
 /// Most programs that fail with a kind of fault do so at one of its first points, so those of all kinds come early.
@@ -81,18 +82,19 @@ impl RoundKind {
 pub(super) struct Round {
     pub kind: RoundKind,
     pub exercise: Arc<Exercise>,
-    /// With the reader's program.
+    /// The experiment, with the reader's program.
     pub experiment: Arc<Experiment>,
     pub choice: Option<(String, KnobValue)>,
     pub trial: Trial,
-    /// Of the run without faults, once it has passed.
+    /// The history of the run without faults, once it has passed.
     pub baseline: History,
-    /// In the run without faults, the program has had a consumer with partitions and `enable.auto.commit`.
+    /// Whether the run without faults has had a consumer with partitions and `enable.auto.commit`.
     pub commits_automatically: bool,
+    /// Whether the program has exited in the run without faults.
     exits: bool,
-    /// Of the run without faults.
+    /// The most records that one `poll` has returned in the run without faults.
     largest_poll: usize,
-    /// Of the run without faults, oldest first.
+    /// The keyframes of the run without faults, oldest first.
     keyframes: Vec<Trial>,
     /// The single faults that are still to be tried, the next one last.
     untried: Vec<Point>,
@@ -103,8 +105,10 @@ impl Round {
     pub fn new(DataSet { experiment, exercise, choice }: DataSet, kind: RoundKind) -> Result<Round, RunError> {
         let experiment = Arc::new(experiment);
         let exercise = Arc::new(exercise);
+
         let mut lab = Lab::create(Arc::clone(&experiment), None).map_err(RunError::Config)?;
         while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
+
         let trial = Trial::new(lab, Arc::clone(&exercise), kind.timing());
         Ok(Round::starting_with(trial, kind, experiment, exercise, choice))
     }
@@ -114,6 +118,7 @@ impl Round {
         if !self.exercise.faults.contains(&ExerciseFault::Crash) {
             return None;
         }
+
         let (trial, exercise) = self.trial.with_backlog()?;
         let experiment = Arc::clone(&self.experiment);
         Some(Round::starting_with(trial, RoundKind::Backlog, experiment, Arc::new(exercise), self.choice.clone()))
@@ -157,21 +162,28 @@ impl Round {
 
     /// Whether the first round has yet to pass a run with only this kind of fault.
     pub fn awaits(&self, fault: ExerciseFault) -> bool {
-        let current = self.trial.points.iter().filter(|_| self.trial.points.len() == 1);
-        self.kind == RoundKind::First && self.untried.iter().chain(current).any(|point| point.fault == fault)
+        if self.kind != RoundKind::First {
+            return false;
+        }
+
+        let is_running = matches!(self.trial.points.as_slice(), [only] if only.fault == fault);
+        is_running || self.untried.iter().any(|point| point.fault == fault)
     }
 
     pub fn advance(&mut self) -> Status {
         self.pairs.count_event();
-        let steps = self.trial.trace.steps.len();
+        let steps_before = self.trial.trace.steps.len();
         let status = self.trial.advance();
-        if self.trial.trace.steps.len() > steps && self.trial.points.is_empty() {
+
+        let has_new_step = self.trial.trace.steps.len() > steps_before;
+        if has_new_step && self.trial.points.is_empty() {
             self.commits_automatically |= self
                 .trial
                 .consumers()
                 .any(|consumer| consumer.auto_commit.is_some() && !consumer.positions.is_empty());
             self.keep_keyframe();
         }
+
         match status {
             Status::Failed(problem) if !self.is_conclusive(&problem) => Status::Passed,
             status => status,
@@ -199,64 +211,84 @@ impl Round {
         }
     }
 
-    /// False if the run that has passed was the last.
+    /// Starts the run with the next fault, or pair of faults. Returns false if the run that has passed was the last.
     pub fn start_next_run(&mut self, first_faults: &[ExerciseFault]) -> bool {
-        let steps = self.trial.trace.steps.as_slice().into();
-        let of_kind = |fault: &ExerciseFault| self.kind.points(*fault, &steps);
-        let all = || {
-            self.exercise
-                .faults
-                .iter()
-                .flat_map(of_kind)
-                .filter(|point| self.trial.can_inject(point))
-        };
-        match self.trial.points.as_slice() {
-            [] => {
-                self.untried = in_order(all().collect(), first_faults);
-                self.untried.reverse();
-                if self.kind == RoundKind::Backlog {
-                    // The steps before the backlog have had their crashes.
-                    self.untried.retain(|point| point.begins() > self.keyframes[0].now());
-                    self.drop_unmet_requirements();
-                }
-                self.baseline = self.trial.trace.history.clone();
-                self.exits = self.trial.has_exited();
-                self.largest_poll = self.trial.trace.largest_poll;
-            }
-            [first] => {
-                if self.kind == RoundKind::First && first.is_paired() {
-                    self.pairs
-                        .add_single(first, all(), self.trial.trace.largest_poll > self.largest_poll);
-                }
-                if self.kind != RoundKind::Backlog && self.exercise.faults.contains(&ExerciseFault::Crash) {
-                    self.pairs.add_following_crash(first, &steps);
-                }
-            }
+        match self.trial.points.len() {
+            0 => self.plan_single_faults(first_faults),
+            1 => self.plan_pairs(),
             _ => {}
         }
+
         let single = self.untried.pop().map(|point| vec![point]);
         let Some(points) = single.or_else(|| self.pairs.take_next()) else { return false };
+
         let earlier = self
             .keyframes
             .partition_point(|keyframe| keyframe.now() < points[0].begins());
-        self.trial =
-            self.keyframes[earlier.saturating_sub(1)].with_faults(points, Arc::clone(&self.exercise), self.exits);
+        let keyframe = &self.keyframes[earlier.saturating_sub(1)];
+        self.trial = keyframe.with_faults(points, Arc::clone(&self.exercise), self.exits);
         true
+    }
+
+    /// The points of all the exercise's kinds of fault, among the steps of the current run.
+    fn injectable_points(&self, steps: &Arc<[Step]>) -> Vec<Point> {
+        let all = self
+            .exercise
+            .faults
+            .iter()
+            .flat_map(|fault| self.kind.points(*fault, steps));
+        all.filter(|point| self.trial.can_inject(point)).collect()
+    }
+
+    /// Lists the faults to try, after the run without faults has passed.
+    fn plan_single_faults(&mut self, first_faults: &[ExerciseFault]) {
+        let steps = self.trial.trace.steps.as_slice().into();
+        self.untried = in_order(self.injectable_points(&steps), first_faults);
+        self.untried.reverse();
+
+        if self.kind == RoundKind::Backlog {
+            // The steps before the backlog have had their crashes.
+            self.untried.retain(|point| point.begins() > self.keyframes[0].now());
+            self.drop_unmet_requirements();
+        }
+
+        self.baseline = self.trial.trace.history.clone();
+        self.exits = self.trial.has_exited();
+        self.largest_poll = self.trial.trace.largest_poll;
+    }
+
+    /// Lists the second faults to try, after a run with one fault has passed.
+    fn plan_pairs(&mut self) {
+        let first = &self.trial.points[0];
+        let steps = self.trial.trace.steps.as_slice().into();
+
+        if self.kind == RoundKind::First && first.is_paired() {
+            let points = self.injectable_points(&steps);
+            let has_larger_poll = self.trial.trace.largest_poll > self.largest_poll;
+            self.pairs.add_single(first, points.into_iter(), has_larger_poll);
+        }
+        if self.kind != RoundKind::Backlog && self.exercise.faults.contains(&ExerciseFault::Crash) {
+            self.pairs.add_following_crash(first, &steps);
+        }
     }
 }
 
-/// The points of one kind keep their order. Crashes convict most programs, so all of them are early.
+/// Sorts the points into the order in which they are tried.
+///
+/// The points of one kind keep their order. Crashes find most mistakes, so all of them are early.
 fn in_order(points: Vec<Point>, first_faults: &[ExerciseFault]) -> Vec<Point> {
     let kinds = points.chunk_by(|one, other| one.fault == other.fault);
     let mut numbered = Vec::from_iter(kinds.flat_map(|kind| kind.iter().enumerate()));
+
     numbered.shared_sort_by_key(|(number, point)| {
         let rank = first_faults
             .iter()
             .position(|fault| *fault == point.fault)
             .unwrap_or(usize::MAX);
         let is_late = *number >= EARLY_POINTS && point.fault != ExerciseFault::Crash;
-        // The long failover comes last, so that a program that fails at any expiry is told of the plain one.
+        // The long failover comes last, so that the plain expiry is reported for a program that fails at any expiry.
         (rank, point.is(Variation::LongFailover), is_late)
     });
+
     numbered.into_iter().map(|(_, point)| point.clone()).collect()
 }

@@ -15,10 +15,10 @@ pub(super) struct Step {
     pub at: Instant,
     /// The program's client.
     pub owner: usize,
-    /// When its process started.
+    /// When the step's process started.
     pub started_at: Instant,
     pub kind: StepKind,
-    /// Of the call, from 1. `None` if a client acts by itself.
+    /// The line of the call, from 1. There is none if a client acts by itself.
     pub line: Option<u32>,
     /// The values of the records that it concerns, or the keys of the rows.
     pub items: Vec<String>,
@@ -37,11 +37,11 @@ pub(super) struct Request {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum StepKind {
-    /// The step is its end.
+    /// A call of `handle`. The step's instant is the end of the call.
     Handle {
         called_at: Instant,
     },
-    /// Without a value, it deletes the key.
+    /// A write to the database. Without a value, it deletes the key.
     Write {
         table: String,
         value: Option<String>,
@@ -50,8 +50,8 @@ pub(super) enum StepKind {
     /// The first call of a process that is about to throw an injected exception. It changes nothing.
     Fail,
     Send,
-    /// `is_first`: it has the sequence number 0 of a partition.
     Produce {
+        /// Whether the request has a batch with the sequence number 0.
         is_first: bool,
         has_response: bool,
         partitions: Vec<(Uuid, i32)>,
@@ -70,13 +70,19 @@ pub(super) struct Call {
 }
 
 impl StepKind {
-    /// With the values of the request's records.
+    /// Decodes a Produce request into its kind of step, and the values of its records.
     pub fn produce(request: &RequestFrame) -> Option<(StepKind, Vec<String>)> {
         let request = request.read::<ProduceRequest>()?;
-        let topics = request.topic_data.iter();
-        let partitions = topics
-            .flat_map(|topic| topic.partition_data.iter().map(|it| (topic.topic_id, it.index)))
-            .collect();
+        let mut partitions = Vec::new();
+        for topic in &request.topic_data {
+            partitions.extend(
+                topic
+                    .partition_data
+                    .iter()
+                    .map(|partition| (topic.topic_id, partition.index)),
+            );
+        }
+
         let mut is_first = false;
         let mut values = Vec::new();
         for partition in request.topic_data.into_iter().flat_map(|topic| topic.partition_data) {
@@ -85,10 +91,11 @@ impl StepKind {
             is_first |= batch.base_sequence() == 0;
             visit_records(&batch, &mut |record| values.push(text_of(record.value)));
         }
+
         Some((StepKind::Produce { is_first, has_response: request.acks != 0, partitions }, values))
     }
 
-    /// `None` unless the step is a request.
+    /// The API of the step's request, if the step is a request.
     pub fn api(&self) -> Option<ApiKey> {
         match self {
             StepKind::Produce { .. } => Some(ApiKey::PRODUCE),
@@ -103,7 +110,7 @@ impl StepKind {
         }
     }
 
-    /// Those that a Produce request writes to.
+    /// The partitions that a Produce request writes to, each as its topic's ID and its index.
     pub fn partitions(&self) -> &[(Uuid, i32)] {
         if let StepKind::Produce { partitions, .. } = self { partitions } else { &[] }
     }
@@ -129,7 +136,7 @@ impl Step {
     }
 
     pub fn concerns(&self, item: Option<&str>) -> bool {
-        self.items.iter().any(|own| Some(own.as_str()) == item)
+        item.is_some_and(|item| self.items.iter().any(|known| known == item))
     }
 }
 

@@ -5,13 +5,13 @@ use super::step::{Call, Request, Step, StepKind, text_of};
 use crate::history::state::client_of;
 use crate::lab::Lab;
 use crate::node::{CallId, ConsumerRecord, Duration, EffectKind, Input, Instant, Note, TopicPartition};
-use crate::runner::{ClientCall, Effect, Operation, ProgramNote};
+use crate::runner::{ClientCall, Effect, Lifecycle, Operation, ProgramNote};
 use crate::sim::{Event, EventKind, WriteId, peer_of};
 use crate::wire::{ApiKey, RequestFrame, without_size};
 
-/// Later ones get no faults.
+/// How many steps a run records. Later steps get no faults.
 const STEPS_MAX: usize = 1_000;
-/// Less than a failing call of `handle` or `db` takes.
+/// A time shorter than a failing call of `handle` or `db` takes.
 const WITHIN_CALL: Duration = Duration::from_us(500);
 
 /// What is known of a process since its last start.
@@ -20,11 +20,12 @@ struct Process {
     /// The program's client.
     owner: usize,
     started_at: Instant,
-    /// Each record once.
+    /// The records that it has polled, each once.
     polled: Vec<Record>,
     handled: Vec<Record>,
-    /// A part of `polled`.
+    /// The records of `polled` that it has committed.
     committed: Vec<Record>,
+    /// The calls of `handle` that have not returned yet.
     handling: Vec<(Record, Step)>,
     is_running: bool,
     has_lost_main: bool,
@@ -32,16 +33,17 @@ struct Process {
     has_failed: bool,
     /// It has had a shutdown signal. Its lifecycle no longer says so in the event of its exit.
     is_stopping: bool,
-    /// Of its last poll.
+    /// The line of its last poll.
     poll_line: Option<u32>,
     /// When its last poll returned, unless it is in one.
     polled_at: Option<Instant>,
-    /// Of a seek that has not set a position yet.
+    /// The line of a seek that has not set a position yet.
     seek_line: Option<u32>,
     /// Its sends, commits and ends of transactions that have no result yet.
     calls: Vec<(CallId, Step)>,
-    /// The values and the keys that it has written in its open transactions.
+    /// The values that it has sent in its open Kafka transaction.
     in_transaction: Vec<String>,
+    /// The keys that it has written in its open database transaction.
     in_database_transaction: Vec<String>,
     /// It has committed offsets, and done nothing since.
     has_committed: bool,
@@ -64,7 +66,7 @@ impl Peak {
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct ProgramTrace {
-    /// Oldest first.
+    /// The program's steps, oldest first.
     pub steps: Vec<Step>,
     pub history: History,
     pub handled: Vec<String>,
@@ -80,7 +82,7 @@ pub(super) struct ProgramTrace {
     pub task_failure: Option<String>,
     /// The thread and the stack trace of the first uncaught exception, and of the last different one.
     pub uncaught: Vec<(String, String)>,
-    /// Its last activity. An empty poll and a repeated commit do not count.
+    /// When the program was last active. An empty poll and a repeated commit do not count.
     pub active_at: Instant,
     /// Each instance of the program.
     processes: Vec<Process>,
@@ -94,47 +96,45 @@ impl Process {
         Step { at, owner: self.owner, started_at: self.started_at, kind, line, items, is_all_committed, request: None }
     }
 
-    /// Returns the values of the polled records that no earlier commit has passed, and these offsets do.
+    /// Marks the polled records below these offsets as committed, or all of them without offsets.
+    ///
+    /// Returns the values of those that no earlier commit has passed.
     fn commit(&mut self, offsets: Option<&[(TopicPartition, i64)]>) -> Vec<String> {
         let is_passed = |record: &Record| {
-            offsets.is_none_or(|offsets| {
-                offsets
-                    .iter()
-                    .any(|(of, next)| *of == record.partition && record.offset < *next)
-            })
+            let Some(offsets) = offsets else { return true };
+            offsets
+                .iter()
+                .any(|(partition, next)| *partition == record.partition && record.offset < *next)
         };
-        let known = self.committed.len();
-        let new = self
-            .polled
-            .iter()
-            .filter(|record| is_passed(record) && !self.committed.contains(record));
-        self.committed.extend(new.cloned().collect::<Vec<_>>());
-        self.committed[known..]
-            .iter()
-            .map(|record| record.value.clone())
-            .collect()
+
+        let mut values = Vec::new();
+        for record in &self.polled {
+            if is_passed(record) && !self.committed.contains(record) {
+                values.push(record.value.clone());
+                self.committed.push(record.clone());
+            }
+        }
+        values
     }
 
     fn take_call(&mut self, id: CallId) -> Option<Step> {
-        Some(
-            self.calls
-                .remove(self.calls.iter().position(|(call, _)| *call == id)?)
-                .1,
-        )
+        let index = self.calls.iter().position(|(call, _)| *call == id)?;
+        let (_, step) = self.calls.remove(index);
+        Some(step)
     }
 
+    /// Ends a call that has succeeded. A send stays in `calls` until it is acknowledged.
     fn complete(&mut self, id: CallId) {
-        if self
+        let is_pending = self
             .calls
             .iter()
-            .any(|(call, step)| *call == id && step.kind != StepKind::Send)
-            && let Some(Step { kind: StepKind::EndTransaction { .. }, .. }) = self.take_call(id)
-        {
+            .any(|(call, step)| *call == id && step.kind != StepKind::Send);
+        if is_pending && let Some(Step { kind: StepKind::EndTransaction { .. }, .. }) = self.take_call(id) {
             self.in_transaction.clear();
         }
     }
 
-    /// It will poll the records from this offset on again.
+    /// Forgets the records from this offset on, which the process will poll again.
     fn rewind(&mut self, partition: &TopicPartition, offset: i64) {
         self.polled.retain(|record| !record.is_from(partition, offset));
         self.committed.retain(|record| !record.is_from(partition, offset));
@@ -149,25 +149,26 @@ impl Process {
         self.step(now, line, kind, items)
     }
 
+    /// The latest call without a result that makes a request of this API.
+    fn pending_call(&self, api: ApiKey) -> Option<Step> {
+        let (_, step) = self.calls.iter().rfind(|(_, step)| step.kind.api() == Some(api))?;
+        Some(step.clone())
+    }
+
     fn request_step(&mut self, request: &RequestFrame, at: Instant) -> Option<Step> {
-        let caller = |api| {
-            self.calls
-                .iter()
-                .map(|(_, step)| step)
-                .rfind(|step| step.kind.api() == Some(api))
-                .cloned()
-        };
         match request.api_key() {
             ApiKey::PRODUCE => StepKind::produce(request).map(|(kind, values)| self.step(at, None, kind, values)),
-            // `close` aborts an open transaction.
-            ApiKey::END_TXN => Some(caller(ApiKey::END_TXN).map_or_else(
-                || self.step(at, None, StepKind::EndTransaction { commits: false }, self.in_transaction.clone()),
-                |call| Step { at, ..call },
-            )),
+            ApiKey::END_TXN => Some(match self.pending_call(ApiKey::END_TXN) {
+                Some(call) => Step { at, ..call },
+                // `close` aborts an open transaction.
+                None => self.step(at, None, StepKind::EndTransaction { commits: false }, self.in_transaction.clone()),
+            }),
             api @ (ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT) => {
                 let kind = if api == ApiKey::OFFSET_COMMIT { StepKind::CommitOffsets } else { StepKind::SendOffsets };
-                let (line, items) = caller(ApiKey::OFFSET_COMMIT)
-                    .map_or_else(|| (None, self.commit(None)), |call| (call.line, call.items));
+                let (line, items) = match self.pending_call(ApiKey::OFFSET_COMMIT) {
+                    Some(call) => (call.line, call.items),
+                    None => (None, self.commit(None)),
+                };
                 Some(self.step(at, line, kind, items))
             }
             _ => None,
@@ -192,8 +193,9 @@ impl ProgramTrace {
     pub fn has_zombie(&self, lab: &Lab) -> bool {
         let is_consuming =
             |client| lab.programs().is_open(client) && lab.experiment().clients[client].kind.is_consumer();
-        self.processes.iter().any(|it| {
-            it.has_lost_main || (it.poll_line.is_some() && !lab.programs().clients_of(it.owner).any(is_consuming))
+        self.processes.iter().any(|process| {
+            let has_polled = process.poll_line.is_some();
+            process.has_lost_main || (has_polled && !lab.programs().clients_of(process.owner).any(is_consuming))
         })
     }
 
@@ -202,9 +204,10 @@ impl ProgramTrace {
         let count = |step: &Step| {
             self.steps
                 .iter()
-                .filter(|it| (it.line, &it.items) == (step.line, &step.items))
+                .filter(|other| other.line == step.line && other.items == step.items)
                 .count()
         };
+
         let steps = self
             .steps
             .iter()
@@ -216,7 +219,7 @@ impl ProgramTrace {
             .filter(|(_, count)| *count > times)
     }
 
-    /// `lab` is right after the event. Returns the program's requests in it.
+    /// Records an event, and returns the requests that the program has sent in it. `lab` is right after the event.
     pub fn add(&mut self, event: &Event, lab: &Lab) -> Vec<Step> {
         let programs = lab.programs();
         let now = event.at;
@@ -224,44 +227,55 @@ impl ProgramTrace {
             EventKind::Handled { process, .. } => client_of(lab, process).map(|client| programs.owner_of(client)),
             _ => None,
         };
+
         let mut processes = std::mem::take(&mut self.processes);
         let mut requests = Vec::new();
         for process in &mut processes {
             let owner = process.owner;
-            let operations = programs.notes().iter().filter_map(|(of, note)| match note {
-                ProgramNote::Operation { operation, line } if *of == owner => Some((operation, *line)),
+            let operations = programs.notes().iter().filter_map(|(client, note)| match note {
+                ProgramNote::Operation { operation, line } if *client == owner => Some((operation, *line)),
                 _ => None,
             });
+
             self.finish_handling(process, now);
             if sender == Some(owner) {
                 requests = self.add_requests(process, event);
-                if !operations
+                let has_polled = operations
                     .clone()
-                    .any(|(operation, _)| matches!(operation, Operation::Polled(_)))
-                {
+                    .any(|(operation, _)| matches!(operation, Operation::Polled(_)));
+                if !has_polled {
                     self.add_positions(process, event);
                 }
             }
-            operations.for_each(|(operation, line)| self.add_operation(process, operation, now, line));
+            for (operation, line) in operations {
+                self.add_operation(process, operation, now, line);
+            }
+
             if programs.uncommitted_writes(owner).is_empty() {
                 process.in_database_transaction.clear();
             }
-            let lifecycle = programs.lifecycle(owner);
-            process.is_stopping |= lifecycle.is_interrupted;
-            if !process.has_failed && !process.is_stopping {
-                self.measure_poll_gap(process, now);
-            }
-            self.is_threaded |= lifecycle.is_threaded;
-            if std::mem::replace(&mut process.is_running, lifecycle.is_running) != lifecycle.is_running {
-                self.active_at = self.active_at.max(now);
-            }
-            if !lifecycle.is_running {
-                *process = Process { owner, ..Process::default() };
-            }
+            self.update_lifecycle(process, &programs.lifecycle(owner), now);
         }
         self.processes = processes;
+
         self.add_stored_offsets(event);
         requests
+    }
+
+    fn update_lifecycle(&mut self, process: &mut Process, lifecycle: &Lifecycle<'_>, now: Instant) {
+        self.is_threaded |= lifecycle.is_threaded;
+        process.is_stopping |= lifecycle.is_interrupted;
+        if !process.has_failed && !process.is_stopping {
+            self.measure_poll_gap(process, now);
+        }
+
+        if process.is_running != lifecycle.is_running {
+            process.is_running = lifecycle.is_running;
+            self.active_at = self.active_at.max(now);
+        }
+        if !lifecycle.is_running {
+            *process = Process { owner: process.owner, ..Process::default() };
+        }
     }
 
     fn measure_poll_gap(&mut self, process: &Process, now: Instant) {
@@ -288,72 +302,92 @@ impl ProgramTrace {
     }
 
     fn add_operation(&mut self, process: &mut Process, operation: &Operation, now: Instant, line: Option<u32>) {
-        let incident = match operation {
-            Operation::Called(id, call) => return self.add_call(process, *id, call, now, line),
-            Operation::Completed(id, None) => return process.complete(*id),
+        let owner = process.owner;
+        match operation {
+            Operation::Called(id, call) => self.add_call(process, *id, call, now, line),
+            Operation::Completed(id, None) => process.complete(*id),
             Operation::Completed(id, Some(class)) => {
                 let Some(step) = process.take_call(*id) else { return };
                 process.has_failed = true;
-                return self.history.add(step.owner, step.line, Incident::Failed(step, class));
+                self.history.add(step.owner, step.line, Incident::Failed(step, class));
             }
             Operation::Acknowledged(id, partition, offset) => {
-                let Some(Step { owner, line, items, .. }) = process.take_call(*id) else { return };
-                return self
-                    .history
-                    .add(owner, line, Incident::Acknowledged(items, partition.clone(), *offset));
+                let Some(send) = process.take_call(*id) else { return };
+                let incident = Incident::Acknowledged(send.items, partition.clone(), *offset);
+                self.history.add(send.owner, send.line, incident);
             }
-            Operation::Polled(records) => return self.add_polled(process, records, now),
+            Operation::Polled(records) => self.add_polled(process, records, now),
             Operation::Effect(effect, at) => {
                 let step = Step { at: *at, ..process.effect_step(effect, now, line) };
                 if let Effect::Handle(record) = effect {
                     self.parallel.raise(process.handling.len() as u64 + 1, now, line);
-                    return process.handling.push((Record::of(record), step));
+                    process.handling.push((Record::of(record), step));
+                } else {
+                    process.in_database_transaction.extend_from_slice(&step.items);
+                    self.note_activity(process, now);
+                    self.push(step);
                 }
-                process.in_database_transaction.extend_from_slice(&step.items);
-                self.note_activity(process, now);
-                return self.push(step);
             }
-            Operation::TaskFailed(exception) => return self.task_failure = Some(exception.clone()),
+            Operation::TaskFailed(exception) => self.task_failure = Some(exception.clone()),
             Operation::Started => {
                 self.starts += 1;
                 process.started_at = now;
-                Incident::Started
+                self.history.add(owner, line, Incident::Started);
             }
-            Operation::Exited(code) => code.map_or(Incident::Crashed, Incident::Exited),
-            Operation::FoundRow { table, key } => Incident::FoundRow { table: table.clone(), key: key.clone() },
-            Operation::RollBackDatabase => Incident::RolledBack(std::mem::take(&mut process.in_database_transaction)),
-            Operation::Threw(effect) => {
-                self.note_activity(process, now);
-                let step = process.effect_step(effect, now, line);
-                if !std::mem::replace(&mut process.has_failed, true) {
-                    self.push(Step { at: now + WITHIN_CALL, kind: StepKind::Fail, ..step.clone() });
-                }
-                Incident::Threw(step)
+            Operation::Exited(code) => self
+                .history
+                .add(owner, line, code.map_or(Incident::Crashed, Incident::Exited)),
+            Operation::FoundRow { table, key } => {
+                self.history
+                    .add(owner, line, Incident::FoundRow { table: table.clone(), key: key.clone() });
             }
+            Operation::RollBackDatabase => {
+                let keys = std::mem::take(&mut process.in_database_transaction);
+                self.history.add(owner, line, Incident::RolledBack(keys));
+            }
+            Operation::Threw(effect) => self.add_thrown(process, effect, now, line),
             Operation::Uncaught { thread, class, stack_trace } => {
                 process.has_lost_main |= thread == "main";
                 if self.uncaught.iter().all(|(_, known)| known != stack_trace) {
                     self.uncaught.truncate(1);
                     self.uncaught.push((thread.clone(), stack_trace.clone()));
                 }
-                Incident::Uncaught { thread: thread.clone(), class: class.clone() }
+                self.history
+                    .add(owner, line, Incident::Uncaught { thread: thread.clone(), class: class.clone() });
             }
-        };
-        self.history.add(process.owner, line, incident);
+        }
+    }
+
+    /// Records a call of `handle` or `db` that throws an injected exception.
+    fn add_thrown(&mut self, process: &mut Process, effect: &Effect, now: Instant, line: Option<u32>) {
+        self.note_activity(process, now);
+
+        let step = process.effect_step(effect, now, line);
+        if !process.has_failed {
+            process.has_failed = true;
+            self.push(Step { at: now + WITHIN_CALL, kind: StepKind::Fail, ..step.clone() });
+        }
+        self.history.add(process.owner, line, Incident::Threw(step));
     }
 
     fn add_call(&mut self, process: &mut Process, id: CallId, call: &ClientCall, now: Instant, line: Option<u32>) {
         let (kind, items) = match call {
             ClientCall::Poll => {
                 self.measure_poll_gap(process, now);
-                return (process.polled_at, process.poll_line) = (None, line);
+                process.polled_at = None;
+                process.poll_line = line;
+                return;
             }
-            ClientCall::Seek => return process.seek_line = line,
+            ClientCall::Seek => {
+                process.seek_line = line;
+                return;
+            }
             ClientCall::Unread(positions) => {
-                return positions.iter().for_each(|(partition, offset)| {
+                for (partition, offset) in positions {
                     process.rewind(partition, *offset);
                     self.history.unread(process.owner, partition, *offset);
-                });
+                }
+                return;
             }
             ClientCall::Send(value) => (StepKind::Send, vec![text_of(value.as_deref())]),
             ClientCall::CommitOffsets(offsets) => (StepKind::CommitOffsets, process.commit(offsets.as_deref())),
@@ -361,6 +395,7 @@ impl ProgramTrace {
                 (StepKind::EndTransaction { commits: *commits }, process.in_transaction.clone())
             }
         };
+
         let step = process.step(now, line, kind, items);
         if step.kind == StepKind::Send {
             process.in_transaction.extend_from_slice(&step.items);
@@ -377,14 +412,17 @@ impl ProgramTrace {
         if records.is_empty() {
             return;
         }
+
         self.note_activity(process, now);
         self.largest_poll = self.largest_poll.max(records.len());
+
         let records: Vec<Record> = records.iter().map(Record::of).collect();
         for record in &records {
             if process.polled.len() < STEPS_MAX && !process.polled.contains(record) {
                 process.polled.push(record.clone());
             }
         }
+
         let unhandled = process
             .polled
             .iter()
@@ -394,7 +432,7 @@ impl ProgramTrace {
         self.history.add_poll(process.owner, process.poll_line, records);
     }
 
-    /// Those that a seek, a committed offset or a reset has set.
+    /// Records the positions that a seek, a committed offset or a reset has set.
     fn add_positions(&mut self, process: &mut Process, event: &Event) {
         let is_call = matches!(event.what, EventKind::Handled { input: Input::Command { .. }, .. });
         for note in event.notes() {
@@ -415,31 +453,36 @@ impl ProgramTrace {
             let frame = without_size(chunks.clone());
             let Some(frame) = frame.and_then(|frame| RequestFrame::new(frame).ok()) else { continue };
             let Some(mut step) = process.request_step(&frame, event.at) else { continue };
+
             let write = WriteId { ordinal: event.id.ordinal, effect };
             step.request = Some(Request { write, conn: peer_of(conn), correlation_id: frame.correlation_id() });
             if step.kind.commits_offsets() {
                 self.commits.push(step.clone());
                 // An idle consumer repeats its commit for ever.
-                if std::mem::replace(&mut process.has_committed, true) && step.items.is_empty() {
+                let is_repeat = process.has_committed && step.items.is_empty();
+                process.has_committed = true;
+                if is_repeat {
                     continue;
                 }
             }
+
             requests.push(step.clone());
             self.push(step);
         }
         requests
     }
 
-    /// The history has what the coordinator has stored, and not what the program meant to commit.
+    /// Records the offsets that the coordinator has stored, which may differ from what the program meant to commit.
     fn add_stored_offsets(&mut self, event: &Event) {
         let mut commit = None;
         for note in event.notes() {
             match note {
                 Note::RequestReceived { conn, correlation_id, .. } => {
-                    let is_it = |request: Request| (request.conn, request.correlation_id) == (*conn, *correlation_id);
+                    let is_received =
+                        |request: Request| request.conn == *conn && request.correlation_id == *correlation_id;
                     commit = self
                         .commits
-                        .extract_if(.., |step| step.request.is_some_and(is_it))
+                        .extract_if(.., |step| step.request.is_some_and(is_received))
                         .next();
                 }
                 Note::OffsetCommitted { partition, offset, .. } if let Some(step) = &commit => {

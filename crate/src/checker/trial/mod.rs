@@ -30,7 +30,7 @@ const IDLE: Duration = Duration::from_ms(2_000);
 const REVIEW_EVERY: Duration = Duration::from_ms(500);
 /// Longer than Kafka's defaults for a session, and for a transaction with the check of its timeout.
 pub(super) const DURATION_MAX: Duration = Duration::from_ms(120_000);
-/// Each long fault allows twice as many again.
+/// How many events a run may have. Each long fault allows twice as many again.
 const EVENTS_MAX: u64 = 100_000;
 
 const RESTART_AFTER: Duration = Duration::from_ms(500);
@@ -48,19 +48,19 @@ pub(super) enum Status {
 
 pub(super) enum Problem {
     Unmet(Unmet),
-    /// It meets the requirements without touching a record or a row, so they test nothing.
+    /// The program meets the requirements without touching a record or a row, so they test nothing.
     NoSteps,
-    /// It meets the requirements, but does not become idle.
+    /// The program meets the requirements, but does not become idle.
     NeverIdle,
-    /// It polls or retries without waiting, so the run cannot be finished. With what it has not met so far.
+    /// The program polls or retries without waiting, so the run cannot be finished. A requirement may be unmet too.
     TooManyEvents(Option<Unmet>),
-    /// It keeps sending this value, which the broker will never accept.
+    /// The program keeps sending this value, which the broker will never accept.
     EndlessRetry(String),
-    /// It has reached a limit of the interpreter, or something that is not supported.
+    /// The program has reached a limit of the interpreter, or something that is not supported.
     Stopped(Message),
 }
 
-/// An intervention, when so many events had happened.
+/// An intervention that was made when `ordinal` events had happened.
 #[derive(Clone)]
 pub(super) struct Taken {
     pub at: Instant,
@@ -73,7 +73,7 @@ pub(super) struct Taken {
 pub(super) struct Trial {
     pub lab: Lab,
     pub trace: ProgramTrace,
-    /// Its faults, in order.
+    /// The run's faults, in order.
     pub points: Vec<Point>,
     pub taken: Vec<Taken>,
     /// The last event before the last fault took effect, and its instant.
@@ -81,7 +81,7 @@ pub(super) struct Trial {
     exercise: Arc<Exercise>,
     /// How many of `points` have begun.
     begun_points: usize,
-    /// In order, and each at another instant.
+    /// The controls that are still to be applied, in order. No two have the same instant.
     planned: Vec<(Instant, Control)>,
     frame_faults: FrameFaults,
     recoveries: Vec<(Recovery, Point)>,
@@ -96,7 +96,7 @@ pub(super) struct Trial {
 }
 
 impl Trial {
-    /// `lab` is at t = 0. `timing` applies to the whole run.
+    /// Starts a run without faults. `lab` is at t = 0, and `timing` applies to the whole run.
     pub fn new(lab: Lab, exercise: Arc<Exercise>, timing: Option<JavaFault>) -> Trial {
         let mut trial = Trial {
             awaits_exit: lab
@@ -118,6 +118,7 @@ impl Trial {
             trace: ProgramTrace::default(),
             exercise,
         };
+
         let name = trial.exercise.client.clone();
         trial.trace.active_at = trial.now();
         trial.trace.follow(trial.client_named(&name).unwrap_or(0));
@@ -146,7 +147,8 @@ impl Trial {
     /// Whether the starter calls the supplied `handle`, and the program under test does not.
     pub fn ignores_handle(&self) -> bool {
         let program = self.lab.experiment().program_of(&self.exercise.client);
-        program.is_some_and(|program| !program.kept.is_empty())
+        let has_handle = program.is_some_and(|program| !program.kept.is_empty());
+        has_handle
             && !self
                 .trace
                 .owners()
@@ -157,7 +159,7 @@ impl Trial {
         self.trace.owners().map(|owner| self.lab.programs().lifecycle(owner))
     }
 
-    /// Those that the instances of the program have created.
+    /// The clients that the instances of the program have created.
     pub fn clients(&self) -> impl Iterator<Item = usize> {
         self.trace
             .owners()
@@ -181,6 +183,7 @@ impl Trial {
         if self.has_exited() {
             return None;
         }
+
         let producer = self.unused_name("Producer");
         let Backlog { sends, exercise } = Backlog::new(&self.lab, &self.trace, &self.exercise, &producer)?;
         let without_requirements = Exercise { requirements: Vec::new(), ..Exercise::clone(&self.exercise) };
@@ -223,11 +226,15 @@ impl Trial {
             .into_iter()
             .flatten()
             .fold(self.next_review, Instant::min);
+
         let mut events = Vec::new();
         if self.lab.step_until(limit, &mut events) {
-            events.iter().for_each(|event| self.observe(event));
+            for event in &events {
+                self.observe(event);
+            }
             return self.check_limits();
         }
+
         self.reached = self.reached.max(limit);
         if point_at == Some(limit) {
             self.begin_fault(&self.points[self.begun_points].clone());
@@ -256,7 +263,10 @@ impl Trial {
             }
             _ => (&self.exercise.client, None),
         };
-        if let Some((owner, incident)) = self.client_named(name).zip(incident) {
+
+        if let Some(incident) = incident
+            && let Some(owner) = self.client_named(name)
+        {
             if let Incident::Crashed | Incident::BrokerCrashed(_) = incident {
                 self.before_fault = Some((self.lab.next_ordinal() - 1, at));
             }
@@ -265,6 +275,7 @@ impl Trial {
             }
             self.trace.history.add(owner, None, incident);
         }
+
         self.take(at, Intervention::Control(control.clone()), &Action::Control(control));
     }
 
@@ -272,26 +283,30 @@ impl Trial {
         let ordinal = self.lab.next_ordinal();
         let trace_hash = self.lab.world().trace_hash().value();
         self.taken.push(Taken { at, ordinal, trace_hash, intervention });
+
         self.trace.active_at = self.trace.active_at.max(at);
         self.lab.act(at, action);
     }
 
+    /// Schedules a control at the first free microsecond from `at` on.
     fn plan(&mut self, mut at: Instant, control: Control) {
         while self.planned.iter().any(|(other, _)| *other == at) {
             at.0 += 1;
         }
-        self.planned
-            .insert(self.planned.partition_point(|(other, _)| *other < at), (at, control));
+
+        let index = self.planned.partition_point(|(other, _)| *other < at);
+        self.planned.insert(index, (at, control));
     }
 
     fn observe(&mut self, event: &Event) {
-        if let Some(Taken { intervention: Intervention::Control(Control::AddInstance { name, .. }), .. }) =
-            self.taken.last()
+        if let Some(last) = self.taken.last()
+            && let Intervention::Control(Control::AddInstance { name, .. }) = &last.intervention
             && let Some(owner) = self.client_named(name)
             && self.trace.owners().all(|known| known != owner)
         {
             self.trace.follow(owner);
         }
+
         let requests = self.trace.add(event, &self.lab);
         for Affected { write, action, is_repeat } in self.frame_faults.affected(event, &requests, self.trace.starts) {
             if !is_repeat {
@@ -306,43 +321,53 @@ impl Trial {
         }
     }
 
-    fn check_limits(&self) -> Status {
+    /// Why the interpreter cannot continue the program, if it cannot.
+    fn stop_reason(&self) -> Option<Message> {
         let programs = self.lab.programs();
-        let stopped = self.trace.owners().find_map(|owner| match programs.lifecycle(owner) {
+        let of_instance = self.trace.owners().find_map(|owner| match programs.lifecycle(owner) {
             Lifecycle { ending: Some(Ending::Stopped { why, at: None }), .. } => Some(why.clone()),
             Lifecycle { ending: Some(Ending::Stopped { .. }), .. } => programs.failure(owner),
-            lifecycle => lifecycle.busy_notice.map(|_| message!("check-busy")),
+            Lifecycle { busy_notice: Some(_), .. } => Some(message!("check-busy")),
+            _ => None,
         });
+
+        if of_instance.is_none() && programs.is_stopped() {
+            return programs.failure_messages().last().cloned();
+        }
+        of_instance
+    }
+
+    fn check_limits(&self) -> Status {
+        if let Some(why) = self.stop_reason() {
+            return Status::Failed(Problem::Stopped(why));
+        }
+        if let Some(value) = self.frame_faults.endless_retry() {
+            return Status::Failed(Problem::EndlessRetry(value.clone()));
+        }
+
         let long_faults = self
             .points
             .iter()
-            .filter(|point| point.duration_max() > Duration::ZERO)
-            .count() as u64;
-        if let Some(why) = stopped.or_else(|| {
-            programs
-                .failure_messages()
-                .last()
-                .filter(|_| programs.is_stopped())
-                .cloned()
-        }) {
-            Status::Failed(Problem::Stopped(why))
-        } else if let Some(value) = self.frame_faults.endless_retry() {
-            Status::Failed(Problem::EndlessRetry(value.clone()))
-        } else if self.lab.next_ordinal() - self.first_ordinal > EVENTS_MAX * (1 + 2 * long_faults) {
-            Status::Failed(Problem::TooManyEvents(self.unmet()))
-        } else {
-            Status::Running
+            .filter(|point| point.duration_max() > Duration::ZERO);
+        let events_max = EVENTS_MAX * (1 + 2 * long_faults.count() as u64);
+        if self.lab.next_ordinal() - self.first_ordinal > events_max {
+            return Status::Failed(Problem::TooManyEvents(self.unmet()));
         }
+        Status::Running
     }
 
     fn unmet(&self) -> Option<Unmet> {
-        let is_waived = |it: &Requirement| {
-            self.points[..self.begun_points]
-                .iter()
-                .any(|point| point.is_one_of(&it.without_faults))
-                || (it.unless_error && self.instances().any(|instance| instance.last_error.is_some()))
-        };
-        first_unmet(self.exercise.requirements.iter().filter(|it| !is_waived(it)), &self.lab, &self.trace)
+        let requirements = self.exercise.requirements.iter();
+        first_unmet(requirements.filter(|requirement| !self.is_waived(requirement)), &self.lab, &self.trace)
+    }
+
+    /// Whether a fault of this run, or an exit with an error, exempts the program from the requirement.
+    fn is_waived(&self, requirement: &Requirement) -> bool {
+        let begun = &self.points[..self.begun_points];
+        if begun.iter().any(|point| point.is_one_of(&requirement.without_faults)) {
+            return true;
+        }
+        requirement.unless_error && self.instances().any(|instance| instance.last_error.is_some())
     }
 
     fn is_quiet(&self) -> bool {
@@ -350,38 +375,33 @@ impl Trial {
     }
 
     fn deadline(&self) -> Instant {
-        let ends = self.points.iter().map(|point| point.at + point.duration_max());
-        ends.chain(self.lab.begun())
-            .chain(self.backlog_ends)
-            .max()
-            .unwrap_or_default()
-            + DURATION_MAX
+        let fault_ends = self.points.iter().map(|point| point.at + point.duration_max());
+        let latest = fault_ends.chain(self.lab.begun()).chain(self.backlog_ends).max();
+        latest.unwrap_or_default() + DURATION_MAX
     }
 
-    /// A requirement that is not met may still become so, so a run fails only at its time limit.
+    /// Decides whether the run is over. An unmet requirement may still be met, so a run fails only at its time limit.
     fn review(&self) -> Status {
         let is_over = self.reached >= self.deadline();
         let is_recovering = self
             .recoveries
             .iter()
-            .any(|(it, _)| matches!(it, Recovery::Restart | Recovery::Resume));
+            .any(|(recovery, _)| matches!(recovery, Recovery::Restart | Recovery::Resume));
         let may_continue = self.awaits_exit && !self.has_exited() && !is_over;
         let is_idle = self.is_quiet() && !is_recovering && !may_continue && self.is_settled();
+
         if !is_idle && !is_over {
             return Status::Running;
         }
-        match self.unmet() {
-            None if is_idle && self.trace.steps.iter().all(|step| step.items.is_empty()) => {
-                if is_over {
-                    Status::Failed(Problem::NoSteps)
-                } else {
-                    Status::Running
-                }
-            }
-            None if is_idle && self.begun_points == self.points.len() => Status::Passed,
-            _ if !is_over => Status::Running,
-            unmet => Status::Failed(unmet.map_or(Problem::NeverIdle, Problem::Unmet)),
-        }
+
+        let has_no_steps = self.trace.steps.iter().all(|step| step.items.is_empty());
+        let problem = match self.unmet() {
+            Some(unmet) => Problem::Unmet(unmet),
+            None if is_idle && has_no_steps => Problem::NoSteps,
+            None if is_idle && self.begun_points == self.points.len() => return Status::Passed,
+            None => Problem::NeverIdle,
+        };
+        if is_over { Status::Failed(problem) } else { Status::Running }
     }
 
     fn member_ids(&self, clients: &mut dyn Iterator<Item = usize>) -> Vec<String> {
@@ -390,16 +410,27 @@ impl Trial {
             .collect()
     }
 
-    /// The other programs have ended, no group is rebalancing, and none waits for a member that has crashed.
+    /// Whether the other programs have ended, no group is rebalancing, and none waits for a member that has crashed.
     fn is_settled(&self) -> bool {
-        let lab = &self.lab;
-        let programs = self.lab.programs();
         let is_tested = |name: &str| self.trace.owners().any(|owner| self.name_of(owner) == name);
-        let members = self.member_ids(&mut (0..lab.clients().len()));
-        programs.unfinished().iter().all(|program| is_tested(&program.client))
-            && groups(lab).iter().filter(|_| !self.has_exited()).all(|group| {
-                matches!(group.state, GroupState::Stable | GroupState::Empty)
-                    && (group.is_share_group() || group.members.iter().all(|member| members.contains(&member.id)))
-            })
+        if !self
+            .lab
+            .programs()
+            .unfinished()
+            .iter()
+            .all(|program| is_tested(&program.client))
+        {
+            return false;
+        }
+        if self.has_exited() {
+            return true;
+        }
+
+        let live_members = self.member_ids(&mut (0..self.lab.clients().len()));
+        groups(&self.lab).iter().all(|group| {
+            let is_stable = matches!(group.state, GroupState::Stable | GroupState::Empty);
+            let are_all_live = group.members.iter().all(|member| live_members.contains(&member.id));
+            is_stable && (group.is_share_group() || are_all_live)
+        })
     }
 }
