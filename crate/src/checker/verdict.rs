@@ -16,9 +16,9 @@ pub struct Verdict {
     pub(crate) summary: Message,
     #[serde(skip)]
     pub(crate) runs: RunCounts,
-    /// The kinds of fault that were tried at each point, and with which it has not failed.
+    /// The kinds of fault that were tried at each point, and with which the program has not failed.
     survived: Vec<ExerciseFault>,
-    /// Absent if it has passed.
+    /// The failing run. It is absent if the program has passed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) failure: Option<Failure>,
 }
@@ -26,7 +26,7 @@ pub struct Verdict {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct RunCounts {
     pub without_faults: usize,
-    /// In the order in which they were tried.
+    /// The number of runs with each single kind of fault, in the order in which the kinds were tried.
     pub single: Vec<(ExerciseFault, usize)>,
     pub pairs: usize,
 }
@@ -56,13 +56,14 @@ impl RunCounts {
     }
 
     fn kinds(&self) -> Message {
-        let without_faults = message!("check-runs-without-faults", count = self.without_faults);
-        let single = self
-            .single
-            .iter()
-            .map(|&(fault, count)| message!("check-runs", count, fault = noun(fault)));
-        let pairs = (self.pairs > 0).then(|| message!("check-runs-pairs", count = self.pairs));
-        Message::list(std::iter::once(without_faults).chain(single).chain(pairs).collect())
+        let mut kinds = vec![message!("check-runs-without-faults", count = self.without_faults)];
+        for &(fault, count) in &self.single {
+            kinds.push(message!("check-runs", count, fault = noun(fault)));
+        }
+        if self.pairs > 0 {
+            kinds.push(message!("check-runs-pairs", count = self.pairs));
+        }
+        Message::list(kinds)
     }
 }
 
@@ -73,6 +74,7 @@ impl Verdict {
             .survived(round)
             .filter(|fault| failure.faults != [*fault])
             .collect();
+
         let summary = match (round.kind, &round.choice) {
             (RoundKind::OtherSchedule, _) => message!("check-failed-schedule", number),
             (RoundKind::DueAutoCommit, _) => message!("check-failed-auto-commit", number),
@@ -85,11 +87,13 @@ impl Verdict {
                 faults = Message::list(survived.iter().copied().map(noun).collect())
             ),
         };
+
         Verdict { summary, runs: runs.clone(), survived, failure: Some(failure) }
     }
 
     pub(super) fn passed(runs: &RunCounts, data_sets: &[DataSet], uncaught: Option<Message>) -> Verdict {
         let mut summary = message!("check-passed", count = runs.total(), kinds = runs.kinds());
+
         let untried = faults(data_sets).filter(|fault| runs.single.iter().all(|(tried, _)| tried != fault));
         let untried: Vec<_> = untried
             .map(|fault| Message::verbatim(format!("`{}`", fault.name())))
@@ -100,6 +104,7 @@ impl Verdict {
         if let Some(exception) = uncaught {
             summary = message!("check-passed-uncaught", passed = summary, exception);
         }
+
         Verdict {
             summary,
             runs: runs.clone(),
@@ -116,16 +121,18 @@ pub(crate) fn checked_with(data_sets: &[DataSet]) -> Message {
     if faults(data_sets).any(can_last_long) {
         sentence = message!("check-with-long", sentence);
     }
-    for (_, value) in data_sets
+
+    let further_choices = data_sets
         .iter()
         .skip(1)
-        .filter_map(|data_set| data_set.choice.as_ref())
-    {
+        .filter_map(|data_set| data_set.choice.as_ref());
+    for (_, value) in further_choices {
         sentence = message!("check-with-data", sentence, data = label(value));
     }
     sentence
 }
 
+/// The kinds of fault that any of the data sets has.
 pub(crate) fn faults(data_sets: &[DataSet]) -> impl Iterator<Item = ExerciseFault> {
     let all = ExerciseFault::ALL.into_iter().map(|(_, fault)| fault);
     all.filter(|fault| {
@@ -136,9 +143,10 @@ pub(crate) fn faults(data_sets: &[DataSet]) -> impl Iterator<Item = ExerciseFaul
 }
 
 fn label(KnobValue { value, label }: &KnobValue) -> Message {
-    label
-        .clone()
-        .map_or_else(|| Message::verbatim(value), |text| Message::translated(text.en, text.zh))
+    match label.clone() {
+        Some(text) => Message::translated(text.en, text.zh),
+        None => Message::verbatim(value),
+    }
 }
 
 fn noun(fault: ExerciseFault) -> Message {

@@ -3,13 +3,24 @@
 use crate::ordered::BTreeMap;
 use crate::sh::Field;
 
-/// `--flag=value` is two fields.
+/// The words after a program's name. `--flag=value` is stored as two fields.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Arguments(pub(super) Vec<Field>);
 
-/// The name of `--flag` or `-flag`. A negative number is none.
+/// One use of a flag.
+pub(super) struct Flag<'a> {
+    /// The flag's position among the fields.
+    pub index: usize,
+    /// The name without its dashes.
+    pub name: &'a str,
+    /// The next field, unless that is a flag too.
+    pub value: Option<&'a str>,
+}
+
+/// The name in `--flag` or `-flag`. A negative number is not a flag.
 pub(super) fn flag_name(word: &str) -> Option<&str> {
-    Some(word.strip_prefix('-')?.trim_start_matches('-')).filter(|name| name.starts_with(char::is_alphabetic))
+    let name = word.strip_prefix('-')?.trim_start_matches('-');
+    name.starts_with(char::is_alphabetic).then_some(name)
 }
 
 impl Arguments {
@@ -18,48 +29,46 @@ impl Arguments {
     }
 
     pub(super) fn of_fields(fields: &[Field]) -> Arguments {
-        let split = |field: &Field| match field
-            .value
-            .split_once('=')
-            .filter(|(flag, _)| flag_name(flag).is_some())
-        {
-            Some((flag, value)) => vec![Field::new(flag), Field::new(value)],
-            None if flag_name(&field.value).is_some() => vec![Field::new(&field.value)],
-            None => vec![field.clone()],
-        };
-        Arguments(fields.iter().flat_map(split).collect())
+        let mut split = Vec::new();
+        for field in fields {
+            match field.value.split_once('=') {
+                Some((flag, value)) if flag_name(flag).is_some() => split.extend([Field::new(flag), Field::new(value)]),
+                _ if flag_name(&field.value).is_some() => split.push(Field::new(&field.value)),
+                _ => split.push(field.clone()),
+            }
+        }
+        Arguments(split)
     }
 
-    /// Each flag's index, name and value.
-    pub(super) fn flags(&self) -> impl Iterator<Item = (usize, &str, Option<&str>)> {
+    pub(super) fn flags(&self) -> impl Iterator<Item = Flag<'_>> {
         self.0.iter().enumerate().filter_map(|(index, field)| {
-            let value = self
-                .0
-                .get(index + 1)
-                .map(|next| next.value.as_str())
-                .filter(|next| flag_name(next).is_none());
-            Some((index, flag_name(&field.value)?, value))
+            let name = flag_name(&field.value)?;
+            let next = self.0.get(index + 1).map(|next| next.value.as_str());
+            Some(Flag { index, name, value: next.filter(|next| flag_name(next).is_none()) })
         })
     }
 
-    pub fn has(&self, flag: &str) -> bool {
-        self.flags().any(|(_, name, _)| name == flag)
+    pub fn has(&self, name: &str) -> bool {
+        self.flags().any(|flag| flag.name == name)
     }
 
-    pub fn values(&self, flag: &str) -> Vec<&str> {
+    pub fn values(&self, name: &str) -> Vec<&str> {
         self.flags()
-            .filter_map(|(_, name, value)| value.filter(|_| name == flag))
+            .filter(|flag| flag.name == name)
+            .filter_map(|flag| flag.value)
             .collect()
     }
 
+    /// The value of the flag's last use.
     pub fn value(&self, flag: &str) -> Option<&str> {
         self.values(flag).pop()
     }
 
     /// The value of a flag that may be cut to `shortest` characters.
-    pub(super) fn abbreviated(&self, flag: &str, shortest: usize) -> Option<&str> {
+    pub(super) fn abbreviated(&self, name: &str, shortest: usize) -> Option<&str> {
         self.flags()
-            .find_map(|(_, name, value)| value.filter(|_| name.len() >= shortest && flag.starts_with(name)))
+            .filter(|flag| flag.name.len() >= shortest && name.starts_with(flag.name))
+            .find_map(|flag| flag.value)
     }
 
     /// The `KEY=VALUE` pairs of these flags.
@@ -71,24 +80,27 @@ impl Arguments {
         pairs.map(|(key, value)| (key.to_owned(), value.to_owned())).collect()
     }
 
-    /// Replaces every use of a flag, and its value, with `words` in the place of the first.
-    pub(super) fn replace(&mut self, flag: &str, words: &[&str]) {
-        let uses = self.flags().filter(|(_, name, _)| *name == flag);
-        let uses: Vec<_> = uses
-            .map(|(at, _, value)| at..at + 1 + usize::from(value.is_some()))
-            .collect();
-        for (index, fields) in uses.into_iter().enumerate().rev() {
-            self.0
-                .splice(fields, words.iter().filter(|_| index == 0).map(|word| Field::new(word)));
+    /// Removes every use of a flag with its value, and puts `words` in the place of the first.
+    pub(super) fn replace(&mut self, name: &str, words: &[&str]) {
+        let mut uses = Vec::new();
+        for flag in self.flags().filter(|flag| flag.name == name) {
+            let len = if flag.value.is_some() { 2 } else { 1 };
+            uses.push(flag.index..flag.index + len);
         }
+        let Some(first) = uses.first().map(|fields| fields.start) else { return };
+
+        for fields in uses.into_iter().rev() {
+            self.0.drain(fields);
+        }
+        self.0.splice(first..first, words.iter().map(|word| Field::new(word)));
     }
 
-    pub(super) fn rename(&mut self, flag: &str, word: &str) {
-        let is_flag = |field: &&mut Field| flag_name(&field.value) == Some(flag);
-        self.0
-            .iter_mut()
-            .filter(is_flag)
-            .for_each(|field| *field = Field::new(word));
+    pub(super) fn rename(&mut self, name: &str, word: &str) {
+        for field in &mut self.0 {
+            if flag_name(&field.value) == Some(name) {
+                *field = Field::new(word);
+            }
+        }
     }
 
     pub(super) fn push(&mut self, words: &[&str]) {

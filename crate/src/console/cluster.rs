@@ -9,23 +9,23 @@ use crate::server::{GroupSnapshot, Server};
 use crate::sim::{ProcessId, ProcessRun, ProcessState, Stepped};
 use crate::tools::{Tool, ToolKind};
 
-/// An `event` is the cause of what the method does.
+/// The console's view of a cluster. A method's `event` is the cause of what it does.
 pub(crate) trait ClusterAccess {
     fn experiment(&self) -> &Experiment;
-    /// Whether it serves real clients.
+    /// Whether the cluster serves real clients.
     fn is_hosted(&self) -> bool;
     fn now(&self) -> Instant;
-    /// Since t = 0.
+    /// The time since t = 0.
     fn elapsed(&self) -> Duration;
 
-    /// In the order of their ids.
+    /// The nodes, in the order of their ids.
     fn nodes(&self) -> Vec<NodeStatus<'_>>;
     fn command_node(&mut self, node: i32, command: NodeCommand, delay: Duration, event: EventId) -> Check;
-    /// Returns its id.
+    /// Adds a broker, and returns its id.
     fn add_broker(&mut self, event: EventId) -> Check<i32>;
 
     fn metadata(&self) -> Option<&MetadataImage>;
-    /// Of the user topics that exist or are being created.
+    /// The names of the user topics that exist or are being created.
     fn topic_names(&self) -> Vec<String>;
     fn partition_count(&self, topic: &str) -> Option<i32>;
     fn check_more_partitions(&self, more: i64) -> Check;
@@ -82,16 +82,22 @@ impl dyn ClusterAccess + '_ {
         if matches!(last_word, Some("ui" | "manager" | "connect" | "exporter" | "registry")) {
             return None;
         }
-        let service = name.strip_suffix("-1").or(name.strip_suffix("_1"));
-        let name = service
-            .filter(|service| service.ends_with(|c: char| c.is_ascii_digit()))
-            .unwrap_or(name);
-        match last_number(name).filter(|_| name.ends_with(|c: char| c.is_ascii_digit())) {
-            Some(id) => self.node(id).map(|node| node.id),
-            None if name.contains("kafka") || name.contains("broker") => {
-                self.experiment().brokers().next().map(|node| node.id)
-            }
-            None => None,
+
+        let ends_in_digit = |name: &str| name.ends_with(|c: char| c.is_ascii_digit());
+        // Compose appends the number of the replica to the name of the service.
+        let name = match name.strip_suffix("-1").or(name.strip_suffix("_1")) {
+            Some(service) if ends_in_digit(service) => service,
+            _ => name,
+        };
+
+        if ends_in_digit(name)
+            && let Some(id) = last_number(name)
+        {
+            self.node(id).map(|node| node.id)
+        } else if name.contains("kafka") || name.contains("broker") {
+            self.experiment().brokers().next().map(|node| node.id)
+        } else {
+            None
         }
     }
 

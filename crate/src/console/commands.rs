@@ -27,7 +27,7 @@ pub(super) struct Call<'a> {
     pub container: Option<&'a str>,
     /// The node that it runs on, if it or its terminal names one.
     pub node: Option<i32>,
-    /// As it was written.
+    /// The command as it was written.
     pub source: &'a str,
     pub name: &'a str,
     /// The words from the program's name on.
@@ -37,7 +37,7 @@ pub(super) struct Call<'a> {
     pub input: Option<&'a str>,
     pub container_input: ContainerInput,
     pub prints_to_terminal: bool,
-    /// Whether it ends the command line.
+    /// Whether the command ends the command line.
     pub is_last: bool,
 }
 
@@ -45,17 +45,11 @@ impl Call<'_> {
     /// The program as it was written, and its arguments.
     pub fn split_program(&self) -> (String, Arguments) {
         let (program, args) = self.program.split_at(self.program.len() - self.args.len());
-        (
-            program
-                .iter()
-                .map(|field| field.source.as_str())
-                .collect::<Vec<_>>()
-                .join(" "),
-            Arguments::of_fields(args),
-        )
+        let sources: Vec<&str> = program.iter().map(|field| field.source.as_str()).collect();
+        (sources.join(" "), Arguments::of_fields(args))
     }
 
-    /// `names` are separated by spaces.
+    /// Whether the command has one of these names, which are separated by spaces.
     pub fn is_one_of(&self, names: &str) -> bool {
         names.split(' ').any(|name| name == self.name)
     }
@@ -75,10 +69,12 @@ impl Shell<'_> {
         if self.console.dry_line.is_some() && call.is_one_of(ON_CLUSTER) {
             return Ok(self.list_call(call));
         }
+
         let files = &mut self.console.files;
         let tool = ToolKind::from_name(name);
         let has_suffix = |suffix: &str| args.iter().any(|arg| arg.ends_with(suffix));
         let installed = || Outcome::ignored().hint(message!("console-installed"));
+
         Ok(match name {
             // The simulator has formatted the nodes' disks.
             _ if tool == Some(ToolKind::Storage) && args.iter().any(|arg| arg == "format") => installed(),
@@ -102,7 +98,9 @@ impl Shell<'_> {
                 Outcome::default()
             }
             "unset" => {
-                args.iter().for_each(|name| self.console.variables.unset(name));
+                for name in args {
+                    self.console.variables.unset(name);
+                }
                 Outcome::default()
             }
             "sleep" => Outcome { pause: Some(sleep_duration(args)?), ..Outcome::default() },
@@ -112,17 +110,17 @@ impl Shell<'_> {
             _ if name.len() == 2 && name.ends_with(':') => Outcome::default(),
             "ls" | "ll" | "dir" => files.on_nodes(self.cluster).ls(call)?,
             "type" => files.read(self.cluster, call.node, name, args)?,
-            "vi" | "vim" | "nano" | "notepad" | "gedit" | "code" => self.edit_file(
-                call.operands()
-                    .first()
-                    .ok_or_else(|| message!("sh-usage", usage = "vi FILE"))?,
-            ),
+            "vi" | "vim" | "nano" | "notepad" | "gedit" | "code" => match call.operands().first() {
+                Some(path) => self.edit_file(path),
+                None => Outcome::refusal(message!("sh-usage", usage = "vi FILE")),
+            },
             "cp" | "copy" | "mv" => files.copy(self.cluster, call)?,
             "rm" | "del" => files.remove(self.cluster, call)?,
             "mkdir" | "touch" => files.create(self.cluster, call)?,
             DUMP_LOG => files.on_nodes(self.cluster).dump_log(call)?,
             "docker" => self.nodes().docker(call)?,
-            "ps" | "jps" => Outcome::text(self.nodes().list_processes(name == "ps")),
+            "ps" => Outcome::text(self.nodes().ps()),
+            "jps" => Outcome::text(self.nodes().jps()),
             "kill" => self.nodes().kill(call)?,
             // The parser has compiled each script that the console can run.
             "sh" | "bash" | "zsh" if call.input.is_some() || !call.operands().is_empty() => {
@@ -131,15 +129,7 @@ impl Shell<'_> {
             "sh" | "bash" | "zsh" | "exit" => self.enter_container(call),
             "kafka-server-start" => self.nodes().start_server(call)?,
             "kafka-server-stop" => self.nodes().stop_server(call)?,
-            "kafka-run-class" => {
-                let class = args
-                    .first()
-                    .ok_or_else(|| message!("sh-usage", usage = "kafka-run-class CLASS [ARGUMENT]..."))?;
-                let error = Outcome::error(format!("Error: Could not find or load main class {class}"));
-                // Kafka 4 has moved or removed the tools of its own package.
-                let limit = (!class.starts_with("kafka.")).then(|| message!("console-no-command", name = class));
-                error.hint(message!("console-see-help")).offer("help").limited(limit)
-            }
+            "kafka-run-class" => unknown_class(args)?,
             "zookeeper-server-start" | "zookeeper-server-stop" | "zkServer" => {
                 Outcome::ignored().hint(message!("console-no-zookeeper"))
             }
@@ -167,7 +157,7 @@ impl Shell<'_> {
         self.console.node_commands(self.cluster)
     }
 
-    /// The page saves the text with a command, which is how it gets into the journal.
+    /// Opens a file in the page's editor. The page saves the text with a command, which is how it gets into the journal.
     pub fn edit_file(&mut self, path: &str) -> Outcome {
         let mut outcome = Outcome::default();
         let text = self
@@ -192,13 +182,31 @@ impl Shell<'_> {
     }
 }
 
-/// Seconds, with up to three decimals.
+/// Fails `kafka-run-class` with a class that is none of the tools.
+fn unknown_class(args: &[String]) -> Done {
+    let class = args
+        .first()
+        .ok_or_else(|| message!("sh-usage", usage = "kafka-run-class CLASS [ARGUMENT]..."))?;
+
+    let error = Outcome::error(format!("Error: Could not find or load main class {class}"));
+    // Kafka 4 has moved or removed the tools of its own package.
+    let limit = (!class.starts_with("kafka.")).then(|| message!("console-no-command", name = class));
+    Ok(error.hint(message!("console-see-help")).offer("help").limited(limit))
+}
+
+/// Parses the argument of `sleep`: seconds, with up to three decimals.
 fn sleep_duration(args: &[String]) -> Check<Duration> {
-    let seconds = args.first().map_or("", |seconds| seconds.trim_end_matches('s'));
+    let invalid = || message!("console-sleep-limit", max = SLEEP_SECONDS_MAX);
+    let [seconds] = args else { return Err(invalid()) };
+
+    let seconds = seconds.trim_end_matches('s');
     let (whole, fraction) = seconds.split_once('.').unwrap_or((seconds, ""));
-    let ms = format!("{whole}{fraction:0<3}").parse::<u64>().ok();
-    let ms = ms
-        .filter(|ms| args.len() == 1 && !seconds.is_empty() && fraction.len() <= 3 && *ms <= SLEEP_SECONDS_MAX * 1_000);
-    ms.map(Duration::from_ms)
-        .ok_or_else(|| message!("console-sleep-limit", max = SLEEP_SECONDS_MAX))
+    if seconds.is_empty() || fraction.len() > 3 {
+        return Err(invalid());
+    }
+
+    match format!("{whole}{fraction:0<3}").parse::<u64>() {
+        Ok(ms) if ms <= SLEEP_SECONDS_MAX * 1_000 => Ok(Duration::from_ms(ms)),
+        _ => Err(invalid()),
+    }
 }

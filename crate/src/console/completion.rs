@@ -21,6 +21,7 @@ impl Completer<'_> {
             .next()
             .unwrap_or_default();
         let words: Vec<&str> = command.split_whitespace().filter(|word| *word != "\\").collect();
+
         let candidates: BTreeSet<String> = self.candidates(None, &words, word).into_iter().collect();
         candidates
             .into_iter()
@@ -28,6 +29,7 @@ impl Completer<'_> {
             .collect()
     }
 
+    /// What may follow the words `before` on `node`. The candidates are not yet matched against `word`.
     fn candidates(&self, node: Option<i32>, before: &[&str], word: &str) -> Vec<String> {
         let topics = || self.cluster.topic_names();
         let ids = || self.cluster.node_ids().iter().map(ToString::to_string).collect();
@@ -35,10 +37,11 @@ impl Completer<'_> {
             self.cluster
                 .group_ids(before.iter().find_map(|word| ToolKind::from_name(word)))
         };
+
         match before {
             [] => {
                 // As in `bin/kafka-topics.sh`.
-                let directory = &word[..word.rfind('/').map_or(0, |slash| slash + 1)];
+                let directory = directory_of(word);
                 let extension = if directory.is_empty() { "" } else { ".sh" };
                 command_line::command_names()
                     .into_iter()
@@ -61,40 +64,33 @@ impl Completer<'_> {
             [.., "--entity-name"] => topics(),
             [.., "--broker" | "--broker-id"] => ids(),
             [.., "--group"] => groups(),
-            [.., "--transactional-id"] => self
-                .cluster
-                .experiment()
-                .client_values("transactional.id")
-                .into_iter()
-                .map(str::to_owned)
-                .collect(),
+            [.., "--transactional-id"] => {
+                let ids = self.cluster.experiment().client_values("transactional.id");
+                ids.into_iter().map(str::to_owned).collect()
+            }
             [.., "--bootstrap-server"] => vec!["localhost:9092".to_owned()],
-            [command, ..] => match ToolKind::from_name(command) {
-                Some(kind) => kind.flags(),
-                None if before
-                    .iter()
-                    .any(|word| word.contains("dump-log") || word.contains("DumpLog")) =>
-                {
-                    dump_log::flags()
-                }
-                None => Vec::new(),
-            },
+            [command, ..] if let Some(kind) = ToolKind::from_name(command) => kind.flags(),
+            _ if before
+                .iter()
+                .any(|word| word.contains("dump-log") || word.contains("DumpLog")) =>
+            {
+                dump_log::flags()
+            }
+            _ => Vec::new(),
         }
     }
 
     fn paths(&self, node: Option<i32>, word: &str) -> Vec<String> {
-        let directory = &word[..word.rfind('/').map_or(0, |slash| slash + 1)];
+        let directory = directory_of(word);
         let mut paths: Vec<String> = self
             .files
             .list_directory(directory)
             .iter()
             .map(|name| format!("{directory}{name}"))
             .collect();
-        if let Ok(container) = self
-            .files
-            .on_nodes(self.cluster)
-            .files_of(node, &[&format!("{word}*")])
-        {
+
+        let node_files = self.files.on_nodes(self.cluster);
+        if let Ok(container) = node_files.files_of(node, &[&format!("{word}*")]) {
             for name in container.list(directory) {
                 let path = format!("{directory}{name}");
                 paths.push(if container.list(&path).is_empty() { path } else { path + "/" });
@@ -102,4 +98,9 @@ impl Completer<'_> {
         }
         paths
     }
+}
+
+/// The start of a path, up to and including its last slash.
+fn directory_of(path: &str) -> &str {
+    &path[..path.rfind('/').map_or(0, |slash| slash + 1)]
 }

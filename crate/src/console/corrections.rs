@@ -1,4 +1,4 @@
-//! For a tool that has failed: the command that its author meant, as Kafka 4 and this cluster accept it.
+//! Corrects a tool's command that has failed: to what its author meant, as Kafka 4 and this cluster accept it.
 
 use serde_json::Value;
 
@@ -10,7 +10,7 @@ use super::placeholders::{is_placeholder, is_placeholder_of};
 use super::spelling::{BOOTSTRAP, split_topic_configs, update_flags};
 use super::{Arguments, ClusterAccess};
 use crate::controller::check_topic_name;
-use crate::message::message;
+use crate::message::{Message, message};
 use crate::sh::quote;
 use crate::spelling::nearest_within;
 use crate::tools::{FileKind, PROPOSED_HEADING, ToolKind};
@@ -25,20 +25,47 @@ fn configure_share_group(arguments: &mut Arguments) -> String {
     format!("kafka-configs.sh {bootstrap} --group {group} --alter --add-config share.auto.offset.reset=earliest")
 }
 
+/// A partition that a command names. A topic alone stands for its partition 0.
+struct NamedPartition {
+    topic: String,
+    index: i64,
+}
+
+/// The partitions in `--topic a,b:0,1`, `--partition` and their variants. Of a list of indices, the last one counts.
+fn partitions_in_arguments(arguments: &Arguments) -> Vec<NamedPartition> {
+    let mut named = arguments.value("topic").or(arguments.value("t"));
+    if arguments.value("entity-type") == Some("topics") {
+        named = named.or(arguments.value("entity-name"));
+    }
+    let Some(named) = named else { return Vec::new() };
+
+    let mut parts = named.split(':');
+    let topics = parts.next().unwrap_or(named);
+    let indices = parts.next().or(arguments.value("partition")).or(arguments.value("p"));
+    let index = indices
+        .and_then(|list| list.rsplit(',').next()?.parse().ok())
+        .unwrap_or(0);
+    topics
+        .split(',')
+        .map(|topic| NamedPartition { topic: topic.to_owned(), index })
+        .collect()
+}
+
 pub(super) struct Corrector<'a> {
     pub files: &'a Files,
     pub cluster: &'a dyn ClusterAccess,
 }
 
 impl Corrector<'_> {
+    /// The hints and corrections for a tool that has exited.
+    ///
     /// A placeholder counts as a failure too, and so does a reset that finds no group to take its topics from.
     pub fn correct(&self, call: &Call<'_>, kind: ToolKind, has_failed: bool) -> Outcome {
         let (program, given) = call.split_program();
-        let has_placeholder = ["topic", "group"]
-            .iter()
-            .any(|flag| given.value(flag).is_some_and(|value| is_placeholder_of(flag, value)));
+        let has_placeholder = |flag| given.value(flag).is_some_and(|value| is_placeholder_of(flag, value));
+
         let mut outcome = Outcome::default();
-        if has_failed || has_placeholder {
+        if has_failed || has_placeholder("topic") || has_placeholder("group") {
             outcome = self.correct_arguments(&program, kind, given.clone(), Some(&given));
         } else if given.has("all-topics")
             && let Some(first) = self.provide_group(kind, &given, &mut outcome)
@@ -47,23 +74,27 @@ impl Corrector<'_> {
                 .offers
                 .insert(0, Offer::Corrected { first, program: given.after(&program) });
         }
-        let named = given
-            .value("group")
-            .and_then(|id| self.cluster.groups().into_iter().find(|group| group.group_id == id));
-        match named {
-            Some(group) if !is_for(kind, &group) => outcome.hint(if group.group_type == "share" {
-                message!("correction-share-group")
-            } else {
-                message!("correction-consumer-group")
-            }),
-            Some(group) if given.changes_group() && !group.members.is_empty() => {
-                outcome.hint(message!("correction-group-has-members"))
-            }
-            _ => outcome,
+
+        outcome.hints.extend(self.group_hint(kind, &given));
+        outcome
+    }
+
+    /// Says why the tool cannot work on the group that the arguments name, if it cannot.
+    fn group_hint(&self, kind: ToolKind, arguments: &Arguments) -> Option<Message> {
+        let id = arguments.value("group")?;
+        let group = self.cluster.groups().into_iter().find(|group| group.group_id == id)?;
+
+        if is_for(kind, &group) {
+            let needs_empty_group = arguments.changes_group() && !group.members.is_empty();
+            needs_empty_group.then(|| message!("correction-group-has-members"))
+        } else if group.group_type == "share" {
+            Some(message!("correction-share-group"))
+        } else {
+            Some(message!("correction-consumer-group"))
         }
     }
 
-    /// Offers nothing if the arguments stay the `given` ones.
+    /// Applies every correction, and offers the result. It offers nothing if the arguments stay the `given` ones.
     pub fn correct_arguments(
         &self,
         program: &str,
@@ -73,66 +104,71 @@ impl Corrector<'_> {
     ) -> Outcome {
         let mut program = program.to_owned();
         let mut outcome = Outcome::default();
-        let left_out = update_flags(kind, &mut arguments);
-        outcome
-            .hints
-            .extend(left_out.iter().map(|flag| message!("correction-leaves-out", flag)));
+
+        for flag in update_flags(kind, &mut arguments) {
+            outcome.hints.push(message!("correction-leaves-out", flag));
+        }
         self.fill_placeholders(kind, &mut arguments, &mut outcome);
         self.correct_files(kind, &mut arguments, &mut outcome);
-        let brokers = self.cluster.experiment().brokers().count();
-        if arguments
-            .value("replication-factor")
-            .and_then(|n| n.parse::<usize>().ok())
-            .is_some_and(|n| n > brokers)
-        {
-            arguments.replace("replication-factor", &["--replication-factor", &brokers.to_string()]);
-            outcome.hints.push(message!("correction-replication-factor", brokers));
-        }
+        self.correct_replication_factor(&mut arguments, &mut outcome);
         self.correct_broker_ids(kind, &mut arguments, &mut outcome);
-        let mut first = if kind == ToolKind::ConsoleShareConsumer && arguments.has("from-beginning") {
-            Some(configure_share_group(&mut arguments))
-        } else {
-            self.provide_topic(kind, &mut arguments, &mut outcome)
-                .or_else(|| self.provide_group(kind, &arguments, &mut outcome))
-        };
+
+        // The commands that must run before the corrected one.
+        let mut preparations = Vec::from_iter(self.preparation(kind, &mut arguments, &mut outcome));
         if kind == ToolKind::Topics
             && let Some(rest) = split_topic_configs(&mut arguments)
         {
             if rest.has("partitions") {
-                first = Some(Vec::from_iter(first.into_iter().chain([rest.after(&program)])).join(" && "));
+                preparations.push(rest.after(&program));
             }
             "kafka-configs.sh".clone_into(&mut program);
             outcome.hints.push(message!("correction-topic-configs"));
         }
-        if first.is_some() || given != Some(&arguments) {
-            let first = first.unwrap_or_default();
-            let program = arguments.after(&program);
-            outcome.offers.insert(0, Offer::Corrected { first, program });
+
+        if !preparations.is_empty() || given != Some(&arguments) {
+            let offer = Offer::Corrected { first: preparations.join(" && "), program: arguments.after(&program) };
+            outcome.offers.insert(0, offer);
         }
+
         // A guess must not change another topic.
         let only_reads = arguments.has("describe") || kind == ToolKind::GetOffsets;
-        if let Some(similar) = arguments
-            .value("topic")
-            .filter(|_| only_reads)
-            .and_then(|topic| self.similar_topic(topic))
-        {
+        if only_reads && let Some(similar) = arguments.value("topic").and_then(|topic| self.similar_topic(topic)) {
             arguments.replace("topic", &["--topic", &similar]);
-            outcome
-                .offers
-                .insert(0, Offer::Corrected { first: String::new(), program: arguments.after(&program) });
+            let offer = Offer::Corrected { first: String::new(), program: arguments.after(&program) };
+            outcome.offers.insert(0, offer);
         }
         outcome
     }
 
-    /// `None` if this topic exists.
-    fn similar_topic(&self, topic: &str) -> Option<String> {
-        let topics = self.cluster.topic_names();
-        nearest_within(topic, topics.iter().map(String::as_str), 1)
-            .filter(|similar| *similar != topic)
-            .map(str::to_owned)
+    /// The command that creates or configures what the arguments need.
+    fn preparation(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) -> Option<String> {
+        if kind == ToolKind::ConsoleShareConsumer && arguments.has("from-beginning") {
+            return Some(configure_share_group(arguments));
+        }
+        self.provide_topic(kind, arguments, outcome)
+            .or_else(|| self.provide_group(kind, arguments, outcome))
     }
 
-    /// Tutorials often count their brokers from 0.
+    /// An existing topic whose name differs by one character, unless this topic exists.
+    fn similar_topic(&self, topic: &str) -> Option<String> {
+        let topics = self.cluster.topic_names();
+        let nearest = nearest_within(topic, topics.iter().map(String::as_str), 1)?;
+        (nearest != topic).then(|| nearest.to_owned())
+    }
+
+    fn correct_replication_factor(&self, arguments: &mut Arguments, outcome: &mut Outcome) {
+        let brokers = self.cluster.experiment().brokers().count();
+        let factor = arguments
+            .value("replication-factor")
+            .and_then(|factor| factor.parse::<usize>().ok());
+
+        if factor.is_some_and(|factor| factor > brokers) {
+            arguments.replace("replication-factor", &["--replication-factor", &brokers.to_string()]);
+            outcome.hints.push(message!("correction-replication-factor", brokers));
+        }
+    }
+
+    /// Replaces the ids of brokers that do not exist. Tutorials often count their brokers from 0.
     fn correct_broker_ids(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) {
         let ids: Vec<String> = self
             .cluster
@@ -147,6 +183,7 @@ impl Corrector<'_> {
             ToolKind::Configs => ("broker", 1),
             _ => return,
         };
+
         let is_known = |id: &str| ids.iter().any(|known| known == id.trim());
         let is_wrong = arguments
             .value(flag)
@@ -154,6 +191,7 @@ impl Corrector<'_> {
         if is_wrong {
             arguments.replace(flag, &[&format!("--{flag}"), &ids.get(..count).unwrap_or_default().join(",")]);
         }
+
         // A reassignment's file has ids too.
         if is_wrong || kind == ToolKind::ReassignPartitions {
             outcome
@@ -165,64 +203,73 @@ impl Corrector<'_> {
     /// The command that creates a topic or the partitions which the arguments need.
     fn provide_topic(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) -> Option<String> {
         let mut needed = self.named_partitions(arguments);
-        needed.retain(|(topic, _)| check_topic_name(topic).is_ok() && !topic.starts_with("__"));
-        if let Some(similar) = needed
-            .first()
-            .filter(|_| !arguments.has("create"))
-            .and_then(|(topic, _)| self.similar_topic(topic))
+        needed.retain(|named| check_topic_name(&named.topic).is_ok() && !named.topic.starts_with("__"));
+        let first_topic = &needed.first()?.topic;
+
+        if !arguments.has("create")
+            && let Some(similar) = self.similar_topic(first_topic)
         {
             outcome.hints.push(message!("correction-similar-topic", similar));
         }
         if kind == ToolKind::Topics && (arguments.has("create") || arguments.has("delete")) {
-            let exists = self.cluster.partition_count(&needed.first()?.0).is_some();
-            let flag = if exists { "--if-not-exists" } else { "--if-exists" };
-            if exists == arguments.has("create") && !arguments.has(&flag[2..]) {
-                outcome.hints.push(message!("correction-no-change", flag));
-                arguments.push(&[flag]);
-            }
+            self.allow_no_change(first_topic, arguments, outcome);
             return None;
         }
-        let is_missing = |(topic, partition): &&(String, i64)| {
-            self.cluster
-                .partition_count(topic)
-                .is_none_or(|count| i64::from(count) <= *partition)
+        if kind == ToolKind::ConsoleProducer {
+            return None;
+        }
+
+        let is_missing = |named: &&NamedPartition| {
+            let count = self.cluster.partition_count(&named.topic);
+            count.is_none_or(|count| i64::from(count) <= named.index)
         };
-        let (topic, _) = needed
-            .iter()
-            .find(is_missing)
-            .filter(|_| kind != ToolKind::ConsoleProducer)?;
+        let topic = &needed.iter().find(is_missing)?.topic;
         let last = needed
             .iter()
-            .filter(|(other, _)| other == topic)
-            .map(|(_, partition)| *partition)
+            .filter(|named| named.topic == *topic)
+            .map(|named| named.index)
             .max()?;
+
         let (action, hint) = match self.cluster.partition_count(topic) {
             // An earlier offer of a pasted block may create it first.
             None => ("create --if-not-exists", message!("correction-missing-topic", topic)),
             Some(_) => ("alter", message!("correction-missing-partition", topic, last)),
         };
         outcome.hints.push(hint);
+
         let partitions = if last > 0 { format!(" --partitions {}", last.saturating_add(1)) } else { String::new() };
         Some(format!("kafka-topics.sh {} --{action} --topic {topic}{partitions}", BOOTSTRAP.join(" ")))
     }
 
+    /// Adds the flag that lets `kafka-topics` create a topic which exists, or delete one which does not.
+    fn allow_no_change(&self, topic: &str, arguments: &mut Arguments, outcome: &mut Outcome) {
+        let exists = self.cluster.partition_count(topic).is_some();
+        let changes_nothing = if arguments.has("create") { exists } else { !exists };
+
+        let flag = if exists { "--if-not-exists" } else { "--if-exists" };
+        if changes_nothing && !arguments.has(flag.trim_start_matches('-')) {
+            outcome.hints.push(message!("correction-no-change", flag));
+            arguments.push(&[flag]);
+        }
+    }
+
+    /// The first group in the arguments that is known not to exist.
     fn missing_group<'a>(&self, kind: ToolKind, arguments: &'a Arguments) -> Option<&'a str> {
-        // The groups of a coordinator that is down are not listed, and no offer may reset their offsets.
-        let offsets = self.cluster.metadata()?.topic("__consumer_offsets");
-        let mut coordinators = offsets
-            .iter()
-            .flat_map(|topic| topic.partitions.values())
-            .map(|partition| partition.leader);
-        if !matches!(kind, ToolKind::ConsumerGroups | ToolKind::ShareGroups)
-            || coordinators.any(|node| node < 0 || self.cluster.is_stopped(node))
-        {
+        if !matches!(kind, ToolKind::ConsumerGroups | ToolKind::ShareGroups) {
             return None;
         }
+
+        // The groups of a coordinator that is down are not listed, and no offer may reset their offsets.
+        if let Some(offsets) = self.cluster.metadata()?.topic("__consumer_offsets") {
+            let mut coordinators = offsets.partitions.values().map(|partition| partition.leader);
+            if coordinators.any(|node| node < 0 || self.cluster.is_stopped(node)) {
+                return None;
+            }
+        }
+
         let known = self.cluster.group_ids(None);
-        arguments
-            .values("group")
-            .into_iter()
-            .find(|id| !is_placeholder(id) && !known.iter().any(|known| known == id))
+        let mut named = arguments.values("group").into_iter();
+        named.find(|id| !is_placeholder(id) && !known.iter().any(|known| known == id))
     }
 
     /// The command that creates a group which the arguments need, by giving it offsets.
@@ -230,71 +277,61 @@ impl Corrector<'_> {
         let needs_group = ["describe", "delete", "delete-offsets", "all-topics", "shift-by"]
             .iter()
             .any(|flag| arguments.has(flag));
-        let id = needs_group.then(|| self.missing_group(kind, arguments))??;
+        if !needs_group {
+            return None;
+        }
+        let id = self.missing_group(kind, arguments)?;
+
         outcome.hints.push(message!("correction-missing-group", id));
         if let Some(similar) = nearest_within(id, self.cluster.group_ids(Some(kind)).iter().map(String::as_str), 2) {
             outcome.hints.push(message!("correction-similar-group", similar));
         }
         let tool = format!("{}.sh {}", kind.script(), BOOTSTRAP.join(" "));
         outcome.offers.push(Offer::Command(format!("{tool} --list")));
+
+        if arguments.has("delete") {
+            return None;
+        }
+
         let id = quote(id);
         let topic = arguments
             .value("topic")
             .map_or_else(|| self.cluster.example_topic(), quote);
-        let create = format!("{tool} --group {id} --topic {topic} --reset-offsets --to-earliest --execute");
-        (!arguments.has("delete")).then_some(create)
+        Some(format!("{tool} --group {id} --topic {topic} --reset-offsets --to-earliest --execute"))
     }
 
-    /// In the arguments, and in the JSON file of a reassignment, an election or a deletion.
-    fn named_partitions(&self, arguments: &Arguments) -> Vec<(String, i64)> {
-        let entity = arguments
-            .value("entity-name")
-            .filter(|_| arguments.value("entity-type") == Some("topics"));
-        let named = arguments
-            .value("topic")
-            .or(arguments.value("t"))
-            .or(entity)
-            .map(|named| {
-                let mut parts = named.split(':');
-                let topic = parts.next().unwrap_or(named);
-                let partition = parts.next();
-                let partition = partition.or(arguments.value("partition")).or(arguments.value("p"));
-                let partition = partition
-                    .and_then(|list| list.rsplit(',').next()?.parse().ok())
-                    .unwrap_or(0);
-                topic.split(',').map(move |topic| (topic.to_owned(), partition))
-            });
+    /// The partitions in the arguments, and in the JSON file of a reassignment, an election or a deletion.
+    fn named_partitions(&self, arguments: &Arguments) -> Vec<NamedPartition> {
+        let mut named = partitions_in_arguments(arguments);
+
         let path = arguments
             .flags()
-            .find_map(|(_, flag, path)| path.filter(|_| flag.ends_with("json-file")));
-        let text = path
-            .and_then(|path| self.files.text_of(self.cluster, path, &mut Outcome::default()))
-            .unwrap_or_default();
-        let plan: Value = serde_json::from_str(&text).unwrap_or_default();
-        let entries = ["partitions", "topics"]
-            .into_iter()
-            .filter_map(|list| plan[list].as_array())
-            .flatten();
-        let planned =
-            |entry: &Value| Some((entry["topic"].as_str()?.to_owned(), entry["partition"].as_i64().unwrap_or(0)));
+            .filter(|flag| flag.name.ends_with("json-file"))
+            .find_map(|flag| flag.value);
+        let text = path.and_then(|path| self.files.text_of(self.cluster, path, &mut Outcome::default()));
+        let plan: Value = serde_json::from_str(&text.unwrap_or_default()).unwrap_or_default();
+
+        for list in ["partitions", "topics"] {
+            for entry in plan[list].as_array().into_iter().flatten() {
+                let Some(topic) = entry["topic"].as_str() else { continue };
+                named.push(NamedPartition { topic: topic.to_owned(), index: entry["partition"].as_i64().unwrap_or(0) });
+            }
+        }
         named
-            .into_iter()
-            .flatten()
-            .chain(entries.filter_map(planned))
-            .collect()
     }
 
-    /// A client's settings can be left out. Any other file must be written, or may be the cause.
+    /// Leaves out a client's settings that are missing or need security, and offers to edit any other file.
     fn correct_files(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) {
-        for (file_kind, path) in kind
-            .files(&arguments.words())
-            .into_iter()
-            .filter(|(_, path)| !path.starts_with("/dev/"))
-        {
+        for (file_kind, path) in kind.files(&arguments.words()) {
+            if path.starts_with("/dev/") {
+                continue;
+            }
+
             let text = self.files.text_of(self.cluster, &path, &mut Outcome::default());
             let is_secured = text
                 .as_ref()
                 .is_some_and(|text| SECURITY_KEYS.iter().any(|key| text.contains(key)));
+
             if is_secured {
                 outcome.hints.push(message!("correction-no-security"));
             } else if text.as_ref().is_some_and(|text| text.contains(PROPOSED_HEADING)) {
@@ -306,11 +343,13 @@ impl Corrector<'_> {
             } else if text.is_none() || file_kind == FileKind::Text {
                 outcome.offers.push(Offer::Command(format!("vi {}", quote(&path))));
             }
+
+            let is_dispensable = file_kind == FileKind::Properties && (is_secured || text.is_none());
             let flag = arguments
                 .flags()
-                .find(|(.., value)| *value == Some(&path))
-                .map(|(_, flag, _)| flag.to_owned());
-            if let Some(flag) = flag.filter(|_| file_kind == FileKind::Properties && (is_secured || text.is_none())) {
+                .find(|flag| flag.value == Some(&path))
+                .map(|flag| flag.name.to_owned());
+            if is_dispensable && let Some(flag) = flag {
                 arguments.replace(&flag, &[]);
                 outcome.hints.push(message!("correction-leaves-out", flag));
             }

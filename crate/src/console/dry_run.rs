@@ -4,6 +4,7 @@
 
 use serde::Serialize;
 
+use super::arguments::Flag;
 use super::commands::Call;
 use super::corrections::SECURITY_KEYS;
 use super::job::Shell;
@@ -20,7 +21,7 @@ use crate::node::EventId;
 use crate::sh::{self, Field, SyntaxError};
 use crate::tools::{Tool, ToolKind};
 
-/// Of one line, which may be a long loop.
+/// How many commands are listed for one line, which may be a long loop.
 const CALLS_MAX: usize = 200;
 
 /// What a line would do.
@@ -28,11 +29,11 @@ const CALLS_MAX: usize = 200;
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct DryLine {
-    /// The next line continues it.
+    /// Whether the next line continues this one.
     is_incomplete: bool,
-    /// The console cannot parse it, or will refuse it when it is complete.
+    /// Whether the console cannot parse the line, or will refuse it when it is complete.
     is_invalid: bool,
-    /// It has an error that is no limit of the console.
+    /// Whether the line has an error that is not a limit of the console.
     has_mistake: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     limit: Option<Message>,
@@ -47,7 +48,7 @@ pub struct DryLine {
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 struct ListedCall {
-    /// Such as `kafka-topics` or `docker`.
+    /// The program's name, such as `kafka-topics` or `docker`.
     program: String,
     /// Names and values, which may be empty. Those of a tool are as Kafka 4 spells them.
     options: Vec<(String, String)>,
@@ -56,14 +57,14 @@ struct ListedCall {
     /// The tool refuses its arguments as they are written.
     is_refused: bool,
     reads_terminal: bool,
-    /// What a pipe, a file or a here-document gives it.
+    /// The text from a pipe, a file or a here-document.
     input: String,
     /// The arguments that stand for a value of the reader's.
     placeholders: Vec<String>,
     /// A variable that is left to the reader, and has reached its arguments or its input.
     #[serde(skip_serializing_if = "Option::is_none")]
     unset_variable: Option<String>,
-    /// As it is written, if the broker's address is one of those or an unset variable.
+    /// The broker's address as it is written, if it is a placeholder or an unset variable.
     #[serde(skip_serializing_if = "Option::is_none")]
     address_placeholder: Option<String>,
     /// The settings in its properties files.
@@ -91,17 +92,20 @@ impl DryRun {
         self.console.dry_line = Some(Box::default());
         self.console
             .enter_line(&mut self.cluster, 0, line.to_owned(), EventId::default());
+
         let terminal = &self.console.terminals[0];
         let failures = &terminal.outcome.failures;
         let editor = terminal
             .editing
             .as_ref()
             .map(|file| message!("console-needs-editor", path = file.path));
+
         let (is_invalid, later_limit) = match sh::parse(&text) {
             Err(SyntaxError::Invalid(_)) => (true, None),
             Err(SyntaxError::IncompleteUnsupported(limit)) => (true, Some(limit)),
             _ => (false, None),
         };
+
         DryLine {
             is_incomplete: !terminal.continued.is_empty(),
             is_invalid,
@@ -128,38 +132,51 @@ impl DryLine {
     }
 }
 
-/// Also the optional parts of a synopsis, such as `[--partition N]`. A format or a pattern in quotes is none.
+/// The arguments that are placeholders, or optional parts of a synopsis such as `[--partition N]`.
 fn placeholders(arguments: &Arguments) -> Vec<String> {
-    let is_one = |(index, Field { value, source, .. }): &(usize, &Field)| {
+    let mut found = Vec::new();
+    for (index, field) in arguments.0.iter().enumerate() {
         let flag = arguments
             .flags()
-            .find(|(at, ..)| at + 1 == *index)
-            .map_or("", |(_, flag, _)| flag);
-        let is_literal = source.contains(['"', '\'']) && !["topic", "group", "entity-name"].contains(&flag);
-        // A word in place of a number is a mistake, unless it is in capitals or in another language.
-        let is_named = is_placeholder_of(flag, value) && !(value.is_ascii() && value.contains(char::is_lowercase));
-        let opens_bracket = value.starts_with('[') && !value.contains(']');
-        let is_synopsis = opens_bracket || value.starts_with("[-") || value.ends_with("...") || value == "…";
-        !is_literal && !value.starts_with('$') && (is_placeholder(value) || is_named || is_synopsis)
-    };
-    arguments
-        .0
-        .iter()
-        .enumerate()
-        .filter(is_one)
-        .map(|(_, field)| field.value.clone())
-        .collect()
+            .find(|flag| flag.index + 1 == index)
+            .map_or("", |flag| flag.name);
+        if is_left_to_reader(flag, field) {
+            found.push(field.value.clone());
+        }
+    }
+    found
 }
 
-/// Also `host:port`.
+/// Whether the reader is meant to replace this field, which follows `flag`.
+fn is_left_to_reader(flag: &str, Field { value, source, .. }: &Field) -> bool {
+    // A format or a pattern in quotes is meant as it is.
+    let is_literal = source.contains(['"', '\'']) && !["topic", "group", "entity-name"].contains(&flag);
+    if is_literal || value.starts_with('$') {
+        return false;
+    }
+
+    // A word in place of a number is a mistake, unless it is in capitals or in another language.
+    let is_plain_word = value.is_ascii() && value.contains(char::is_lowercase);
+    let is_named = is_placeholder_of(flag, value) && !is_plain_word;
+
+    let opens_bracket = value.starts_with('[') && !value.contains(']');
+    let is_synopsis = opens_bracket || value.starts_with("[-") || value.ends_with("...") || value == "…";
+
+    is_placeholder(value) || is_named || is_synopsis
+}
+
+/// The broker's address as it is written, if that is a placeholder such as `<broker>` or `host:port`.
 fn address_placeholder(kind: ToolKind, arguments: &Arguments, variables: &Variables) -> Option<String> {
     let takes_ids = matches!(kind, ToolKind::ReassignPartitions | ToolKind::LogDirs);
-    let is_address =
-        |flag: &str| matches!(flag, "bootstrap-server" | "b" | "zookeeper") || flag == "broker-list" && !takes_ids;
-    let (index, _, value) = arguments.flags().find(|(_, flag, _)| is_address(flag))?;
-    let address = value?;
+    let is_address = |flag: &Flag<'_>| match flag.name {
+        "bootstrap-server" | "b" | "zookeeper" => true,
+        "broker-list" => !takes_ids,
+        _ => false,
+    };
+    let flag = arguments.flags().find(is_address)?;
+    let address = flag.value?;
 
-    let is_one = if address.contains('$') {
+    let is_placeholder = if address.contains('$') {
         variable_for_reader(variables, address).is_some()
     } else {
         let has_named_port = address
@@ -167,7 +184,7 @@ fn address_placeholder(kind: ToolKind, arguments: &Arguments, variables: &Variab
             .is_some_and(|(_, port)| port.starts_with(char::is_alphabetic));
         has_named_port || is_placeholder_of("topic", address) || address.contains('{')
     };
-    is_one.then(|| arguments.0[index + 1].source.clone())
+    is_placeholder.then(|| arguments.0[flag.index + 1].source.clone())
 }
 
 fn variable_for_reader(variables: &Variables, text: &str) -> Option<String> {
@@ -186,14 +203,26 @@ impl Shell<'_> {
         let (_, given) = call.split_program();
         let mut updated = given.clone();
         update_flags(kind, &mut updated);
+
+        // A tool that refuses its arguments is listed with their spelling in Kafka 4.
         let (environment, _) = self.environment(kind, call.args, call.input)?;
         let refusal = Tool::new(kind, call.args, environment).refusal();
         let words = if refusal.is_some() { &updated.words() } else { call.args };
-        let (environment, Outcome { limit: missing, .. }) = self.environment(kind, words, call.input)?;
+
+        let (environment, Outcome { limit: missing_file, .. }) = self.environment(kind, words, call.input)?;
         let properties = Vec::from_iter(environment.property_files.into_values().flatten());
         let mut settings = properties.iter().map(|(key, _)| key).chain(call.args);
         let is_secured = refusal.is_some() && settings.any(|text| SECURITY_KEYS.iter().any(|key| text.contains(key)));
-        let limit = refusal.iter().flatten().find_map(as_limit);
+
+        let lacks_file = missing_file.is_some();
+        let limit = if lacks_file {
+            missing_file
+        } else if is_secured {
+            Some(message!("console-no-security"))
+        } else {
+            refusal.iter().flatten().find_map(as_limit)
+        };
+
         Ok(self.list(ListedCall {
             program: kind.script(),
             is_refused: refusal.is_some(),
@@ -203,16 +232,14 @@ impl Shell<'_> {
             address_placeholder: address_placeholder(kind, &given, &self.console.variables),
             properties,
             files: environment.text_files.into_values().collect(),
-            lacks_file: missing.is_some(),
-            limit: missing
-                .or(is_secured.then(|| message!("console-no-security")))
-                .or(limit),
+            lacks_file,
+            limit,
             ..self.listed(call, if refusal.is_some() { &updated } else { &given })
         }))
     }
 
     fn listed(&self, call: &Call<'_>, arguments: &Arguments) -> ListedCall {
-        let flags = || arguments.flags().map(|(_, name, value)| (name, value.unwrap_or("")));
+        let flags = || arguments.flags().map(|flag| (flag.name, flag.value.unwrap_or("")));
         let mut values = flags().map(|(_, value)| value).chain(call.input);
         ListedCall {
             program: call.name.to_owned(),
@@ -226,11 +253,8 @@ impl Shell<'_> {
     }
 
     fn list(&mut self, call: ListedCall) -> Outcome {
-        if let Some(line) = self
-            .console
-            .dry_line
-            .as_mut()
-            .filter(|line| line.calls.len() < CALLS_MAX)
+        if let Some(line) = &mut self.console.dry_line
+            && line.calls.len() < CALLS_MAX
         {
             line.calls.push(call);
         }

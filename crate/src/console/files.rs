@@ -39,11 +39,55 @@ fn is_below(path: &str, directory: &str) -> bool {
         .is_some_and(|rest| rest.starts_with('/'))
 }
 
+/// Whether `rm` with this absolute operand removes the file at `path`.
+fn is_removed(path: &str, operand: &str, is_recursive: bool) -> bool {
+    if operand.contains('*') {
+        let is_equally_deep = path.split('/').count() == operand.split('/').count();
+        matches(operand, path) && (is_recursive || is_equally_deep)
+    } else {
+        path == operand || (is_recursive && is_below(path, operand))
+    }
+}
+
+/// Translates a file pattern into a regular expression that also matches the paths below a match.
+fn regex_of_pattern(pattern: &str) -> String {
+    let mut expression = "^".to_owned();
+    let mut chars = pattern.chars();
+    while let Some(c) = chars.next() {
+        match c {
+            '*' => expression += "[^/]*",
+            '?' => expression += "[^/]",
+            '[' if let Some((_, after)) = chars.as_str().split_once(']') => {
+                expression += "[^/]";
+                chars = after.trim_start_matches(']').chars();
+            }
+            c => expression += &regex_lite::escape(&c.to_string()),
+        }
+    }
+    expression + "(/|$)"
+}
+
+/// The `server.properties` of the cluster's first broker.
+fn node_configuration(cluster: &dyn ClusterAccess) -> Option<String> {
+    let experiment = cluster.experiment();
+    let properties = experiment.brokers().next()?.properties(experiment, simulated_address);
+
+    let lines = properties.iter().map(|(key, value)| format!("{key}={value}\n"));
+    Some(lines.chain([format!("log.dirs={}\n", LOG_DIRS[0])]).collect())
+}
+
+/// What opening a file does with its text.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum OpenMode {
+    Truncate,
+    Append,
+}
+
 #[derive(Clone, Default)]
 pub(super) struct Files {
-    /// By absolute path. An empty directory is an entry that ends in `/`.
+    /// The text of each file, by its absolute path. An empty directory is an entry that ends in `/`.
     texts: Arc<BTreeMap<String, Arc<str>>>,
-    /// `None` in Kafka's own directory.
+    /// The working directory, or `None` in Kafka's own directory.
     directory: Option<String>,
 }
 
@@ -60,7 +104,7 @@ impl Files {
         self.texts.keys().any(|path| file_name(path) == name)
     }
 
-    /// For a file that is missing. `None` if its name is a misspelling of one that has been written.
+    /// The limit to report for a missing file. There is none if its name is a misspelling of one that has been written.
     pub fn never_written(&self, path: &str) -> Option<Message> {
         let stem = |path: &str| file_name(path).replace(|c: char| c.is_ascii_digit(), "");
         let is_misspelt = self.texts.keys().any(|known| is_typo(&stem(path), &stem(known)));
@@ -75,88 +119,99 @@ impl Files {
         self.directory.as_deref().unwrap_or(KAFKA_HOME)
     }
 
-    /// A drive of Windows is the root.
+    /// Makes a path absolute, and resolves its `.` and `..`. A drive of Windows is the root.
     pub fn absolute(&self, path: &str) -> String {
-        let (start, rest) = match (path.strip_prefix('~'), path.get(1..).and_then(|rest| rest.strip_prefix(':'))) {
-            (Some(rest), _) => (KAFKA_HOME, rest),
-            (_, Some(rest)) => ("", rest),
-            _ => (if path.starts_with(['/', '\\']) { "" } else { self.directory() }, path),
+        let after_drive = path.get(1..).and_then(|rest| rest.strip_prefix(':'));
+        let (start, rest) = if let Some(rest) = path.strip_prefix('~') {
+            (KAFKA_HOME, rest)
+        } else if let Some(rest) = after_drive {
+            ("", rest)
+        } else if path.starts_with(['/', '\\']) {
+            ("", path)
+        } else {
+            (self.directory(), path)
         };
+
         let mut names = Vec::new();
         for name in start.split('/').chain(rest.split(['/', '\\'])) {
             match name {
                 "" | "." => {}
-                ".." => drop(names.pop()),
+                ".." => {
+                    names.pop();
+                }
                 name => names.push(name),
             }
         }
         format!("/{}", names.join("/"))
     }
 
+    /// The text of a file that has been written, or of one of Kafka's sample configurations.
+    ///
     /// A tutorial's directories are not ours, so the only file of that name serves too. `outcome` gets a hint then.
     pub fn text_of(&self, cluster: &dyn ClusterAccess, path: &str, outcome: &mut Outcome) -> Option<String> {
         let absolute = self.absolute(path);
-        let files = &self.texts;
-        let name = file_name(&absolute);
-        let namesakes: Vec<_> = files
-            .iter()
-            .filter(|(known, _)| file_name(known) == name && !name.is_empty())
-            .collect();
-        match (files.get(&absolute), namesakes.as_slice()) {
-            (Some(text), _) => Some(text.to_string()),
-            (None, [(known, text)]) => {
-                outcome.hints.push(message!("console-other-file-read", path, known));
-                Some(text.to_string())
-            }
-            _ if is_node_configuration(name) => {
-                let properties = cluster
-                    .experiment()
-                    .brokers()
-                    .next()?
-                    .properties(cluster.experiment(), simulated_address);
-                let lines = properties.iter().map(|(key, value)| format!("{key}={value}\n"));
-                Some(lines.chain([format!("log.dirs={}\n", LOG_DIRS[0])]).collect())
-            }
-            _ => SAMPLES
-                .iter()
-                .find(|(sample, _)| *sample == name)
-                .map(|(_, text)| (*text).to_owned()),
+        if let Some(text) = self.texts.get(&absolute) {
+            return Some(text.to_string());
         }
+
+        let name = file_name(&absolute);
+        let same_name: Vec<_> = self
+            .texts
+            .iter()
+            .filter(|(known, _)| file_name(known) == name)
+            .collect();
+        if !name.is_empty()
+            && let [(known, text)] = same_name.as_slice()
+        {
+            outcome.hints.push(message!("console-other-file-read", path, known));
+            return Some(text.to_string());
+        }
+
+        if is_node_configuration(name) {
+            return node_configuration(cluster);
+        }
+        let (_, text) = SAMPLES.iter().find(|(sample, _)| *sample == name)?;
+        Some((*text).to_owned())
     }
 
-    /// Their text, as `stdout`.
+    /// Reads the files into the outcome's `stdout`, as `cat` does. `program` is the name in an error.
     pub fn read(&self, cluster: &dyn ClusterAccess, node: Option<i32>, program: &str, paths: &[String]) -> Done {
         let mut outcome = Outcome::default();
         for path in paths.iter().filter(|path| *path != "/dev/null") {
             let text = self.text_of(cluster, path, &mut outcome);
-            if text.is_none() && file_name(path).starts_with("0000") {
+            let is_segment_file = file_name(path).starts_with("0000");
+            if text.is_none() && is_segment_file {
                 let dump = format!("kafka-dump-log.sh --print-data-log --files {}", quote(path));
                 return Ok(Outcome::refusal(message!("console-binary-file")).instead(dump));
             }
-            let text = text.or_else(|| self.on_nodes(cluster).read_from_node(node, path, &mut outcome));
-            let missing = || {
-                Outcome::error(format!("{program}: {path}: No such file or directory"))
+
+            let Some(text) = text.or_else(|| self.on_nodes(cluster).read_from_node(node, path, &mut outcome)) else {
+                let missing = Outcome::error(format!("{program}: {path}: No such file or directory"));
+                return Err(missing
                     .limited(self.never_written(path))
+                    .offer(format!("vi {}", quote(path)))
+                    .into());
             };
-            outcome.stdout += &text.ok_or_else(|| missing().offer(format!("vi {}", quote(path))))?;
+            outcome.stdout += &text;
             check_length(outcome.stdout.len())?;
         }
         Ok(outcome)
     }
 
-    /// Creates or empties it, and returns its absolute path.
-    pub fn open(&mut self, cluster: &dyn ClusterAccess, path: &str, appends: bool) -> Check<(String, Outcome)> {
-        let absolute = self.absolute(path);
+    /// Opens a file for writing, and returns its absolute path. A missing file is created.
+    pub fn open(&mut self, cluster: &dyn ClusterAccess, path: &str, mode: OpenMode) -> Check<(String, Outcome)> {
         let mut outcome = Outcome::default();
-        let text = self
-            .text_of(cluster, path, &mut outcome)
-            .filter(|_| appends)
-            .unwrap_or_default();
-        outcome.hints.retain(|_| appends);
+        let text = match mode {
+            OpenMode::Append => self.text_of(cluster, path, &mut outcome).unwrap_or_default(),
+            OpenMode::Truncate => String::new(),
+        };
+
+        let absolute = self.absolute(path);
         if self.is_directory(&absolute) {
             return Err(message!("console-is-directory", path));
         }
         self.store(absolute.clone(), &text)?;
+
         if is_node_configuration(path) {
             outcome.hints.push(message!("console-file-not-read"));
         }
@@ -164,8 +219,12 @@ impl Files {
     }
 
     pub fn append(&mut self, path: &str, text: &str) -> Check {
+        if text.is_empty() {
+            return Ok(());
+        }
+
         let old = self.texts.get(path).map_or("", |old| old);
-        if text.is_empty() { Ok(()) } else { self.store(path.to_owned(), &format!("{old}{text}")) }
+        self.store(path.to_owned(), &format!("{old}{text}"))
     }
 
     fn store(&mut self, path: String, text: &str) -> Check {
@@ -176,6 +235,7 @@ impl Files {
         if self.texts.len() >= FILES_MAX && !self.texts.contains_key(&path) {
             return Err(message!("console-file-limit", max = FILES_MAX));
         }
+
         Arc::make_mut(&mut self.texts).insert(path, text.into());
         Ok(())
     }
@@ -184,12 +244,12 @@ impl Files {
     fn known_paths(&self) -> BTreeSet<String> {
         let scripts = command_names().into_iter().filter(|name| name.starts_with("kafka-"));
         let samples = SAMPLES.iter().map(|(name, _)| *name).chain(["server.properties"]);
-        let stock = scripts.map(|name| format!("{KAFKA_HOME}/bin/{name}.sh"));
-        let stock = stock.chain(samples.map(|name| format!("{KAFKA_HOME}/config/{name}")));
-        stock
-            .chain([format!("{}/", LOG_DIRS[0])])
-            .chain(self.texts.keys().cloned())
-            .collect()
+
+        let mut paths: BTreeSet<String> = self.texts.keys().cloned().collect();
+        paths.extend(scripts.map(|name| format!("{KAFKA_HOME}/bin/{name}.sh")));
+        paths.extend(samples.map(|name| format!("{KAFKA_HOME}/config/{name}")));
+        paths.insert(format!("{}/", LOG_DIRS[0]));
+        paths
     }
 
     /// Whether bash could find a file for a pattern. A bracket expression is taken to match any character.
@@ -200,20 +260,7 @@ impl Files {
             return true;
         }
 
-        let mut expression = "^".to_owned();
-        let mut chars = absolute.chars();
-        while let Some(c) = chars.next() {
-            match c {
-                '*' => expression += "[^/]*",
-                '?' => expression += "[^/]",
-                '[' if let Some((_, after)) = chars.as_str().split_once(']') => {
-                    expression += "[^/]";
-                    chars = after.trim_start_matches(']').chars();
-                }
-                c => expression += &regex_lite::escape(&c.to_string()),
-            }
-        }
-        let expression = Regex::new(&(expression + "(/|$)"));
+        let expression = Regex::new(&regex_of_pattern(&absolute));
         expression.is_ok_and(|expression| self.known_paths().iter().any(|path| expression.is_match(path)))
     }
 
@@ -221,37 +268,47 @@ impl Files {
         self.known_paths().iter().any(|known| is_below(known, absolute))
     }
 
-    /// The names in one of these directories. That of a directory ends in `/`.
+    /// The names in a directory that is not on a node's disk. The name of a subdirectory ends in `/`.
     pub fn list_directory(&self, path: &str) -> BTreeSet<String> {
         let directory = self.absolute(path).trim_end_matches('/').to_owned() + "/";
-        let below = |known: String| {
-            Some(
-                known
-                    .strip_prefix(&directory)?
-                    .split_inclusive('/')
-                    .next()?
-                    .to_owned(),
-            )
-        };
-        self.known_paths().into_iter().filter_map(below).collect()
+
+        let mut names = BTreeSet::new();
+        for known in self.known_paths() {
+            if let Some(below) = known.strip_prefix(&directory)
+                && let Some(name) = below.split_inclusive('/').next()
+            {
+                names.insert(name.to_owned());
+            }
+        }
+        names
     }
 
-    /// `None` if the path is on a node's disk, or nowhere.
+    /// What `ls` prints for a path. Returns `None` if the path is on a node's disk, or does not exist.
     pub fn ls_text_files(&self, cluster: &dyn ClusterAccess, path: &str, is_long: bool) -> Option<String> {
         let absolute = self.absolute(path);
-        let (parent, name) = absolute.rsplit_once('/').filter(|_| absolute != LOG_DIRS[0])?;
-        let (directory, pattern) = if self.is_directory(&absolute) { (absolute.as_str(), "*") } else { (parent, name) };
+        if absolute == LOG_DIRS[0] {
+            return None;
+        }
+
+        let (directory, pattern) =
+            if self.is_directory(&absolute) { (absolute.as_str(), "*") } else { absolute.rsplit_once('/')? };
         let mut names = self.list_directory(&format!("{directory}/"));
-        names.retain(|name| name == pattern || pattern.contains('*') && matches(pattern, name.trim_end_matches('/')));
-        let entry = |name: &String| {
-            let size = || {
-                self.text_of(cluster, &format!("{directory}/{name}"), &mut Outcome::default())
-                    .unwrap_or_default()
-                    .len()
+        names.retain(|name| name == pattern || (pattern.contains('*') && matches(pattern, name.trim_end_matches('/'))));
+        if names.is_empty() && directory != absolute {
+            return None;
+        }
+
+        let mut listing = String::new();
+        for name in &names {
+            let size = if name.ends_with('/') {
+                None
+            } else {
+                let text = self.text_of(cluster, &format!("{directory}/{name}"), &mut Outcome::default());
+                Some(text.map_or(0, |text| text.len() as u64))
             };
-            list_entry(name.trim_end_matches('/'), is_long, (!name.ends_with('/')).then(|| size() as u64))
-        };
-        (directory == absolute || !names.is_empty()).then(|| names.iter().map(entry).collect())
+            listing += &list_entry(name.trim_end_matches('/'), is_long, size);
+        }
+        Some(listing)
     }
 
     pub fn change_directory(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Outcome {
@@ -261,11 +318,14 @@ impl Files {
             self.directory = Some(absolute);
             return Outcome::default();
         }
-        if absolute.rsplit('/').nth(1).is_some_and(is_log_root) && is_partition(file_name(&absolute)) {
+
+        let is_in_log_root = absolute.rsplit('/').nth(1).is_some_and(is_log_root);
+        if is_in_log_root && is_partition(file_name(&absolute)) {
             return Outcome::error(format!("cd: {path}: No such file or directory"))
                 .limited(message!("console-not-on-brokers", path))
                 .offer(format!("ls {}", LOG_DIRS[0]));
         }
+
         self.directory = None;
         Outcome::remark(message!("console-kafka-home", path = KAFKA_HOME))
     }
@@ -274,44 +334,48 @@ impl Files {
         let [from, to] = call.operands()[..] else {
             return Err(message!("sh-usage", usage = format!("{} FILE FILE", call.name)).into());
         };
-        if file_name(from.trim_end_matches('/')).starts_with("kafka") && !from.ends_with(".properties") {
+
+        let is_installation =
+            file_name(from.trim_end_matches('/')).starts_with("kafka") && !from.ends_with(".properties");
+        if is_installation {
             return Ok(Outcome::ignored().hint(message!("console-installed")));
         }
+
         let read = self.read(cluster, call.node, call.name, &[from.to_owned()])?;
         let to =
             if self.is_directory(&self.absolute(to)) { format!("{to}/{}", file_name(from)) } else { to.to_owned() };
         let from = self.absolute(from);
-        let (to, outcome) = self.open(cluster, &to, false)?;
+
+        let (to, outcome) = self.open(cluster, &to, OpenMode::Truncate)?;
         self.append(&to, &read.stdout)?;
         if call.name == "mv" && from != to {
             Arc::make_mut(&mut self.texts).remove(&from);
         }
+
         Ok(Outcome { hints: [read.hints, outcome.hints].concat(), ..outcome })
     }
 
     pub fn remove(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Done {
-        let has = |option| {
+        let has_option = |option| {
             call.args
                 .iter()
                 .any(|arg| arg.starts_with('-') && arg.contains(option))
         };
+        let is_recursive = has_option('r');
+        let is_forced = has_option('f');
+
         for path in call.operands() {
             let absolute = self.absolute(path);
             let before = self.texts.len();
-            let is_named = |known: &str| match absolute.contains('*') {
-                true => {
-                    matches(&absolute, known) && (has('r') || known.split('/').count() == absolute.split('/').count())
-                }
-                false => known == absolute || has('r') && is_below(known, &absolute),
-            };
-            Arc::make_mut(&mut self.texts).retain(|known, _| !is_named(known));
+            Arc::make_mut(&mut self.texts).retain(|known, _| !is_removed(known, &absolute, is_recursive));
             if self.texts.len() < before {
                 continue;
             }
+
             if self.on_nodes(cluster).is_on_node(call, &absolute) {
                 return Err(message!("console-read-only").into());
             }
-            if !has('f') {
+            if !is_forced {
                 return Ok(Outcome::error(format!("rm: cannot remove '{path}': No such file or directory"))
                     .limited(self.never_written(path)));
             }
@@ -322,9 +386,10 @@ impl Files {
     /// `mkdir` and `touch`.
     pub fn create(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Done {
         for path in call.operands() {
-            match call.name {
-                "mkdir" => self.store(self.absolute(path).trim_end_matches('/').to_owned() + "/", "")?,
-                _ => drop(self.open(cluster, path, true)?),
+            if call.name == "mkdir" {
+                self.store(self.absolute(path).trim_end_matches('/').to_owned() + "/", "")?;
+            } else {
+                self.open(cluster, path, OpenMode::Append)?;
             }
         }
         Ok(Outcome::default())

@@ -16,6 +16,7 @@ impl Arguments {
     }
 }
 
+/// The variables as far as they are known before a line runs.
 struct BeforeRun<'a> {
     console: &'a Console,
     /// The variables that the line sets.
@@ -24,10 +25,12 @@ struct BeforeRun<'a> {
 
 impl Scope for BeforeRun<'_> {
     fn variable(&self, name: &str) -> Option<String> {
+        if self.assigned.contains(&name) {
+            return Some(UNKNOWN.to_owned());
+        }
+
         let value = self.console.variables.get(name, self.console.files.directory());
-        value
-            .filter(|_| !self.assigned.contains(&name))
-            .or_else(|| Some(UNKNOWN.to_owned()))
+        Some(value.unwrap_or_else(|| UNKNOWN.to_owned()))
     }
 
     fn output(&self, _: usize) -> &str {
@@ -38,28 +41,34 @@ impl Scope for BeforeRun<'_> {
 }
 
 impl<'a> BeforeRun<'a> {
+    /// Whether the command may delete the group or change its offsets.
     fn changes(&mut self, command: &'a Command, group: &str) -> bool {
         self.assigned
             .extend(command.assignments.iter().map(|(name, _)| name.as_str()));
+
         let fields = command
             .words
             .iter()
             .flat_map(|word| word.fields(self).unwrap_or_default());
         let words: Vec<String> = fields.map(|field| field.value).collect();
         let Launch { name, args, .. } = Launch::of(&words);
+        if !matches!(ToolKind::from_name(&name), Some(ToolKind::ConsumerGroups | ToolKind::ShareGroups)) {
+            return false;
+        }
+
         let arguments = Arguments::new(args);
-        let may_be_it = |named: &&str| *named == group || named.contains(UNKNOWN);
-        matches!(ToolKind::from_name(&name), Some(ToolKind::ConsumerGroups | ToolKind::ShareGroups))
-            && arguments.changes_group()
-            && (arguments.has("all-groups") || arguments.values("group").iter().any(may_be_it))
+        let may_be_group = |named: &&str| *named == group || named.contains(UNKNOWN);
+        let selects_group = arguments.has("all-groups") || arguments.values("group").iter().any(may_be_group);
+        selects_group && arguments.changes_group()
     }
 }
 
 impl Console {
-    /// For the next line of a terminal.
+    /// Whether `line`, as the next line of terminal `id`, needs the group to have no members.
     pub fn needs_idle_group(&self, id: usize, line: &str, group: &str) -> bool {
         let text = self.continued_command(id).unwrap_or_default().to_owned() + line;
         let Ok(line) = sh::parse(&text) else { return false };
+
         let mut scope = BeforeRun { console: self, assigned: Vec::new() };
         line.script.iter().any(|operation| match operation {
             Operation::Pipeline(commands) => commands.iter().any(|command| scope.changes(command, group)),

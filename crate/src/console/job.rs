@@ -17,7 +17,7 @@ use crate::sh::{Field, Operation, Scope, Script, Statement, Word, unsupported};
 use crate::tools::INTERRUPTED;
 
 const COMMANDS_MAX: usize = 5_000;
-/// Of the arguments, and of what the shell's own commands print.
+/// How many bytes one line may have in its arguments, and in what the shell's own commands print.
 const BYTES_MAX: usize = 8 << 20;
 
 #[derive(Debug, Clone, Default)]
@@ -29,10 +29,12 @@ pub(super) struct Job {
     pub statement: Statement,
     /// The output of the open substitutions, innermost last.
     pub captures: Vec<String>,
+    /// The output of each finished substitution, by its number.
     outputs: BTreeMap<usize, String>,
+    /// The remaining values of each open loop, innermost last.
     loops: Vec<VecDeque<String>>,
     pub pipeline: Pipeline,
-    /// The first in the current pipeline. It counts unless `||` follows.
+    /// The first failure in the current pipeline. It counts unless `||` follows.
     pub failure: Option<CommandFailure>,
     /// The first limit of the console that the current pipeline has met.
     limit: Option<Message>,
@@ -40,8 +42,8 @@ pub(super) struct Job {
     pub hidden_variables: BTreeMap<String, Unset>,
     pub has_process: bool,
     pub reads_terminal: bool,
-    /// A loop prints each hint and offer once.
-    said: BTreeSet<String>,
+    /// The hints and offers that have been printed. A loop prints each only once.
+    printed: BTreeSet<String>,
     /// The lines that have been tried as corrections.
     pub tried: BTreeSet<String>,
     commands: usize,
@@ -53,7 +55,7 @@ impl Job {
         Job { script: Arc::new(script), status, ..Job::default() }
     }
 
-    /// Nothing runs after the current process.
+    /// Skips the rest of the line, so that nothing runs after the current process.
     pub fn abandon(&mut self) {
         self.next = self.script.len();
         self.pipeline.stages.clear();
@@ -63,9 +65,10 @@ impl Job {
         self.next < self.script.len()
     }
 
+    /// Counts commands and bytes against the limits of one line.
     pub fn spend(&mut self, commands: usize, bytes: usize) -> Check {
-        self.commands = self.commands + commands;
-        self.bytes = self.bytes + bytes;
+        self.commands += commands;
+        self.bytes += bytes;
         if self.commands > COMMANDS_MAX || self.bytes > BYTES_MAX {
             let mebibytes = BYTES_MAX >> 20;
             return Err(message!("console-line-limit", max = COMMANDS_MAX, mebibytes));
@@ -84,7 +87,7 @@ pub(super) struct Shell<'a> {
 }
 
 impl Shell<'_> {
-    /// Runs on, unless there was an error, and returns the job to its terminal if it has not ended.
+    /// Continues the job unless `result` is an error, and returns it to its terminal if it has not ended.
     pub fn proceed(mut self, result: Check) {
         if let Err(message) = result.and_then(|()| self.run()) {
             self.fail_trial(&Outcome::refusal(message.clone()));
@@ -97,11 +100,13 @@ impl Shell<'_> {
                 self.stop_process();
             }
         }
+
         // An empty line keeps the status of the one before.
         if !self.job.has_process && !self.job.script.is_empty() {
             self.note_status("");
             self.report_failure();
         }
+
         let terminal = &mut self.console.terminals[self.terminal];
         terminal.status = self.job.status;
         terminal.job = self.job.has_process.then_some(self.job);
@@ -111,7 +116,7 @@ impl Shell<'_> {
         &mut self.console.terminals[self.terminal].outcome
     }
 
-    /// Keeps the status if it is an error. Without a `command`, it is that of the whole statement.
+    /// Records the status as a failure if it is one. An empty `command` stands for the whole statement.
     pub fn note_status(&mut self, command: &str) {
         let job = &mut self.job;
         if !matches!(job.status, 0 | INTERRUPTED) && job.failure.is_none() {
@@ -131,22 +136,23 @@ impl Shell<'_> {
         self.job.limit = self.job.limit.take().or(limit);
     }
 
-    /// Its output is no longer read.
+    /// Interrupts the process, because its output is no longer read.
     pub fn stop_process(&mut self) {
-        if !std::mem::replace(&mut self.job.pipeline.is_closed, true) {
+        if !self.job.pipeline.is_closed {
+            self.job.pipeline.is_closed = true;
             self.give_input(ConsoleInput::Interrupt);
         }
     }
 
     pub fn hint(&mut self, hint: &Message) {
         self.note_limit(as_limit(hint));
-        if self.job.said.insert(hint.to_string()) {
+        if self.job.printed.insert(hint.to_string()) {
             self.console.terminals[self.terminal].hint(hint);
         }
     }
 
     pub fn offer(&mut self, line: String) {
-        if self.job.said.insert(line.clone()) {
+        if self.job.printed.insert(line.clone()) {
             self.console.terminals[self.terminal].push(TerminalLineKind::Offer, line);
         }
     }
@@ -177,12 +183,14 @@ impl Shell<'_> {
                 self.report_failure();
                 self.begin_pipeline(commands)?;
             }
+            // The command after `||` runs, and so handles the failure.
             Operation::SkipIf { has_failed: false, .. } if job.status != 0 => job.failure = None,
+            // The command after `&&` runs.
             Operation::SkipIf { has_failed: true, .. } if job.status == 0 => {}
             Operation::SkipIf { to, .. } | Operation::Jump(to) => job.next = *to,
             Operation::Capture => job.captures.push(String::new()),
             Operation::EndCapture(capture) => {
-                drop(job.outputs.insert(*capture, job.captures.pop().unwrap_or_default()))
+                job.outputs.insert(*capture, job.captures.pop().unwrap_or_default());
             }
             Operation::BeginLoop(words) => {
                 let fields = self.expand(words)?;
@@ -196,7 +204,10 @@ impl Shell<'_> {
                     job.spend(0, value.len() + 1)?;
                     self.console.variables.set(variable, &value)?;
                 }
-                None => (job.next, _) = (*end, job.loops.pop()),
+                None => {
+                    job.loops.pop();
+                    job.next = *end;
+                }
             },
         }
         Ok(())
@@ -208,6 +219,7 @@ impl Shell<'_> {
             if word.is_split() && self.variable("IFS").is_some() {
                 return Err(unsupported("IFS", message!("sh-use-words")));
             }
+
             let more = word.fields(self)?;
             self.job
                 .spend(0, more.iter().map(|field| field.value.len() + 1).sum())?;
@@ -216,12 +228,10 @@ impl Shell<'_> {
         Ok(fields)
     }
 
-    /// Bash leaves a pattern as it is if no file matches, and so does the console.
+    /// Refuses a pattern that bash would expand. If no file matches, bash leaves it as it is, and so does the console.
     pub fn refuse_file_patterns(&self, fields: &[Field]) -> Check {
-        match fields
-            .iter()
-            .find(|field| field.is_pattern && self.console.files.may_match(&field.value))
-        {
+        let would_expand = |field: &&Field| field.is_pattern && self.console.files.may_match(&field.value);
+        match fields.iter().find(would_expand) {
             Some(pattern) => Err(unsupported(&pattern.value, message!("sh-use-file-names"))),
             None => Ok(()),
         }

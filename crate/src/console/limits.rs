@@ -2,7 +2,7 @@
 
 use crate::message::{Id, Message, ids};
 
-/// With any of these, the command may well work on its author's machine.
+/// The messages that name a limit of the console. The command may well work on its author's machine.
 const LIMITS: &[Id] = ids![
     "console-binary-file",
     "console-docker-usage",

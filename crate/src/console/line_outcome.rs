@@ -6,28 +6,29 @@ use crate::message::Message;
 use crate::sh::Repair;
 use crate::tools::{RunningConsumer, ToolActivity};
 
-/// Of one line, which may be a long loop.
+/// How many failures are kept for one line, which may be a long loop.
 const FAILURES_MAX: usize = 8;
 
 #[derive(Debug, Clone, Default, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct LineOutcome {
-    /// It is running, and is not waiting for a line.
+    /// Whether the line is running, and is not waiting for input.
     pub(super) is_busy: bool,
-    /// It has a command that is neither a comment nor an installation step.
+    /// Whether the line has a command that is neither a comment nor an installation step.
     pub(super) has_run: bool,
-    /// As with `set -o pipefail`, a command in front of a pipe counts. One in front of `||` does not, nor does Ctrl-C.
+    /// The commands that have failed. As with `set -o pipefail`, one in front of a pipe counts. One in front of `||`
+    /// does not, nor does Ctrl-C.
     pub(super) failures: Vec<CommandFailure>,
     pub(super) repairs: Vec<Repair>,
     /// The line as bash needs it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) repaired: Option<String>,
-    /// The first that the console has offered in place of a command that failed.
+    /// The first correction that the console has offered in place of a command that failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) correction: Option<String>,
     pub(super) sent: u64,
-    /// `None` unless it has started a consumer.
+    /// How many records the line's consumers have received, if it has started any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) received: Option<u64>,
     pub(super) is_reduced: bool,
@@ -38,10 +39,10 @@ pub struct LineOutcome {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub(super) struct CommandFailure {
-    /// As it was written.
+    /// The command as it was written.
     pub command: String,
     pub status: i32,
-    /// A line of an error after which a tool has gone on. `status` is 0 then.
+    /// A line of an error after which a tool has continued. `status` is 0 then.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
     /// What the console lacks, if that is the cause.

@@ -25,7 +25,7 @@ pub(super) const LOG_DIRS: [&str; 5] = [
 
 /// The terminal shows no more of a dump, so that its start is still there.
 const DUMP_LINES_MAX: usize = LINES_MAX - 10;
-/// A longer dump fails.
+/// A dump of more bytes than this fails.
 const DUMP_BYTES_MAX: usize = 4 << 20;
 
 /// A node's files as its container shows them.
@@ -50,21 +50,28 @@ impl<'a> Container<'a> {
     /// The disk's name for a path. Of another machine's path, it keeps the partition's directory and the file.
     fn resolve(self, path: &str) -> String {
         let path = self.files.absolute(path);
-        let mut roots = LOG_DIRS
+        for root in LOG_DIRS
             .into_iter()
-            .chain([self.server.config().metadata_log_dir.as_str()]);
-        let below = roots.find_map(|root| {
-            path.strip_prefix(root)
-                .filter(|rest| rest.is_empty() || rest.starts_with('/'))
-        });
-        let names: Vec<&str> = path.split('/').collect();
+            .chain([self.server.config().metadata_log_dir.as_str()])
+        {
+            if let Some(below) = path.strip_prefix(root)
+                && (below.is_empty() || below.starts_with('/'))
+            {
+                return below.trim_start_matches('/').to_owned();
+            }
+        }
+
+        // Other log directories keep their absolute paths.
         let disk = self.server.disk();
-        match (below, names.iter().rposition(|name| is_log_root(name) || is_partition(name))) {
-            (Some(below), _) => below.trim_start_matches('/').to_owned(),
-            // Other log directories keep their absolute paths.
-            _ if disk.exists(&path) || disk.list(&path).is_ok_and(|names| !names.is_empty()) => path,
-            (_, Some(last)) => names[last + usize::from(is_log_root(names[last]))..].join("/"),
-            _ => path,
+        if disk.exists(&path) || disk.list(&path).is_ok_and(|names| !names.is_empty()) {
+            return path;
+        }
+
+        let names: Vec<&str> = path.split('/').collect();
+        match names.iter().rposition(|name| is_log_root(name) || is_partition(name)) {
+            Some(root) if is_log_root(names[root]) => names[root + 1..].join("/"),
+            Some(partition) => names[partition..].join("/"),
+            None => path,
         }
     }
 
@@ -80,10 +87,13 @@ impl<'a> Container<'a> {
     /// The paths that a path with `*` stands for, as the shell expands it.
     fn expand(self, pattern: &str) -> Vec<String> {
         let Some(star) = pattern.find('*') else {
-            return Vec::from_iter(self.exists(pattern).then(|| pattern.to_owned()));
+            return if self.exists(pattern) { vec![pattern.to_owned()] } else { Vec::new() };
         };
+
+        // `name` is the first component that has a star.
         let (directory, rest) = pattern.split_at(pattern[..star].rfind('/').map_or(0, |slash| slash + 1));
         let (name, below) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
+
         let entries = self.list(if is_partition(name) { LOG_DIRS[0] } else { directory });
         let found = entries.into_iter().filter(|entry| matches(name, entry));
         found
@@ -93,23 +103,30 @@ impl<'a> Container<'a> {
 
     /// Says which node was read, unless the command named it.
     fn describe(self, named: Option<i32>, path: &str) -> Option<Message> {
-        let own = format!("{}/{}", LOG_DIRS[0], self.resolve(path));
-        named
-            .is_none()
-            .then(|| message!("console-read-on-broker", path = own.trim_end_matches('/'), node = self.node))
+        if named.is_some() {
+            return None;
+        }
+
+        let on_broker = format!("{}/{}", LOG_DIRS[0], self.resolve(path));
+        Some(message!("console-read-on-broker", path = on_broker.trim_end_matches('/'), node = self.node))
     }
 
     fn dump(self, args: &[String]) -> Outcome {
         let mut outcome = Outcome::default();
         let is_too_long = |outcome: &Outcome| outcome.stdout.len() + outcome.stderr.len() > DUMP_BYTES_MAX;
         let status = dump_log::try_run(args, &mut self.copy(), &mut |stream, text| {
-            *if stream == Stream::Stdout { &mut outcome.stdout } else { &mut outcome.stderr } += text;
+            match stream {
+                Stream::Stdout => outcome.stdout += text,
+                Stream::Stderr => outcome.stderr += text,
+            }
             if is_too_long(&outcome) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         });
+
         outcome.status = match status {
             Ok(status) => status,
-            Err(error) => return Outcome::own_error(error),
+            Err(error) => return Outcome::translated_error(error),
         };
+
         if !is_too_long(&outcome) {
             return outcome;
         }
@@ -122,20 +139,27 @@ impl<'a> Container<'a> {
     }
 }
 
+/// Whether a name matches a pattern in which each `*` stands for any text. The pattern must have a `*`.
 pub(super) fn matches(pattern: &str, name: &str) -> bool {
     let mut parts = pattern.split('*');
-    let first = parts.next().unwrap_or_default();
-    let last = parts.next_back().unwrap_or_default();
-    let middle = name.strip_prefix(first).and_then(|rest| rest.strip_suffix(last));
-    middle
-        .and_then(|middle| parts.try_fold(middle, |rest, part| Some(rest.split_once(part)?.1)))
-        .is_some()
+    let prefix = parts.next().unwrap_or_default();
+    let suffix = parts.next_back().unwrap_or_default();
+    let Some(mut rest) = name.strip_prefix(prefix).and_then(|rest| rest.strip_suffix(suffix)) else { return false };
+
+    for part in parts {
+        let Some((_, after)) = rest.split_once(part) else { return false };
+        rest = after;
+    }
+    true
 }
 
 /// A line of `ls`. A directory has no size.
 pub(super) fn list_entry(name: &str, is_long: bool, size: Option<u64>) -> String {
+    if !is_long {
+        return format!("{name}\n");
+    }
+
     match size {
-        _ if !is_long => format!("{name}\n"),
         Some(size) => format!("-rw-r--r-- 1 kafka kafka {size:>10} {name}\n"),
         None => format!("drwxr-xr-x 2 kafka kafka {:>10} {name}\n", 4096),
     }
@@ -149,10 +173,8 @@ struct DiskCopy<'a> {
 
 impl DiskCopy<'_> {
     fn size(&mut self, path: &str) -> Option<u64> {
-        self.disk
-            .open(&self.container.resolve(path), false)
-            .and_then(|file| self.disk.len(file))
-            .ok()
+        let file = self.disk.open(&self.container.resolve(path), false).ok()?;
+        self.disk.len(file).ok()
     }
 }
 
@@ -184,6 +206,7 @@ impl NodeFiles<'_> {
                 .filter_map(|node| container(node.id))
         };
         let has_path = |container: &Container<'_>| paths.iter().any(|path| !container.expand(path).is_empty());
+
         let found = node
             .and_then(container)
             .or_else(|| brokers().find(has_path))
@@ -201,13 +224,14 @@ impl NodeFiles<'_> {
             .is_ok_and(|container| !container.list(path).is_empty())
     }
 
-    /// A checkpoint or another small file of a log directory.
+    /// Reads a checkpoint or another small file of a log directory.
     pub fn read_from_node(&self, node: Option<i32>, path: &str, outcome: &mut Outcome) -> Option<String> {
         let container = self.files_of(node, &[path]).ok()?;
         let mut copy = container.copy();
         let length = copy.size(path)?.min(TEXT_BYTES_MAX as u64 + 1);
         let file = copy.disk.open(&container.resolve(path), false).ok()?;
         let bytes = copy.disk.read(file, 0, length).ok()?;
+
         outcome.hints.extend(container.describe(node, path));
         Some(String::from_utf8_lossy(&bytes).into_owned())
     }
@@ -217,20 +241,22 @@ impl NodeFiles<'_> {
         if flags().any(|flag| !flag[1..].chars().all(|c| "lah1rt".contains(c))) {
             return Err(message!("sh-only", usage = "ls [-lah] [PATH]...").into());
         }
+
         let is_long = call.name != "ls" || flags().any(|flag| flag.contains('l'));
-        let patterns = Some(call.operands())
-            .filter(|paths| !paths.is_empty())
-            .unwrap_or(vec!["."]);
+        let mut patterns = call.operands();
+        if patterns.is_empty() {
+            patterns.push(".");
+        }
+
         let container = self.files_of(call.node, &patterns)?;
         let mut outcome = Outcome::default();
-        let mut copy = is_long.then(|| container.copy());
         let mut paths = Vec::new();
-        let mut size = |path: &str| copy.as_mut()?.size(path);
         for pattern in patterns {
             if let Some(listing) = self.files.ls_text_files(self.cluster, pattern, is_long) {
                 outcome.stdout += &listing;
                 continue;
             }
+
             let found = container.expand(&pattern.replace('\\', "/"));
             if found.is_empty() {
                 let error = Outcome::error(format!("ls: cannot access '{pattern}': No such file or directory"));
@@ -241,21 +267,30 @@ impl NodeFiles<'_> {
             outcome.hints.extend(container.describe(call.node, pattern));
             paths.extend(found);
         }
-        let mut directories = Vec::new();
+
+        // Only a long listing needs the sizes, and so a copy of the disk.
+        let mut copy = is_long.then(|| container.copy());
+        let mut size = |path: &str| copy.as_mut()?.size(path);
+        let mut sections = Vec::new();
         for path in paths.iter().take(LINES_MAX) {
             let names = container.list(path);
             if names.is_empty() {
                 outcome.stdout += &list_entry(path, is_long, size(path));
                 continue;
             }
+
             let heading = if paths.len() > 1 { format!("{path}:\n") } else { String::new() };
             let entries = names
                 .iter()
                 .map(|name| list_entry(name, is_long, size(&format!("{path}/{name}"))));
-            directories.push(heading + &entries.collect::<String>());
+            sections.push(heading + &entries.collect::<String>());
         }
-        let files = Some(outcome.stdout).filter(|files| !files.is_empty());
-        Ok(Outcome { stdout: files.into_iter().chain(directories).collect::<Vec<_>>().join("\n"), ..outcome })
+
+        // Files come before directories.
+        if !outcome.stdout.is_empty() {
+            sections.insert(0, outcome.stdout);
+        }
+        Ok(Outcome { stdout: sections.join("\n"), ..outcome })
     }
 
     pub fn dump_log(&self, call: &Call<'_>) -> Done {
@@ -269,55 +304,74 @@ impl NodeFiles<'_> {
         }
 
         let container = self.files_of(call.node, &paths)?;
-        let expanded = |path: &&str| Some(container.expand(path)).filter(|found| !found.is_empty());
-        let found: Vec<String> = paths
-            .iter()
-            .flat_map(|path| expanded(path).unwrap_or(vec![(*path).to_owned()]))
-            .collect();
-        let args = arguments
-            .0
-            .iter()
-            .map(|field| if field.value == given { found.join(",") } else { field.value.clone() });
-        let args: Vec<String> = args.collect();
+        let mut files = Vec::new();
+        let mut first_missing = None;
+        for path in &paths {
+            let found = container.expand(path);
+            if found.is_empty() {
+                first_missing.get_or_insert(*path);
+                files.push((*path).to_owned());
+            }
+            files.extend(found);
+        }
+
+        let mut args = arguments.words();
+        for arg in args.iter_mut().filter(|arg| **arg == given) {
+            *arg = files.join(",");
+        }
         let mut outcome = container.dump(&args);
 
         // Kafka's tool only warns of a file that it does not know, and exits with 0.
         if outcome.status == 0 && !args.iter().flat_map(|arg| arg.split(',')).any(dump_log::is_dumped) {
             outcome.error = outcome.stderr.lines().next().map(str::to_owned);
         }
-        if call.prints_to_terminal
-            && let Some((end, _)) = outcome.stdout.match_indices('\n').nth(DUMP_LINES_MAX - 1)
-            && end + 1 < outcome.stdout.len()
-        {
-            outcome.stdout.truncate(end + 1);
+        if call.prints_to_terminal {
+            truncate_dump(&mut outcome);
+        }
+
+        let Some(missing) = first_missing else {
             outcome
                 .hints
-                .push(message!("console-dump-truncated", max = DUMP_LINES_MAX));
-        }
-        match paths.iter().find(|path| expanded(path).is_none()) {
-            None => outcome
-                .hints
-                .extend(paths.iter().filter_map(|path| container.describe(call.node, path))),
-            Some(missing) => {
-                outcome
-                    .hints
-                    .push(message!("console-not-on-brokers", path = container.resolve(missing)));
-                let extension = file_name(missing)
-                    .rsplit_once('.')
-                    .map_or("log", |(_, extension)| extension);
-                let partition = missing
-                    .rsplit('/')
-                    .nth(1)
-                    .filter(|name| is_partition(name) && self.is_on_node(call, name));
-                let partition = partition.map_or_else(|| format!("{}-0", self.cluster.example_topic()), str::to_owned);
-                arguments.replace("files", &["--files", &format!("{}/{partition}/*.{extension}", LOG_DIRS[0])]);
-                outcome = match self.is_on_node(call, &partition) {
-                    true => outcome.correct(arguments.after(&program)),
-                    false => outcome
-                        .offer("echo hello | kafka-console-producer.sh --bootstrap-server localhost:9092 --topic test"),
-                };
+                .extend(paths.iter().filter_map(|path| container.describe(call.node, path)));
+            return Ok(outcome);
+        };
+        outcome
+            .hints
+            .push(message!("console-not-on-brokers", path = container.resolve(missing)));
+        Ok(match self.similar_files(call, missing) {
+            Some(pattern) => {
+                arguments.replace("files", &["--files", &pattern]);
+                outcome.correct(arguments.after(&program))
             }
-        }
-        Ok(outcome)
+            None => {
+                outcome.offer("echo hello | kafka-console-producer.sh --bootstrap-server localhost:9092 --topic test")
+            }
+        })
+    }
+
+    /// A pattern for the files with the extension of a missing one: in its partition, or else in an existing one.
+    fn similar_files(&self, call: &Call<'_>, missing: &str) -> Option<String> {
+        let extension = file_name(missing)
+            .rsplit_once('.')
+            .map_or("log", |(_, extension)| extension);
+        let partition = match missing.rsplit('/').nth(1) {
+            Some(name) if is_partition(name) && self.is_on_node(call, name) => name.to_owned(),
+            _ => format!("{}-0", self.cluster.example_topic()),
+        };
+
+        self.is_on_node(call, &partition)
+            .then(|| format!("{}/{partition}/*.{extension}", LOG_DIRS[0]))
+    }
+}
+
+/// Cuts a dump after [`DUMP_LINES_MAX`] lines.
+fn truncate_dump(outcome: &mut Outcome) {
+    let Some((last_break, _)) = outcome.stdout.match_indices('\n').nth(DUMP_LINES_MAX - 1) else { return };
+
+    if last_break + 1 < outcome.stdout.len() {
+        outcome.stdout.truncate(last_break + 1);
+        outcome
+            .hints
+            .push(message!("console-dump-truncated", max = DUMP_LINES_MAX));
     }
 }

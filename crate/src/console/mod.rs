@@ -81,7 +81,7 @@ pub(crate) struct Console {
     variables: Variables,
     node_starts: NodeStarts,
     history: History,
-    /// In a [`DryRun`], what the current line would have done.
+    /// What the current line would have done. Only a [`DryRun`] has it.
     dry_line: Option<Box<DryLine>>,
 }
 
@@ -90,7 +90,7 @@ impl Console {
         self.files.extend(files);
     }
 
-    /// For the rest of the run.
+    /// Makes containers exit and boot at once, for the rest of the run.
     pub fn remove_container_delays(&mut self) {
         self.node_starts.are_containers_instant = true;
     }
@@ -138,10 +138,12 @@ impl Console {
     pub fn enter_line(&mut self, cluster: &mut dyn ClusterAccess, id: usize, line: String, event: EventId) {
         let Some(terminal) = self.terminals.get_mut(id) else { return };
         let line = with_line_feeds(line.strip_suffix('\r').unwrap_or(&line));
+
         match &terminal.job {
             Some(job) if job.reads_terminal => {
-                line.split('\n')
-                    .for_each(|line| terminal.push(TerminalLineKind::Input, line.to_owned()));
+                for line in line.split('\n') {
+                    terminal.push(TerminalLineKind::Input, line.to_owned());
+                }
                 self.give_lines(cluster, id, &format!("{line}\n"), event);
             }
             _ => {
@@ -155,40 +157,34 @@ impl Console {
         while self.terminals[id].job.is_none()
             && let Some(line) = self.terminals[id].typed_ahead.pop_front()
         {
-            let terminal = &mut self.terminals[id];
-            let is_new = terminal.continued.is_empty();
-            let text = std::mem::take(&mut terminal.continued) + &line;
-            terminal.editing = None;
-            terminal.outcome = LineOutcome::default();
-            match is_new {
-                true => terminal.push(TerminalLineKind::Command, sh::without_prompt(&line).to_owned()),
-                false => terminal.push(TerminalLineKind::Input, line),
-            }
-            match sh::parse(&text) {
-                Err(SyntaxError::Incomplete | SyntaxError::IncompleteUnsupported(_)) => {
-                    terminal.continued = text + "\n"
-                }
-                Err(SyntaxError::Invalid(message)) => {
-                    terminal.status = 1;
-                    let failure = CommandFailure::exit(sh::without_prompt(&text), 1);
-                    terminal
-                        .outcome
-                        .add_failure(CommandFailure { limit: limits::as_limit(&message), ..failure });
-                    terminal.trial.iter_mut().for_each(|trial| *trial = Trial::INVALID);
-                    terminal.hint(&message);
-                    pasted_characters(&text)
-                        .iter()
-                        .for_each(|pasted| terminal.hint(pasted));
-                }
-                Ok(Line { script, repairs, repaired }) => {
-                    terminal.outcome = LineOutcome { repairs, repaired, ..LineOutcome::default() };
-                    let remarks = if script.is_empty() { absent::commented_command(&text) } else { Outcome::default() };
-                    terminal.job = Some(Job::new(script, terminal.status));
-                    self.with_job(cluster, id, event, |shell| {
-                        shell.hinted(remarks);
-                        Ok(())
-                    });
-                }
+            self.run_line(cluster, id, line, event);
+        }
+    }
+
+    fn run_line(&mut self, cluster: &mut dyn ClusterAccess, id: usize, line: String, event: EventId) {
+        let terminal = &mut self.terminals[id];
+        terminal.editing = None;
+        terminal.outcome = LineOutcome::default();
+
+        let is_new_command = terminal.continued.is_empty();
+        let text = std::mem::take(&mut terminal.continued) + &line;
+        if is_new_command {
+            terminal.push(TerminalLineKind::Command, sh::without_prompt(&line).to_owned());
+        } else {
+            terminal.push(TerminalLineKind::Input, line);
+        }
+
+        match sh::parse(&text) {
+            Err(SyntaxError::Incomplete | SyntaxError::IncompleteUnsupported(_)) => terminal.continued = text + "\n",
+            Err(SyntaxError::Invalid(message)) => report_syntax_error(terminal, &text, &message),
+            Ok(Line { script, repairs, repaired }) => {
+                terminal.outcome = LineOutcome { repairs, repaired, ..LineOutcome::default() };
+                let remarks = if script.is_empty() { absent::commented_command(&text) } else { Outcome::default() };
+                terminal.job = Some(Job::new(script, terminal.status));
+                self.with_job(cluster, id, event, |shell| {
+                    shell.print_remarks(remarks);
+                    Ok(())
+                });
             }
         }
     }
@@ -211,14 +207,17 @@ impl Console {
         let Some(terminal) = self.terminals.get_mut(id) else { return };
         terminal.continued = String::new();
         terminal.editing = None;
+
         match signal {
             Signal::Interrupt => {
                 terminal.echo_interrupt();
                 terminal.typed_ahead.clear();
-                terminal.job.iter_mut().for_each(Job::abandon);
-                self.terminals[id].give_input(cluster, ConsoleInput::Interrupt, event);
+                if let Some(job) = &mut terminal.job {
+                    job.abandon();
+                }
+                terminal.give_input(cluster, ConsoleInput::Interrupt, event);
             }
-            Signal::EndOfInput => self.terminals[id].give_input(cluster, ConsoleInput::EndOfInput, event),
+            Signal::EndOfInput => terminal.give_input(cluster, ConsoleInput::EndOfInput, event),
         }
     }
 
@@ -230,6 +229,7 @@ impl Console {
             if change == Some(Change::Booted(process)) {
                 self.terminals[id].on_booted(cluster, event);
             }
+
             let outputs = replies.iter().filter_map(|(from, _, reply)| match reply {
                 Reply::Console(output) if *from == process => Some(output),
                 _ => None,
@@ -242,6 +242,7 @@ impl Console {
                 }
             }
         }
+
         if let Some(Change::Exited { process, .. }) = change {
             self.node_commands(cluster).restart_if_wanted(process, event);
         }
@@ -260,7 +261,23 @@ impl Console {
     }
 }
 
-/// Unusual spaces separate words here, so they cause no error.
+fn report_syntax_error(terminal: &mut Terminal, text: &str, message: &Message) {
+    let failure = CommandFailure::exit(sh::without_prompt(text), 1);
+    terminal.status = 1;
+    terminal
+        .outcome
+        .add_failure(CommandFailure { limit: limits::as_limit(message), ..failure });
+    if let Some(trial) = &mut terminal.trial {
+        *trial = Trial::INVALID;
+    }
+
+    terminal.hint(message);
+    if let Some(pasted) = pasted_characters(text) {
+        terminal.hint(&pasted);
+    }
+}
+
+/// A hint about typographic characters in a pasted line. Unusual spaces separate words here, so they cause no error.
 fn pasted_characters(line: &str) -> Option<Message> {
     Pasted::find_in_any_text(&line.replace(char::is_whitespace, " ")).map(|pasted| message!("console-pasted", pasted))
 }

@@ -12,13 +12,21 @@ use crate::ordered::BTreeMap;
 use crate::sim::{ProcessId, ProcessState};
 use crate::tools::command_line::DockerVerb;
 
-/// Until a fault has been applied.
+/// How long the next command waits, so that a fault has been applied.
 pub(super) const SETTLING: Duration = Duration::from_ms(1);
 
-/// Those of the experiment `acks-0`. A killed container's kernel accepts data for a moment. A start needs a JVM, and waits
-/// until the broker's previous session has expired.
+/// How long a killed container's kernel still accepts data. The value is that of the experiment `acks-0`.
 const CONTAINER_EXIT: Duration = Duration::from_ms(100);
+/// How long a container takes to start, as in `acks-0`. It needs a JVM, and waits until the broker's previous session
+/// has expired.
 const CONTAINER_BOOT: Duration = Duration::from_ms(14_300);
+
+/// The exit code of a killed container: 128 + SIGKILL.
+const KILLED: i32 = 137;
+
+/// The verbs that only set up or inspect an installation.
+const SETUP_VERBS: [&str; 11] =
+    ["", "version", "info", "run", "pull", "build", "images", "network", "volume", "apply", "create"];
 
 /// What the console remembers about starting nodes.
 #[derive(Clone, Default)]
@@ -39,12 +47,12 @@ pub(super) struct NodeCommands<'a> {
 }
 
 impl NodeCommands<'_> {
-    /// A node that is shutting down starts when it has exited.
+    /// Gives a node a command. A start of a node that is still shutting down waits until it has exited.
     pub fn command(&mut self, call: &Call<'_>, node: i32, command: NodeCommand, delay: Duration) -> Check {
         match self.cluster.command_node(node, command, delay, call.event) {
             Ok(()) => self.record(call.terminal, ConsoleEventKind::Node { node, command, delay }),
             Err(_) if command == NodeCommand::Start && self.cluster.is_stopped(node) => {
-                _ = self.starts.pending.insert(node, delay)
+                self.starts.pending.insert(node, delay);
             }
             Err(obstacle) => return Err(obstacle),
         }
@@ -56,18 +64,21 @@ impl NodeCommands<'_> {
     }
 
     pub fn restart_if_wanted(&mut self, exited: ProcessId, event: EventId) {
-        let node = self
+        let Some(node) = self
             .cluster
             .nodes()
             .iter()
             .find(|node| node.process == exited)
-            .map(|node| node.id);
-        if let Some(node) = node
-            && let Some(delay) = self.starts.pending.remove(&node)
-            && self
-                .cluster
-                .command_node(node, NodeCommand::Start, delay, event)
-                .is_ok()
+            .map(|node| node.id)
+        else {
+            return;
+        };
+        let Some(delay) = self.starts.pending.remove(&node) else { return };
+
+        if self
+            .cluster
+            .command_node(node, NodeCommand::Start, delay, event)
+            .is_ok()
         {
             self.record(0, ConsoleEventKind::Node { node, command: NodeCommand::Start, delay });
         }
@@ -77,32 +88,68 @@ impl NodeCommands<'_> {
         let verb = call.args.first().map_or("", String::as_str);
         let operands = call.operands();
         let names = operands.get(1..).unwrap_or_default();
-        let is_compose = call.program.iter().any(|field| field.value.ends_with("compose"));
-        let command = match verb {
-            "ps" | "ls" | "get" => return Ok(Outcome::text(self.docker_ps())),
-            "logs" => return Ok(Outcome::refusal(message!("console-no-server-log")).offer("docker ps")),
-            "" | "version" | "info" | "run" | "pull" | "build" | "images" | "network" | "volume" | "apply"
-            | "create" => {
-                return Ok(Outcome::ignored().hint(message!("console-installed")));
-            }
-            "up" if !self
+
+        let are_all_running = || {
+            !self
                 .cluster
                 .node_ids()
                 .iter()
-                .any(|node| self.cluster.is_stopped(*node)) =>
-            {
-                return Ok(Outcome::ignored().hint(message!("console-installed")));
-            }
+                .any(|node| self.cluster.is_stopped(*node))
+        };
+        if SETUP_VERBS.contains(&verb) || (verb == "up" && are_all_running()) {
+            return Ok(Outcome::ignored().hint(message!("console-installed")));
+        }
+
+        let is_compose = call.program.iter().any(|field| field.value.ends_with("compose"));
+        let has_options = names.len() + 1 != call.args.len();
+        let is_supported = !has_options && (is_compose || !names.is_empty());
+        let command = match verb {
+            "ps" | "ls" | "get" => return Ok(Outcome::text(self.docker_ps())),
+            "logs" => return Ok(Outcome::refusal(message!("console-no-server-log")).offer("docker ps")),
             "up" => NodeCommand::Start,
             "down" | "restart" => NodeCommand::ShutDown,
-            _ => match DockerVerb::named(verb).filter(|_| names.len() + 1 == call.args.len()) {
-                Some(verb) if is_compose || !names.is_empty() => verb.into(),
-                _ => return Ok(Outcome::refusal(message!("console-docker-usage")).offer("docker ps")),
-            },
+            _ if is_supported && let Some(verb) = DockerVerb::named(verb) => verb.into(),
+            _ => return Ok(Outcome::refusal(message!("console-docker-usage")).offer("docker ps")),
         };
+
         let mut outcome = Outcome { pause: (!call.is_last).then_some(SETTLING), ..Outcome::default() };
-        let delay = match verb {
-            _ if self.starts.are_containers_instant => Duration::ZERO,
+        let delay = self.container_delay(verb, &mut outcome);
+        for name in self.container_names(names, command) {
+            if name.contains("zookeeper") || name.starts_with("zk") {
+                outcome.hints.push(message!("console-no-zookeeper"));
+                continue;
+            }
+
+            let failed =
+                |why: Message| Outcome::translated_error(message!("console-docker-error", why)).offer("docker ps");
+            let Some(node) = self.cluster.container(&name) else {
+                let missing = failed(Message::verbatim(format!("No such container: {name}")));
+                return Err(missing.limited(message!("console-no-container", name)).into());
+            };
+
+            let command = if verb == "restart" && self.cluster.is_stopped(node) { NodeCommand::Start } else { command };
+            self.command(call, node, command, delay).map_err(failed)?;
+            if verb == "restart" && command == NodeCommand::ShutDown {
+                self.starts.pending.insert(node, Duration::ZERO);
+            }
+            outcome.stdout += &format!("{name}\n");
+        }
+
+        if verb == "down" {
+            outcome = outcome
+                .hint(message!("console-data-kept"))
+                .offer("docker compose up -d");
+        }
+        Ok(outcome)
+    }
+
+    /// How long the verb takes to have its effect. `outcome` gets a hint about a delay.
+    fn container_delay(&self, verb: &str, outcome: &mut Outcome) -> Duration {
+        if self.starts.are_containers_instant {
+            return Duration::ZERO;
+        }
+
+        match verb {
             "kill" => {
                 outcome
                     .hints
@@ -117,59 +164,43 @@ impl NodeCommands<'_> {
                 CONTAINER_BOOT
             }
             _ => Duration::ZERO,
-        };
-        let applies = |node: &&ServerNode| self.cluster.is_stopped(node.id) == (command == NodeCommand::Start);
-        let all = self
-            .cluster
-            .experiment()
-            .cluster
-            .nodes
-            .iter()
-            .filter(applies)
-            .map(ServerNode::host);
-        let names: Vec<String> =
-            if names.is_empty() { all.collect() } else { names.iter().map(|name| (*name).to_owned()).collect() };
-        for name in names {
-            if name.contains("zookeeper") || name.starts_with("zk") {
-                outcome.hints.push(message!("console-no-zookeeper"));
-                continue;
-            }
-            let failed = |why: Message| Outcome::own_error(message!("console-docker-error", why)).offer("docker ps");
-            let node = self.cluster.container(&name).ok_or_else(|| {
-                failed(Message::verbatim(format!("No such container: {name}")))
-                    .limited(message!("console-no-container", name))
-            })?;
-            let command = if verb == "restart" && self.cluster.is_stopped(node) { NodeCommand::Start } else { command };
-            self.command(call, node, command, delay).map_err(failed)?;
-            if verb == "restart" && command == NodeCommand::ShutDown {
-                self.starts.pending.insert(node, Duration::ZERO);
-            }
-            outcome.stdout += &format!("{name}\n");
         }
-        Ok(if verb == "down" {
-            outcome
-                .hint(message!("console-data-kept"))
-                .offer("docker compose up -d")
-        } else {
-            outcome
-        })
     }
 
-    /// Includes the nodes that are down, like `docker ps -a`.
+    /// The named containers, or else all that the command applies to: the stopped ones for a start, or the running ones.
+    fn container_names(&self, named: &[&str], command: NodeCommand) -> Vec<String> {
+        if !named.is_empty() {
+            return named.iter().map(|name| (*name).to_owned()).collect();
+        }
+
+        let is_start = command == NodeCommand::Start;
+        let nodes = self.cluster.experiment().cluster.nodes.iter();
+        nodes
+            .filter(|node| self.cluster.is_stopped(node.id) == is_start)
+            .map(ServerNode::host)
+            .collect()
+    }
+
+    /// The table of `docker ps`. Like `docker ps -a`, it includes the nodes that are down.
     fn docker_ps(&self) -> String {
         let mut table = format!("{:<15}{:<15}{:<20}STATUS\n", "NAMES", "IMAGE", "ROLES");
         for node in &self.cluster.experiment().cluster.nodes {
             let Some(process) = self.cluster.node(node.id) else { continue };
-            let roles = node.roles.iter().copied().map(Role::name);
             let Some(run) = process.last_run else { continue };
+
             let seconds = |since| self.cluster.now().since(since).as_ms() / 1_000;
             let status = match (process.state, run.dead_at) {
-                // 128 + SIGKILL.
-                (_, Some(at)) => format!("Exited ({}) {} seconds ago", run.exit_code.unwrap_or(137), seconds(at)),
+                (_, Some(at)) => format!("Exited ({}) {} seconds ago", run.exit_code.unwrap_or(KILLED), seconds(at)),
                 (ProcessState::Stopped, _) => format!("Up {} seconds (Paused)", seconds(run.spawned_at)),
                 _ => format!("Up {} seconds", seconds(run.spawned_at)),
             };
-            let roles = roles.collect::<Vec<_>>().join(",");
+            let roles = node
+                .roles
+                .iter()
+                .copied()
+                .map(Role::name)
+                .collect::<Vec<_>>()
+                .join(",");
             table += &format!("{:<15}{:<15}{roles:<20}{status}\n", node.host(), "steplog/kafka");
         }
         table

@@ -6,7 +6,7 @@ use crate::node::Duration;
 /// Bash's exit code for a command that does not exist.
 pub(super) const NOT_FOUND: i32 = 127;
 
-/// The error is an outcome too, so that a check can end a command.
+/// The result of a command. Its error is an outcome too, so that `?` can end the command.
 pub(super) type Done = Result<Outcome, Box<Outcome>>;
 
 #[derive(Debug, Default)]
@@ -34,7 +34,7 @@ pub(super) struct Outcome {
 pub(super) enum Offer {
     /// A next step, such as `help`. The other kinds are corrections, which are tried before they are shown.
     Command(String),
-    /// In place of the whole statement.
+    /// A line to run in place of the whole statement.
     Statement(String),
     /// The statement again, with this program and these arguments, and after `first` if that is not empty.
     Corrected { first: String, program: String },
@@ -54,18 +54,18 @@ impl Outcome {
         Outcome { is_ignored: true, ..Outcome::default() }
     }
 
-    /// The console cannot do it.
+    /// A failure because the console cannot do what the command asks.
     pub fn refusal(hint: Message) -> Outcome {
         Outcome { status: 1, ..Outcome::remark(hint) }
     }
 
-    /// It fails in the same way on a real machine.
+    /// A failure that a real machine would report in the same words.
     pub fn error(message: String) -> Outcome {
         Outcome { status: 1, stderr: message + "\n", ..Outcome::default() }
     }
 
-    /// The same, in our own words.
-    pub fn own_error(message: Message) -> Outcome {
+    /// A failure like [`Outcome::error`], but in our own words, which are translated.
+    pub fn translated_error(message: Message) -> Outcome {
         Outcome { stderr_message: Some(message.clone()), ..Outcome::error(message.to_string()) }
     }
 
@@ -83,11 +83,13 @@ impl Outcome {
         self
     }
 
+    /// Offers the statement again, with this program and its arguments.
     pub fn correct(mut self, program: String) -> Outcome {
         self.offers.push(Offer::Corrected { first: String::new(), program });
         self
     }
 
+    /// Offers another statement in place of this one.
     pub fn instead(mut self, statement: impl Into<String>) -> Outcome {
         self.offers.push(Offer::Statement(statement.into()));
         self

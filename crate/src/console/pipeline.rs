@@ -3,11 +3,12 @@
 use std::collections::VecDeque;
 
 use super::absent::{followed_file, meant_command};
+use super::commands::Call;
 use super::job::Shell;
 use super::limits::as_limit;
 use super::line_outcome::CommandFailure;
-use super::outcome::{NOT_FOUND, Offer, Outcome};
-use super::stage::{Copied, Sink, Stage};
+use super::outcome::{Done, NOT_FOUND, Offer, Outcome};
+use super::stage::{PipeFilter, Sink, Stage};
 use super::{Check, ConsoleEventKind, Process, TerminalLineKind, pasted_characters};
 use crate::message::{Message, message};
 use crate::node::ConsoleOutput;
@@ -17,12 +18,12 @@ use crate::tools::{INTERRUPTED, Remark, ToolKind};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Pipeline {
-    /// Those that have not begun.
+    /// The stages that have not begun.
     pub stages: VecDeque<Stage>,
     pub current: Stage,
-    /// They read the current stage's output.
-    filters: Vec<Copied>,
-    /// Of the last filter.
+    /// The filters that read the current stage's output, in order.
+    filters: Vec<PipeFilter>,
+    /// Where the output of the last filter goes.
     stdout: Sink,
     /// The input of the next stage.
     piped: Option<String>,
@@ -30,6 +31,7 @@ pub(super) struct Pipeline {
     pub is_closed: bool,
 }
 
+/// Whether the command can follow a pipe.
 pub(super) fn reads_pipe(name: &str) -> bool {
     name == "tee" || FILTERS.iter().any(|(filter, ..)| *filter == name) || ToolKind::from_name(name).is_some()
 }
@@ -37,71 +39,118 @@ pub(super) fn reads_pipe(name: &str) -> bool {
 impl Shell<'_> {
     pub fn begin_pipeline(&mut self, commands: &[Command]) -> Check {
         self.job.spend(commands.len(), 0)?;
+
         let mut stages = VecDeque::new();
         for (index, command) in commands.iter().enumerate() {
-            match self.stage(command, if index + 1 == commands.len() { Sink::Stdout } else { Sink::Pipe })? {
+            let stdout = if index + 1 == commands.len() { Sink::Stdout } else { Sink::Pipe };
+            match self.stage(command, stdout)? {
                 Ok(stage) => stages.push_back(stage),
                 Err(outcome) => return self.refuse(*outcome),
             }
         }
-        if let Some(absent) = stages
-            .iter()
-            .skip(1)
-            .position(|stage| !reads_pipe(&Launch::of(&stage.words).name))
-        {
-            return self.refuse(self.absent_filter(&stages, absent + 1));
+
+        let absent = (1..stages.len()).find(|&index| !reads_pipe(&Launch::of(&stages[index].words).name));
+        if let Some(index) = absent {
+            return self.refuse(self.absent_filter(&stages, index));
         }
+
         self.job.pipeline = Pipeline { stages, ..Pipeline::default() };
         Ok(())
     }
 
-    /// The pipeline does not run.
+    /// Ends the pipeline with this outcome, without running any of it.
     fn refuse(&mut self, outcome: Outcome) -> Check {
         let current = Stage { stderr: Sink::Stderr, ..Stage::default() };
         self.job.pipeline = Pipeline { current, ..Pipeline::default() };
         self.end_stage(outcome)
     }
 
-    /// Offers the statement without the rest of its pipeline, unless a tool is part of that.
+    /// Refuses a filter that the console lacks. It offers the statement without the rest of the pipeline, unless a tool
+    /// is part of that.
     fn absent_filter(&self, stages: &VecDeque<Stage>, index: usize) -> Outcome {
         let name = Launch::of(&stages[index].words).name;
         if let Some(nearest) = meant_command(&name) {
             let missing = Message::verbatim(format!("{name}: command not found"));
             return Outcome::refusal(message!("did-you-mean", message = missing, nearest));
         }
+
         let outcome = Outcome::refusal(message!("console-no-filter", name));
         let has_tool = stages
             .range(index..)
             .any(|stage| ToolKind::from_name(&Launch::of(&stage.words).name).is_some());
-        let dropped = stages[index]
-            .range
-            .as_ref()
-            .zip(stages.back().and_then(|last| last.range.as_ref()));
-        match dropped.and_then(|(first, last)| self.job.statement.around(first.start..last.end)) {
-            Some((kept, rest)) if !has_tool => {
-                outcome.instead(kept.trim_end_matches([' ', '\\', '\n', '|']).to_owned() + rest)
-            }
-            _ => outcome,
+        if !has_tool
+            && let Some(first) = &stages[index].range
+            && let Some(last) = &stages[stages.len() - 1].range
+            && let Some((before, after)) = self.job.statement.split_around(first.start..last.end)
+        {
+            return outcome.instead(before.trim_end_matches([' ', '\\', '\n', '|']).to_owned() + after);
         }
+        outcome
     }
 
     pub fn start_stage(&mut self, mut stage: Stage) -> Check {
-        stage.input = stage.input.or(self.job.pipeline.piped.take());
+        let piped = self.job.pipeline.piped.take();
+        stage.input = stage.input.or(piped);
         let launch = Launch::of(&stage.words);
         let call = self.call(&stage, &launch);
         let refusal = followed_file(&call);
-        let (own, files) = if refusal.is_none() { self.filter(&stage)?.unzip() } else { (None, None) };
-        let is_filter = own.is_some();
-        let mut stdout = stage.stdout.clone();
-        let mut filters = Vec::from_iter(own);
+
+        // The stage may be a filter itself, such as `grep x FILE`.
+        let mut filters = Vec::new();
+        let mut filtered_files = None;
+        if refusal.is_none()
+            && let Some((filter, files)) = self.filter(&stage)?
+        {
+            filters.push(filter);
+            filtered_files = Some(files);
+        }
+        let filters_of_stage = filters.len();
+        let stdout = self.take_following_filters(stage.stdout.clone(), &mut filters)?;
+
+        let done = if let Some(refusal) = refusal {
+            Ok(refusal)
+        } else if let Some(files) = filtered_files {
+            self.filter_input(&call, &stage, &files)
+        } else if launch.name.is_empty() && stage.source.contains("$(") {
+            // Assignments keep the exit code of their command substitution.
+            Ok(Outcome { status: self.job.status, ..Outcome::default() })
+        } else {
+            self.run_command(&call)
+                .map(|outcome| self.with_foreground_hint(outcome, &stage, &stdout))
+        };
+        let outcome = done.unwrap_or_else(|outcome| *outcome);
+        self.line_outcome().has_run |= !outcome.is_ignored;
+
+        if outcome.status != 0 && outcome.stdout.is_empty() {
+            // No tool starts for nothing, and a filter does not hide the exit code of a refusal.
+            self.job.pipeline.stages.clear();
+            let is_refusal = outcome.stderr.is_empty();
+            let dropped = if is_refusal { filters.len() } else { filters_of_stage };
+            filters.drain(..dropped);
+        }
+        if !filters.is_empty() {
+            stage.stdout = Sink::Pipe;
+        }
+
+        let pipeline = &mut self.job.pipeline;
+        pipeline.piped = Some(String::new());
+        pipeline.current = stage;
+        pipeline.filters = filters;
+        pipeline.stdout = stdout;
+        pipeline.is_closed = false;
+
+        if !self.job.has_process {
+            return self.end_stage(outcome);
+        }
+        self.print_remarks(outcome);
+        Ok(())
+    }
+
+    /// Moves the next stages to `filters`, as long as they are filters that read the pipe. Returns the last one's sink.
+    fn take_following_filters(&mut self, mut stdout: Sink, filters: &mut Vec<PipeFilter>) -> Check<Sink> {
         while stdout == Sink::Pipe
-            && let Some(next) = self
-                .job
-                .pipeline
-                .stages
-                .front()
-                .filter(|next| next.input.is_none())
-                .cloned()
+            && let Some(next) = self.job.pipeline.stages.front().cloned()
+            && next.input.is_none()
             && let Some((filter, files)) = self.filter(&next)?
             && files.is_empty()
         {
@@ -109,47 +158,25 @@ impl Shell<'_> {
             filters.push(filter);
             stdout = next.stdout;
         }
-        let done = match (refusal, files) {
-            (Some(refusal), _) => Ok(refusal),
-            (_, Some(files)) => match (&stage.input, &stage.stdout) {
-                _ if !files.is_empty() => self.console.files.read(self.cluster, call.node, &launch.name, &files),
-                (Some(input), _) => Ok(Outcome::text(input.clone())),
-                (None, Sink::File(path)) => Ok(self.edit_file(path)),
-                (None, _) => Ok(Outcome::refusal(message!("console-filter-input", name = launch.name))),
-            },
-            // Assignments keep the exit code of their command substitution.
-            _ if launch.name.is_empty() && stage.source.contains("$(") => {
-                Ok(Outcome { status: self.job.status, ..Outcome::default() })
-            }
-            _ => self
-                .run_command(&call)
-                .map(|outcome| self.on_foreground(outcome, &stage, &stdout)),
-        };
-        let outcome = done.unwrap_or_else(|outcome| *outcome);
-        self.line_outcome().has_run |= !outcome.is_ignored;
-        if outcome.status != 0 && outcome.stdout.is_empty() {
-            // No tool starts for nothing, and a filter does not hide the exit code of a refusal.
-            self.job.pipeline.stages.clear();
-            filters.drain(..if outcome.stderr.is_empty() { filters.len() } else { usize::from(is_filter) });
-        }
-        if !filters.is_empty() {
-            stage.stdout = Sink::Pipe;
-        }
-        let pipeline = &mut self.job.pipeline;
-        pipeline.piped = Some(String::new());
-        pipeline.current = stage;
-        pipeline.filters = filters;
-        pipeline.stdout = stdout;
-        pipeline.is_closed = false;
-        if !self.job.has_process {
-            return self.end_stage(outcome);
-        }
-        self.hinted(outcome);
-        Ok(())
+        Ok(stdout)
     }
 
-    /// Says where a tool does not run as it would in a shell with several processes.
-    fn on_foreground(&self, outcome: Outcome, stage: &Stage, stdout: &Sink) -> Outcome {
+    /// The text that a stage which is a filter reads: its files, or else its standard input.
+    fn filter_input(&mut self, call: &Call<'_>, stage: &Stage, files: &[String]) -> Done {
+        if !files.is_empty() {
+            return self.console.files.read(self.cluster, call.node, call.name, files);
+        }
+
+        Ok(match (&stage.input, &stage.stdout) {
+            (Some(input), _) => Outcome::text(input.clone()),
+            // `cat > FILE` would read the terminal, so the editor takes its place.
+            (None, Sink::File(path)) => self.edit_file(path),
+            (None, _) => Outcome::refusal(message!("console-filter-input", name = call.name)),
+        })
+    }
+
+    /// Adds a hint if a tool does not run as it would in a shell with several processes.
+    fn with_foreground_hint(&self, outcome: Outcome, stage: &Stage, stdout: &Sink) -> Outcome {
         if !self.job.has_process {
             outcome
         } else if *stdout == Sink::Pipe {
@@ -169,12 +196,14 @@ impl Shell<'_> {
             ConsoleOutput::Stderr(text) => (current.stderr.clone(), String::from_utf8_lossy(text)),
             ConsoleOutput::Exit(status) => return self.end_process(*status),
         };
+
         match remark {
             Some(Remark::Hint(hint)) => self.hint(&hint),
             Some(Remark::Error(message)) => self.write_error(&sink, &text, Some(&message))?,
             None => self.write(&sink, &text)?,
         }
-        if self.job.pipeline.filters.iter().any(|(filter, _)| filter.has_ended()) {
+
+        if self.job.pipeline.filters.iter().any(|piped| piped.filter.has_ended()) {
             self.stop_process();
         }
         Ok(())
@@ -183,6 +212,7 @@ impl Shell<'_> {
     fn end_process(&mut self, status: i32) -> Check {
         self.job.has_process = false;
         self.job.reads_terminal = false;
+
         let stage = self.job.pipeline.current.clone();
         let launch = Launch::of(&stage.words);
         let mut outcome = Outcome::default();
@@ -191,6 +221,7 @@ impl Shell<'_> {
             let tool = self.console.terminals[self.terminal].tool(self.cluster);
             let activity = tool.map(|tool| tool.activity().clone()).unwrap_or_default();
             self.line_outcome().add_tool(&stage.source, &activity);
+
             let has_failed = status == 1 || activity.error.is_some();
             if status != INTERRUPTED {
                 outcome = self
@@ -201,6 +232,7 @@ impl Shell<'_> {
                 self.fail_trial(&outcome);
             }
         }
+
         self.end_stage(Outcome { status, ..outcome })
     }
 
@@ -209,6 +241,7 @@ impl Shell<'_> {
         self.job.spend(0, outcome.stdout.len())?;
         self.write(&stdout, &outcome.stdout)?;
         self.write_error(&stderr, &outcome.stderr, outcome.stderr_message.as_ref())?;
+
         self.job.status = outcome.status;
         self.note_status(&source);
         if outcome.error.is_some() && self.job.failure.is_none() {
@@ -217,29 +250,40 @@ impl Shell<'_> {
         if ![0, INTERRUPTED].contains(&outcome.status) {
             self.fail_trial(&outcome);
         }
-        while !self.job.pipeline.filters.is_empty() {
-            let (filter, copies) = self.job.pipeline.filters.remove(0);
-            let (text, status) = filter.finish();
-            copies
-                .iter()
-                .try_for_each(|path| self.console.files.append(path, &text))?;
-            self.write(&Sink::Pipe, &text)?;
-            self.job.status = status;
-        }
-        if outcome.status == NOT_FOUND || outcome.status != 0 && !outcome.hints.is_empty() {
+
+        self.finish_filters()?;
+
+        let is_explained_failure = outcome.status != 0 && !outcome.hints.is_empty();
+        if outcome.status == NOT_FOUND || is_explained_failure {
             outcome.hints.extend(pasted_characters(&source));
         }
-        if let Some(pause) = self.hinted(outcome).pause {
+        if let Some(pause) = self.print_remarks(outcome).pause {
             self.job.pipeline.current = Stage::default();
             self.start_process(Process::pause(pause));
         }
         Ok(())
     }
 
-    /// Prints its hints and offers.
-    pub fn hinted(&mut self, mut outcome: Outcome) -> Outcome {
+    /// Ends each filter's input in turn, and gives its remaining output to those after it.
+    fn finish_filters(&mut self) -> Check {
+        while !self.job.pipeline.filters.is_empty() {
+            let PipeFilter { filter, copies } = self.job.pipeline.filters.remove(0);
+            let (text, status) = filter.finish();
+            for path in &copies {
+                self.console.files.append(path, &text)?;
+            }
+            self.write(&Sink::Pipe, &text)?;
+            self.job.status = status;
+        }
+        Ok(())
+    }
+
+    /// Prints the outcome's hints and offers, and returns the rest of it.
+    pub fn print_remarks(&mut self, mut outcome: Outcome) -> Outcome {
         self.note_limit(outcome.limit.take());
-        outcome.hints.drain(..).for_each(|hint| self.hint(&hint));
+        for hint in outcome.hints.drain(..) {
+            self.hint(&hint);
+        }
         for offer in outcome.offers.drain(..) {
             match offer {
                 Offer::Command(line) => self.offer(line),
@@ -249,7 +293,7 @@ impl Shell<'_> {
         outcome
     }
 
-    /// Files and pipes get the English text.
+    /// Writes to standard error. The terminal gets the translated `message`, and files and pipes get the English text.
     fn write_error(&mut self, sink: &Sink, text: &str, message: Option<&Message>) -> Check {
         self.note_limit(message.and_then(as_limit));
         if *sink != Sink::Stderr {
@@ -263,16 +307,18 @@ impl Shell<'_> {
         if *sink != Sink::Pipe {
             return self.deliver(sink, text);
         }
+
         let mut text = text.to_owned();
-        for (filter, copies) in &mut self.job.pipeline.filters {
+        for PipeFilter { filter, copies } in &mut self.job.pipeline.filters {
             text = filter.write(&text)?;
-            copies
-                .iter()
-                .try_for_each(|path| self.console.files.append(path, &text))?;
+            for path in copies {
+                self.console.files.append(path, &text)?;
+            }
         }
         self.deliver(&self.job.pipeline.stdout.clone(), &text)
     }
 
+    /// Writes text that has passed all filters.
     fn deliver(&mut self, sink: &Sink, text: &str) -> Check {
         let terminal = &mut self.console.terminals[self.terminal];
         match (sink, self.job.captures.last_mut(), &mut self.job.pipeline.piped) {

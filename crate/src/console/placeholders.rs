@@ -1,52 +1,53 @@
 //! The words that a tutorial prints in place of a value, and the examples that a correction puts there.
 
-use super::Arguments;
+use super::arguments::{Arguments, Flag};
 use super::corrections::Corrector;
 use super::outcome::Outcome;
 use crate::message::message;
 use crate::sh::Field;
 use crate::tools::ToolKind;
 
-/// Such as `<topic>`, `[topic]`, `{topic}` or a variable that is not set.
+/// Whether a value is written like `<topic>`, `[topic]` or `{topic}`, or is a variable that is not set.
 pub(super) fn is_placeholder(value: &str) -> bool {
     let is_between = |open, close| value.starts_with(open) && value.ends_with(close);
     let is_enclosed = is_between('[', ']') || is_between('{', '}') || is_between('%', '%') || is_between('【', '】');
     (is_enclosed && !value.contains('"')) || value.starts_with('$') || (value.contains('<') && value.contains('>'))
 }
 
-/// Also without brackets, if the flag can have no such value: `--topic 主题名`, `--partitions N`.
+/// Whether a flag's value is a placeholder. It needs no brackets if the flag can have no such value, as in
+/// `--topic 主题名` or `--partitions N`.
 pub(super) fn is_placeholder_of(flag: &str, value: &str) -> bool {
-    is_placeholder(value)
-        || match flag {
-            "topic" | "t" | "entity-name" | "topic-list" => {
-                value.contains(|c: char| c.is_alphabetic() && !c.is_ascii())
-            }
-            "offset" | "time" => !value.contains(|c: char| c.is_ascii_alphanumeric() && !c.is_ascii_uppercase()),
-            "partitions" | "partition" | "replication-factor" | "max-messages" | "to-offset" | "shift-by"
-            | "to-datetime" | "by-duration" => !value.contains(|c: char| c.is_ascii_digit()),
-            _ => false,
-        }
+    if is_placeholder(value) {
+        return true;
+    }
+
+    match flag {
+        "topic" | "t" | "entity-name" | "topic-list" => value.contains(|c: char| c.is_alphabetic() && !c.is_ascii()),
+        "offset" | "time" => !value.contains(|c: char| c.is_ascii_digit() || c.is_ascii_lowercase()),
+        "partitions" | "partition" | "replication-factor" | "max-messages" | "to-offset" | "shift-by"
+        | "to-datetime" | "by-duration" => !value.contains(|c: char| c.is_ascii_digit()),
+        _ => false,
+    }
 }
 
 impl Corrector<'_> {
     pub fn fill_placeholders(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) {
         let given = arguments.clone();
         // Nothing is deleted that the reader has not named.
-        let deletes = given.flags().any(|(_, flag, _)| flag.starts_with("delete"));
+        let deletes = given.flags().any(|flag| flag.name.starts_with("delete"));
         let topic = if deletes || given.has("create") { self.unused_topic() } else { self.cluster.example_topic() };
         let names_broker = given.value("entity-type") == Some("brokers");
-        for (index, flag, value) in given.flags() {
+
+        for Flag { index, name: flag, value } in given.flags() {
             let Some(value) = value.filter(|value| is_placeholder_of(flag, value)) else { continue };
             outcome.hints.push(message!("correction-placeholder", value));
+
             let example: &str = match flag {
                 "topic" | "t" | "entity-name" | "topic-list" if !names_broker => &topic,
                 _ if deletes => continue,
                 "group" | "G" => {
-                    let existing = self
-                        .cluster
-                        .group_ids(Some(kind))
-                        .pop()
-                        .filter(|_| !given.has("reset-offsets"));
+                    let existing =
+                        if given.has("reset-offsets") { None } else { self.cluster.group_ids(Some(kind)).pop() };
                     &existing.unwrap_or_else(|| "test-group".to_owned())
                 }
                 "partitions" if given.has("alter") => {

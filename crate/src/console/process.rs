@@ -44,12 +44,14 @@ impl Node for Process {
             Program::Tool { tool, .. } => tool.handle(at, input, out),
             Program::Pause { duration, until } => {
                 let is_interrupted = matches!(input, Input::Command(_, Command::Console(ConsoleInput::Interrupt)));
-                if is_interrupted || *until.get_or_insert(at.now.mono + *duration) <= at.now.mono {
+                let end = *until.get_or_insert(at.now.mono + *duration);
+                if is_interrupted || end <= at.now.mono {
                     let exit = ConsoleOutput::Exit(if is_interrupted { INTERRUPTED } else { 0 });
                     Outbox::new(at, out).emit(EffectKind::Reply(CallId::NONE, Reply::Console(exit)));
                 }
             }
         }
+
         let code = out.iter().find_map(|effect| match effect.kind {
             EffectKind::Reply(_, Reply::Console(ConsoleOutput::Exit(code))) => Some(code),
             _ => None,

@@ -1,7 +1,7 @@
 //! Rewrites a tool's arguments from the spelling of an older Kafka, or of a careless page, to that of Kafka 4.
 
 use super::Arguments;
-use super::arguments::flag_name;
+use super::arguments::{Flag, flag_name};
 use super::placeholders::is_placeholder;
 use crate::node::Address;
 use crate::pasted::as_typed;
@@ -12,6 +12,8 @@ use crate::tools::{READER_PROPERTIES, ToolKind};
 pub(super) const BOOTSTRAP: [&str; 2] = ["--bootstrap-server", "localhost:9092"];
 
 const ADDRESS_FLAGS: [&str; 5] = ["zookeeper", "zkconnect", "broker-list", "bootstrap-servers", "bootstrap-controller"];
+
+const FORMATTER_PACKAGE: &str = "org.apache.kafka.tools.consumer.";
 
 /// Flags that are gone, and their successors. An empty one is only removed.
 const REMOVED: [(&str, &str); 12] = [
@@ -31,42 +33,88 @@ const REMOVED: [(&str, &str); 12] = [
 
 /// Replaces the flags and classes that Kafka 4 lacks, and misspelled flags. Returns the flags that it has left out.
 pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) -> Vec<String> {
-    let mut left_out = Vec::new();
     if kind == ToolKind::Kcat {
-        let has_property = arguments
-            .pairs(&["X"])
-            .keys()
-            .any(|key| key.contains("bootstrap") || key.contains("broker.list"));
-        if !has_property && !arguments.flags().any(|(_, flag, _)| flag.contains('b')) {
-            arguments.replace("F", &[]);
-            arguments.0.splice(..0, ["-b", BOOTSTRAP[1]].map(Field::new));
-        }
-        return left_out;
+        add_kcat_broker(arguments);
+        return Vec::new();
     }
-    let mut leave_out = |arguments: &mut Arguments, flag: &str| {
-        left_out.extend(arguments.has(flag).then(|| flag.to_owned()));
-        arguments.replace(flag, &[]);
-    };
+
     let known = kind.flags();
     repair_words(arguments, &known);
     rejoin_values(arguments, &known);
-    let takes = |flag: &str| known.iter().any(|known| known.strip_prefix("--") == Some(flag));
+
+    let mut left_out = Vec::new();
+    replace_unknown_flags(kind, arguments, &known, &mut left_out);
+    remove_remark(kind, arguments);
+    arguments.push(missing_flag(kind, arguments));
+    if kind == ToolKind::ConsoleProducer {
+        correct_reader_properties(arguments);
+    }
+
+    if arguments.has("describe") || arguments.has("list") {
+        let of_other_actions: &[&str] = match kind {
+            ToolKind::Topics => &["partitions", "replication-factor"],
+            ToolKind::ConsumerGroups | ToolKind::ShareGroups => &["all-topics", "topic"],
+            _ => &[],
+        };
+        for flag in of_other_actions {
+            leave_out(arguments, flag, &mut left_out);
+        }
+    }
+
+    correct_bootstrap_server(arguments, &known);
+    correct_formatter(arguments, &mut left_out);
+    left_out
+}
+
+/// Whether `--flag` is among a tool's `known` flags.
+fn is_known(flag: &str, known: &[String]) -> bool {
+    known.iter().any(|known| known.strip_prefix("--") == Some(flag))
+}
+
+fn leave_out(arguments: &mut Arguments, flag: &str, left_out: &mut Vec<String>) {
+    if arguments.has(flag) {
+        arguments.replace(flag, &[]);
+        left_out.push(flag.to_owned());
+    }
+}
+
+/// Gives kcat the broker's address in place of its configuration file, unless the arguments have an address.
+fn add_kcat_broker(arguments: &mut Arguments) {
+    let is_address_key = |key: &String| key.contains("bootstrap") || key.contains("broker.list");
+    let has_property = arguments.pairs(&["X"]).keys().any(is_address_key);
+    // Short options can be joined, as in `-Cb`.
+    let has_flag = arguments.flags().any(|flag| flag.name.contains('b'));
+
+    if !has_property && !has_flag {
+        arguments.replace("F", &[]);
+        arguments.0.splice(..0, ["-b", BOOTSTRAP[1]].map(Field::new));
+    }
+}
+
+fn replace_unknown_flags(kind: ToolKind, arguments: &mut Arguments, known: &[String], left_out: &mut Vec<String>) {
     let given = arguments.clone();
-    for (_, flag, _) in given.flags().filter(|(_, flag, _)| !takes(flag)) {
-        let is_abbreviation = known
+    for flag in given
+        .flags()
+        .map(|flag| flag.name)
+        .filter(|flag| !is_known(flag, known))
+    {
+        let is_old_address = nearest_within(flag, ADDRESS_FLAGS, 1).is_some_and(|meant| !is_known(meant, known));
+        if is_old_address {
+            let words: &[&str] = if arguments.has("bootstrap-server") { &[] } else { &BOOTSTRAP };
+            arguments.replace(flag, words);
+            continue;
+        }
+
+        let is_subcommand = known.iter().any(|known| known == flag);
+        let completions = known
             .iter()
-            .filter(|known| known.trim_start_matches('-').starts_with(flag))
-            .count()
-            == 1;
+            .filter(|known| known.trim_start_matches('-').starts_with(flag));
+        let is_abbreviation = completions.count() == 1;
         match REMOVED.iter().find(|(removed, _)| *removed == flag) {
-            _ if nearest_within(flag, ADDRESS_FLAGS, 1).is_some_and(|meant| !takes(meant)) => {
-                let words: &[&str] = if arguments.has("bootstrap-server") { &[] } else { &BOOTSTRAP };
-                arguments.replace(flag, words);
-            }
-            Some((_, "")) => leave_out(arguments, flag),
+            Some((_, "")) => leave_out(arguments, flag, left_out),
             Some((_, successor)) => arguments.rename(flag, successor),
-            // A subcommand.
-            None if known.iter().any(|known| known == flag) => arguments.rename(flag, flag),
+            // A subcommand has no dashes.
+            None if is_subcommand => arguments.rename(flag, flag),
             None if is_abbreviation => {}
             None if (kind, flag) == (ToolKind::ConsumerGroups, "partition")
                 && let (Some(topic), Some(partition)) = (given.value("topic"), given.value(flag)) =>
@@ -75,63 +123,55 @@ pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) -> Vec<Str
                 arguments.replace("topic", &["--topic", &format!("{topic}:{partition}")]);
             }
             None => {
-                let nearest =
-                    nearest_within(&format!("--{flag}"), known.iter().map(String::as_str), (flag.len() / 4).max(2));
-                nearest
-                    .into_iter()
-                    .for_each(|nearest| arguments.rename(flag, nearest));
+                let distance_max = (flag.len() / 4).max(2);
+                if let Some(nearest) =
+                    nearest_within(&format!("--{flag}"), known.iter().map(String::as_str), distance_max)
+                {
+                    arguments.rename(flag, nearest);
+                }
             }
         }
     }
-    remove_remark(kind, arguments);
-    arguments.push(missing_flag(kind, arguments));
-    if kind == ToolKind::ConsoleProducer {
-        correct_reader_properties(arguments);
+}
+
+/// Replaces an invalid `--bootstrap-server`, or adds one that is missing.
+fn correct_bootstrap_server(arguments: &mut Arguments, known: &[String]) {
+    let is_address = |address: &str| Address::parse(address).is_ok() && !is_placeholder(address);
+    let is_valid = arguments
+        .value("bootstrap-server")
+        .is_some_and(|list| list.split(',').all(is_address));
+    if arguments.has("bootstrap-server") && !is_valid {
+        arguments.replace("bootstrap-server", &BOOTSTRAP);
+        return;
     }
-    if arguments.has("describe") || arguments.has("list") {
-        let of_other_actions: &[&str] = match kind {
-            ToolKind::Topics => &["partitions", "replication-factor"],
-            ToolKind::ConsumerGroups | ToolKind::ShareGroups => &["all-topics", "topic"],
-            _ => &[],
-        };
-        of_other_actions.iter().for_each(|flag| leave_out(arguments, flag));
-    }
-    let is_valid = |addresses: &str| {
-        addresses
-            .split(',')
-            .all(|one| Address::parse(one).is_ok() && !is_placeholder(one))
-    };
+
+    let has_flag = arguments.abbreviated("bootstrap-server", 2).is_some();
     let has_property = arguments
         .0
         .iter()
         .any(|field| field.value.starts_with("bootstrap.servers="));
-    if arguments.has("bootstrap-server") && !arguments.value("bootstrap-server").is_some_and(is_valid) {
-        arguments.replace("bootstrap-server", &BOOTSTRAP);
-    } else if takes("bootstrap-server") && arguments.abbreviated("bootstrap-server", 2).is_none() && !has_property {
+    if is_known("bootstrap-server", known) && !has_flag && !has_property {
         arguments.0.splice(..0, BOOTSTRAP.map(Field::new));
     }
-    if let Some(class) = arguments
-        .value("formatter")
-        .filter(|class| !class.starts_with("org.apache.kafka.tools.consumer."))
-    {
+}
+
+/// Moves a formatter of an older Kafka to its present package, and leaves out any other class.
+fn correct_formatter(arguments: &mut Arguments, left_out: &mut Vec<String>) {
+    let Some(class) = arguments.value("formatter") else { return };
+
+    if class.starts_with("kafka.") {
         let name = class.rsplit(['.', '$']).next().unwrap_or(class);
-        if class.starts_with("kafka.") {
-            arguments.replace("formatter", &["--formatter", &format!("org.apache.kafka.tools.consumer.{name}")]);
-        } else {
-            leave_out(arguments, "formatter");
-        }
+        arguments.replace("formatter", &["--formatter", &format!("{FORMATTER_PACKAGE}{name}")]);
+    } else if !class.starts_with(FORMATTER_PACKAGE) {
+        leave_out(arguments, "formatter", left_out);
     }
-    left_out
 }
 
 /// A flag that another one requires, with its value.
 fn missing_flag(kind: ToolKind, arguments: &Arguments) -> &'static [&'static str] {
-    let lacks = |flag: &str, needed: &[&str]| {
-        arguments.has(flag)
-            && needed
-                .iter()
-                .all(|one| !arguments.has(one) && arguments.abbreviated(one, 3).is_none())
-    };
+    let is_given = |flag: &&str| arguments.has(flag) || arguments.abbreviated(flag, 3).is_some();
+    let lacks = |flag: &str, alternatives: &[&str]| arguments.has(flag) && !alternatives.iter().any(is_given);
+
     match kind {
         ToolKind::ConsoleConsumer if lacks("offset", &["partition"]) => &["--partition", "0"],
         ToolKind::ConsumerGroups if lacks("describe", &["group", "all-groups"]) => &["--all-groups"],
@@ -144,17 +184,9 @@ fn missing_flag(kind: ToolKind, arguments: &Arguments) -> &'static [&'static str
 fn repair_words(arguments: &mut Arguments, flags: &[String]) {
     for index in (0..arguments.0.len()).rev() {
         let word = as_typed(&arguments.0[index].value);
-        let next = arguments
-            .0
-            .get(index + 1)
-            .map(|next| next.value.as_str())
-            .filter(|_| !flags.contains(&word));
-        let is_split = |flag: &&String| {
-            flag.strip_prefix(&word).is_some_and(|rest| {
-                next.is_some_and(|next| rest.trim_start_matches('-') == next.trim_start_matches('-'))
-            })
-        };
-        if let Some(flag) = flags.iter().find(is_split) {
+        let next = arguments.0.get(index + 1);
+
+        if let Some(flag) = next.and_then(|next| split_flag(&word, &next.value, flags)) {
             arguments.0.splice(index..=index + 1, [Field::new(flag)]);
         } else if let Some(at @ 1..) = word.rfind("--")
             && flags.iter().any(|flag| *flag == word[at..])
@@ -167,26 +199,38 @@ fn repair_words(arguments: &mut Arguments, flags: &[String]) {
     }
 }
 
+/// The flag that a space has split into these two words, as in `--bootstrap -server`.
+fn split_flag<'a>(word: &str, next: &str, flags: &'a [String]) -> Option<&'a str> {
+    if flags.iter().any(|flag| flag == word) {
+        return None;
+    }
+
+    let is_next = |rest: &str| rest.trim_start_matches('-') == next.trim_start_matches('-');
+    flags
+        .iter()
+        .map(String::as_str)
+        .find(|flag| flag.strip_prefix(word).is_some_and(is_next))
+}
+
 /// Removes an explanation that follows the command without a comment sign: in parentheses, or not in English.
 fn remove_remark(kind: ToolKind, arguments: &mut Arguments) {
-    let Some((last, flag, _)) = arguments.flags().last() else { return };
-    let end = last + if kind.is_switch(flag) { 1 } else { 2 };
-    if arguments
-        .0
-        .get(end)
-        .is_some_and(|word| word.value.starts_with('(') || !word.value.is_ascii())
-    {
+    let Some(last) = arguments.flags().last() else { return };
+    let end = last.index + if kind.is_switch(last.name) { 1 } else { 2 };
+
+    let is_remark = |word: &Field| word.value.starts_with('(') || !word.value.is_ascii();
+    if arguments.0.get(end).is_some_and(is_remark) {
         arguments.0.truncate(end);
     }
 }
 
-/// Kafka ignores a property that its line reader lacks, so tutorials have misspelled ones.
+/// Corrects misspelled properties of the producer's line reader. Kafka ignores them, so tutorials have some.
 fn correct_reader_properties(arguments: &mut Arguments) {
-    for (index, flag, pair) in arguments.clone().flags() {
-        let ("property" | "reader-property", Some((key, value))) = (flag, pair.and_then(|pair| pair.split_once('=')))
-        else {
+    for Flag { index, name, value: pair } in arguments.clone().flags() {
+        if !matches!(name, "property" | "reader-property") {
             continue;
-        };
+        }
+        let Some((key, value)) = pair.and_then(|pair| pair.split_once('=')) else { continue };
+
         if let Some(meant) = nearest_within(key, READER_PROPERTIES, 2).filter(|meant| *meant != key) {
             arguments.0[index + 1] = Field::new(&format!("{meant}={value}"));
         }
@@ -198,10 +242,9 @@ pub(super) fn rejoin_values(arguments: &mut Arguments, subcommands: &[String]) {
     for index in (2..arguments.0.len()).rev() {
         let [first, second] = [index - 1, index].map(|index| arguments.0[index].value.clone());
         let is_value = |word: &String| flag_name(word).is_none() && !subcommands.contains(word);
-        if is_value(&first)
-            && is_value(&second)
-            && (first.ends_with([',', '/', '-', '.', ':', '=']) || second.starts_with([',', ':', '=']))
-        {
+        let is_broken = first.ends_with([',', '/', '-', '.', ':', '=']) || second.starts_with([',', ':', '=']);
+
+        if is_value(&first) && is_value(&second) && is_broken {
             arguments
                 .0
                 .splice(index - 1..=index, [Field::new(&(first + &second))]);
@@ -212,23 +255,24 @@ pub(super) fn rejoin_values(arguments: &mut Arguments, subcommands: &[String]) {
 /// Turns the arguments of `kafka-topics --alter` into those of `kafka-configs`, if they change settings.
 /// Returns what remains for `kafka-topics`.
 pub(super) fn split_topic_configs(arguments: &mut Arguments) -> Option<Arguments> {
-    let enclosed = |(key, value): (String, String)| match value.contains(',') {
-        true => format!("{key}=[{value}]"),
-        false => format!("{key}={value}"),
+    let setting = |(key, value): (String, String)| {
+        if value.contains(',') { format!("{key}=[{value}]") } else { format!("{key}={value}") }
     };
     let added = arguments
         .pairs(&["config"])
         .into_iter()
-        .map(enclosed)
+        .map(setting)
         .collect::<Vec<_>>()
         .join(",");
     let deleted = arguments.values("delete-config").join(",");
     if !arguments.has("alter") || (added.is_empty() && deleted.is_empty()) {
         return None;
     }
+
     let mut rest = arguments.clone();
     rest.replace("config", &[]);
     rest.replace("delete-config", &[]);
+
     arguments.replace("config", &["--add-config", &added]);
     arguments.replace("delete-config", &["--delete-config", &deleted]);
     arguments.replace("partitions", &[]);

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use super::Check;
 use super::commands::Call;
+use super::files::OpenMode;
 use super::job::Shell;
 use super::outcome::Outcome;
 use super::pipeline::reads_pipe;
@@ -13,8 +14,12 @@ use crate::ordered::BTreeMap;
 use crate::sh::{Command, Field, Filter, Redirection, Stream, Word};
 use crate::tools::command_line::{ContainerInput, Launch};
 
-/// A filter, and the files to which `tee` copies its output.
-pub(super) type Copied = (Filter, Vec<String>);
+#[derive(Debug, Clone)]
+pub(super) struct PipeFilter {
+    pub filter: Filter,
+    /// The files to which `tee` copies the filter's output.
+    pub copies: Vec<String>,
+}
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) enum Sink {
@@ -35,7 +40,7 @@ pub(super) struct Stage {
     pub fields: Vec<Field>,
     pub words: Vec<String>,
     pub input: Option<String>,
-    /// As in [`Command`].
+    /// See [`Command::has_input_in_script`].
     pub has_input_in_script: bool,
     pub stdout: Sink,
     pub stderr: Sink,
@@ -43,7 +48,9 @@ pub(super) struct Stage {
 }
 
 impl Shell<'_> {
-    /// Also carries out the assignments of a line that has only those, and empties the files that it writes.
+    /// Expands a command, and opens the files that it writes. A command that has only assignments is carried out.
+    ///
+    /// The outer error ends the whole line. The inner one, a missing input file, ends only the pipeline.
     pub fn stage(&mut self, command: &Command, stdout: Sink) -> Check<Result<Stage, Box<Outcome>>> {
         self.job.hidden_variables = self.hidden_variables(command);
         let stage = self.expand_command(command, stdout);
@@ -59,17 +66,22 @@ impl Shell<'_> {
             None => self.expand(program)?,
         };
         fields.extend(self.expand(args)?);
-        for (name, word) in command.assignments.iter().filter(|_| command.words.is_empty()) {
-            let value = word.value(self)?;
-            self.job.spend(0, value.len())?;
-            self.console.variables.set(name, &value)?;
+
+        if command.words.is_empty() {
+            for (name, word) in &command.assignments {
+                let value = word.value(self)?;
+                self.job.spend(0, value.len())?;
+                self.console.variables.set(name, &value)?;
+            }
         }
+
         let words: Vec<String> = fields.iter().map(|field| field.value.clone()).collect();
         // The other commands expand a pattern themselves, or never read their files.
         let name = Launch::of(&words).name;
         if reads_pipe(&name) || name == "echo" || name == "printf" {
             self.refuse_file_patterns(&fields)?;
         }
+
         let Command { source, range, is_background, has_input_in_script, .. } = command.clone();
         let mut stage = Stage {
             source,
@@ -82,6 +94,7 @@ impl Shell<'_> {
             stderr: Sink::Stderr,
             is_background,
         };
+
         for redirection in &command.redirections {
             match redirection {
                 Redirection::Input(path) => {
@@ -91,7 +104,7 @@ impl Shell<'_> {
                         .files
                         .read(self.cluster, self.node_of(None), "bash", &[path])
                     {
-                        Ok(read) => stage.input = Some(self.hinted(read).stdout),
+                        Ok(read) => stage.input = Some(self.print_remarks(read).stdout),
                         Err(outcome) => return Ok(Err(outcome)),
                     }
                 }
@@ -100,25 +113,34 @@ impl Shell<'_> {
                     stage.input = Some(if text.is_empty() || text.ends_with('\n') { text } else { text + "\n" });
                 }
                 Redirection::Output { stream, path, appends } => {
-                    let sink = match self.path(path)?.as_str() {
-                        "/dev/null" | "nul" | "NUL" => Sink::Null,
-                        "/dev/stdout" => stage.stdout.clone(),
-                        "/dev/stderr" => stage.stderr.clone(),
-                        path => Sink::File(self.open_file(path, *appends)?),
-                    };
-                    if *stream != Stream::Stderr {
-                        stage.stdout = sink.clone();
-                    }
-                    if *stream != Stream::Stdout {
-                        stage.stderr = sink;
-                    }
+                    let mode = if *appends { OpenMode::Append } else { OpenMode::Truncate };
+                    self.redirect_output(&mut stage, stream, path, mode)?;
                 }
             }
         }
+
         self.job.spend(0, stage.input.as_ref().map_or(0, String::len))?;
         Ok(Ok(stage))
     }
 
+    fn redirect_output(&mut self, stage: &mut Stage, stream: &Stream, path: &Word, mode: OpenMode) -> Check {
+        let sink = match self.path(path)?.as_str() {
+            "/dev/null" | "nul" | "NUL" => Sink::Null,
+            "/dev/stdout" => stage.stdout.clone(),
+            "/dev/stderr" => stage.stderr.clone(),
+            path => Sink::File(self.open_file(path, mode)?),
+        };
+
+        if *stream != Stream::Stderr {
+            stage.stdout = sink.clone();
+        }
+        if *stream != Stream::Stdout {
+            stage.stderr = sink;
+        }
+        Ok(())
+    }
+
+    /// The variables that the command seems to have, but that bash would not give it.
     fn hidden_variables(&self, command: &Command) -> BTreeMap<String, Unset> {
         let variables = &self.console.variables;
         let mut hidden = BTreeMap::new();
@@ -131,12 +153,10 @@ impl Shell<'_> {
 
         let written: Vec<String> = command.words.iter().map(|word| word.source.clone()).collect();
         if Launch::of(&written).container.is_some() {
-            for name in command
-                .inherited_variables
-                .iter()
-                .filter(|name| variables.is_assigned(name))
-            {
-                hidden.insert(name.clone(), Unset::OutsideContainer);
+            for name in &command.inherited_variables {
+                if variables.is_assigned(name) {
+                    hidden.insert(name.clone(), Unset::OutsideContainer);
+                }
             }
         }
         hidden
@@ -152,31 +172,40 @@ impl Shell<'_> {
         }
     }
 
-    fn open_file(&mut self, path: &str, appends: bool) -> Check<String> {
-        let (path, outcome) = self.console.files.open(self.cluster, path, appends)?;
-        self.hinted(outcome);
+    fn open_file(&mut self, path: &str, mode: OpenMode) -> Check<String> {
+        let (path, outcome) = self.console.files.open(self.cluster, path, mode)?;
+        self.print_remarks(outcome);
         Ok(path)
     }
 
     /// The stage as a filter, and the files that it reads in place of its input.
-    pub fn filter(&mut self, stage: &Stage) -> Check<Option<(Copied, Vec<String>)>> {
+    pub fn filter(&mut self, stage: &Stage) -> Check<Option<(PipeFilter, Vec<String>)>> {
         let Launch { name, args, .. } = Launch::of(&stage.words);
-        if name != "tee" {
-            return Ok(Filter::new(&name, args)
-                .transpose()?
-                .map(|(filter, files)| ((filter, Vec::new()), files)));
+        if name == "tee" {
+            return Ok(Some((self.tee(args)?, Vec::new())));
         }
+
+        let Some((filter, files)) = Filter::new(&name, args).transpose()? else { return Ok(None) };
+        Ok(Some((PipeFilter { filter, copies: Vec::new() }, files)))
+    }
+
+    fn tee(&mut self, args: &[String]) -> Check<PipeFilter> {
         let appends = args.iter().any(|arg| arg == "-a" || arg == "--append");
-        let paths = args
-            .iter()
-            .filter(|arg| !arg.starts_with('-'))
-            .map(|path| self.open_file(path, appends));
-        Ok(Some(((Filter::default(), paths.collect::<Check<_>>()?), Vec::new())))
+        let mode = if appends { OpenMode::Append } else { OpenMode::Truncate };
+
+        let mut copies = Vec::new();
+        for path in args.iter().filter(|arg| !arg.starts_with('-')) {
+            copies.push(self.open_file(path, mode)?);
+        }
+        Ok(PipeFilter { filter: Filter::default(), copies })
     }
 
     /// The node that a command runs on, if it or its terminal names one.
     fn node_of(&self, container: Option<&str>) -> Option<i32> {
-        container.map_or(self.console.terminals[self.terminal].container, |name| self.cluster.container(name))
+        match container {
+            Some(name) => self.cluster.container(name),
+            None => self.console.terminals[self.terminal].container,
+        }
     }
 
     pub fn call<'s>(&self, stage: &'s Stage, launch: &'s Launch<'s>) -> Call<'s> {
@@ -199,9 +228,12 @@ impl Shell<'_> {
     /// The statement with another program in the current stage.
     pub fn statement_with(&self, program: &str) -> String {
         let Stage { source, range, fields, words, .. } = &self.job.pipeline.current;
-        let mut own = fields[Launch::of(words).first..].iter().rev();
-        let start = own.try_fold(source.len(), |end, field| source[..end].rfind(&field.source));
-        match range.clone().and_then(|range| self.job.statement.around(range)) {
+
+        // What precedes the program in the stage, such as `docker exec NAME`, is kept.
+        let mut program_fields = fields[Launch::of(words).first..].iter().rev();
+        let start = program_fields.try_fold(source.len(), |end, field| source[..end].rfind(&field.source));
+
+        match range.clone().and_then(|range| self.job.statement.split_around(range)) {
             Some((before, after)) => format!("{before}{}{program}{after}", &source[..start.unwrap_or(0)]),
             None => program.to_owned(),
         }

@@ -12,7 +12,7 @@ use crate::scrollback::Scrollback;
 use crate::sim::ProcessId;
 use crate::tools::Tool;
 
-/// Older lines are not shown.
+/// How many lines a terminal shows. Older ones go to its scrollback.
 pub(super) const LINES_MAX: usize = 1_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -52,11 +52,11 @@ pub struct TerminalLine {
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum TerminalState {
-    /// It begins a command.
+    /// The next line begins a command.
     Ready,
-    /// It continues an incomplete command.
+    /// The next line continues an incomplete command.
     Continuing,
-    /// It is a record for the running producer.
+    /// The next line is a record for the running producer.
     Producing,
     /// A command is running, and is not waiting for a line.
     Busy,
@@ -94,7 +94,7 @@ pub(super) struct Terminal {
     pub job: Option<Job>,
     /// The exit code of the last command.
     pub status: i32,
-    /// Of the latest line, without the tool that is running.
+    /// The outcome of the latest line, without the tool that is running.
     pub outcome: LineOutcome,
     /// The input for a tool that has not booted yet.
     early_input: Option<Vec<ConsoleInput>>,
@@ -105,9 +105,9 @@ pub(super) struct Terminal {
     pub editing: Option<EditedFile>,
     /// The node of `docker exec -it NAME bash`.
     pub container: Option<i32>,
-    /// Only in the copy of a console in which a correction is tried.
+    /// The state of a trial. Only the copy of a console in which a correction is tried has one.
     pub trial: Option<Trial>,
-    /// Shared between keyframes.
+    /// The visible lines, which keyframes share.
     lines: Arc<VecDeque<Arc<TerminalLine>>>,
     pub scrollback: Scrollback,
     /// Whether the last line has no line break yet.
@@ -137,6 +137,7 @@ impl Terminal {
             self.scrollback
                 .push(&oldest.text, oldest.kind == TerminalLineKind::Stderr);
         }
+
         lines.push_back(Arc::new(line));
         self.is_line_open = false;
     }
@@ -145,14 +146,11 @@ impl Terminal {
     pub fn write(&mut self, kind: TerminalLineKind, output: &str) {
         for piece in output.split_inclusive('\n') {
             let text = piece.strip_suffix('\n').unwrap_or(piece);
-            match Arc::make_mut(&mut self.lines)
-                .back_mut()
-                .filter(|last| self.is_line_open && last.kind == kind)
-            {
-                Some(last) => Arc::make_mut(last).text += text,
-                None => self.push(kind, text.to_owned()),
+            match Arc::make_mut(&mut self.lines).back_mut() {
+                Some(last) if self.is_line_open && last.kind == kind => Arc::make_mut(last).text += text,
+                _ => self.push(kind, text.to_owned()),
             }
-            self.is_line_open = text.len() == piece.len();
+            self.is_line_open = !piece.ends_with('\n');
         }
     }
 
@@ -160,7 +158,7 @@ impl Terminal {
         self.push_translated(TerminalLineKind::Hint, &message.to_string(), message);
     }
 
-    /// Appends standard error. `message` is the same in each language, if the text is our own.
+    /// Appends standard error. If the text is our own, `message` has it in each language.
     pub fn write_error(&mut self, output: &str, message: Option<&Message>) {
         let kind = TerminalLineKind::Stderr;
         let continues_line = self.is_line_open && self.lines.back().is_some_and(|last| last.kind == kind);
@@ -170,7 +168,7 @@ impl Terminal {
         }
     }
 
-    /// A message has equally many lines in each language.
+    /// Appends a message line by line. It has equally many lines in each language.
     fn push_translated(&mut self, kind: TerminalLineKind, english: &str, message: &Message) {
         let chinese = message.text(Language::Chinese);
         let mut chinese = chinese.lines();
@@ -181,14 +179,16 @@ impl Terminal {
     }
 
     pub fn clear(&mut self) {
-        (self.lines, self.is_line_open, self.scrollback) = Default::default();
+        self.lines = Arc::default();
+        self.scrollback = Scrollback::default();
+        self.is_line_open = false;
     }
 
     pub fn process(&self) -> Option<ProcessId> {
         self.process
     }
 
-    /// The one that runs, or that ran last.
+    /// The tool that is running, or that ran last.
     pub fn tool<'a>(&self, cluster: &'a dyn ClusterAccess) -> Option<&'a Tool> {
         cluster.tool(self.process?)
     }
@@ -223,9 +223,13 @@ impl Terminal {
     }
 
     pub fn line_outcome(&self, cluster: &dyn ClusterAccess) -> LineOutcome {
+        let (state, _) = self.state_and_prompt(cluster);
         let mut outcome = self.outcome.clone();
-        outcome.is_busy = self.state_and_prompt(cluster).0 == TerminalState::Busy;
-        if let Some((job, tool)) = self.job.as_ref().zip(self.tool(cluster)) {
+        outcome.is_busy = state == TerminalState::Busy;
+
+        if let Some(job) = &self.job
+            && let Some(tool) = self.tool(cluster)
+        {
             outcome.add_tool(&job.pipeline.current.source, tool.activity());
             outcome.consumer = tool.running_consumer();
         }

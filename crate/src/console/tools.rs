@@ -20,13 +20,16 @@ impl Shell<'_> {
         if self.console.dry_line.is_some() {
             return self.list_tool(call, kind);
         }
+
         let (environment, mut outcome) = self.environment(kind, call.args, call.input)?;
         if call.args.is_empty() {
             outcome.limit = Some(message!("console-only-usage", name = call.name));
         }
+
         self.start_process(Process::tool(kind, call.args.to_vec(), environment));
         self.job.reads_terminal = call.input.is_none() && kind.reads_input(call.args);
         self.record(ConsoleEventKind::Started { kind, args: call.args.to_vec(), source: call.source.to_owned() });
+
         if let Some(text) = call.input {
             // For kcat, a CR is part of the record.
             let text = if kind == ToolKind::ConsoleProducer { &with_line_feeds(text) } else { text };
@@ -38,10 +41,10 @@ impl Shell<'_> {
 
     /// Notes what the console lets pass, but what would fail in a real terminal.
     fn note_repairs(&mut self, call: &Call<'_>, kind: ToolKind, arguments: &Arguments) {
-        if arguments
+        let has_inline_json = arguments
             .flags()
-            .any(|(_, flag, value)| flag.ends_with("json-file") && value.is_some_and(is_inline_json))
-        {
+            .any(|flag| flag.name.ends_with("json-file") && flag.value.is_some_and(is_inline_json));
+        if has_inline_json {
             self.line_outcome().add_repair(Repair::InlineJson);
         }
 
@@ -68,12 +71,13 @@ impl Shell<'_> {
         }
     }
 
-    /// With the files that the arguments name.
+    /// A tool's environment, with the files that its arguments name. The outcome has the remarks about those files.
     pub fn environment(&self, kind: ToolKind, args: &[String], input: Option<&str>) -> Check<(Environment, Outcome)> {
         let mut environment = Environment::new(0);
         let mut outcome = Outcome::default();
         environment.bootstrap = Some(self.cluster.experiment().simulated_bootstrap());
         environment.is_simulated = true;
+
         let files = &self.console.files;
         for (file_kind, path) in kind.files(args) {
             let text =
@@ -102,17 +106,20 @@ impl Shell<'_> {
             .record(self.cluster.elapsed(), self.terminal, kind);
     }
 
-    /// The limit on partitions also holds for `kafka-topics`.
+    /// Applies the simulator's limit on partitions to `kafka-topics`.
     fn check_tool_limits(&self, kind: ToolKind, arguments: &Arguments) -> Check {
+        if kind != ToolKind::Topics {
+            return Ok(());
+        }
+
         let assigned = arguments
             .abbreviated("replica-assignment", 4)
             .map(|assignment| assignment.split(',').count() as i64);
-        let wanted = assigned.max(
-            arguments
-                .abbreviated("partitions", 1)
-                .and_then(|count| count.parse().ok()),
-        );
-        let (ToolKind::Topics, Some(wanted)) = (kind, wanted) else { return Ok(()) };
+        let counted = arguments
+            .abbreviated("partitions", 1)
+            .and_then(|count| count.parse().ok());
+        let Some(wanted) = assigned.max(counted) else { return Ok(()) };
+
         let existing = arguments
             .value("topic")
             .and_then(|topic| self.cluster.partition_count(topic))

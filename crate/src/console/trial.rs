@@ -9,11 +9,11 @@ use crate::message::Message;
 use crate::node::Duration;
 use crate::sh::without_prompt;
 
-/// A command that still runs after these has not failed: a consumer, or a producer that waits for input.
+/// How long a trial runs. A command that outlasts it has not failed: a consumer, or a producer that waits for input.
 const DURATION_MAX: Duration = Duration::from_ms(2_000);
 const EVENTS_MAX: usize = 2_000;
 
-/// Of one command line, which may be a long loop. Further corrections are not offered.
+/// How many corrections are tried for one command line, which may be a long loop. Further ones are not offered.
 const TRIALS_MAX: usize = 16;
 
 #[derive(Debug, Clone)]
@@ -28,21 +28,29 @@ pub(super) enum Trial {
 }
 
 impl Trial {
-    /// Of a line with a syntax error.
+    /// The result for a line with a syntax error.
     pub(super) const INVALID: Trial = Trial::Failed { statement: 0..0, hints: Vec::new(), correction: None };
 }
 
 impl Shell<'_> {
-    /// If the correction fails and has a correction of its own, that is applied and tried in turn.
+    /// Offers a correction if it passes its trial. If it fails and has a correction of its own, that is tried in turn.
     pub fn offer_if_it_works(&mut self, offer: &Offer) {
-        let is_trial = self.console.terminals[self.terminal].trial.is_some() || self.console.dry_line.is_some();
-        let Some(mut line) = self.corrected_line(offer).filter(|_| !is_trial) else { return };
+        let is_trial = self.console.terminals[self.terminal].trial.is_some();
+        if is_trial || self.console.dry_line.is_some() {
+            return;
+        }
+        let Some(mut line) = self.corrected_line(offer) else { return };
+
         while self.job.tried.len() < TRIALS_MAX && self.job.tried.insert(line.clone()) {
             let Some(Trial::Failed { statement, hints, correction }) = self.try_line(&line) else {
                 self.line_outcome().correction.get_or_insert_with(|| line.clone());
-                return self.offer(line);
+                self.offer(line);
+                return;
             };
-            hints.into_iter().for_each(|hint| self.hint(&hint));
+            for hint in &hints {
+                self.hint(hint);
+            }
+
             let Some(correction) = correction else { return };
             let text = without_prompt(&line);
             let before = text.get(..statement.start);
@@ -53,14 +61,17 @@ impl Shell<'_> {
 
     /// Ends the trial, if this is one, with its first failure.
     pub fn fail_trial(&mut self, outcome: &Outcome) {
-        if matches!(self.console.terminals[self.terminal].trial, Some(Trial::Running)) {
-            let statement = self.job.statement.range.clone();
-            let hints = outcome.hints.clone();
-            // A choice, such as the node to stop, is the reader's.
-            let mut corrections = outcome.offers.iter().filter_map(|offer| self.corrected_line(offer));
-            let correction = corrections.next().filter(|_| corrections.next().is_none());
-            self.console.terminals[self.terminal].trial = Some(Trial::Failed { statement, hints, correction });
+        if !matches!(self.console.terminals[self.terminal].trial, Some(Trial::Running)) {
+            return;
         }
+
+        // A choice among several corrections, such as the node to stop, is the reader's.
+        let mut corrections = Vec::from_iter(outcome.offers.iter().filter_map(|offer| self.corrected_line(offer)));
+        let correction = if corrections.len() == 1 { corrections.pop() } else { None };
+
+        let statement = self.job.statement.range.clone();
+        let hints = outcome.hints.clone();
+        self.console.terminals[self.terminal].trial = Some(Trial::Failed { statement, hints, correction });
     }
 
     fn corrected_line(&self, offer: &Offer) -> Option<String> {
@@ -72,15 +83,17 @@ impl Shell<'_> {
         })
     }
 
-    /// The other terminals give the copy no further input.
+    /// Runs a line in a copy of the console and the cluster. The other terminals give the copy no further input.
     fn try_line(&self, line: &str) -> Option<Trial> {
         let mut copy = self.console.clone();
         let mut cluster = self.cluster.fork();
         let id = self.terminal;
+
         copy.terminals = Default::default();
         copy.terminals[id].clone_from(&self.console.terminals[id]);
         copy.terminals[id].typed_ahead.clear();
         copy.terminals[id].trial = Some(Trial::Running);
+
         copy.enter_line(&mut *cluster, id, line.to_owned(), self.event);
         let end = cluster.now() + DURATION_MAX;
         for _ in 0..EVENTS_MAX {

@@ -28,7 +28,8 @@ pub(super) enum Unset {
 #[derive(Clone, Default)]
 pub(super) struct Variables {
     values: Arc<BTreeMap<String, Arc<str>>>,
-    /// These have stayed as they were written, and may since have passed into other variables and into files.
+    /// The variables that have stayed as they were written. Their text may since have passed into other variables and
+    /// into files.
     unexpanded: Arc<BTreeMap<String, Unset>>,
 }
 
@@ -41,6 +42,7 @@ impl Variables {
             "HOSTNAME" => Some("localhost"),
             _ => None,
         };
+
         self.values
             .get(name)
             .map(|value| &**value)
@@ -56,6 +58,7 @@ impl Variables {
         if self.values.len() == VARIABLES_MAX && !self.is_assigned(name) {
             return Err(message!("console-variable-limit", max = VARIABLES_MAX));
         }
+
         Arc::make_mut(&mut self.values).insert(name.to_owned(), value.into());
         Ok(())
     }

@@ -3,7 +3,7 @@
 use super::{check_length, unsupported};
 use crate::message::{Message, message};
 
-/// Of one word. It bounds the search for a closing brace, and the depth of nested lists.
+/// How many braces one word may open. It bounds the search for a closing brace, and the depth of nested lists.
 const BRACES_MAX: usize = 100;
 
 /// Stands for each byte in `Spelling::syntax` that cannot be syntax.
@@ -13,12 +13,12 @@ const HIDDEN: char = '\'';
 #[derive(Debug, Default)]
 pub(super) struct Spelling {
     pub text: String,
-    /// As long as `text`. It has only the ASCII characters that are outside of quotes, escapes and expansions.
+    /// A copy of `text`, of the same length, that hides all but the ASCII outside of quotes, escapes and expansions.
     pub syntax: String,
 }
 
 impl Spelling {
-    /// `piece` is one character, or a whole escape, quoted string or expansion.
+    /// Appends one character, or a whole escape, quoted string or expansion.
     pub fn push(&mut self, piece: &str) {
         self.text += piece;
         if piece.len() == 1 {
@@ -28,9 +28,10 @@ impl Spelling {
         }
     }
 
-    /// The words that it stands for, as they would be written. `None` if it has nothing to expand.
+    /// The words that the braces stand for, as they would be written. Returns `None` if there is nothing to expand.
     pub fn expand_braces(&self) -> Result<Option<Vec<String>>, Message> {
-        if !self.syntax.contains('{') || !self.syntax.contains(',') && !self.syntax.contains("..") {
+        let has_separator = self.syntax.contains(',') || self.syntax.contains("..");
+        if !self.syntax.contains('{') || !has_separator {
             return Ok(None);
         }
         if self.syntax.matches('{').count() > BRACES_MAX {
@@ -43,7 +44,7 @@ impl Spelling {
         }
 
         // Bash does not read these in the new words as it would in written ones.
-        if self.syntax.contains('$') || self.syntax.contains('~') && self.syntax.contains('=') {
+        if self.syntax.contains('$') || (self.syntax.contains('~') && self.syntax.contains('=')) {
             return Err(self.refusal());
         }
         Ok(Some(words))
@@ -53,6 +54,7 @@ impl Spelling {
         unsupported(&self.text, message!("sh-use-words"))
     }
 
+    /// Expands the part of the text from `start` to `end`.
     fn words(&self, mut start: usize, end: usize) -> Result<Vec<String>, Message> {
         let mut words = vec![String::new()];
         while let Some((open, separators)) = self.next_group(start, end) {
@@ -95,6 +97,7 @@ impl Spelling {
         None
     }
 
+    /// The words that one group stands for. The arguments are the result of [`Spelling::next_group`].
     fn alternatives(&self, open: usize, separators: &[usize]) -> Result<Vec<String>, Message> {
         if let [close] = *separators {
             let inner = &self.text[open + 1..close];
@@ -120,13 +123,14 @@ impl Spelling {
     }
 }
 
-/// `bytes` is the size of `words`, with a separator after each.
+/// Adds a word within the limit on length. `bytes` is the size of `words`, with a separator after each.
 fn push_word(words: &mut Vec<String>, bytes: &mut usize, word: String) -> Result<(), Message> {
     *bytes += word.len() + 1;
     words.push(word);
     check_length(*bytes)
 }
 
+/// Joins each of `starts` with each of `ends`, with `middle` between them.
 fn product(starts: &[String], middle: &str, ends: &[String]) -> Result<Vec<String>, Message> {
     let mut words = Vec::new();
     let mut bytes = 0;
@@ -143,7 +147,7 @@ struct Sequence {
     first: i64,
     last: i64,
     step: i64,
-    /// To which numbers are padded with zeros. `None` for letters.
+    /// The width to which numbers are padded with zeros. A sequence of letters has none.
     width: Option<usize>,
 }
 
@@ -167,7 +171,7 @@ impl Sequence {
         Some(Sequence { first: first.parse().ok()?, last: last.parse().ok()?, step, width: Some(width) })
     }
 
-    /// Between the capital letters and the small ones lie a backslash and a backtick, which are syntax.
+    /// Whether the letters run from one case to the other. A backslash and a backtick, which are syntax, lie between.
     fn has_both_cases(&self) -> bool {
         self.width.is_none() && (self.first < 'a' as i64) != (self.last < 'a' as i64)
     }

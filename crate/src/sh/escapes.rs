@@ -2,7 +2,7 @@
 
 use crate::message::{Message, message};
 
-/// Each of these has its own set of escapes.
+/// A dialect of escapes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Escapes {
     /// `$'…'`.
@@ -13,8 +13,17 @@ pub enum Escapes {
     Kcat,
 }
 
+/// The escapes of one letter, and at the same index of `VALUES` the byte that each stands for.
 const LETTERS: &str = "nrt\\abeEfv'\"?";
 const VALUES: &[u8] = b"\n\r\t\\\x07\x08\x1b\x1b\x0c\x0b'\"?";
+
+/// The digits of a numeric escape.
+struct Digits {
+    /// Where they begin, after the backslash.
+    start: usize,
+    count_max: usize,
+    radix: u32,
+}
 
 impl Escapes {
     /// The escapes of one letter. They are a prefix of `LETTERS`.
@@ -26,15 +35,15 @@ impl Escapes {
         }
     }
 
-    /// For a numeric escape that begins with `first`: where its digits begin, how many it can have, and their radix.
-    fn digits(self, first: char) -> Option<(usize, usize, u32)> {
+    /// The form of the numeric escape that begins with `first`, if the dialect has one.
+    fn digits(self, first: char) -> Option<Digits> {
         match (first, self) {
-            ('x', _) => Some((1, 2, 16)),
+            ('x', _) => Some(Digits { start: 1, count_max: 2, radix: 16 }),
             (_, Escapes::Kcat) => None,
-            ('u', _) => Some((1, 4, 16)),
-            ('U', _) => Some((1, 8, 16)),
-            ('0', Escapes::Echo) => Some((0, 4, 8)),
-            ('0'..='7', Escapes::AnsiQuotes | Escapes::Printf) => Some((0, 3, 8)),
+            ('u', _) => Some(Digits { start: 1, count_max: 4, radix: 16 }),
+            ('U', _) => Some(Digits { start: 1, count_max: 8, radix: 16 }),
+            ('0', Escapes::Echo) => Some(Digits { start: 0, count_max: 4, radix: 8 }),
+            ('0'..='7', Escapes::AnsiQuotes | Escapes::Printf) => Some(Digits { start: 0, count_max: 3, radix: 8 }),
             _ => None,
         }
     }
@@ -56,13 +65,12 @@ impl Escapes {
             return None;
         }
 
-        if let Some((start, digits_max, radix)) = self.digits(first) {
-            let end = start
-                + text[start..]
-                    .chars()
-                    .take(digits_max)
-                    .take_while(|c| c.is_digit(radix))
-                    .count();
+        if let Some(Digits { start, count_max, radix }) = self.digits(first) {
+            let digits = text[start..]
+                .chars()
+                .take(count_max)
+                .take_while(|c| c.is_digit(radix));
+            let end = start + digits.count();
             if let Ok(number) = u32::from_str_radix(&text[start..end], radix) {
                 match first {
                     'u' | 'U' => bytes.extend_from_slice(char::from_u32(number)?.to_string().as_bytes()),
@@ -76,7 +84,9 @@ impl Escapes {
         Some(0)
     }
 
-    /// A backslash that begins no escape stays. `None` for an escape that the console lacks; kcat has no such escape.
+    /// Replaces the escapes in a text. A backslash that begins no escape stays.
+    ///
+    /// Returns `None` for an escape that the console lacks. kcat has no such escape.
     pub fn bytes(self, mut text: &str) -> Option<Vec<u8>> {
         let mut bytes = Vec::new();
         while let Some((before, after)) = text.split_once('\\') {
@@ -87,7 +97,7 @@ impl Escapes {
         Some(bytes)
     }
 
-    /// The console's arguments, pipes and files hold UTF-8, and no argument can hold a zero byte.
+    /// Replaces the escapes, and refuses a result that is not UTF-8, or an argument with a zero byte.
     pub(super) fn text(self, text: &str) -> Result<String, Message> {
         match self.bytes(text).map(String::from_utf8) {
             Some(Ok(value)) if self != Escapes::AnsiQuotes || !value.contains('\0') => Ok(value),

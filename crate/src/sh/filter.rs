@@ -8,7 +8,7 @@ use super::check_length;
 use crate::message::{Message, message};
 use crate::ordered::BTreeMap;
 
-/// Name, options without a value, options with one, and the usage for an error.
+/// Each filter's name, its options without a value, its options with one, and its usage for an error.
 pub const FILTERS: [(&str, &str, &str, &str); 10] = [
     ("cat", "", "", "cat [FILE]..."),
     ("less", "", "", "less [FILE]..."),
@@ -26,10 +26,10 @@ pub const FILTERS: [(&str, &str, &str, &str); 10] = [
 enum Kind {
     #[default]
     Copy,
-    /// `context` counts the lines after a match that are still to be printed.
     Grep {
         pattern: Regex,
         matches: usize,
+        /// One more than the lines of context that are still to be printed. At 0, a line has been left out.
         context: usize,
     },
     Head(usize),
@@ -40,14 +40,16 @@ enum Kind {
         words: usize,
         bytes: usize,
     },
+    /// The key consists of the fields `first` to `last`, counted from 1.
     Sort {
-        fields: (usize, usize),
+        first: usize,
+        last: usize,
     },
-    /// How often the held line has come.
+    /// `uniq`, with how often the held line has come.
     Unique(usize),
 }
 
-/// The default copies its input.
+/// A running filter. The default one copies its input.
 #[derive(Debug, Clone, Default)]
 pub struct Filter {
     kind: Kind,
@@ -55,26 +57,30 @@ pub struct Filter {
     /// The start of a line that has no line break yet.
     partial: String,
     lines: usize,
+    /// The lines that `tail`, `sort` or `uniq` has not printed yet.
     held: VecDeque<String>,
     held_bytes: usize,
 }
 
 impl Filter {
-    /// `None` if `name` is no filter. Also returns the files that it reads in place of its input.
+    /// The filter of this name, if there is one, and the files that it reads in place of its input.
     pub fn new(name: &str, args: &[String]) -> Option<Result<(Filter, Vec<String>), Message>> {
         let (_, switches, with_value, usage) = FILTERS.into_iter().find(|(known, ..)| *known == name)?;
-        let parsed = parse_options(args, switches, with_value).and_then(|(options, mut operands)| {
-            let kind = Kind::new(name, &options, &mut operands)?;
-            Some((Filter { kind, options, ..Filter::default() }, operands))
-        });
-        Some(parsed.ok_or_else(|| message!("sh-only", usage)))
+
+        if let Some((options, mut operands)) = parse_options(args, switches, with_value)
+            && let Some(kind) = Kind::new(name, &options, &mut operands)
+        {
+            return Some(Ok((Filter { kind, options, ..Filter::default() }, operands)));
+        }
+        Some(Err(message!("sh-only", usage)))
     }
 
-    /// Returns the output.
+    /// Takes a piece of input, and returns the output for it.
     pub fn write(&mut self, input: &str) -> Result<String, Message> {
         if matches!(self.kind, Kind::Copy) {
             return Ok(input.to_owned());
         }
+
         let mut output = String::new();
         for piece in input.split_inclusive('\n') {
             self.partial += piece;
@@ -87,7 +93,7 @@ impl Filter {
         Ok(output)
     }
 
-    /// Whether it reads no more.
+    /// Whether the filter needs no more input.
     pub fn has_ended(&self) -> bool {
         match self.kind {
             Kind::Head(count) => self.lines >= count,
@@ -96,39 +102,49 @@ impl Filter {
         }
     }
 
-    /// The rest of the output, and the exit code.
+    /// Ends the input. Returns the rest of the output, and the exit code.
     pub fn finish(mut self) -> (String, i32) {
         let line = std::mem::take(&mut self.partial);
         let mut output = String::new();
         if !line.is_empty() {
             self.take_line(&line, &mut output);
         }
+
         match self.kind {
             Kind::Grep { matches, .. } if self.has('c') => output += &format!("{matches}\n"),
             Kind::Tail(_) => output.extend(self.held.iter().map(String::as_str)),
             Kind::Count { words, bytes } => {
-                let counts = [('l', self.lines - usize::from(!line.is_empty())), ('w', words), ('c', bytes)];
-                let counts = counts
-                    .iter()
-                    .filter(|(option, _)| self.options.is_empty() || self.has(*option));
-                let width = if self.options.len() == 1 { 0 } else { 7 };
-                output = counts
-                    .map(|(_, count)| format!("{count:>width$}"))
-                    .collect::<Vec<_>>()
-                    .join(" ")
-                    + "\n";
+                // `wc` counts line breaks, which an unfinished last line lacks.
+                let lines = if line.is_empty() { self.lines } else { self.lines - 1 };
+                output = self.counts([('l', lines), ('w', words), ('c', bytes)]);
             }
-            Kind::Sort { fields } => output = self.sorted(fields),
+            Kind::Sort { first, last } => output = self.sorted(first, last),
             Kind::Unique(count) => self.print_repeated(count, &mut output),
             _ => {}
         }
-        (output, i32::from(matches!(self.kind, Kind::Grep { matches: 0, .. })))
+
+        let status = if matches!(self.kind, Kind::Grep { matches: 0, .. }) { 1 } else { 0 };
+        (output, status)
+    }
+
+    /// The line of `wc`, from each option's count. Without options it has them all.
+    fn counts(&self, counts: [(char, usize); 3]) -> String {
+        let width = if self.options.len() == 1 { 0 } else { 7 };
+
+        let mut columns = Vec::new();
+        for (option, count) in counts {
+            if self.options.is_empty() || self.has(option) {
+                columns.push(format!("{count:>width$}"));
+            }
+        }
+        columns.join(" ") + "\n"
     }
 
     fn has(&self, option: char) -> bool {
         self.options.contains_key(&option)
     }
 
+    /// Keeps a line, and drops the oldest ones beyond `most`.
     fn hold(&mut self, line: &str, most: usize) {
         self.held.push_back(line.to_owned());
         self.held_bytes += line.len();
@@ -140,6 +156,7 @@ impl Filter {
     fn take_line(&mut self, line: &str, output: &mut String) {
         let text = line.strip_suffix('\n').unwrap_or(line);
         self.lines += 1;
+
         match &mut self.kind {
             Kind::Head(count) if self.lines > *count => {}
             Kind::From(first) if self.lines < *first => {}
@@ -147,7 +164,8 @@ impl Filter {
             Kind::Grep { .. } => self.grep(text, output),
             &mut Kind::Tail(count) => self.hold(line, count),
             Kind::Count { words, bytes } => {
-                (*words, *bytes) = (*words + text.split_whitespace().count(), *bytes + line.len())
+                *words += text.split_whitespace().count();
+                *bytes += line.len();
             }
             Kind::Sort { .. } => self.hold(&format!("{text}\n"), usize::MAX),
             Kind::Unique(count) if self.held.front().is_some_and(|held| held == text) => *count += 1,
@@ -160,117 +178,146 @@ impl Filter {
     }
 
     fn grep(&mut self, text: &str, output: &mut String) {
-        let [inverts, only_matches, has_numbers] = ['v', 'o', 'n'].map(|option| self.has(option));
+        let inverts = self.has('v');
+        let only_matches = self.has('o');
+        let has_numbers = self.has('n');
         let is_quiet = self.has('c') || self.has('q');
         let after = self.options.get(&'A').and_then(|count| count.parse::<usize>().ok());
         let Kind::Grep { pattern, matches, context } = &mut self.kind else { return };
+
         let is_match = pattern.is_match(text) != inverts;
-        // `context` is one more than the lines to print, so that 0 means that a line has been left out.
-        if is_match && after.is_some() && *matches > 0 && *context == 0 && !is_quiet {
-            *output += "--\n";
+        if is_match {
+            let follows_gap = *matches > 0 && *context == 0;
+            if follows_gap && after.is_some() && !is_quiet {
+                *output += "--\n";
+            }
+            *matches += 1;
+            *context = after.unwrap_or(0).saturating_add(1);
+        } else {
+            *context = context.saturating_sub(1);
         }
-        *matches += usize::from(is_match);
-        *context = if is_match { after.unwrap_or(0).saturating_add(1) } else { context.saturating_sub(1) };
         if is_quiet || *context == 0 {
             return;
         }
-        let number =
-            if has_numbers { format!("{}{}", self.lines, if is_match { ':' } else { '-' }) } else { String::new() };
-        let found = pattern
-            .find_iter(text)
-            .map(|found| found.as_str())
-            .filter(|found| !found.is_empty());
-        for text in if only_matches { found.collect() } else { vec![text] } {
+
+        let separator = if is_match { ':' } else { '-' };
+        let number = if has_numbers { format!("{}{separator}", self.lines) } else { String::new() };
+        if only_matches {
+            for found in pattern.find_iter(text).filter(|found| !found.is_empty()) {
+                *output += &format!("{number}{}\n", found.as_str());
+            }
+        } else {
             *output += &format!("{number}{text}\n");
         }
     }
 
+    /// Prints the line that `uniq` holds, which has come `count` times.
     fn print_repeated(&self, count: usize, output: &mut String) {
-        let Some(line) = self.held.front().filter(|_| count > 1 || !self.has('d')) else { return };
-        *output += &if self.has('c') { format!("{count:>7} {line}\n") } else { format!("{line}\n") };
+        let Some(line) = self.held.front() else { return };
+        if self.has('d') && count <= 1 {
+            return;
+        }
+
+        if self.has('c') {
+            *output += &format!("{count:>7} ");
+        }
+        *output += &format!("{line}\n");
     }
 
-    /// By bytes, as in the C locale.
-    fn sorted(&self, (first, last): (usize, usize)) -> String {
+    /// The held lines, sorted by the fields `first` to `last`. Text is compared by bytes, as in the C locale.
+    fn sorted(&self, first: usize, last: usize) -> String {
+        let is_numeric = self.has('n') || self.options.get(&'k').is_some_and(|field| field.contains('n'));
+
         let mut by_key: BTreeMap<(i64, String), Vec<&str>> = BTreeMap::new();
         for line in &self.held {
-            let text = line.trim_end_matches('\n');
-            let fields: Vec<&str> = match self.options.get(&'t') {
-                _ if !self.has('k') => vec![text],
-                Some(separator) => text.split(separator).collect(),
-                None => text.split_whitespace().collect(),
-            };
-            let key = fields
-                .into_iter()
-                .take(last)
-                .skip(first - 1)
-                .collect::<Vec<_>>()
-                .join(" ");
-            let key = match self.has('n') || self.options.get(&'k').is_some_and(|field| field.contains('n')) {
-                true => (leading_number(&key), String::new()),
-                false => (0, key),
-            };
+            let fields = self.sort_fields(line.trim_end_matches('\n'));
+            let key = Vec::from_iter(fields.into_iter().take(last).skip(first - 1)).join(" ");
+            let key = if is_numeric { (leading_number(&key), String::new()) } else { (0, key) };
+
+            // Lines with equal keys are ordered by their whole text.
             let equal = by_key.entry(key).or_default();
             if equal.is_empty() || !self.has('u') {
                 equal.insert(equal.partition_point(|other| *other <= line.as_str()), line);
             }
         }
+
         let lines = by_key.into_values().flatten();
         if self.has('r') { lines.rev().collect() } else { lines.collect() }
+    }
+
+    /// The fields of a line. Without `-k`, the whole line is one field.
+    fn sort_fields<'a>(&self, text: &'a str) -> Vec<&'a str> {
+        if !self.has('k') {
+            return vec![text];
+        }
+
+        match self.options.get(&'t') {
+            Some(separator) => text.split(separator).collect(),
+            None => text.split_whitespace().collect(),
+        }
     }
 }
 
 impl Kind {
+    /// Returns `None` if an option has an invalid value. `grep` takes its pattern out of `operands`.
     fn new(name: &str, options: &BTreeMap<char, String>, operands: &mut Vec<String>) -> Option<Kind> {
         let lines = options.get(&'n').map_or("10", String::as_str);
         Some(match name {
-            "grep" | "egrep" => {
-                let given = options
-                    .get(&'e')
-                    .cloned()
-                    .or_else(|| (!operands.is_empty()).then(|| operands.remove(0)))?;
-                let has = |option| options.contains_key(&option);
-                let pattern = match name == "egrep" || has('E') {
-                    _ if has('F') => regex_lite::escape(&given),
-                    true => given,
-                    false => extended(&given),
-                };
-                let case = if has('i') { "(?i)" } else { "" };
-                let edge = if has('w') { r"\b" } else { "" };
-                options
-                    .get(&'A')
-                    .map_or(Some(0), |count| count.parse::<usize>().ok())?;
-                Kind::Grep {
-                    pattern: Regex::new(&format!("{case}{edge}(?:{pattern}){edge}")).ok()?,
-                    matches: 0,
-                    context: 0,
-                }
-            }
+            "grep" | "egrep" => Kind::grep(name, options, operands)?,
             "head" => Kind::Head(lines.parse().ok()?),
             "tail" if lines.starts_with('+') => Kind::From(lines.parse().ok()?),
             "tail" => Kind::Tail(lines.parse().ok()?),
             "wc" => Kind::Count { words: 0, bytes: 0 },
-            "sort" => {
-                let key = options.get(&'k').map_or("1".to_owned(), |key| key.replace('n', ""));
-                let (first, last) = key
-                    .split_once(',')
-                    .map_or((&*key, None), |(first, last)| (first, Some(last)));
-                let last = last.map_or(Some(usize::MAX), |last| last.parse().ok())?;
-                Kind::Sort { fields: (first.parse().ok().filter(|first| *first > 0)?, last) }
-            }
+            "sort" => Kind::sort(options.get(&'k').map_or("1", String::as_str))?,
             "uniq" => Kind::Unique(0),
             _ => Kind::Copy,
         })
     }
+
+    fn grep(name: &str, options: &BTreeMap<char, String>, operands: &mut Vec<String>) -> Option<Kind> {
+        if options.get(&'A').is_some_and(|count| count.parse::<usize>().is_err()) {
+            return None;
+        }
+        let given = match options.get(&'e') {
+            Some(pattern) => pattern.clone(),
+            None if operands.is_empty() => return None,
+            None => operands.remove(0),
+        };
+
+        let has = |option| options.contains_key(&option);
+        let pattern = if has('F') {
+            regex_lite::escape(&given)
+        } else if has('E') || name == "egrep" {
+            given
+        } else {
+            extended(&given)
+        };
+
+        let case = if has('i') { "(?i)" } else { "" };
+        let edge = if has('w') { r"\b" } else { "" };
+        let pattern = Regex::new(&format!("{case}{edge}(?:{pattern}){edge}")).ok()?;
+        Some(Kind::Grep { pattern, matches: 0, context: 0 })
+    }
+
+    /// Parses the value of `-k`, such as `2`, `2,3` or `2n`.
+    fn sort(key: &str) -> Option<Kind> {
+        let key = key.replace('n', "");
+        let (first, last) = match key.split_once(',') {
+            Some((first, last)) => (first.parse().ok()?, last.parse().ok()?),
+            None => (key.parse().ok()?, usize::MAX),
+        };
+        (first > 0).then_some(Kind::Sort { first, last })
+    }
 }
 
-/// The options by letter, and the other arguments. `None` for an unknown option.
+/// The options by letter, and the other arguments. Returns `None` for an unknown option, or a second value for one.
 fn parse_options(args: &[String], switches: &str, with_value: &str) -> Option<(BTreeMap<char, String>, Vec<String>)> {
     let mut options = BTreeMap::new();
     let mut operands = Vec::new();
     let mut args = args
         .iter()
         .filter(|arg| !arg.starts_with("--color") && *arg != "--line-buffered" && *arg != "-");
+
     while let Some(arg) = args.next() {
         let Some(letters) = arg.strip_prefix('-') else {
             operands.push(arg.clone());
@@ -278,16 +325,20 @@ fn parse_options(args: &[String], switches: &str, with_value: &str) -> Option<(B
         };
         // `head -5`.
         let letters = if letters.parse::<usize>().is_ok() { format!("n{letters}") } else { letters.to_owned() };
+
         for (index, letter) in letters.char_indices() {
             if switches.contains(letter) {
                 options.insert(letter, String::new());
                 continue;
             }
-            let attached = Some(&letters[index + letter.len_utf8()..]).filter(|value| !value.is_empty());
-            let value = attached
-                .or_else(|| args.next().map(String::as_str))
-                .filter(|_| with_value.contains(letter))?;
-            if options.insert(letter, value.to_owned()).is_some() {
+            if !with_value.contains(letter) {
+                return None;
+            }
+
+            let attached = &letters[index + letter.len_utf8()..];
+            let value = if attached.is_empty() { args.next()? } else { attached };
+            let is_repeated = options.insert(letter, value.to_owned()).is_some();
+            if is_repeated {
                 return None;
             }
             break;
@@ -314,9 +365,9 @@ fn extended(basic: &str) -> String {
 
 fn leading_number(text: &str) -> i64 {
     let text = text.trim_start();
-    let sign = usize::from(text.starts_with('-'));
-    let end = text[sign..]
-        .find(|c: char| !c.is_ascii_digit())
-        .map_or(text.len(), |end| sign + end);
-    text[..end].parse().unwrap_or(0)
+    let after_digits = text
+        .strip_prefix('-')
+        .unwrap_or(text)
+        .trim_start_matches(|c: char| c.is_ascii_digit());
+    text[..text.len() - after_digits.len()].parse().unwrap_or(0)
 }

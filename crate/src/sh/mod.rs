@@ -21,7 +21,7 @@ pub use self::text::{echo, printf, seq};
 pub use self::word::{Field, Scope, Word, is_name, quote, split_name};
 use crate::message::{Message, message};
 
-/// Of a file, a variable, an argument, and the text that a pipe or a filter holds.
+/// The largest file, variable or argument, and the most text that a pipe or a filter holds.
 pub const TEXT_BYTES_MAX: usize = 128 << 10;
 
 pub fn check_length(bytes: usize) -> Result<(), Message> {
@@ -52,12 +52,12 @@ pub struct Line {
 
 pub type Script = Vec<Operation>;
 
-/// A `usize` is the index of another operation.
+/// One step of a script. Each `usize` is the index of another operation.
 #[derive(Debug, Clone)]
 pub enum Operation {
     Statement(Statement),
     Pipeline(Vec<Command>),
-    /// `&&` and `||`.
+    /// Jumps if the last command has failed (`&&`), or if it has not (`||`).
     SkipIf {
         has_failed: bool,
         to: usize,
@@ -78,15 +78,15 @@ pub enum Operation {
 /// The next pipeline, and what `&&` or `||` join to it.
 #[derive(Debug, Clone, Default)]
 pub struct Statement {
-    /// Runs it again.
+    /// The command line that runs the statement again.
     pub text: String,
-    /// In the line without its prompt, up to the end of its here-documents.
+    /// Its position in the line without the prompt, up to the end of its here-documents.
     pub range: std::ops::Range<usize>,
 }
 
 impl Statement {
     /// Its text before and after a range of the line.
-    pub fn around(&self, range: std::ops::Range<usize>) -> Option<(&str, &str)> {
+    pub fn split_around(&self, range: std::ops::Range<usize>) -> Option<(&str, &str)> {
         let start = range.start.checked_sub(self.range.start)?;
         let end = range.end - self.range.start;
         Some((self.text.get(..start)?, self.text.get(end..)?))
@@ -95,18 +95,18 @@ impl Statement {
 
 #[derive(Debug, Clone, Default)]
 pub struct Command {
-    /// As it was written.
+    /// The command as it was written.
     pub source: String,
-    /// Of `source` in the line without its prompt. `None` within a quoted script that has escapes.
+    /// The position of `source` in the line without its prompt. It is unknown within a quoted script that has escapes.
     pub range: Option<std::ops::Range<usize>>,
     pub assignments: Vec<(String, Word)>,
     pub words: Vec<Word>,
     pub redirections: Vec<Redirection>,
-    /// In `bash -c SCRIPT`, the script itself gives it its standard input.
+    /// Whether the command is in `bash -c SCRIPT`, and gets its standard input from that script.
     pub has_input_in_script: bool,
-    /// In `bash -c SCRIPT`, the variables that the script uses but does not set. They come from its environment.
+    /// The variables that the script of `bash -c` uses but does not set. They come from its environment.
     pub inherited_variables: Vec<String>,
-    /// Followed by `&`.
+    /// Whether `&` follows the command.
     pub is_background: bool,
 }
 
@@ -135,7 +135,7 @@ pub fn file_name(path: &str) -> &str {
     path.rsplit(['/', '\\']).next().unwrap_or(path)
 }
 
-/// `kafka-topics` for `bin\windows\kafka-topics.bat`.
+/// A program's name without directory and extension: `kafka-topics` for `bin\windows\kafka-topics.bat`.
 pub fn base_name(command: &str) -> &str {
     let name = file_name(command);
     [".sh", ".bat", ".cmd", ".exe"]

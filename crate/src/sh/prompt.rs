@@ -22,11 +22,8 @@ static PROMPT: LazyLock<Option<Regex>> = LazyLock::new(|| {
 pub fn without_prompt(line: &str) -> &str {
     let line = line.trim_start();
     let Some(groups) = PROMPT.as_ref().and_then(|prompt| prompt.captures(line)) else { return line };
-    let end = groups
-        .iter()
-        .skip(1)
-        .flatten()
-        .next()
-        .map_or(groups[0].len(), |after| after.start());
+
+    let text_after_prompt = groups.iter().skip(1).flatten().next();
+    let end = text_after_prompt.map_or(groups[0].len(), |text| text.start());
     line[end..].trim_start()
 }

@@ -24,7 +24,7 @@ pub enum Repair {
     UnsetVariable,
     VariableOutsideContainer,
     InlineJson,
-    /// Around JSON or a template, where bash would expand them.
+    /// Braces around JSON or a template, which bash would expand.
     Braces,
     /// `docker exec` without `-i`, for a tool that reads standard input.
     ContainerWithoutInput,
@@ -34,8 +34,9 @@ pub enum Repair {
 
 #[derive(Debug, Default)]
 pub struct Repairs {
-    /// Distinct.
+    /// The kinds of repair in the line, each once.
     pub kinds: Vec<Repair>,
+    /// Ranges of the line and their replacements, sorted by start.
     edits: Vec<(Range<usize>, String)>,
 }
 
@@ -53,9 +54,12 @@ impl Repairs {
         self.edits.insert(index, (range, replacement.to_owned()));
     }
 
-    /// `None` without edits. An edit within an earlier one is left out.
+    /// The line with its edits, or `None` if there are none. An edit within an earlier one is left out.
     pub(super) fn applied_to(&self, line: &str) -> Option<String> {
-        self.edits.first()?;
+        if self.edits.is_empty() {
+            return None;
+        }
+
         let mut corrected = String::new();
         let mut end = 0;
         for (range, replacement) in &self.edits {

@@ -15,6 +15,7 @@ pub fn echo(args: &[String]) -> Result<String, Message> {
     let options = options.concat();
 
     let mut text = words.join(" ");
+    // The last of `-e` and `-E` counts.
     if options.rfind('e') > options.rfind('E') {
         text = Escapes::Echo.text(&text)?;
     }
@@ -24,7 +25,7 @@ pub fn echo(args: &[String]) -> Result<String, Message> {
     Ok(text)
 }
 
-/// The format is used again while there are arguments. A `%` that begins no conversion is text.
+/// Runs `printf`. The format is used again while there are arguments.
 pub fn printf(args: &[String]) -> Result<String, Message> {
     let (format, values) = match args {
         [dashes, format, values @ ..] if dashes == "--" => (format, values),
@@ -32,47 +33,57 @@ pub fn printf(args: &[String]) -> Result<String, Message> {
         [format, values @ ..] => (format, values),
         [] => return Err(message!("sh-usage", usage = PRINTF_USAGE)),
     };
+
     let mut values = values.iter();
     let mut text = String::new();
     loop {
-        let mut rest = format.as_str();
         let unused = values.len();
-        while let Some((before, after)) = rest.split_once('%') {
-            let (width, conversion) =
-                after.split_at(after.find(|c: char| !c.is_ascii_digit() && c != '-').unwrap_or(0));
-            text += &Escapes::Printf.text(before)?;
-            if !conversion.starts_with(['s', 'd', 'i']) {
-                if values.len() > 0 && !after.starts_with('%') {
-                    return Err(message!("sh-printf-conversions"));
-                }
-                text.push('%');
-                rest = after.strip_prefix('%').unwrap_or(after);
-                continue;
-            }
-
-            let is_number = !conversion.starts_with('s');
-            let value = values.next().map_or(if is_number { "0" } else { "" }, String::as_str);
-            let has_zeros = is_number && width.starts_with('0');
-            if is_number && !is_printed_as_written(value, width) {
-                return Err(message!("sh-only", usage = "printf %d DECIMAL"));
-            }
-
-            let columns = width.trim_start_matches('-').parse().unwrap_or(0);
-            check_length(text.len().saturating_add(columns))?;
-            let padding = if has_zeros { "0" } else { " " };
-            let padding = padding.repeat(columns.saturating_sub(value.chars().count()));
-            text.extend(if width.starts_with('-') { [value, &padding] } else { [&padding, value] });
-            rest = &conversion[1..];
-        }
-        text += &Escapes::Printf.text(rest)?;
+        print_format(format, &mut values, &mut text)?;
         check_length(text.len())?;
+
         if values.len() == 0 || values.len() == unused {
             return Ok(text);
         }
     }
 }
 
-/// Bash reads `010` as octal, refuses `1.5`, and pads with zeros after the sign.
+/// Appends the format once to `text`, and takes a value for each conversion. A `%` that begins none is text.
+fn print_format(format: &str, values: &mut std::slice::Iter<'_, String>, text: &mut String) -> Result<(), Message> {
+    let mut rest = format;
+    while let Some((before, after)) = rest.split_once('%') {
+        *text += &Escapes::Printf.text(before)?;
+
+        let width_len = after.find(|c: char| !c.is_ascii_digit() && c != '-').unwrap_or(0);
+        let (width, conversion) = after.split_at(width_len);
+        if !conversion.starts_with(['s', 'd', 'i']) {
+            if values.len() > 0 && !after.starts_with('%') {
+                return Err(message!("sh-printf-conversions"));
+            }
+            text.push('%');
+            rest = after.strip_prefix('%').unwrap_or(after);
+            continue;
+        }
+
+        let is_number = !conversion.starts_with('s');
+        let default = if is_number { "0" } else { "" };
+        let value = values.next().map_or(default, String::as_str);
+        if is_number && !is_printed_as_written(value, width) {
+            return Err(message!("sh-only", usage = "printf %d DECIMAL"));
+        }
+
+        let columns = width.trim_start_matches('-').parse().unwrap_or(0);
+        check_length(text.len().saturating_add(columns))?;
+        let filler = if is_number && width.starts_with('0') { "0" } else { " " };
+        let padding = filler.repeat(columns.saturating_sub(value.chars().count()));
+        text.extend(if width.starts_with('-') { [value, &padding] } else { [&padding, value] });
+        rest = &conversion[1..];
+    }
+
+    *text += &Escapes::Printf.text(rest)?;
+    Ok(())
+}
+
+/// Whether bash prints this number unchanged. It reads `010` as octal, refuses `1.5`, and pads with zeros after the sign.
 fn is_printed_as_written(value: &str, width: &str) -> bool {
     let Ok(number) = value.parse::<i64>() else { return false };
     number.to_string() == value && (number >= 0 || !width.starts_with('0'))
@@ -90,6 +101,7 @@ pub fn seq(args: &[String]) -> Result<String, Message> {
         args => ("%g".to_owned(), args),
     };
     let (before, after) = format.split_once("%g").ok_or_else(usage)?;
+
     let numbers: Option<Vec<i64>> = args.iter().map(|arg| arg.parse().ok()).collect();
     let (first, step, last) = match numbers.as_deref() {
         Some(&[last]) => (1, 1, last),
@@ -97,6 +109,7 @@ pub fn seq(args: &[String]) -> Result<String, Message> {
         Some(&[first, step, last]) if step != 0 => (first, step, last),
         _ => return Err(usage()),
     };
+
     let numbers = std::iter::successors(Some(first), |number| number.checked_add(step));
     let mut text = String::new();
     for number in numbers.take_while(|number| if step > 0 { *number <= last } else { *number >= last }) {

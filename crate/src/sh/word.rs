@@ -8,12 +8,12 @@ pub(super) const WILDCARDS: [char; 3] = ['*', '?', '['];
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Word {
-    /// As it was written.
+    /// The word as it was written.
     pub source: String,
     pub(super) parts: Vec<Part>,
-    /// It has a `*`, `?` or `[` outside of quotes.
+    /// Whether the word has a `*`, `?` or `[` outside of quotes.
     pub(super) has_wildcard: bool,
-    /// It is `NAME=VALUE` after `export`, which is not split.
+    /// Whether the word is `NAME=VALUE` after `export`, which is not split.
     pub(super) is_declaration: bool,
 }
 
@@ -22,7 +22,7 @@ pub(super) enum Part {
     Text(String),
     /// Text of a variable's default, which is split as the variable's value would be.
     Unquoted(String),
-    /// It stays as it is `written` if it is not set and has no default.
+    /// A variable, which stays as it is `written` if it is not set and has no default.
     Variable {
         name: String,
         written: String,
@@ -40,9 +40,9 @@ pub(super) enum Part {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Field {
     pub value: String,
-    /// Gives the value when it is parsed again.
+    /// A spelling that gives the value when it is parsed again.
     pub source: String,
-    /// Bash would replace it with the names of the files that it matches, if there are any.
+    /// Whether bash would replace the argument with the names of the files that it matches, if there are any.
     pub is_pattern: bool,
 }
 
@@ -52,10 +52,11 @@ impl Field {
     }
 }
 
+/// Provides the values that words expand to.
 pub trait Scope {
     fn variable(&self, name: &str) -> Option<String>;
     fn output(&self, capture: usize) -> &str;
-    /// The variable stays in the argument as it was written.
+    /// Notes that a variable has no value, and so stays in the argument as it was written.
     fn note_unset(&mut self, name: &str);
 }
 
@@ -84,21 +85,22 @@ impl Word {
         let mut word = self.clone();
         for (index, part) in word.parts.iter_mut().enumerate() {
             let Part::Text(text) = part else { continue };
-            if !self.before_quotes().contains(text.as_str())
-                || text.trim_end_matches(is_dash).ends_with('=') && !text.starts_with(is_dash)
-            {
+            let is_unquoted = self.before_quotes().contains(text.as_str());
+            let is_property_value = text.trim_end_matches(is_dash).ends_with('=') && !text.starts_with(is_dash);
+            if !is_unquoted || is_property_value {
                 break;
             }
-            // Typesetting joins a long option's two hyphens to one long dash.
-            let name = text.strip_prefix(['–', '—', '―']).filter(|_| index == 0);
-            let is_long =
-                name.is_some_and(|name| name.is_empty() || name.len() > 2 && name.starts_with(char::is_lowercase));
-            *text = if is_long { "-" } else { "" }.to_owned() + &text.replace(is_dash, "-");
+
+            let has_lost_hyphen = index == 0 && is_typeset_long_option(text);
+            *text = text.replace(is_dash, "-");
+            if has_lost_hyphen {
+                text.insert(0, '-');
+            }
         }
         word
     }
 
-    /// Its text with the quotes removed, and no variable set. `None` if it has a command substitution.
+    /// The word's text with the quotes removed, and no variable set. Returns `None` if it has a command substitution.
     pub fn unexpanded(&self) -> Option<String> {
         let mut text = String::new();
         for part in &self.parts {
@@ -128,7 +130,7 @@ impl Word {
         !self.is_declaration && self.parts.iter().any(is_unquoted)
     }
 
-    /// Unquoted values are split at white space.
+    /// Expands the word into arguments. Unquoted values are split at white space.
     pub fn fields(&self, scope: &mut dyn Scope) -> Result<Vec<Field>, Message> {
         let mut expansion = Expansion { splits: self.is_split(), ..Expansion::default() };
         expansion.add_word(self, scope)?;
@@ -144,7 +146,7 @@ impl Word {
         Ok(fields)
     }
 
-    /// For an assignment or a here-document, where nothing is split.
+    /// Expands the word without splitting it, as for an assignment or a here-document.
     pub fn value(&self, scope: &mut dyn Scope) -> Result<String, Message> {
         let mut expansion = Expansion::default();
         expansion.add_word(self, scope)?;
@@ -152,8 +154,14 @@ impl Word {
     }
 }
 
+/// Whether the text is a long option whose two hyphens typesetting has joined to one long dash.
+fn is_typeset_long_option(text: &str) -> bool {
+    let Some(name) = text.strip_prefix(['–', '—', '―']) else { return false };
+    name.is_empty() || (name.len() > 2 && name.starts_with(char::is_lowercase))
+}
+
 impl Part {
-    /// Without quotes. `None` for a command substitution.
+    /// The part as it was written, without quotes. Returns `None` for a command substitution.
     pub(super) fn written(&self) -> Option<&str> {
         match self {
             Part::Text(text) | Part::Unquoted(text) | Part::Variable { written: text, .. } => Some(text),
@@ -167,7 +175,7 @@ impl Part {
 struct Expansion {
     splits: bool,
     fields: Vec<Field>,
-    /// `None` between two fields. Quotes begin a field even if they are empty.
+    /// The field that is being built, or `None` between two fields. Quotes begin a field even if they are empty.
     current: Option<String>,
     bytes: usize,
 }
@@ -225,10 +233,8 @@ pub fn is_name(name: &str) -> bool {
 
 /// The letters, digits and underscores that a text begins with, and the rest.
 pub fn split_name(text: &str) -> (&str, &str) {
-    text.split_at(
-        text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_')
-            .unwrap_or(text.len()),
-    )
+    let end = text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_');
+    text.split_at(end.unwrap_or(text.len()))
 }
 
 /// The word that stands for exactly this text.

@@ -16,6 +16,7 @@ const NO_METRICS: Text = || message!("tool-absent-no-metrics");
 const NO_JVM: Text = || message!("tool-absent-no-jvm");
 const NO_ZOOKEEPER: &str = "Like Kafka 4, steplog needs no ZooKeeper: `steplog broker` is a whole cluster.";
 
+/// What a user of the native broker can do without the tool.
 #[derive(Debug, Clone, Copy)]
 enum Instead {
     KafkasOwn,
@@ -27,7 +28,7 @@ enum Instead {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct AbsentTool {
     pub name: &'static str,
-    /// Continues a sentence that begins with the name.
+    /// What the tool is for. It continues a sentence that begins with the name.
     purpose: Text,
     /// A sentence on why the page's console does not have it.
     why: Text,
@@ -82,12 +83,12 @@ impl AbsentTool {
         found.map(|&(name, purpose, why, instead)| AbsentTool { name, purpose, why, instead })
     }
 
-    /// What it is for, and why the page's console does not have it.
+    /// Says what the tool is for, and why the page's console does not have it.
     pub fn explanation(&self) -> Message {
         message!("tool-absent", name = self.name, purpose = (self.purpose)(), why = (self.why)())
     }
 
-    /// What it is for, and what a user of the native broker can do.
+    /// Says what the tool is for, and what a user of the native broker can do.
     #[cfg_attr(target_arch = "wasm32", expect(dead_code))]
     pub fn advice(&self) -> String {
         let instead = match self.instead {

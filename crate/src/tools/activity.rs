@@ -9,7 +9,7 @@ pub(crate) struct ToolActivity {
     /// A simulated performance test has done less than it was told to.
     pub is_reduced: bool,
     pub sent: u64,
-    /// `None` unless it is a consumer.
+    /// How many records the tool has received, if it is a consumer.
     pub received: Option<u64>,
 }
 
@@ -20,7 +20,7 @@ pub(crate) struct ToolActivity {
 pub(crate) struct RunningConsumer {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
-    /// It runs until Ctrl-C.
+    /// Whether the tool runs until Ctrl-C.
     pub is_endless: bool,
     /// What it would print on standard error if it ended now.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -8,13 +8,13 @@ use crate::config::GROUP_KEYS;
 use crate::message::message;
 use crate::spelling::nearest_within;
 
-/// Each tool has the first, and at most one of its former names.
+/// The flags that name the file. Each tool has the first, and at most one of its former names.
 const FILE_FLAGS: [&str; 5] =
     ["command-config", "admin.config", "producer.config", "consumer.config", "consumer-config"];
 
 const PAIR_FLAGS: [&str; 4] = ["command-property", "producer-property", "consumer-property", "producer-props"];
 
-/// Kafka's tools replace these with their own classes.
+/// The keys that Kafka's tools replace with their own classes.
 const SERDE_KEYS: [&str; 4] = ["key.serializer", "value.serializer", "key.deserializer", "value.deserializer"];
 
 impl ToolKind {
@@ -32,15 +32,10 @@ impl Invocation {
     pub fn client_properties(&self, keys: &[KnownKey], pair_flags: &[&str]) -> Step<Properties> {
         let mut properties = self.properties(&FILE_FLAGS, pair_flags)?;
         let pairs = self.properties(&[], pair_flags)?;
-        properties.retain(|name, _| {
-            keys.iter()
-                .any(|key| key.name == name && !SERDE_KEYS.contains(&key.name))
-        });
-        properties.extend(
-            pairs
-                .into_iter()
-                .filter(|(name, _)| keys.iter().any(|key| key.name == name)),
-        );
+        let is_known = |name: &str| keys.iter().any(|key| key.name == name);
+
+        properties.retain(|name, _| is_known(name) && !SERDE_KEYS.contains(&name.as_str()));
+        properties.extend(pairs.into_iter().filter(|(name, _)| is_known(name)));
         Ok(properties)
     }
 
@@ -55,7 +50,11 @@ impl Invocation {
                 }
             }
         }
-        let Some(file) = self.properties(&FILE_FLAGS, &[]).ok().filter(|file| !file.is_empty()) else { return };
+
+        let file = self.properties(&FILE_FLAGS, &[]).unwrap_or_default();
+        if file.is_empty() {
+            return;
+        }
         let keys = [AdminConfig::known_keys(), ProducerSettings::known_keys(), ConsumerSettings::known_keys()].concat();
         for name in file.keys().filter(|name| keys.iter().all(|key| key.name != *name)) {
             let nearest = nearest_within(name, keys.iter().map(|key| key.name), 2);

@@ -22,6 +22,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let subcommand = options
         .subcommand
         .ok_or("Missing command: cluster-id or list-endpoints")?;
+
     let cluster = admin.describe_cluster(options.has("include-fenced-brokers"))?;
     admin.console.println(match subcommand {
         "cluster-id" => format!("Cluster ID: {}", cluster.cluster_id),
@@ -37,8 +38,10 @@ fn endpoints(brokers: &[DescribeClusterBroker]) -> String {
         .filter_map(|broker| Some(broker.rack.as_ref()?.len()))
         .max()
         .unwrap_or(10);
+
     let columns =
         [("ID", 10), ("HOST", host_width), ("PORT", 10), ("RACK", rack_width), ("STATE", 10), ("ENDPOINT_TYPE", 15)];
+
     let mut rows = Vec::new();
     for broker in brokers {
         let state = if broker.is_fenced { "fenced" } else { "unfenced" };

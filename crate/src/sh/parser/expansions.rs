@@ -9,7 +9,7 @@ use crate::sh::word::{Part, Word, is_name, split_name};
 const SPECIAL_PARAMETERS: &str = "0123456789@*#$!-[";
 
 impl Parser {
-    /// Whether one came next.
+    /// Reads an expansion into `word`, and returns whether one came next.
     pub(super) fn expansion(&mut self, word: &mut Word, is_quoted: bool) -> Parsed<bool> {
         let start = self.source.at;
         let part = if self.rest().starts_with("$((") {
@@ -44,22 +44,24 @@ impl Parser {
             return Ok(false);
         };
 
-        // Bash joins continued lines before it looks for the end of a name.
-        let joins_name = self
-            .rest()
-            .strip_prefix("\\\n")
-            .is_some_and(|next| !split_name(next).0.is_empty());
-        let written = &self.source.text[start..self.source.at];
-        if joins_name
-            && written
-                .strip_prefix('$')
-                .is_some_and(|name| name.is_empty() || is_name(name))
-        {
-            self.refuse(&format!("{written}\\"), message!("sh-use-variable"));
-        }
-
+        self.refuse_continued_name(start);
         word.parts.push(part);
         Ok(true)
+    }
+
+    /// Refuses a `$NAME`, read since `start`, that the next line continues. Bash joins the lines before it looks for the
+    /// end of a name.
+    fn refuse_continued_name(&mut self, start: usize) {
+        let Some(next_line) = self.rest().strip_prefix("\\\n") else { return };
+        let (continuation, _) = split_name(next_line);
+
+        let written = &self.source.text[start..self.source.at];
+        let ends_in_name = written
+            .strip_prefix('$')
+            .is_some_and(|name| name.is_empty() || is_name(name));
+        if ends_in_name && !continuation.is_empty() {
+            self.refuse(&format!("{written}\\"), message!("sh-use-variable"));
+        }
     }
 
     fn read_since(&self, start: usize) -> String {
@@ -89,7 +91,7 @@ impl Parser {
 
         // Bash removes these backslashes before it parses the commands.
         let has_escape = [r"\\", r"\$", r"\`"].iter().any(|escape| text.contains(escape));
-        if has_escape || is_quoted && text.contains("\\\"") {
+        if has_escape || (is_quoted && text.contains("\\\"")) {
             self.refuse(&text, message!("sh-use-substitution"));
         }
 
@@ -98,7 +100,7 @@ impl Parser {
         Ok(self.captured(capture, is_quoted))
     }
 
-    /// After `$'`.
+    /// Reads the rest of `$'…'`.
     fn ansi_quoted(&mut self) -> Parsed<Part> {
         let written = self.until_unescaped('\'')?;
         let text = Escapes::AnsiQuotes.text(&written).unwrap_or_else(|limit| {
@@ -108,7 +110,7 @@ impl Parser {
         Ok(Part::Text(text))
     }
 
-    /// After `${`, if more than a name follows. Only `${NAME:-default}` is supported.
+    /// Reads the rest of a `${…}` that has more than a name. Only `${NAME:-default}` is supported.
     fn braced_parameter(&mut self, start: usize, is_quoted: bool) -> Parsed<Part> {
         let name = split_name(self.rest()).0.to_owned();
         self.source.at += name.len();
@@ -135,7 +137,9 @@ impl Parser {
             }
             match self.next().ok_or(SyntaxError::Incomplete)? {
                 '"' => self.double_quoted(&mut word, "\"")?,
-                '\\' => drop(self.next()),
+                '\\' => {
+                    self.next();
+                }
                 c if is_quoted => word.push(c),
                 c => word.parts.push(Part::Unquoted(c.into())),
             }
@@ -143,11 +147,14 @@ impl Parser {
         Ok(word)
     }
 
-    /// Whether `~` for the home directory came next. `before` is the syntax of the word up to here.
+    /// Reads a `~` that stands for the home directory, and returns whether one came next. `before` is the syntax of the
+    /// word up to here.
     pub(super) fn tilde(&mut self, word: &mut Word, before: &str) -> bool {
         let Some(after) = self.rest().strip_prefix('~') else { return false };
+
+        // Bash also expands it in an assignment, after the `=` or after a `:`.
         let (name, assigned) = split_name(before);
-        let begins_value = is_name(name) && (assigned == "=" || assigned.starts_with('=') && assigned.ends_with(':'));
+        let begins_value = is_name(name) && (assigned == "=" || (assigned.starts_with('=') && assigned.ends_with(':')));
         if !before.is_empty() && !begins_value {
             return false;
         }
@@ -175,7 +182,8 @@ fn variable(text: &str) -> Option<(&str, usize)> {
         let (name, after) = rest.split_at(rest.find(|c: char| !c.is_alphanumeric() && !"_.- ".contains(c))?);
         // A template such as `${topic-name}` or `${主题}` is read as a variable that is never set.
         let is_template = name.starts_with(|c: char| c.is_alphabetic() && !c.is_ascii_uppercase());
-        return (after.starts_with('}') && (is_name(name) || is_template)).then_some((name, name.len() + 3));
+        let is_variable = after.starts_with('}') && (is_name(name) || is_template);
+        return is_variable.then_some((name, "${}".len() + name.len()));
     }
     if text.starts_with("$?") {
         return Some(("?", 2));

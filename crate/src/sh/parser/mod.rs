@@ -13,23 +13,24 @@ use super::word::{Part, Word, is_name, split_name};
 use super::{Command, Line, Operation, Redirection, Script, Statement, base_name, without_prompt};
 use crate::message::{Message, message};
 
-/// Of substitutions, loops and groups.
+/// How deeply substitutions, loops and groups may be nested.
 const DEPTH_MAX: usize = 8;
 
-/// Their arguments are data, apart from short options, and keep their dashes.
+/// The commands whose arguments are data, apart from short options, and so keep their typographic dashes.
 const TEXT_COMMANDS: [&str; 3] = ["echo", "printf", "grep"];
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SyntaxError {
     /// The command continues on the next line.
     Incomplete,
-    /// The same, but it will be refused when it is complete.
+    /// The command continues on the next line, and will be refused when it is complete.
     IncompleteUnsupported(Message),
     Invalid(Message),
 }
 
 type Parsed<T = ()> = Result<T, SyntaxError>;
 
+/// The text that is being parsed, and the position in it.
 #[derive(Default)]
 struct Source {
     text: String,
@@ -66,10 +67,9 @@ struct Parser {
 pub fn parse(line: &str) -> Parsed<Line> {
     let text = without_prompt(line).replace("\r\n", "\n");
     let mut parser = Parser { source: Source { text, origin: Some(0), ..Source::default() }, ..Parser::default() };
-    if line
-        .strip_suffix(&parser.source.text)
-        .is_some_and(|indent| indent.trim().is_empty() && !indent.is_ascii())
-    {
+
+    let is_unusual_space = |indent: &str| indent.trim().is_empty() && !indent.is_ascii();
+    if line.strip_suffix(&parser.source.text).is_some_and(is_unusual_space) {
         parser.repair(Repair::Space, 0..0, "");
     }
 
@@ -93,7 +93,7 @@ impl Parser {
         }
     }
 
-    /// The same for the character that has just been read.
+    /// Notes that bash needs `replacement` in place of the character that has just been read.
     fn repair_last(&mut self, kind: Repair, read: char, replacement: &str) {
         self.repair(kind, self.source.at - read.len_utf8()..self.source.at, replacement);
     }
@@ -104,30 +104,30 @@ impl Parser {
 
     fn eat(&mut self, token: &str) -> bool {
         let is_next = self.rest().starts_with(token);
-        self.source.at += if is_next { token.len() } else { 0 };
+        if is_next {
+            self.source.at += token.len();
+        }
         is_next
     }
 
+    /// Reads one character. At the end of a line, it also skips the here-documents that have been read ahead.
     fn next(&mut self) -> Option<char> {
         let c = self.rest().chars().next()?;
-        let skipped = self
+        match self
             .source
             .documents
-            .take_if(|documents| documents.start == self.source.at);
-        self.source.at = skipped.map_or(self.source.at + c.len_utf8(), |documents| documents.end);
+            .take_if(|documents| documents.start == self.source.at)
+        {
+            Some(documents) => self.source.at = documents.end,
+            None => self.source.at += c.len_utf8(),
+        }
         Some(c)
     }
 
     fn is_at_keyword(&self, keyword: &str) -> bool {
-        let ends = |after: &str| {
-            after
-                .chars()
-                .next()
-                .is_none_or(|c| c.is_whitespace() || ";&|<>)".contains(c))
-        };
-        self.rest()
-            .strip_prefix(keyword)
-            .is_some_and(|after| keyword == ")" || ends(after))
+        let Some(after) = self.rest().strip_prefix(keyword) else { return false };
+        let is_delimiter = |c: char| c.is_whitespace() || ";&|<>)".contains(c);
+        keyword == ")" || after.chars().next().is_none_or(is_delimiter)
     }
 
     fn keyword(&mut self, keyword: &str) -> bool {
@@ -135,10 +135,12 @@ impl Parser {
     }
 
     fn unexpected<T>(&self) -> Parsed<T> {
-        Err(match self.rest().split_whitespace().next() {
-            _ if self.rest().is_empty() => SyntaxError::Incomplete,
-            token => SyntaxError::Invalid(message!("sh-syntax-error", token = token.unwrap_or("newline"))),
-        })
+        if self.rest().is_empty() {
+            return Err(SyntaxError::Incomplete);
+        }
+
+        let token = self.rest().split_whitespace().next().unwrap_or("newline");
+        Err(SyntaxError::Invalid(message!("sh-syntax-error", token)))
     }
 
     fn skip_separators(&mut self, separators: &[char]) -> Parsed {
@@ -150,11 +152,12 @@ impl Parser {
         Ok(())
     }
 
-    /// Parses what `parse` reads as part of a construct.
+    /// Calls `parse` one level deeper, for the inside of a construct.
     fn nested<T>(&mut self, is_in_parentheses: bool, parse: impl FnOnce(&mut Parser) -> Parsed<T>) -> Parsed<T> {
         if self.depth == DEPTH_MAX {
             return Err(SyntaxError::Invalid(message!("sh-nesting-limit", max = DEPTH_MAX)));
         }
+
         let outer = std::mem::replace(&mut self.is_in_parentheses, is_in_parentheses);
         self.depth += 1;
         let parsed = parse(self);
@@ -163,12 +166,13 @@ impl Parser {
         parsed
     }
 
-    /// The same for text that was quoted in the line. No further line can complete it.
+    /// Calls `parse` on text that was quoted in the line. No further line can complete that text.
     fn within<T>(&mut self, text: String, parse: impl FnOnce(&mut Parser) -> Parsed<T>) -> Parsed<T> {
         let origin = self
             .source
             .origin
             .and_then(|outer| Some(outer + self.source.text[..self.source.at].rfind(&text)?));
+
         let outer = std::mem::replace(&mut self.source, Source { text, origin, ..Source::default() });
         let parsed = self.nested(false, parse).map_err(|error| match error {
             SyntaxError::Incomplete => SyntaxError::Invalid(message!("sh-not-closed")),
@@ -191,7 +195,7 @@ impl Parser {
         Part::Output { capture, is_quoted }
     }
 
-    /// Statements up to `closer`, or up to the end if that is empty.
+    /// Parses statements up to `closer`, or up to the end if that is empty.
     fn list(&mut self, closer: &str) -> Parsed {
         loop {
             self.skip_separators(&['\n', ';'])?;
@@ -208,12 +212,13 @@ impl Parser {
         }
     }
 
-    /// Pipelines that `&&` and `||` join.
+    /// Parses pipelines that `&&` and `||` join.
     fn statement(&mut self) -> Parsed {
+        // Each pipeline at the top level begins a `Statement`: its reserved operation, and its position in the text.
         let mut starts = Vec::new();
-        let mut condition = None;
+        // The reserved operation that skips the next pipeline, and whether it does so after a failure.
+        let mut skip = None;
         loop {
-            let skip = condition.map(|has_failed| (self.reserve(), has_failed));
             if self.depth == 0 {
                 starts.push((self.reserve(), self.source.at));
             }
@@ -221,25 +226,38 @@ impl Parser {
             if let Some((index, has_failed)) = skip {
                 self.script[index] = Operation::SkipIf { has_failed, to: self.script.len() };
             }
-            condition = if self.eat("&&") { Some(true) } else { self.eat("||").then_some(false) };
-            if condition.is_none() {
+
+            let has_failed = self.eat("&&");
+            if !has_failed && !self.eat("||") {
                 break;
             }
             self.skip_separators(&['\n'])?;
+            skip = Some((self.reserve(), has_failed));
         }
-        let Source { text, at, documents, .. } = &self.source;
-        let end = documents.as_ref().map_or(*at, |documents| documents.end);
-        let documents = documents.clone().map_or("", |documents| &text[documents]);
+
         for (index, start) in starts {
-            let text = text[start..*at].trim_end().to_owned() + documents.trim_end();
-            self.script[index] = Operation::Statement(Statement { text, range: start..end });
+            self.script[index] = Operation::Statement(self.statement_since(start));
         }
         if self.eat("&")
             && let Some(Operation::Pipeline(commands)) = self.script.last_mut()
         {
-            commands.iter_mut().for_each(|command| command.is_background = true);
+            for command in commands {
+                command.is_background = true;
+            }
         }
         Ok(())
+    }
+
+    /// The statement from `start` to the current position, with its here-documents.
+    fn statement_since(&self, start: usize) -> Statement {
+        let Source { text, at, documents, .. } = &self.source;
+        let mut statement = Statement { text: text[start..*at].trim_end().to_owned(), range: start..*at };
+
+        if let Some(documents) = documents {
+            statement.text += text[documents.clone()].trim_end();
+            statement.range.end = documents.end;
+        }
+        statement
     }
 
     fn is_at_pipe(&self) -> bool {
@@ -256,6 +274,7 @@ impl Parser {
             self.next();
             self.skip_separators(&['\n'])?;
         }
+
         if !commands.is_empty() {
             self.script.push(Operation::Pipeline(commands));
         }
@@ -275,10 +294,13 @@ impl Parser {
                 return Ok(());
             }
         }
+
+        // Only a loop, a group or an inline script gets here.
         while self.redirection(&mut command)? {}
         if !commands.is_empty() || command.redirections.iter().any(Redirection::is_input) {
             commands.extend(self.only_pipeline_since(start, command.redirections));
         } else if !command.redirections.is_empty() || self.is_at_pipe() {
+            // Its output is captured, and `cat` passes that on.
             let output = Word { parts: vec![self.captured(start, true)], ..Word::default() };
             command.redirections.push(Redirection::Text(output));
             commands.push(Command { words: vec![Word::text("cat")], ..command });
@@ -286,26 +308,27 @@ impl Parser {
         Ok(())
     }
 
-    /// Takes back the commands of a group that reads input, with the group's redirections.
+    /// Takes back the commands of a group that reads input, with the group's redirections. It must be one pipeline.
     fn only_pipeline_since(&mut self, start: usize, redirections: Vec<Redirection>) -> Vec<Command> {
-        let others = self.script[start..]
+        let operations = self.script[start..]
             .iter()
             .filter(|operation| !matches!(operation, Operation::Jump(_)))
             .count();
-        let (1, Some(Operation::Pipeline(mut commands))) = (others, self.script.pop()) else {
+        let (1, Some(Operation::Pipeline(mut commands))) = (operations, self.script.pop()) else {
             self.note_limit(message!("sh-group-input"));
             return Vec::new();
         };
+
         for redirection in redirections {
             let command = if redirection.is_input() { commands.first_mut() } else { commands.last_mut() };
-            command
-                .into_iter()
-                .for_each(|command| command.redirections.push(redirection.clone()));
+            if let Some(command) = command {
+                command.redirections.push(redirection);
+            }
         }
         commands
     }
 
-    /// Whether a loop or a group came next.
+    /// Parses a loop or a group, and returns whether one came next.
     fn compound(&mut self) -> Parsed<bool> {
         if self.unsupported_compound()? {
             return Ok(true);
@@ -341,6 +364,7 @@ impl Parser {
         if !self.keyword("do") {
             return self.unexpected();
         }
+
         self.script.push(Operation::BeginLoop(values));
         let head = self.reserve();
         self.list("done")?;
@@ -373,9 +397,11 @@ impl Parser {
                 end = self.source.at;
             }
         }
+
         if self.source.at == start {
             return self.unexpected();
         }
+
         command.source = self.source.text[start..end].to_owned();
         command.range = self.source.origin.map(|origin| origin + start..origin + end);
         if !command.words.is_empty() {
@@ -387,7 +413,7 @@ impl Parser {
         Ok(command)
     }
 
-    /// An array and `+=` are refused.
+    /// Whether `NAME=` comes next. An array and `+=` are refused.
     fn is_at_assignment(&mut self) -> Parsed<bool> {
         let (name, after) = split_name(self.rest());
         if !is_name(name) {
@@ -411,7 +437,7 @@ impl Parser {
         Ok((name, value))
     }
 
-    /// Adds the words that the next one stands for. False at the end of the command.
+    /// Adds the words that the next one stands for. Returns false at the end of the command.
     fn argument(&mut self, words: &mut Vec<Word>) -> Parsed<bool> {
         let is_text = has_text_command(words);
         let is_export = words.first().is_some_and(|first| first.source == "export");
@@ -450,9 +476,8 @@ impl Parser {
     /// Compiles the script of `bash -c SCRIPT`, if that is the command. Only its redirections are left.
     fn inline_script(&mut self, command: &mut Command) -> Parsed<bool> {
         let [prefix @ .., shell, flag, word] = command.words.as_slice() else { return Ok(false) };
-        let is_shell = ["bash", "sh", "zsh"].contains(&base_name(&shell.source))
-            && ["-c", "-lc"].contains(&&*flag.unexpanded().unwrap_or_default());
-        if !is_shell {
+        let is_shell = ["bash", "sh", "zsh"].contains(&base_name(&shell.source));
+        if !is_shell || !matches!(flag.unexpanded().as_deref(), Some("-c" | "-lc")) {
             return Ok(false);
         }
 
@@ -480,13 +505,16 @@ fn has_text_command(words: &[Word]) -> bool {
     words.iter().any(|word| TEXT_COMMANDS.contains(&&*word.source))
 }
 
-/// Pasted JSON also begins with a brace.
+/// Whether the text begins with the `{` of a group of commands. Pasted JSON also begins with a brace.
 fn begins_group(text: &str) -> bool {
     let Some(after) = text.strip_prefix('{') else { return false };
     let first = after.split_whitespace().next().unwrap_or_default();
-    (after.is_empty() || after.starts_with(char::is_whitespace)) && !first.starts_with('"') && !first.ends_with(':')
+    let is_json_key = first.starts_with('"') || first.ends_with(':');
+    (after.is_empty() || after.starts_with(char::is_whitespace)) && !is_json_key
 }
 
+/// Whether the console would expand a variable after this start of a script differently from bash.
+///
 /// Bash expands a variable in `bash -c "…"` before it parses the script, and the console when it runs the script.
 /// The results differ if the script up to there has opened single quotes, or has set the variable.
 fn hides_variable(script: &str, name: &str) -> bool {
@@ -495,14 +523,15 @@ fn hides_variable(script: &str, name: &str) -> bool {
 
 fn sets_variable(script: &str, name: &str) -> bool {
     script.split([';', '&', '\n']).any(|statement| {
-        let (first, after) = split_name(
-            statement
-                .trim_start()
-                .trim_start_matches("do ")
-                .trim_start_matches("export "),
-        );
-        first == name && after.starts_with('=') && after.len() > 1
-            || first == "for" && split_name(after.trim_start()).0 == name
+        let command = statement
+            .trim_start()
+            .trim_start_matches("do ")
+            .trim_start_matches("export ");
+        let (first, after) = split_name(command);
+        let (second, _) = split_name(after.trim_start());
+
+        let is_assignment = first == name && after.starts_with('=') && after.len() > 1;
+        is_assignment || (first == "for" && second == name)
     })
 }
 

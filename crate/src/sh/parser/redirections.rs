@@ -5,14 +5,25 @@ use super::{Parsed, Parser, Source, SyntaxError};
 use crate::message::message;
 use crate::sh::{Command, Redirection, Repair, Stream, Word};
 
+/// What an interactive shell prints before each line of a here-document.
+const SECOND_PROMPT: &str = "> ";
+
+/// The position of the first line break after `start` that no backslash continues.
+fn end_of_command_line(text: &str, start: usize) -> Option<usize> {
+    let mut breaks = text[start..].match_indices('\n').map(|(index, _)| start + index);
+    breaks.find(|index| !text[..*index].trim_end().ends_with('\\'))
+}
+
 impl Parser {
-    /// Whether one came next.
+    /// Reads a redirection into `command`, and returns whether one came next.
     pub(super) fn redirection(&mut self, command: &mut Command) -> Parsed<bool> {
         self.skip_blanks()?;
-        let output = |stream, path, appends| Redirection::Output { stream, path, appends };
-        let redirection = if self.placeholder().is_some() {
+        if self.placeholder().is_some() {
             return Ok(false);
-        } else if self.eat("2>&1") {
+        }
+
+        let output = |stream, path, appends| Redirection::Output { stream, path, appends };
+        let redirection = if self.eat("2>&1") {
             output(Stream::Stderr, Word::text("/dev/stdout"), true)
         } else if self.eat(">&2") || self.eat("1>&2") {
             output(Stream::Stdout, Word::text("/dev/stderr"), true)
@@ -35,6 +46,7 @@ impl Parser {
             let appends = self.eat(">");
             output(stream, self.path()?, appends)
         };
+
         command.redirections.push(redirection);
         Ok(true)
     }
@@ -50,41 +62,45 @@ impl Parser {
         Ok(self.with_hyphens(&word))
     }
 
-    /// Reads ahead to the lines after this one.
+    /// Reads the marker of a here-document, and its body from the lines after this one.
     fn here_document(&mut self) -> Parsed<Word> {
         let strips_tabs = self.eat("-");
         let marker = self.operand(Role::Text)?.word;
-        let end = marker.unexpanded().unwrap_or_default();
+        let end_marker = marker.unexpanded().unwrap_or_default();
+
+        // The body follows the command's line, or an earlier here-document of that line.
         let Source { text, at, documents, .. } = &mut self.source;
-        let mut breaks = text[*at..].match_indices('\n').map(|(index, _)| *at + index);
-        let line_end = breaks
-            .find(|index| !text[..*index].trim_end().ends_with('\\'))
-            .ok_or(SyntaxError::Incomplete)?;
-        let mut lines = text[documents.clone().map_or(line_end + 1, |earlier| earlier.end)..].split_inclusive('\n');
-        let mut position = text.len() - lines.clone().map(str::len).sum::<usize>();
-        let mut body = Vec::new();
-        let last = loop {
+        let line_end = end_of_command_line(text, *at).ok_or(SyntaxError::Incomplete)?;
+        let mut position = documents.as_ref().map_or(line_end + 1, |earlier| earlier.end);
+        let mut lines = text[position..].split_inclusive('\n');
+
+        let mut body_lines = Vec::new();
+        let end_line = loop {
             let line = lines.next().ok_or(SyntaxError::Incomplete)?;
-            position += line.len();
-            if line.trim_start_matches("> ").trim() == end {
+            if line.trim_start_matches(SECOND_PROMPT).trim() == end_marker {
                 break line;
             }
-            body.push(if strips_tabs { line.trim_start_matches('\t') } else { line });
+            position += line.len();
+            body_lines.push(if strips_tabs { line.trim_start_matches('\t') } else { line });
         };
-        // An interactive shell's second prompt.
-        let has_prompts = last.starts_with("> ");
-        let written = last.trim_end_matches('\n');
-        let is_exact = has_prompts || written.trim_start_matches(|c| strips_tabs && c == '\t') == end;
-        let written = position - last.len()..position - last.len() + written.len();
-        let body = body
-            .into_iter()
-            .map(|line| line.strip_prefix("> ").filter(|_| has_prompts).unwrap_or(line));
-        let body: String = body.collect();
-        *documents = Some(line_end..position);
-        if !is_exact {
-            self.repair(Repair::EndMarker, written, &end);
+        *documents = Some(line_end..position + end_line.len());
+
+        let has_prompts = end_line.starts_with(SECOND_PROMPT);
+        let mut body = String::new();
+        for line in body_lines {
+            body += if has_prompts { line.strip_prefix(SECOND_PROMPT).unwrap_or(line) } else { line };
         }
-        if marker.source == end { self.within(body, Parser::document) } else { Ok(Word::text(&body)) }
+
+        // Bash accepts no white space around the marker, except for the tabs that `<<-` strips.
+        let written = end_line.trim_end_matches('\n');
+        let as_bash_reads = if strips_tabs { written.trim_start_matches('\t') } else { written };
+        if !has_prompts && as_bash_reads != end_marker {
+            let range = position..position + written.len();
+            self.repair(Repair::EndMarker, range, &end_marker);
+        }
+
+        let is_quoted = marker.source != end_marker;
+        if is_quoted { Ok(Word::text(&body)) } else { self.within(body, Parser::document) }
     }
 }
 

@@ -10,7 +10,7 @@ use super::{Parsed, Parser, SyntaxError};
 use crate::message::{Message, message};
 use crate::sh::{split_name, unsupported};
 
-/// What stands before the body of a function, or of PowerShell's loop.
+/// Matches what precedes the body of a function or of PowerShell's loop: `function f`, `f()` or `foreach (…)`.
 static BODY_HEADER: LazyLock<Option<Regex>> =
     LazyLock::new(|| Regex::new(r"^(function +[\w.:-]+(?: *\(\))?|[\w.:-]+ *\(\)|foreach *\(.*\))\s*(?:[{(]|$)").ok());
 
@@ -18,7 +18,7 @@ static BODY_HEADER: LazyLock<Option<Regex>> =
 const CONTROL_COMMANDS: [&str; 5] = ["[", "[[", "!", "break", "continue"];
 
 impl Parser {
-    /// The line will be refused when it is complete.
+    /// Makes the parser refuse the line when it is complete. The first limit counts.
     pub(super) fn note_limit(&mut self, limit: Message) {
         if self.limit.is_none() {
             self.limit = Some(limit);
@@ -29,7 +29,7 @@ impl Parser {
         self.note_limit(unsupported(syntax, advice));
     }
 
-    /// Whether a compound command that the console lacks came next.
+    /// Skips a compound command that the console lacks, and returns whether one came next.
     pub(super) fn unsupported_compound(&mut self) -> Parsed<bool> {
         let advice = || message!("sh-use-for");
         if let Some(command) = CONTROL_COMMANDS
@@ -86,7 +86,7 @@ impl Parser {
         self.list("done")
     }
 
-    /// Reads on in a line that will be refused. Only the keywords that begin and end compound commands still matter.
+    /// Skips a statement of a line that will be refused. Only the keywords that begin and end compound commands matter.
     pub(super) fn skip_statement(&mut self) -> Parsed {
         if ["then", "elif", "else", "!"]
             .iter()
@@ -104,7 +104,10 @@ impl Parser {
 
         let start = self.source.at;
         match self.statement() {
-            Err(SyntaxError::Invalid(_)) if self.source.at == start => drop(self.next()),
+            // Skipping a character keeps the parser from meeting the same error for ever.
+            Err(SyntaxError::Invalid(_)) if self.source.at == start => {
+                self.next();
+            }
             Err(SyntaxError::Invalid(_)) => {}
             parsed => parsed?,
         }
@@ -130,7 +133,7 @@ impl Parser {
         if after.trim_start_matches('+').starts_with("=(") { self.skip_parentheses() } else { Ok(()) }
     }
 
-    /// Whether a process substitution came next, or a redirection of another file descriptor.
+    /// Skips a process substitution or the redirection of another file descriptor, and returns whether one came next.
     pub(super) fn unsupported_redirection(&mut self) -> Parsed<bool> {
         if self.rest().starts_with("<(") || self.rest().starts_with(">(") {
             self.refuse(&format!("{}…)", &self.rest()[..2]), message!("sh-use-file"));
@@ -139,10 +142,12 @@ impl Parser {
         }
 
         let digits = self.rest().bytes().take_while(u8::is_ascii_digit).count();
-        if digits == 0 || !self.rest()[digits..].starts_with('>') || matches!(&self.rest()[..digits], "1" | "2") {
+        let (descriptor, after) = self.rest().split_at(digits);
+        if matches!(descriptor, "" | "1" | "2") || !after.starts_with('>') {
             return Ok(false);
         }
-        let operator = self.rest()[..=digits].to_owned();
+
+        let operator = format!("{descriptor}>");
         self.refuse(&operator, message!("sh-use-space"));
         self.source.at += digits;
         Ok(true)

@@ -11,10 +11,10 @@ use crate::sh::braces::Spelling;
 use crate::sh::word::{Part, WILDCARDS, Word};
 use crate::sh::{Repair, check_length};
 
-/// At the end of a line, these continue it in sh, cmd and PowerShell.
+/// The characters that continue a line in sh, cmd and PowerShell.
 const CONTINUATIONS: [char; 3] = ['\\', '^', '`'];
 
-/// It begins with a drive, `.\` or `%NAME%\`, or it ends in a file name with an extension.
+/// Matches a path that begins with a drive, `.\` or `%NAME%\`, or that ends in a file name with an extension.
 static WINDOWS_PATH: LazyLock<Option<Regex>> =
     LazyLock::new(|| Regex::new(r#"(?:^|=)"?(?:[A-Za-z]:|\.\.?|%\w+%)\\|\\[^\\]+\.[a-z]{2,}$"#).ok());
 
@@ -37,7 +37,7 @@ pub(super) struct WrittenWord {
 }
 
 impl WrittenWord {
-    /// Whether it is `{a,b}` as the value of a flag: after the `previous` word, or after `--flag=`.
+    /// Whether the word is `{a,b}` as the value of a flag: after the `previous` word, or after `--flag=`.
     pub fn is_template(&self, previous: &str) -> bool {
         let syntax = self.spelling.syntax.as_str();
         let (flag, value) = match syntax.split_once('=') {
@@ -61,11 +61,9 @@ fn is_blank(c: char) -> bool {
 
 /// Whether a line begins with an option, as one does whose command a narrow page has wrapped.
 pub(super) fn starts_with_option(line: &str) -> bool {
-    let name = line
-        .trim_start_matches(is_blank)
-        .strip_prefix(is_dash)
-        .map(|name| name.trim_start_matches(is_dash));
-    name.is_some_and(|name| name.starts_with(|c: char| c.is_ascii_lowercase()))
+    let Some(name) = line.trim_start_matches(is_blank).strip_prefix(is_dash) else { return false };
+    name.trim_start_matches(is_dash)
+        .starts_with(|c: char| c.is_ascii_lowercase())
 }
 
 impl Parser {
@@ -104,14 +102,17 @@ impl Parser {
     /// Notes that a backslash must replace the rest of the line, from `start`. A line with nothing else must go.
     fn continue_line(&mut self, start: usize) {
         let before = self.source.text[..start].trim_end_matches(' ');
-        let (range, replacement) = match before.ends_with('\n') {
-            true => (before.len()..self.source.at + 1, ""),
-            false => (start..self.source.at, if before.len() < start { "\\" } else { " \\" }),
+        let (range, replacement) = if before.ends_with('\n') {
+            (before.len()..self.source.at + 1, "")
+        } else if before.len() < start {
+            (start..self.source.at, "\\")
+        } else {
+            (start..self.source.at, " \\")
         };
         self.repair(Repair::MissingBackslash, range, replacement);
     }
 
-    /// `\ ` is a pasted continuation whose line break became a space.
+    /// Whether `\ ` comes next, which is a pasted continuation whose line break became a space.
     fn is_at_joined_continuation(&self) -> bool {
         let after = self
             .rest()
@@ -120,31 +121,31 @@ impl Parser {
         after.is_some_and(|after| after.trim_start_matches(is_blank).starts_with(|c| c != '\n'))
     }
 
-    /// Skips one, with the second prompt that may follow it.
+    /// Skips a line continuation, with the second prompt that may follow it. Returns whether one came next.
     fn continuation(&mut self) -> Parsed<bool> {
         let Some(after) = self.rest().strip_prefix(CONTINUATIONS) else { return Ok(false) };
         if after.trim().is_empty() {
             return Err(SyntaxError::Incomplete);
         }
         let Some(line) = after.trim_start_matches(is_blank).strip_prefix('\n') else { return Ok(false) };
+
         let written = self.source.at..self.source.text.len() - line.len() - 1;
-        let repair = match self.rest().starts_with('\\') {
-            true => (written.len() > 1).then_some(Repair::TextAfterBackslash),
-            false => (!self.source.text.contains(".bat")).then_some(Repair::WindowsContinuation),
+        let is_backslash = self.rest().starts_with('\\');
+        let line = match line.trim_start().strip_prefix(['>', '$']) {
+            Some(after_prompt) if starts_with_option(after_prompt) => after_prompt,
+            _ => line,
         };
-        let line = line
-            .trim_start()
-            .strip_prefix(['>', '$'])
-            .filter(|line| starts_with_option(line))
-            .unwrap_or(line);
         self.source.at = self.source.text.len() - line.len();
-        if let Some(repair) = repair {
-            self.repair(repair, written, "\\");
+
+        if is_backslash && written.len() > 1 {
+            self.repair(Repair::TextAfterBackslash, written, "\\");
+        } else if !is_backslash && !self.source.text.contains(".bat") {
+            self.repair(Repair::WindowsContinuation, written, "\\");
         }
         Ok(true)
     }
 
-    /// For the word that has just been read.
+    /// Turns the dashes of the word that has just been read into hyphens, and notes the repair.
     pub(super) fn with_hyphens(&mut self, word: &Word) -> Word {
         let repaired = word.with_hyphens();
         if repaired.parts != word.parts
@@ -157,7 +158,7 @@ impl Parser {
         repaired
     }
 
-    /// For the quote that has just been read.
+    /// Notes a repair if the quote that has just been read is a typographic one.
     fn straighten(&mut self, quote: char) {
         if !quote.is_ascii() {
             self.repair_last(Repair::Quotes, quote, &half_width(quote).to_string());
@@ -168,8 +169,11 @@ impl Parser {
     pub(super) fn placeholder(&self) -> Option<usize> {
         let rest = self.rest().strip_prefix('<')?;
         let name = &rest[..rest.find(['>', '<', '|', '\n', '/'])?];
-        let is_placeholder = rest[name.len()..].starts_with('>') && name.trim() == name && !name.ends_with(" 2");
-        (is_placeholder && !name.is_empty()).then_some(name.len() + 2)
+
+        // In `<file 2>errors`, both brackets are redirections.
+        let is_name = !name.is_empty() && name.trim() == name && !name.ends_with(" 2");
+        let is_closed = rest[name.len()..].starts_with('>');
+        (is_name && is_closed).then_some("<>".len() + name.len())
     }
 
     /// Whether `//` and a remark come next. If so, it skips the spaces before them.
@@ -193,7 +197,7 @@ impl Parser {
         Ok(if written.word.source.is_empty() { None } else { Some(written) })
     }
 
-    /// Empty if no word begins here.
+    /// Reads the word that begins right here. It is empty if none does.
     pub(super) fn adjacent_word(&mut self, role: Role) -> Parsed<WrittenWord> {
         let start = self.source.at;
         let first_operation = self.script.len();
@@ -201,6 +205,7 @@ impl Parser {
         let mut word = Word::default();
         let mut spelling = Spelling::default();
         let mut end = start;
+
         loop {
             let piece = self.source.at;
             if let Some(length) = self.placeholder() {
@@ -212,10 +217,13 @@ impl Parser {
                 word.push('\\');
             } else if self.continuation()? {
                 continue;
-            } else if self.rest().starts_with(|c: char| self.ends_word(c))
-                || !self.tilde(&mut word, &spelling.syntax) && !self.unquoted(&mut word)?
-            {
+            } else if self.rest().starts_with(|c: char| self.ends_word(c)) {
                 break;
+            } else {
+                let has_read = self.tilde(&mut word, &spelling.syntax) || self.unquoted(&mut word)?;
+                if !has_read {
+                    break;
+                }
             }
             end = self.source.at;
             spelling.push(&self.source.text[piece..end]);
@@ -235,12 +243,12 @@ impl Parser {
 
         // An escape such as `\t` or `\x01` has one letter.
         let is_name = |text: &str| text.chars().take_while(|c| c.is_alphabetic()).nth(1).is_some();
-        role == Role::Argument && word.split('\\').skip(1).any(is_name)
+        (role == Role::Argument && word.split('\\').skip(1).any(is_name))
             || WINDOWS_PATH.as_ref().is_some_and(|path| path.is_match(word))
             || self.source.text.contains(".bat")
     }
 
-    /// The words that it stands for. JSON stays one word.
+    /// The words that a written word stands for. JSON stays one word.
     pub(super) fn expand_braces(&mut self, written: WrittenWord) -> Parsed<Vec<Word>> {
         if self.limit.is_some() || written.has_json() {
             return Ok(vec![self.keep_braces(written)]);
@@ -286,14 +294,14 @@ impl Parser {
         c.is_whitespace() || "|&;<>".contains(c) || (c == ')' && self.is_in_parentheses)
     }
 
-    /// Reads a character, or a quoted string. False at the end of the text.
+    /// Reads a character, or a quoted string. Returns false at the end of the text.
     fn unquoted(&mut self, word: &mut Word) -> Parsed<bool> {
         if self.expansion(word, false)? {
             return Ok(true);
         }
         match self.next() {
             None => return Ok(false),
-            Some('\\') => self.next().into_iter().for_each(|c| word.push(c)),
+            Some('\\') => self.escaped_character(word),
             Some('\'') => word.parts.push(Part::Text(self.until("'")?)),
             Some(quote @ ('‘' | '’')) => {
                 self.straighten(quote);
@@ -313,18 +321,29 @@ impl Parser {
         Ok(true)
     }
 
+    /// Adds the character after a backslash as it is.
+    fn escaped_character(&mut self, word: &mut Word) {
+        if let Some(c) = self.next() {
+            word.push(c);
+        }
+    }
+
+    /// Reads the text up to one of the closing quotes, and that quote.
     pub(super) fn until(&mut self, closers: &str) -> Parsed<String> {
-        let text = self.rest()[..self
+        let length = self
             .rest()
             .find(|c| closers.contains(c))
-            .ok_or(SyntaxError::Incomplete)?]
-            .to_owned();
-        self.source.at += text.len();
-        self.next().into_iter().for_each(|closer| self.straighten(closer));
+            .ok_or(SyntaxError::Incomplete)?;
+        let text = self.rest()[..length].to_owned();
+        self.source.at += length;
+
+        if let Some(closer) = self.next() {
+            self.straighten(closer);
+        }
         Ok(text)
     }
 
-    /// Without `closers`, it reads all of the text.
+    /// Reads the rest of a string in double quotes into `word`. Without `closers`, it reads all of the text.
     pub(super) fn double_quoted(&mut self, word: &mut Word, closers: &str) -> Parsed {
         word.parts.push(Part::Text(String::new()));
         loop {
@@ -339,7 +358,7 @@ impl Parser {
                     return Ok(());
                 }
                 Some('\\') if self.rest().starts_with(|c| "$`\\".contains(c) || closers.contains(c)) => {
-                    self.next().into_iter().for_each(|c| word.push(c));
+                    self.escaped_character(word);
                 }
                 Some(c) => word.push(c),
             }
@@ -354,7 +373,7 @@ impl Parser {
     }
 }
 
-/// What follows `//` if that begins a comment.
+/// Whether this text after `//` makes it a comment.
 fn is_prose(text: &str) -> bool {
     text.starts_with(|c: char| c == ' ' || !c.is_ascii())
 }
@@ -363,5 +382,5 @@ fn is_prose(text: &str) -> bool {
 fn is_path_separator(before: &str, rest: &str) -> bool {
     let Some(after) = rest.strip_prefix('\\') else { return false };
     let has_drive = matches!(before.as_bytes(), [letter, b':', ..] if letter.is_ascii_alphabetic());
-    after.starts_with(|c: char| c.is_alphanumeric() || c == '_') || has_drive && !after.starts_with('"')
+    after.starts_with(|c: char| c.is_alphanumeric() || c == '_') || (has_drive && !after.starts_with('"'))
 }

@@ -22,7 +22,7 @@ use crate::wire::messages::reassignments::{
 };
 use crate::wire::{ErrorCode, Uuid};
 
-/// By topic and partition.
+/// The ongoing reassignments, by topic and partition.
 pub type Reassignments = BTreeMap<(String, i32), OngoingPartitionReassignment>;
 
 #[derive(Debug, Clone)]
@@ -60,7 +60,7 @@ impl Topic {
 pub struct TopicFilter(Regex);
 
 impl TopicFilter {
-    /// `None` matches every topic.
+    /// Compiles the pattern. Without one, the filter matches every topic.
     pub fn new(pattern: Option<&str>) -> Result<TopicFilter, Exception> {
         let pattern = pattern.unwrap_or(".*").replace(',', "|").replace(' ', "");
         let pattern = pattern.trim_matches(['"', '\'']);
@@ -77,25 +77,24 @@ impl Admin<'_> {
     /// All topics, sorted by name.
     pub fn list_topics(&mut self) -> Step<Vec<Topic>> {
         self.call("listTopics", |attempt| {
-            let topics = attempt
-                .metadata(None)?
-                .topics
+            let topics = attempt.metadata(None)?.topics;
+            let by_name: BTreeMap<_, _> = topics
                 .into_iter()
-                .map(|topic| (topic.name.clone(), Topic::new(topic)));
-            Ok(topics.collect::<BTreeMap<_, _>>().into_values().collect())
+                .map(|topic| (topic.name.clone(), Topic::new(topic)))
+                .collect();
+            Ok(by_name.into_values().collect())
         })
     }
 
     /// Fails if a topic does not exist.
     pub fn describe_topics(&mut self, names: &[&str]) -> Step<Vec<Topic>> {
         self.call("describeTopics", |attempt| {
-            let topics = attempt
-                .metadata(Some(names.iter().copied().collect()))?
-                .topics
-                .into_iter();
-            topics
-                .map(|topic| check(topic.error_code, None).map(|()| Topic::new(topic)))
-                .collect()
+            let mut topics = Vec::new();
+            for topic in attempt.metadata(Some(names.iter().copied().collect()))?.topics {
+                check(topic.error_code, None)?;
+                topics.push(Topic::new(topic));
+            }
+            Ok(topics)
         })
     }
 
@@ -115,6 +114,7 @@ impl Admin<'_> {
             let request = requests::describe_configs(resource_type, names, include_synonyms);
             let broker = broker.map(|id| attempt.broker(id)).transpose()?;
             let response: DescribeConfigsResponse = attempt.send(broker.as_ref(), request)?;
+
             let results = response.results.into_iter().map(|result| {
                 check(result.error_code, result.error_message.as_deref())?;
                 Ok((result.resource_name, result.configs))
@@ -162,7 +162,7 @@ impl Admin<'_> {
         })
     }
 
-    /// Empty if the cluster does not support the request or does not authorize it.
+    /// The ongoing reassignments. There are none if the cluster does not support the request or does not authorize it.
     pub fn list_reassignments(&mut self) -> Step<Reassignments> {
         self.call("listPartitionReassignments", |attempt| {
             let response = attempt.send_if_supported(None, ListPartitionReassignmentsRequest::default())?;
@@ -170,13 +170,14 @@ impl Admin<'_> {
             if ErrorCode(response.error_code) != ErrorCode::CLUSTER_AUTHORIZATION_FAILED {
                 check(response.error_code, response.error_message.as_deref())?;
             }
-            let ongoing = response.topics.into_iter().flat_map(|topic| {
-                topic
-                    .partitions
-                    .into_iter()
-                    .map(move |ongoing| ((topic.name.clone(), ongoing.partition_index), ongoing))
-            });
-            Ok(ongoing.collect())
+
+            let mut reassignments = Reassignments::new();
+            for topic in response.topics {
+                for ongoing in topic.partitions {
+                    reassignments.insert((topic.name.clone(), ongoing.partition_index), ongoing);
+                }
+            }
+            Ok(reassignments)
         })
     }
 
@@ -187,34 +188,34 @@ impl Admin<'_> {
             for broker in attempt.brokers()?.values() {
                 let response: ListGroupsResponse = attempt.send(Some(broker), ListGroupsRequest::default())?;
                 check(response.error_code, None)?;
-                groups.extend(
-                    response
-                        .groups
-                        .into_iter()
-                        .map(|group| (group.group_id.clone(), group)),
-                );
+                for group in response.groups {
+                    groups.insert(group.group_id.clone(), group);
+                }
             }
             Ok(groups.into_values().collect())
         });
+
         let failure = Exception::new("KafkaException", "Failed to find brokers to send ListGroups".to_owned());
         rethrow(groups, |cause| {
             Stop::Throw(if cause.class == "TimeoutException" { failure.caused_by(cause) } else { cause })
         })
     }
 
-    /// The offset is −1 if no record is as recent as `timestamp`.
+    /// Each partition's offset for a timestamp. It is −1 if no record is as recent as `timestamp`.
     pub fn list_offsets(&mut self, partitions: &[TopicPartition], timestamp: i64) -> Step<PartitionResults<i64>> {
         self.call("listOffsets", |attempt| {
             attempt.on_leaders(partitions, |attempt, leader, partitions| {
                 let request = requests::list_offsets(partitions, timestamp, REQUEST_TIMEOUT_MS);
                 let response: ListOffsetsResponse = attempt.send(Some(leader), request)?;
-                let results = response.topics.iter().flat_map(|topic| {
-                    topic.partitions.iter().map(|entry| {
+
+                let mut results = Vec::new();
+                for topic in &response.topics {
+                    for entry in &topic.partitions {
                         let partition = TopicPartition { topic: topic.name.clone(), partition: entry.partition_index };
-                        (partition, entry.error_code, entry.offset)
-                    })
-                });
-                Ok(results.collect())
+                        results.push((partition, entry.error_code, entry.offset));
+                    }
+                }
+                Ok(results)
             })
         })
     }

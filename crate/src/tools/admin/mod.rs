@@ -28,7 +28,7 @@ type Value = Arc<dyn Any + Send + Sync>;
 
 #[derive(Debug, Clone, Default)]
 struct Progress {
-    /// Created by the first call. From then on a call is in progress until the script ends.
+    /// The client, which the first call creates. From then on a call is in progress until the script ends.
     client: Option<AdminClient>,
     results: Vec<Result<Value, Exception>>,
 }
@@ -76,6 +76,7 @@ impl Admin<'_> {
             self.progress.results.push(result);
             self.console.muted = false;
         }
+
         self.next_result += 1;
         Ok(self.progress.results[self.next_result - 1].clone()?)
     }
@@ -115,6 +116,7 @@ impl Script {
                     return;
                 }
             }
+
             self.run(at, console);
             if !self.progress.client.as_ref().is_some_and(AdminClient::has_unsent) {
                 return;
@@ -131,6 +133,7 @@ impl Script {
         let result =
             (self.main)(invocation, &mut Admin { console, timeout_ms: None, invocation, progress, at, next_result: 0 });
         console.muted = false;
+
         match result {
             Ok(()) => console.exit(0),
             Err(stop) => console.stop(stop),

@@ -5,7 +5,7 @@ use crate::tools::{ToolKind, kcat};
 
 pub(crate) const DUMP_LOG: &str = "kafka-dump-log";
 
-/// Each only starts the command that follows it.
+/// The programs that only start the command that follows them.
 const WRAPPERS: [&str; 10] = ["sudo", "sh", "bash", "nohup", "time", "exec", "env", "winpty", "call", "start"];
 const CONTAINER_PROGRAMS: [&str; 5] = ["docker", "docker-compose", "podman", "podman-compose", "kubectl"];
 const OPTIONS_WITH_VALUE: [&str; 14] = [
@@ -28,11 +28,11 @@ const OPTIONS_WITH_VALUE: [&str; 14] = [
 /// What `docker exec` and its like do with standard input.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ContainerInput {
-    /// The program gets it, as it does without a container.
+    /// The program gets the input, as it does without a container.
     Passed,
-    /// Without `-i`, the program reads the end of its input at once.
+    /// The program reads the end of its input at once, because `-i` is missing.
     Closed,
-    /// With `-it`, Docker refuses a pipe or a file: "the input device is not a TTY".
+    /// Docker refuses a pipe or a file, because of `-it`: "the input device is not a TTY".
     OnlyFromTerminal,
 }
 
@@ -65,7 +65,8 @@ pub(crate) struct Launch<'a> {
     /// The name after `docker exec`.
     pub container: Option<&'a str>,
     pub container_input: ContainerInput,
-    /// Without directory and extension. Every program for containers is `docker`, and its arguments begin with the verb.
+    /// The program's name without directory and extension. Every program for containers is `docker`, and its arguments
+    /// begin with the verb.
     pub name: String,
     /// The index of the word that names the program.
     pub first: usize,
@@ -73,6 +74,7 @@ pub(crate) struct Launch<'a> {
 }
 
 impl Launch<'_> {
+    /// Skips wrappers and assignments until it finds the program.
     pub fn of(all: &[String]) -> Launch<'_> {
         let mut words = all;
         let mut container = None;
@@ -84,25 +86,13 @@ impl Launch<'_> {
                 ("sudo", [flag, _, rest @ ..]) if flag == "-u" => rest,
                 (name, [next, ..]) if WRAPPERS.contains(&name) && !next.starts_with('-') => args,
                 (_, [_, ..]) if word.split_once('=').is_some_and(|(name, _)| is_name(name)) => args,
-                (name, _) if CONTAINER_PROGRAMS.contains(&name) => match after_options(args) {
-                    [verb, rest @ ..]
-                        if verb == "exec"
-                            && let [name, rest @ ..] = after_options(rest)
-                            && let command @ [_, ..] = after_options(rest) =>
-                    {
-                        container = Some(name.as_str());
-                        container_input = ContainerInput::of(&words[..words.len() - command.len()]);
-                        command
-                    }
-                    [verb, rest @ ..]
-                        if verb == "run"
-                            && let Some(command) = tool_of_image(rest) =>
-                    {
-                        container_input = ContainerInput::of(&words[..words.len() - command.len()]);
-                        command
-                    }
-                    args => break ("docker".to_owned(), args),
-                },
+                (name, _) if CONTAINER_PROGRAMS.contains(&name) => {
+                    let args = after_options(args);
+                    let Some((name, command)) = command_in_container(args) else { break ("docker".to_owned(), args) };
+                    container = name.or(container);
+                    container_input = ContainerInput::of(&words[..words.len() - command.len()]);
+                    command
+                }
                 ("kafka-run-class", [class, args @ ..]) if let Some(name) = script_of(class) => break (name, args),
                 (name, _) if is_kcat(name) => break ("kcat".to_owned(), args),
                 (name, _) => break (name.to_owned(), args),
@@ -112,31 +102,45 @@ impl Launch<'_> {
     }
 }
 
+/// The command that `exec` or `run` starts, and the container that `exec` names. `args` begin with the verb.
+fn command_in_container(args: &[String]) -> Option<(Option<&str>, &[String])> {
+    let (verb, rest) = args.split_first()?;
+    match verb.as_str() {
+        "exec" => {
+            let (name, rest) = after_options(rest).split_first()?;
+            let command = after_options(rest);
+            (!command.is_empty()).then_some((Some(name.as_str()), command))
+        }
+        "run" => Some((None, tool_of_image(rest)?)),
+        _ => None,
+    }
+}
+
 fn after_options(mut words: &[String]) -> &[String] {
     while let [word, rest @ ..] = words
         && (word.starts_with('-') || word == "compose" || word == "container")
     {
-        words = rest
-            .get(usize::from(OPTIONS_WITH_VALUE.contains(&word.as_str()))..)
-            .unwrap_or_default();
+        let has_value = OPTIONS_WITH_VALUE.contains(&word.as_str());
+        words = if has_value { rest.get(1..).unwrap_or_default() } else { rest };
     }
     words
 }
 
-/// Also an image such as `edenhill/kcat:1.7.1`.
+/// Whether the name is that of kcat, or of an image such as `edenhill/kcat:1.7.1`.
 fn is_kcat(name: &str) -> bool {
     ["kcat", "kafkacat", "cp-kcat", "cp-kafkacat"].contains(&name.split(':').next().unwrap_or(name))
 }
 
 /// The tool and its arguments, among those of `docker run`.
 fn tool_of_image(words: &[String]) -> Option<&[String]> {
-    let is_tool = |name: &str| is_kcat(name) || name.starts_with("kafka-") && ToolKind::from_name(name).is_some();
-    let begins = |index: &usize| {
-        let is_value = index.checked_sub(1).is_some_and(|before| words[before] == "--name");
-        let is_repeated = words.get(index + 1).is_some_and(|next| is_kcat(next));
-        is_tool(base_name(&words[*index])) && !is_value && !is_repeated
+    let is_tool = |name: &str| is_kcat(name) || (name.starts_with("kafka-") && ToolKind::from_name(name).is_some());
+    let begins_command = |index: &usize| {
+        let is_container_name = *index > 0 && words[index - 1] == "--name";
+        let is_image_before_kcat = words.get(index + 1).is_some_and(|next| is_kcat(next));
+        is_tool(base_name(&words[*index])) && !is_container_name && !is_image_before_kcat
     };
-    (0..words.len()).find(begins).map(|index| &words[index..])
+
+    (0..words.len()).find(begins_command).map(|index| &words[index..])
 }
 
 /// The script that runs a class. Some scripts, and their classes, are gone in Kafka 4.
@@ -166,6 +170,6 @@ impl ToolKind {
 
     /// Whether it sends the lines of standard input.
     pub(crate) fn reads_input(self, args: &[String]) -> bool {
-        self == ToolKind::ConsoleProducer || self == ToolKind::Kcat && kcat::reads_input(args)
+        self == ToolKind::ConsoleProducer || (self == ToolKind::Kcat && kcat::reads_input(args))
     }
 }

@@ -75,7 +75,7 @@ impl DockerVerb {
     }
 }
 
-/// For completion.
+/// The names of all commands that the console completes.
 pub fn command_names() -> Vec<String> {
     let others = OTHER_COMMANDS
         .split(' ')
