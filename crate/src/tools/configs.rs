@@ -46,13 +46,13 @@ pub const USAGE: Usage = Usage {
     ],
 };
 
-/// ConfigResource.Type.
+// The ids of Kafka's ConfigResource.Type.
 pub const TOPIC: i8 = 2;
 pub const BROKER: i8 = 4;
 const CLIENT_METRICS: i8 = 16;
 const GROUP: i8 = 32;
 
-/// By the id of a [`ConfigSource`].
+/// Kafka's name of each [`ConfigSource`], by its id.
 const SOURCES: [&str; 9] = [
     "UNKNOWN",
     "DYNAMIC_TOPIC_CONFIG",
@@ -91,7 +91,7 @@ impl EntityType {
 
     /// The broker that must handle requests about this entity.
     fn broker(&self, name: &str) -> Option<i32> {
-        name.parse().ok().filter(|_| self.resource_type == BROKER)
+        if self.resource_type == BROKER { name.parse().ok() } else { None }
     }
 }
 
@@ -102,14 +102,15 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     }
     options.exclude("describe", &["add-config", "add-config-file", "delete-config"])?;
     let (entity_type, name) = entity(options)?;
-    let result = match (options.has("alter"), name) {
-        (false, _) => describe(entity_type, name, options.has("all"), admin),
-        (true, Some(name)) => alter(entity_type, name, invocation, admin),
-        (true, None) if entity_type.resource_type == BROKER => {
+
+    let result = match name {
+        _ if options.has("describe") => describe(entity_type, name, options.has("all"), admin),
+        Some(name) => alter(entity_type, name, invocation, admin),
+        None if entity_type.resource_type == BROKER => {
             Err("An entity-name or default entity must be specified with --alter of users, clients, brokers or ips"
                 .into())
         }
-        (true, None) => Err(format!("An entity name must be specified with --alter of {}", entity_type.name).into()),
+        None => Err(format!("An entity name must be specified with --alter of {}", entity_type.name).into()),
     };
     rethrow(result, |exception| {
         let args = invocation.args.join(" ");
@@ -124,23 +125,22 @@ fn entity(options: &Options) -> Step<(&'static EntityType, Option<&str>)> {
         .iter()
         .filter_map(|entity| Some((entity.name, Some(options.value(entity.flag)?))))
         .collect();
-    entities.extend(options.has("broker-defaults").then_some(("brokers", Some(""))));
-    if !entities.is_empty()
-        && !options
-            .among(&["entity-type", "entity-name", "entity-default"])
-            .is_empty()
-    {
+    if options.has("broker-defaults") {
+        entities.push(("brokers", Some("")));
+    }
+    let has_generic_flag = !options
+        .among(&["entity-type", "entity-name", "entity-default"])
+        .is_empty();
+    if !entities.is_empty() && has_generic_flag {
         return Err("--entity-{type,name,default} should not be used in conjunction with specific entity flags".into());
     }
 
     let names = options.values("entity-name");
     let name = names.first().copied().or(options.has("entity-default").then_some(""));
-    entities.extend(
-        options
-            .values("entity-type")
-            .into_iter()
-            .map(|entity_type| (entity_type, name)),
-    );
+    for entity_type in options.values("entity-type") {
+        entities.push((entity_type, name));
+    }
+
     let (type_name, name) = match entities[..] {
         [] => return Err("At least one entity type must be specified".into()),
         // The pair names a quota. Neither type is supported, so it is refused below.
@@ -159,9 +159,11 @@ fn entity(options: &Options) -> Step<(&'static EntityType, Option<&str>)> {
     if names.len() > 1 && options.has("alter") {
         return Err("An entity name must be specified for every entity type".into());
     }
-    match (entity_type.resource_type == BROKER, name) {
-        (false, Some("")) => Err(format!("--entity-default must not be specified with {type_name}").into()),
-        (true, Some(id)) if !id.is_empty() && entity_type.broker(id).is_none() => {
+
+    let is_broker = entity_type.resource_type == BROKER;
+    match name {
+        Some("") if !is_broker => Err(format!("--entity-default must not be specified with {type_name}").into()),
+        Some(id) if is_broker && !id.is_empty() && entity_type.broker(id).is_none() => {
             Err(format!("The entity name for brokers must be a valid integer broker id, but it is: {id}").into())
         }
         _ => Ok((entity_type, name)),
@@ -175,6 +177,7 @@ fn parse_additions(text: &str) -> Result<Properties, String> {
         in_brackets = c == '[' || (in_brackets && c != ']');
         c == ',' && !in_brackets
     });
+
     let pairs = pairs.map(|pair| {
         let (key, value) = pair
             .split_once('=')
@@ -198,6 +201,7 @@ fn alter(entity_type: &EntityType, name: &str, invocation: &Invocation, admin: &
             "At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter".into(),
         );
     }
+
     let additions = match options.value("add-config") {
         Some(_) if options.has("add-config-file") => {
             return Err("Only one of --add-config or --add-config-file must be specified".into());
@@ -205,6 +209,7 @@ fn alter(entity_type: &EntityType, name: &str, invocation: &Invocation, admin: &
         Some(text) => parse_additions(text)?,
         None => invocation.properties(&["add-config-file"], &[])?,
     };
+
     let deletions = options
         .values("delete-config")
         .into_iter()
@@ -213,6 +218,7 @@ fn alter(entity_type: &EntityType, name: &str, invocation: &Invocation, admin: &
         .iter()
         .map(|(key, value)| (key.as_str(), Some(value.as_str())));
     let changes: Vec<_> = deletions.map(|key| (key.trim(), None)).chain(additions).collect();
+
     admin.alter_configs(entity_type.broker(name), entity_type.resource_type, name, &changes)?;
     admin.console.println(match name {
         "" => format!("Completed updating default config for {} in the cluster.", entity_type.name),
@@ -221,21 +227,19 @@ fn alter(entity_type: &EntityType, name: &str, invocation: &Invocation, admin: &
     Ok(())
 }
 
+/// The names of all entities of a type. For brokers, the empty name of their default is among them.
 fn existing(resource_type: i8, admin: &mut Admin<'_>) -> Step<Vec<String>> {
     let mut names: BTreeSet<String> = match resource_type {
         BROKER => {
-            return Ok(admin
-                .brokers()?
-                .keys()
-                .map(i32::to_string)
-                .chain([String::new()])
-                .collect());
+            let ids = admin.brokers()?.into_keys().map(|id| id.to_string());
+            return Ok(ids.chain([String::new()]).collect());
         }
         TOPIC => return Ok(hash_order(admin.list_topics()?.into_iter().map(|topic| topic.name), |name| name)),
         GROUP => admin.list_groups()?.into_iter().map(|group| group.group_id).collect(),
         _ => BTreeSet::new(),
     };
-    names.extend(admin.call("listConfigResources", |attempt| {
+
+    let configured: Vec<String> = admin.call("listConfigResources", |attempt| {
         let request = ListConfigResourcesRequest { resource_types: vec![resource_type], ..Default::default() };
         let response: ListConfigResourcesResponse = attempt.send_if_supported(None, request)?.unwrap_or_default();
         check(response.error_code, None)?;
@@ -243,40 +247,44 @@ fn existing(resource_type: i8, admin: &mut Admin<'_>) -> Step<Vec<String>> {
             .config_resources
             .into_iter()
             .map(|resource| resource.resource_name)
-            .collect::<Vec<_>>())
-    })?);
+            .collect())
+    })?;
+    names.extend(configured);
     Ok(names.into_iter().collect())
 }
 
 fn describe(entity_type: &EntityType, name: Option<&str>, all: bool, admin: &mut Admin<'_>) -> Step<()> {
     let resource_type = entity_type.resource_type;
     let singular = entity_type.singular();
+    if let Some(name) = name
+        && !all
+        && !existing(resource_type, admin)?
+            .iter()
+            .any(|existing| existing == name)
+    {
+        admin
+            .console
+            .println(format!("The {singular} '{name}' doesn't exist and doesn't have dynamic config."));
+        return Ok(());
+    }
     let names = match name {
+        Some(name) => vec![name.to_owned()],
         None => existing(resource_type, admin)?,
-        Some(name)
-            if all
-                || existing(resource_type, admin)?
-                    .iter()
-                    .any(|existing| existing == name) =>
-        {
-            vec![name.to_owned()]
-        }
-        Some(name) => {
-            admin
-                .console
-                .println(format!("The {singular} '{name}' doesn't exist and doesn't have dynamic config."));
-            return Ok(());
-        }
     };
+
+    // Each broker describes only itself.
+    let names_per_request = if resource_type == BROKER { 1 } else { usize::MAX };
     let mut configs = BTreeMap::new();
-    for names in names.chunks(if resource_type == BROKER { 1 } else { usize::MAX }) {
+    for names in names.chunks(names_per_request) {
         configs.extend(admin.describe_configs(entity_type.broker(&names[0]), resource_type, names, true)?);
     }
+
     for name in names {
         admin.console.println(match name.as_str() {
             "" => format!("Default configs for {} in the cluster are:", entity_type.name),
             _ => format!("{} configs for {singular} {name} are:", if all { "All" } else { "Dynamic" }),
         });
+
         let source = if name.is_empty() { ConfigSource::ClusterDefault } else { entity_type.source };
         let entries = configs
             .get(&name)
@@ -284,9 +292,9 @@ fn describe(entity_type: &EntityType, name: Option<&str>, all: bool, admin: &mut
             .flatten()
             .filter(|entry| all || entry.config_source == source as i8);
         let by_name: BTreeMap<_, _> = entries.map(|entry| (&entry.name, entry)).collect();
-        by_name
-            .values()
-            .for_each(|entry| admin.console.println(entry_line(entry)));
+        for entry in by_name.values() {
+            admin.console.println(entry_line(entry));
+        }
     }
     Ok(())
 }

@@ -11,10 +11,10 @@ use crate::ordered::BTreeMap;
 
 pub type Properties = BTreeMap<String, String>;
 
-/// 128 + SIGINT.
+/// The exit code after Ctrl-C: 128 + SIGINT.
 pub const INTERRUPTED: i32 = 130;
 
-/// Among the environment's files, the text of redirected standard input.
+/// The path under which the environment has the text of redirected standard input.
 pub const STDIN: &str = "/dev/stdin";
 
 /// The typed form of one write to stderr, which a terminal can show in its reader's language.
@@ -22,14 +22,14 @@ pub const STDIN: &str = "/dev/stdin";
 pub enum Remark {
     /// Advice that Kafka's tool does not print. On stderr it follows `steplog: `.
     Hint(Message),
-    /// It has equally many lines in every language. Those that Kafka's tool prints are not translated.
+    /// An error, with equally many lines in every language. The lines that Kafka's tool prints are not translated.
     Error(Message),
 }
 
 /// Why a tool does not continue.
 #[derive(Debug)]
 pub enum Stop {
-    /// Not a failure: a script waits for a call, or the tool has printed its help and exited.
+    /// The tool has not failed: a script waits for a call, or the tool has printed its help and exited.
     Pending,
     /// The arguments are wrong. Exit code 1.
     Usage(Message),
@@ -109,14 +109,15 @@ impl Invocation {
     /// The file that a flag names, or its inline JSON.
     pub fn text_file(&self, flag: &str) -> Step<&str> {
         let path = self.options.required(flag)?;
-        let text =
-            if is_inline_json(path) { Some(path) } else { self.environment.text_files.get(path).map(|text| &**text) };
-        text.ok_or_else(|| {
-            Stop::Error(match flag.contains("json") {
-                true => message!("tool-no-json-file", path, flag),
-                false => message!("tool-no-file", path),
-            })
-        })
+        if is_inline_json(path) {
+            return Ok(path);
+        }
+
+        match self.environment.text_files.get(path) {
+            Some(text) => Ok(text),
+            None if flag.contains("json") => Err(Stop::Error(message!("tool-no-json-file", path, flag))),
+            None => Err(Stop::Error(message!("tool-no-file", path))),
+        }
     }
 
     /// The files that `file_flags` name, overridden by the `key=value` pairs of `pair_flags`.
@@ -131,6 +132,7 @@ impl Invocation {
             };
             properties.extend(file.clone());
         }
+
         for pair in pair_flags.iter().flat_map(|flag| self.options.values(flag)) {
             let (key, value) = pair.split_once('=').unwrap_or((pair, ""));
             properties.insert(key.to_owned(), value.to_owned());
@@ -147,18 +149,18 @@ impl Invocation {
                 return Err(format!("Please provide valid host:port like host1:9091,host2:9092\n{detail}").into());
             }
         }
+
         config.insert("bootstrap.servers".into(), self.environment.bootstrap.as_deref().unwrap_or(given).into());
         config.entry("client.id".into()).or_insert_with(|| client_id.into());
         Ok(config)
     }
 
-    /// Kafka's readers and formatters take any other value than `true` for false, also `"true"` in quotes.
+    /// Warns of values that count as false. Kafka's readers and formatters accept only `true`, not even `"true"`.
     pub fn warn_of_invalid_booleans(&self, console: &mut Console) {
         let pair_flags = ["reader-property", "formatter-property", "property"];
-        for (key, value) in self
-            .properties(&["reader-config", "formatter-config"], &pair_flags)
-            .unwrap_or_default()
-        {
+        let properties = self.properties(&["reader-config", "formatter-config"], &pair_flags);
+
+        for (key, value) in properties.unwrap_or_default() {
             let is_boolean = ["print.", "parse.", "ignore."]
                 .iter()
                 .any(|prefix| key.starts_with(prefix));
@@ -187,7 +189,7 @@ pub fn is_true(value: &str) -> bool {
 pub struct Console {
     pub wall_ms: i64,
     pub output: Vec<ConsoleOutput>,
-    /// Each with the index of its text in `output`.
+    /// The remarks, each with the index of its text in `output`.
     pub remarks: Vec<(usize, Remark)>,
     /// Drops output, while a script repeats steps that have already printed theirs.
     pub muted: bool,
@@ -223,6 +225,7 @@ impl Console {
         if self.muted {
             return;
         }
+
         let index = self.output.len();
         match &remark {
             Remark::Hint(message) => self.eprintln(format!("steplog: {message}")),
@@ -257,6 +260,7 @@ impl Console {
                 ConsoleOutput::Exit(code) => Some((index, *code)),
                 ConsoleOutput::Stdout(_) | ConsoleOutput::Stderr(_) => None,
             })?;
+
         self.output.truncate(end);
         self.remarks.retain(|(index, _)| *index < end);
         Some(code)

@@ -3,21 +3,26 @@
 use regex_lite::Regex;
 
 const DAY_MS: i64 = 86_400_000;
-/// Days in 400 years, and from 0000-03-01 to 1970-01-01.
+/// The days in an era, which is 400 years.
 const ERA_DAYS: i64 = 146_097;
+/// The days from 0000-03-01 to 1970-01-01.
 const EPOCH_DAYS: i64 = 719_468;
 
-/// `2026-01-31 23:59:59,999`, as log4j prints it.
+/// Formats a time as log4j does: `2026-01-31 23:59:59,999`.
 pub fn format(wall_ms: i64) -> String {
     let days = wall_ms.div_euclid(DAY_MS) + EPOCH_DAYS;
     let ms = wall_ms.rem_euclid(DAY_MS);
+
+    // The algorithm's years begin in March, so that a leap day is the last day of its year.
     let day_of_era = days.rem_euclid(ERA_DAYS);
     let year_of_era = (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
     let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
     let months_since_march = (5 * day_of_year + 2) / 153;
     let day = day_of_year - (153 * months_since_march + 2) / 5 + 1;
     let month = (months_since_march + 2) % 12 + 1;
-    let year = year_of_era + days.div_euclid(ERA_DAYS) * 400 + i64::from(month <= 2);
+    let march_year = year_of_era + days.div_euclid(ERA_DAYS) * 400;
+    let year = if month <= 2 { march_year + 1 } else { march_year };
+
     let hour = ms / 3_600_000;
     let minute = ms / 60_000 % 60;
     let second = ms / 1000 % 60;
@@ -44,16 +49,25 @@ pub fn parse(text: &str) -> Option<i64> {
             .unwrap_or(0)
     };
     let [year, month, day, hour, minute, second, ms] = [1, 2, 3, 4, 5, 6, 7].map(number);
-    let year = year - i64::from(month <= 2);
-    let year_of_era = year.rem_euclid(400);
+    let local_ms = days_since_epoch(year, month, day) * DAY_MS + ((hour * 60 + minute) * 60 + second) * 1000 + ms;
+
+    // A field that is out of range formats as another date.
+    let up_to_seconds = "YYYY-MM-DDThh:mm:ss".len();
+    if format(local_ms).replace(' ', "T").get(..up_to_seconds) != text.get(..up_to_seconds) {
+        return None;
+    }
+
+    let sign = if captures.get(8).is_some_and(|sign| sign.as_str() == "-") { -1 } else { 1 };
+    let [offset_hours, offset_minutes] = [9, 10].map(number);
+    Some(local_ms - sign * (offset_hours * 60 + offset_minutes) * 60_000)
+}
+
+fn days_since_epoch(year: i64, month: i64, day: i64) -> i64 {
+    let march_year = if month <= 2 { year - 1 } else { year };
+    let year_of_era = march_year.rem_euclid(400);
     let day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
     let day_of_era = year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
-    let days = year.div_euclid(400) * ERA_DAYS + day_of_era - EPOCH_DAYS;
-    let local_ms = days * DAY_MS + ((hour * 60 + minute) * 60 + second) * 1000 + ms;
-    let sign = if captures.get(8).is_some_and(|sign| sign.as_str() == "-") { -1 } else { 1 };
-    // A field that is out of range formats as another date.
-    let is_valid = format(local_ms).replace(' ', "T").get(..19) == text.get(..19);
-    is_valid.then(|| local_ms - sign * (number(9) * 60 + number(10)) * 60_000)
+    march_year.div_euclid(400) * ERA_DAYS + day_of_era - EPOCH_DAYS
 }
 
 #[cfg(test)]

@@ -28,6 +28,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     for (partition, entry) in partitions_json::parse(invocation.text_file("offset-json-file")?).map_err(Stop::Error)? {
         offsets.insert(partition, partitions_json::integer(&entry, "offset").map_err(Stop::Error)?);
     }
+
     admin.console.println("Executing records delete operation");
     let partitions: Vec<_> = offsets.keys().cloned().collect();
     let results = admin.call("deleteRecords", |attempt| {
@@ -38,15 +39,18 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
                 .collect();
             let request = requests::delete_records(&entries, REQUEST_TIMEOUT_MS);
             let response: DeleteRecordsResponse = attempt.send(Some(leader), request)?;
-            let results = response.topics.iter().flat_map(|topic| {
-                topic.partitions.iter().map(|entry| {
+
+            let mut results = Vec::new();
+            for topic in &response.topics {
+                for entry in &topic.partitions {
                     let partition = TopicPartition { topic: topic.name.clone(), partition: entry.partition_index };
-                    (partition, entry.error_code, entry.low_watermark)
-                })
-            });
-            Ok(results.collect())
+                    results.push((partition, entry.error_code, entry.low_watermark));
+                }
+            }
+            Ok(results)
         })
     })?;
+
     admin.console.println("Records delete operation completed:");
     for (partition, result) in results {
         if let Err(exception) = &result {

@@ -7,16 +7,17 @@ use crate::node::{
     At, CallId, Command, Effect, EffectKind, Input, Instant, Node, Note, Outbox, ProducerRecord, Reply, ToolNote,
 };
 
-/// Of one poll, as many as a view lists.
+/// How many records of one poll are noted. A view lists no more.
 const NOTED_RECORDS_MAX: usize = 64;
 
 #[derive(Debug, Clone)]
 pub struct Embedded {
     pub(super) client: Client,
-    /// Until its first input.
+    /// The note about the client's creation, until its first input.
     creation: Option<ToolNote>,
-    /// How many records have been acknowledged, and how many polled.
+    /// How many records have been acknowledged.
     pub sent: u64,
+    /// How many records have been polled.
     pub received: u64,
     next_call: u64,
     commands: VecDeque<(CallId, Command)>,
@@ -64,6 +65,7 @@ impl Embedded {
 
     pub fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
         let note = |note, out: &mut Vec<Effect>| Outbox::new(at, out).note(Note::Tool(Box::new(note)));
+
         if let Some(creation) = self.creation.take() {
             note(creation, out);
         }
@@ -71,29 +73,36 @@ impl Embedded {
             let ProducerRecord { topic, key, value, partition, .. } = ProducerRecord::clone(record);
             note(ToolNote::Sent { call: *call, topic, key, value, partition }, out);
         }
+
         let first = out.len();
         self.client.handle(at, input, out);
+
         let mut polled = 0;
         let mut notes = Vec::new();
         for effect in out.extract_if(first.., |effect| matches!(effect.kind, EffectKind::Reply(..))) {
-            if let EffectKind::Reply(call, reply) = effect.kind {
-                if let Reply::Polled { records, .. } | Reply::Acquired { records, .. } = &reply {
+            let EffectKind::Reply(call, reply) = effect.kind else { continue };
+            match &reply {
+                Reply::Polled { records, .. } | Reply::Acquired { records, .. } if !records.is_empty() => {
                     polled += records.len() as u32;
                     let newest = &records[records.len().saturating_sub(NOTED_RECORDS_MAX)..];
-                    notes.extend((!newest.is_empty()).then(|| ToolNote::Polled(newest.to_vec())));
-                } else if matches!(reply, Reply::Failed(_) | Reply::Threw(_)) && self.client.producer_config().is_some()
-                {
-                    notes.push(ToolNote::SendFailed(call));
+                    notes.push(ToolNote::Polled(newest.to_vec()));
                 }
-                self.sent += u64::from(matches!(reply, Reply::Acked(_)));
-                self.replies.push_back((call, reply));
+                Reply::Failed(_) | Reply::Threw(_) if self.client.producer_config().is_some() => {
+                    notes.push(ToolNote::SendFailed(call))
+                }
+                Reply::Acked(_) => self.sent += 1,
+                _ => {}
             }
+            self.replies.push_back((call, reply));
         }
+
         if polled > 0 {
             self.received += u64::from(polled);
             Outbox::new(at, out).emit(EffectKind::Note(Note::RecordsPolled { records: polled }));
         }
-        notes.into_iter().for_each(|one| note(one, out));
+        for tool_note in notes {
+            note(tool_note, out);
+        }
     }
 
     /// Runs queued commands until there is a reply.

@@ -30,6 +30,7 @@ pub const USAGE: Usage = Usage {
 const TIMES: [&str; 6] =
     ["latest", "earliest", "max-timestamp", "earliest-local", "latest-tiered", "earliest-pending-upload"];
 
+/// Selects a range of partitions in the topics that match.
 type Rule = (TopicFilter, Range<i32>);
 
 fn error(message: &str) -> Stop {
@@ -44,26 +45,28 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 fn print_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let rules = rules(options)?;
     let timestamp = timestamp(options)?;
+
     let mut partitions = Vec::new();
-    for topic in admin
-        .list_topics()?
-        .iter()
-        .filter(|topic| !(topic.is_internal && options.has("exclude-internal-topics")))
-    {
-        let ranges: Vec<_> = rules
+    for topic in admin.list_topics()? {
+        if topic.is_internal && options.has("exclude-internal-topics") {
+            continue;
+        }
+
+        let matching: Vec<_> = rules
             .iter()
             .filter(|(filter, _)| filter.matches(&topic.name))
-            .map(|(_, range)| range)
             .collect();
-        partitions.extend(
-            topic
-                .topic_partitions()
-                .filter(|partition| ranges.iter().any(|range| range.contains(&partition.partition))),
-        );
+        for partition in topic.topic_partitions() {
+            if matching.iter().any(|(_, range)| range.contains(&partition.partition)) {
+                partitions.push(partition);
+            }
+        }
     }
+
     if partitions.is_empty() {
         return Err(error("Could not match any topic-partitions with the specified filters"));
     }
+
     let results = admin.list_offsets(&partitions, timestamp)?.into_iter();
     let by_name: BTreeMap<_, _> = results
         .map(|(partition, offset)| (display(&partition), (partition, offset)))
@@ -84,19 +87,18 @@ fn print_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
 fn timestamp(options: &Options) -> Step<i64> {
     let Some(time) = options.value("time") else { return Ok(LATEST) };
     let named = || (1..).map(|number: i64| -number).zip(TIMES);
-    named()
-        .find(|(_, name)| *name == time)
-        .map(|(timestamp, _)| timestamp)
-        .or(time.parse().ok())
-        .ok_or_else(|| {
-            let choices: Vec<_> = named()
-                .map(|(timestamp, name)| format!("{timestamp} or {name}"))
-                .collect();
-            error(&format!(
-                "Malformed time argument {time}. Please use {}, or a specified long format timestamp",
-                choices.join(" / ")
-            ))
-        })
+    if let Some((timestamp, _)) = named().find(|(_, name)| *name == time) {
+        return Ok(timestamp);
+    }
+    if let Ok(timestamp) = time.parse() {
+        return Ok(timestamp);
+    }
+
+    let choices: Vec<_> = named()
+        .map(|(timestamp, name)| format!("{timestamp} or {name}"))
+        .collect();
+    let choices = choices.join(" / ");
+    Err(error(&format!("Malformed time argument {time}. Please use {choices}, or a specified long format timestamp")))
 }
 
 fn rules(options: &Options) -> Step<Vec<Rule>> {
@@ -122,7 +124,7 @@ fn single(index: &str) -> Option<Range<i32>> {
     index.parse().ok().map(|index: i32| index..index.saturating_add(1))
 }
 
-/// `TOPIC`, `TOPIC:N` or `TOPIC:FROM-TO`. Each part may be empty, and `TO` is exclusive.
+/// Parses `TOPIC`, `TOPIC:N` or `TOPIC:FROM-TO`. Each part may be empty, and `TO` is exclusive.
 fn rule(text: &str) -> Step<Rule> {
     let (topic, partitions) = text.split_once(':').unwrap_or((text, ""));
     let bound = |text: &str, default| if text.is_empty() { Some(default) } else { text.parse().ok() };

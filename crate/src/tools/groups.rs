@@ -32,14 +32,17 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     if !options.has("list") {
         return Err("Command must include exactly one action: --list.".into());
     }
+
     let mut group_type = options.value("group-type").and_then(type_name);
     if options.has("group-type") && group_type.is_none() {
         return Err("--group-type must be a valid group type.".into());
     }
+
     for flag in ["consumer", "share", "streams"] {
         options.exclude(flag, &["group-type", "protocol", "consumer", "share", "streams"])?;
     }
     group_type = group_type.or(options.among(&["share", "streams"]).pop().and_then(type_name));
+
     let groups = admin.list_groups();
     let groups = rethrow(groups, |exception| {
         admin
@@ -47,6 +50,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
             .println(format!("Error while executing groups command : {}", exception.message));
         Stop::error(java::stack_trace(&exception))
     })?;
+
     let is_selected = |group: &ListedGroup| {
         let protocol = group.protocol_type.as_str();
         group_type.is_none_or(|wanted| type_name(&group.group_type) == Some(wanted))
@@ -58,17 +62,18 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         .filter(is_selected)
         .map(|group| row![group.group_id, type_name(&group.group_type).unwrap_or_default(), group.protocol_type])
         .collect();
-    let width = Width::Fixed(
-        rows.iter()
-            .flatten()
-            .map(String::len)
-            .fold(COLUMN_WIDTH_MIN, usize::max),
-    );
+
+    let longest_cell = rows
+        .iter()
+        .flatten()
+        .map(String::len)
+        .fold(COLUMN_WIDTH_MIN, usize::max);
+    let width = Width::Fixed(longest_cell);
     let table = spaced(&[("GROUP", width), ("TYPE", width), ("PROTOCOL", width)], &rows);
     for (index, line) in table.lines().enumerate() {
-        admin
-            .console
-            .println(format!("{line}{}", if index == 0 { "" } else { " " }));
+        let is_header = index == 0;
+        let ending = if is_header { "" } else { " " };
+        admin.console.println(format!("{line}{ending}"));
     }
     Ok(())
 }

@@ -3,7 +3,7 @@
 use crate::client::java_hash;
 use crate::node::{Exception, TopicPartition};
 
-/// Class.getName.
+/// The exception's class with its package, as `Class.getName` returns it.
 pub fn class_name(exception: &Exception) -> String {
     let package = match exception.class {
         "IllegalArgumentException" | "IllegalStateException" | "NumberFormatException" | "RuntimeException" => {
@@ -19,13 +19,13 @@ pub fn class_name(exception: &Exception) -> String {
     format!("{package}.{}", exception.class)
 }
 
-/// Throwable.toString.
+/// The exception as `Throwable.toString` prints it.
 pub fn to_string(exception: &Exception) -> String {
     let separator = if exception.message.is_empty() { "" } else { ": " };
     format!("{}{separator}{}", class_name(exception), exception.message)
 }
 
-/// Throwable.printStackTrace without the frames, and without causes that the message already quotes.
+/// The exception as `Throwable.printStackTrace` prints it, without frames and without causes that the message quotes.
 pub fn stack_trace(exception: &Exception) -> String {
     let causes = exception
         .chain()
@@ -34,7 +34,7 @@ pub fn stack_trace(exception: &Exception) -> String {
     causes.fold(to_string(exception), |text, cause| format!("{text}\nCaused by: {}", to_string(cause)))
 }
 
-/// `new Class(cause)`.
+/// Wraps an exception in another, as `new Class(cause)` does.
 pub fn wrap(class: &'static str, cause: Exception) -> Exception {
     Exception::new(class, to_string(&cause)).caused_by(cause)
 }
@@ -44,7 +44,7 @@ pub fn execution(cause: Exception) -> Exception {
     wrap("ExecutionException", cause)
 }
 
-/// Integer.parseInt.
+/// Parses a number as `Integer.parseInt` does.
 pub fn parse_int(text: &str) -> Result<i32, Exception> {
     text.parse()
         .map_err(|_| Exception::new("NumberFormatException", format!("For input string: \"{text}\"")))
@@ -66,12 +66,12 @@ impl HashCode for TopicPartition {
     }
 }
 
-/// The order of `new HashMap<>()`.
+/// Sorts items into the iteration order of `new HashMap<>()`, which has at least 16 buckets.
 pub fn hash_order<T, K: HashCode>(items: impl IntoIterator<Item = T>, key: impl Fn(&T) -> &K) -> Vec<T> {
     ordered(items.into_iter().collect(), 15, &|item| key(item).hash_code())
 }
 
-/// The order of `new HashMap<>(size)`.
+/// Sorts items into the iteration order of `new HashMap<>(size)`.
 pub fn presized_hash_order<T, K: HashCode>(items: impl IntoIterator<Item = T>, key: impl Fn(&T) -> &K) -> Vec<T> {
     ordered(items.into_iter().collect(), 0, &|item| key(item).hash_code())
 }

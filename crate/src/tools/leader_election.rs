@@ -32,58 +32,56 @@ const SCOPES: [&str; 3] = ["topic", "all-topic-partitions", "path-to-json-file"]
 
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
-    let missing = join(
-        ["bootstrap-server", "election-type"]
-            .iter()
-            .filter(|flag| !options.has(flag)),
-        ", ",
-    );
+    let missing = ["bootstrap-server", "election-type"]
+        .into_iter()
+        .filter(|flag| !options.has(flag));
+    let missing = join(missing, ", ");
     if !missing.is_empty() {
         return Err(format!("Missing required option(s): {missing}").into());
     }
+
     let type_name = options.required("election-type")?.to_ascii_uppercase();
     let unclean = match type_name.as_str() {
         "PREFERRED" => false,
         "UNCLEAN" => true,
         _ => return Err("The value of --election-type must be preferred or unclean".into()),
     };
+
     let partitions = scope(invocation)?;
     if invocation.uses_deprecated("admin.config", "command-config")? {
         admin.console.println(
             "Option --admin.config has been deprecated and will be removed in a future version. Use --command-config instead.",
         );
     }
+
     let request = requests::elect_leaders(partitions.as_deref(), unclean, REQUEST_TIMEOUT_MS);
     let results = admin.call("electLeaders", |attempt| {
         let response: ElectLeadersResponse = attempt.send(None, request.clone())?;
         check(response.error_code, None)?;
-        let results = response.replica_election_results.into_iter().flat_map(|topic| {
-            topic
-                .partition_result
-                .into_iter()
-                .map(move |entry| (TopicPartition { topic: topic.topic.clone(), partition: entry.partition_id }, entry))
-        });
-        Ok(results.collect::<Vec<_>>())
+
+        let mut results = Vec::new();
+        for topic in response.replica_election_results {
+            for entry in topic.partition_result {
+                results.push((TopicPartition { topic: topic.topic.clone(), partition: entry.partition_id }, entry));
+            }
+        }
+        Ok(results)
     })?;
 
-    let with = |test: &dyn Fn(ErrorCode) -> bool| {
+    let results_with = |test: &dyn Fn(ErrorCode) -> bool| {
         hash_order(results.iter().filter(|(_, entry)| test(ErrorCode(entry.error_code))), |(partition, _)| partition)
     };
     let elected = format!("Successfully completed leader election ({type_name})");
-    for (outcome, text) in
-        [(ErrorCode::NONE, &*elected), (ErrorCode::ELECTION_NOT_NEEDED, "Valid replica already elected")]
-    {
-        let partitions = join(
-            with(&|error| error == outcome)
-                .iter()
-                .map(|(partition, _)| display(partition)),
-            ", ",
-        );
-        if !partitions.is_empty() {
+    let successes = [(ErrorCode::NONE, &*elected), (ErrorCode::ELECTION_NOT_NEEDED, "Valid replica already elected")];
+    for (code, text) in successes {
+        let results = results_with(&|error| error == code);
+        if !results.is_empty() {
+            let partitions = join(results.iter().map(|(partition, _)| display(partition)), ", ");
             admin.console.println(format!("{text} for partitions {partitions}"));
         }
     }
-    let failed = with(&|error| error.is_error() && error != ErrorCode::ELECTION_NOT_NEEDED);
+
+    let failed = results_with(&|error| error.is_error() && error != ErrorCode::ELECTION_NOT_NEEDED);
     for (partition, entry) in &failed {
         if let Err(exception) = result(entry.error_code, entry.error_message.as_deref()) {
             let partition = display(partition);
@@ -93,6 +91,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
             ));
         }
     }
+
     if failed.is_empty() {
         Ok(())
     } else {
@@ -100,7 +99,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     }
 }
 
-/// `None` stands for all partitions.
+/// The partitions to elect leaders for. `None` stands for all partitions.
 fn scope(invocation: &Invocation) -> Step<Option<Vec<TopicPartition>>> {
     let options = &invocation.options;
     match (&options.among(&SCOPES)[..], options.number("partition")?) {
@@ -110,12 +109,10 @@ fn scope(invocation: &Invocation) -> Step<Option<Vec<TopicPartition>>> {
         (["topic"], None) => Err("Missing required option(s): partition".into()),
         ([_], Some(_)) => Err("Option partition is only allowed if topic is used".into()),
         (["all-topic-partitions"], None) => Ok(None),
-        ([file], None) => Ok(Some(
-            partitions_json::parse(invocation.text_file(file)?)
-                .map_err(Stop::Error)?
-                .into_keys()
-                .collect(),
-        )),
+        ([file_flag], None) => {
+            let partitions = partitions_json::parse(invocation.text_file(file_flag)?).map_err(Stop::Error)?;
+            Ok(Some(partitions.into_keys().collect()))
+        }
         _ => Err(format!("One and only one of the following options is required: {}", SCOPES.join(", ")).into()),
     }
 }

@@ -28,6 +28,7 @@ pub const USAGE: Usage = Usage {
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     options.require("describe")?;
+
     let list = |flag| {
         options
             .value(flag)
@@ -40,6 +41,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     for id in list("broker-list") {
         brokers.insert(java::parse_int(id)?);
     }
+
     let existing = admin.brokers()?;
     let missing = join(brokers.iter().filter(|id| !existing.contains_key(id)), ",");
     if !missing.is_empty() {
@@ -51,6 +53,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     if brokers.is_empty() {
         brokers.extend(existing.keys());
     }
+
     admin
         .console
         .println("Querying brokers for log directories information");
@@ -60,6 +63,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         let directories = join(directories.iter().map(|directory| directory_json(directory, &topics)), ",");
         entries.push(format!(r#"{{"broker":{id},"logDirs":[{directories}]}}"#));
     }
+
     admin
         .console
         .println(format!("Received log directory information from brokers {}", join(&brokers, ",")));
@@ -69,18 +73,16 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     Ok(())
 }
 
-/// An empty `topics` selects all.
+/// A directory with its replicas of these topics. An empty `topics` selects all.
 fn directory_json(directory: &DescribeLogDirsResult, topics: &[&str]) -> String {
     let mut replicas = Vec::new();
-    for topic in directory
-        .topics
-        .iter()
-        .filter(|topic| topics.is_empty() || topics.contains(&&*topic.name))
-    {
+    let is_selected = |name: &str| topics.is_empty() || topics.contains(&name);
+    for topic in directory.topics.iter().filter(|topic| is_selected(&topic.name)) {
         for log in &topic.partitions {
             replicas.push((TopicPartition { topic: topic.name.clone(), partition: log.partition_index }, log));
         }
     }
+
     let replicas = hash_order(replicas, |(partition, _)| partition)
         .into_iter()
         .map(|(partition, log)| {
@@ -92,6 +94,7 @@ fn directory_json(directory: &DescribeLogDirsResult, topics: &[&str]) -> String 
                 log.is_future_key
             )
         });
+
     let error = match result(directory.error_code, None) {
         Ok(()) => "null".to_owned(),
         Err(exception) => quoted(&java::class_name(&exception)),

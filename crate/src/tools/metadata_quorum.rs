@@ -33,6 +33,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         ["status", _] => return Err("The option --human-readable is only supported along with --replication".into()),
         _ => {}
     }
+
     let (cluster_id, response) = admin.call("describeMetadataQuorum", |attempt| {
         let cluster_id = attempt
             .metadata(Some(Default::default()))?
@@ -45,6 +46,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         }
         Ok((cluster_id, response))
     })?;
+
     let quorum = response.topics.first().and_then(|topic| topic.partitions.first());
     let leader = quorum.and_then(|quorum| {
         quorum
@@ -55,6 +57,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let (quorum, leader) = quorum
         .zip(leader)
         .ok_or_else(|| Stop::error("The quorum has no leader.".to_owned()))?;
+
     let text = if options.has("status") {
         status(&cluster_id, quorum, leader, &response.nodes)
     } else {
@@ -70,11 +73,13 @@ fn status(cluster_id: &str, quorum: &PartitionData, leader: &ReplicaState, nodes
         .iter()
         .min_by_key(|voter| voter.log_end_offset)
         .unwrap_or(leader);
+    let lag = leader.log_end_offset.saturating_sub(slowest.log_end_offset);
     let lag_ms = match (leader.last_caught_up_timestamp, slowest.last_caught_up_timestamp) {
         _ if slowest.replica_id == leader.replica_id => 0,
         (-1, _) | (_, -1) => -1,
         (leader, slowest) => leader.saturating_sub(slowest),
     };
+
     let replicas = |replicas: &[ReplicaState]| {
         format!("[{}]", join(replicas.iter().map(|replica| replica_json(replica, nodes)), ", "))
     };
@@ -83,13 +88,7 @@ fn status(cluster_id: &str, quorum: &PartitionData, leader: &ReplicaState, nodes
         ("LeaderId:", quorum.leader_id.to_string()),
         ("LeaderEpoch:", quorum.leader_epoch.to_string()),
         ("HighWatermark:", quorum.high_watermark.to_string()),
-        (
-            "MaxFollowerLag:",
-            leader
-                .log_end_offset
-                .saturating_sub(slowest.log_end_offset)
-                .to_string(),
-        ),
+        ("MaxFollowerLag:", lag.to_string()),
         ("MaxFollowerLagTimeMs:", lag_ms.to_string()),
         ("CurrentVoters:", replicas(&quorum.current_voters)),
         ("CurrentObservers:", replicas(&quorum.observers)),
@@ -102,6 +101,7 @@ fn replica_json(replica: &ReplicaState, nodes: &[Node]) -> String {
     if !replica.replica_directory_id.is_zero() {
         fields.push(format!("\"directoryId\": \"{}\"", replica.replica_directory_id));
     }
+
     let listeners = nodes
         .iter()
         .filter(|node| node.node_id == replica.replica_id)
@@ -114,36 +114,30 @@ fn replica_json(replica: &ReplicaState, nodes: &[Node]) -> String {
     format!("{{{}}}", fields.join(", "))
 }
 
-/// With `now_ms`, timestamps are shown as ages.
+/// The table of `--replication`. With `now_ms`, timestamps are shown as ages.
 fn replication(quorum: &PartitionData, leader: &ReplicaState, now_ms: Option<i64>) -> String {
     let time = |timestamp: i64| match now_ms {
         Some(now_ms) if timestamp >= 0 => format!("{} ms ago", now_ms - timestamp),
         _ => timestamp.to_string(),
     };
+
+    let row = |replica: &ReplicaState, status: &str| {
+        let ReplicaState { replica_id, replica_directory_id, log_end_offset, .. } = replica;
+        let lag = leader.log_end_offset.saturating_sub(*log_end_offset);
+        let fetched = time(replica.last_fetch_timestamp);
+        let caught_up = time(replica.last_caught_up_timestamp);
+        row![replica_id, replica_directory_id, log_end_offset, lag, fetched, caught_up, status]
+    };
+
     let followers = quorum
         .current_voters
         .iter()
         .filter(|voter| voter.replica_id != leader.replica_id);
-    let replicas = [(leader, "Leader")]
-        .into_iter()
-        .chain(followers.map(|voter| (voter, "Follower")));
-    let rows = replicas
-        .chain(quorum.observers.iter().map(|observer| (observer, "Observer")))
-        .map(|(replica, status)| {
-            let lag = leader.log_end_offset.saturating_sub(replica.log_end_offset);
-            let [fetched, caught_up] = [replica.last_fetch_timestamp, replica.last_caught_up_timestamp].map(time);
-            row![
-                replica.replica_id,
-                replica.replica_directory_id,
-                replica.log_end_offset,
-                lag,
-                fetched,
-                caught_up,
-                status
-            ]
-        });
-    tabbed(
-        &["NodeId", "DirectoryId", "LogEndOffset", "Lag", "LastFetchTimestamp", "LastCaughtUpTimestamp", "Status"],
-        rows.collect(),
-    )
+    let mut rows = vec![row(leader, "Leader")];
+    rows.extend(followers.map(|voter| row(voter, "Follower")));
+    rows.extend(quorum.observers.iter().map(|observer| row(observer, "Observer")));
+
+    let headers =
+        ["NodeId", "DirectoryId", "LogEndOffset", "Lag", "LastFetchTimestamp", "LastCaughtUpTimestamp", "Status"];
+    tabbed(&headers, rows)
 }

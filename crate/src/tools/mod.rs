@@ -72,7 +72,7 @@ pub enum ToolKind {
     Storage,
     ProducerPerfTest,
     ConsumerPerfTest,
-    /// Not one of Kafka's tools, and not a native subcommand.
+    /// kcat is not one of Kafka's tools, and not a native subcommand.
     Kcat,
     ConsoleShareConsumer,
     ShareGroups,
@@ -164,7 +164,7 @@ impl ToolKind {
         self.usage()
             .flags
             .iter()
-            .any(|flag| flag.0 == name && flag.1.is_empty())
+            .any(|flag| flag.name() == name && flag.placeholder().is_empty())
     }
 
     /// The files that these arguments name. The caller reads them into the [`Environment`].
@@ -178,7 +178,7 @@ impl ToolKind {
     }
 }
 
-/// `topics` for any spelling of that command, such as `bin/kafka-topics.sh`.
+/// A tool's name in any spelling of its command: `topics` for `bin/kafka-topics.sh`.
 pub(crate) fn script_name(command: &str) -> &str {
     let name = command_line::base_name(command);
     name.strip_prefix("kafka-").unwrap_or(name)

@@ -15,10 +15,22 @@ pub const TEXT: &str = "TEXT-FILE";
 /// The placeholder of a flag that takes all following words up to the next flag.
 pub const PAIRS: &str = "KEY=VALUE ...";
 
-/// Name, placeholder and help. The placeholder is empty for a switch, in brackets if the value is optional, and ends in
+/// A flag's name, placeholder and help.
+///
+/// The placeholder is empty for a switch, in brackets if the value is optional, and ends in
 /// `...` if the flag may be repeated. A flag without help is a deprecated spelling and is not listed.
 #[derive(Debug, Clone, Copy)]
 pub struct Flag(pub &'static str, pub &'static str, pub &'static str);
+
+impl Flag {
+    pub fn name(&self) -> &'static str {
+        self.0
+    }
+
+    pub fn placeholder(&self) -> &'static str {
+        self.1
+    }
+}
 
 pub const BOOTSTRAP_SERVER: Flag = Flag("bootstrap-server", "HOST:PORT", "The brokers to connect to. Required.");
 pub const COMMAND_CONFIG: Flag = Flag("command-config", PROPERTIES, "Client configuration.");
@@ -50,7 +62,7 @@ fn unsupported_subcommand(name: &str) -> Message {
 pub struct Usage {
     pub name: &'static str,
     pub about: &'static str,
-    /// Name, the flags that it takes, and help.
+    /// Each subcommand's name, the flags that it takes, and its help.
     pub subcommands: &'static [(&'static str, &'static [&'static str], &'static str)],
     pub flags: &'static [Flag],
     /// Flags and subcommands that Kafka's tool has and this one lacks.
@@ -81,6 +93,7 @@ impl Usage {
             .chain(flags)
             .filter(|(_, help)| !help.is_empty())
             .collect();
+
         let width = rows.iter().map(|(left, _)| left.len()).max().unwrap_or(0);
         let rows: String = rows
             .iter()
@@ -89,34 +102,47 @@ impl Usage {
         format!("{}\n\n{rows}", self.about)
     }
 
+    /// The flag of this name, or the only one that begins with it.
     fn find(&self, name: &str) -> Result<&'static Flag, Message> {
-        if let Some(flag) = self.all_flags().find(|flag| flag.0 == name) {
+        if let Some(flag) = self.all_flags().find(|flag| flag.name() == name) {
             return Ok(flag);
         }
         if self.unsupported.contains(&name) {
             return Err(message!("tool-unsupported-option", name));
         }
-        let candidates: Vec<_> = self.all_flags().filter(|flag| flag.0.starts_with(name)).collect();
+
+        let candidates: Vec<_> = self
+            .all_flags()
+            .filter(|flag| flag.name().starts_with(name))
+            .collect();
         // One letter is a short option of the tools that use argparse4j.
         let is_ambiguous = name.len() > 1
             && self
                 .unsupported
                 .iter()
                 .any(|unsupported| unsupported.starts_with(name));
-        let meant: Vec<&str> = match candidates.as_slice() {
-            [flag] if !is_ambiguous => return Ok(flag),
-            [] => nearest_within(name, self.all_flags().map(|flag| flag.0), 2)
-                .into_iter()
-                .collect(),
-            several => several.iter().map(|flag| flag.0).collect(),
-        };
-        let meant = meant.iter().map(|name| Message::verbatim(format!("--{name}")));
-        let meant = meant.reduce(|one, other| message!("tool-either-option", one, other));
+        match candidates[..] {
+            [flag] if !is_ambiguous => Ok(flag),
+            _ => Err(self.unknown_flag(name, &candidates)),
+        }
+    }
+
+    /// The error for an unknown flag, with advice if there is any. `candidates` are the flags that begin with its name.
+    fn unknown_flag(&self, name: &str, candidates: &[&Flag]) -> Message {
+        let mut meant: Vec<&str> = candidates.iter().map(|flag| flag.name()).collect();
+        if meant.is_empty() {
+            meant.extend(nearest_within(name, self.all_flags().map(Flag::name), 2));
+        }
+        let alternatives = meant
+            .iter()
+            .map(|name| Message::verbatim(format!("--{name}")))
+            .reduce(|one, other| message!("tool-either-option", one, other));
+
         let error = format!("{name} is not a recognized option");
-        Err(match replacement(self.name, name).or(meant.map(|options| message!("tool-did-you-mean", options))) {
+        match replacement(self.name, name).or(alternatives.map(|options| message!("tool-did-you-mean", options))) {
             Some(advice) => with_advice(&error, advice),
             None => Message::verbatim(error),
-        })
+        }
     }
 }
 
@@ -132,39 +158,40 @@ impl Options {
         let mut options = Options { subcommand: None, given: Vec::new() };
         let mut args = args.iter().peekable();
         while let Some(arg) = args.next() {
-            let Some(name) = arg
-                .strip_prefix("--")
-                .or(arg.strip_prefix('-'))
-                .filter(|name| !name.is_empty())
-            else {
+            let word = arg.strip_prefix("--").or(arg.strip_prefix('-')).unwrap_or_default();
+            if word.is_empty() {
                 options.set_subcommand(usage, arg)?;
                 continue;
+            }
+
+            let (name, attached) = match word.split_once('=') {
+                Some((name, value)) => (name, Some(value)),
+                None => (word, None),
             };
-            let (name, attached) = name
-                .split_once('=')
-                .map_or((name, None), |(name, value)| (name, Some(value)));
             let flag @ Flag(name, placeholder, _) = usage.find(name)?;
             let value = match (attached, *placeholder) {
                 (Some(_), "") => return Err(Message::verbatim(format!("Option {name} does not take an argument"))),
                 (Some(value), _) => Some(value.to_owned()),
                 (None, "") => None,
                 (None, optional) if optional.starts_with('[') => args.next_if(|next| !next.starts_with('-')).cloned(),
-                (None, _) => Some(
-                    args.next()
-                        .ok_or_else(|| Message::verbatim(format!("Option {name} requires an argument")))?
-                        .clone(),
-                ),
+                (None, _) if let Some(next) = args.next() => Some(next.clone()),
+                (None, _) => return Err(Message::verbatim(format!("Option {name} requires an argument"))),
             };
+
             if value.is_some() && options.has(name) && !placeholder.ends_with("...") {
                 return Err(Message::verbatim(format!(
                     "Found multiple arguments for option {name}, but you asked for only one"
                 )));
             }
             options.given.push((flag, value));
-            while let Some(pair) = args.next_if(|next| *placeholder == PAIRS && !next.starts_with('-')) {
+
+            while *placeholder == PAIRS
+                && let Some(pair) = args.next_if(|next| !next.starts_with('-'))
+            {
                 options.given.push((flag, Some(pair.clone())));
             }
         }
+
         options.check_subcommand_flags(usage)?;
         Ok(options)
     }
@@ -181,15 +208,14 @@ impl Options {
     }
 
     fn check_subcommand_flags(&self, usage: &Usage) -> Result<(), Message> {
-        let Some((name, own, _)) = usage
+        let subcommand = usage
             .subcommands
             .iter()
-            .find(|(name, ..)| Some(*name) == self.subcommand)
-        else {
-            return Ok(());
-        };
+            .find(|(name, ..)| Some(*name) == self.subcommand);
+        let Some((name, allowed, _)) = subcommand else { return Ok(()) };
+
         let mut of_subcommands = usage.subcommands.iter().flat_map(|(_, flags, _)| *flags);
-        match of_subcommands.find(|flag| self.has(flag) && !own.contains(flag)) {
+        match of_subcommands.find(|flag| self.has(flag) && !allowed.contains(flag)) {
             Some(flag) => Err(message!("tool-option-of-other-subcommand", flag, name)),
             None => Ok(()),
         }
@@ -199,7 +225,7 @@ impl Options {
         let files = self
             .given
             .iter()
-            .filter_map(|(flag, value)| match (flag.1, value.clone()?) {
+            .filter_map(|(flag, value)| match (flag.placeholder(), value.clone()?) {
                 (PROPERTIES, path) => Some((FileKind::Properties, path)),
                 (JSON | CSV | TEXT, path) if !is_inline_json(&path) => Some((FileKind::Text, path)),
                 _ => None,
@@ -208,10 +234,10 @@ impl Options {
     }
 
     pub fn has(&self, name: &str) -> bool {
-        self.given.iter().any(|(flag, _)| flag.0 == name)
+        self.given.iter().any(|(flag, _)| flag.name() == name)
     }
 
-    /// Those of `names` that are given.
+    /// The flags among `names` that are given, in the order of `names`.
     pub fn among<'n>(&self, names: &[&'n str]) -> Vec<&'n str> {
         names.iter().copied().filter(|name| self.has(name)).collect()
     }
@@ -219,7 +245,7 @@ impl Options {
     pub fn values(&self, name: &str) -> Vec<&str> {
         self.given
             .iter()
-            .filter(|(flag, _)| flag.0 == name)
+            .filter(|(flag, _)| flag.name() == name)
             .filter_map(|(_, value)| value.as_deref())
             .collect()
     }
@@ -252,11 +278,11 @@ impl Options {
 
     /// Fails if `name` is given together with one of `others`.
     pub fn exclude(&self, name: &str, others: &[&str]) -> Result<(), String> {
-        match self
-            .among(others)
-            .into_iter()
-            .find(|other| *other != name && self.has(name))
-        {
+        if !self.has(name) {
+            return Ok(());
+        }
+
+        match others.iter().find(|other| **other != name && self.has(other)) {
             Some(other) => Err(format!("Option \"[{name}]\" can't be used with option \"[{other}]\"")),
             None => Ok(()),
         }
@@ -267,7 +293,7 @@ fn missing(name: &str) -> String {
     format!("Missing required argument \"[{name}]\"")
 }
 
-/// A playground may have no files, so JSON may stand in place of its file's path.
+/// Whether a flag's value is JSON in place of its file's path. A playground may have no files.
 pub fn is_inline_json(value: &str) -> bool {
     value.trim_start().starts_with('{')
 }

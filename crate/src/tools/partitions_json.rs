@@ -9,14 +9,15 @@ use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
 use crate::pasted::with_line_feeds;
 
-/// Each partition with its JSON object.
+/// Parses the list of partitions. Returns each with its JSON object.
 pub fn parse(text: &str) -> Result<BTreeMap<TopicPartition, Value>, Message> {
     let json = document(text)?;
-    let mut partitions = BTreeMap::new();
-    for entry in json["partitions"]
+    let entries = json["partitions"]
         .as_array()
-        .ok_or_else(|| Message::verbatim("Missing partitions field"))?
-    {
+        .ok_or_else(|| Message::verbatim("Missing partitions field"))?;
+
+    let mut partitions = BTreeMap::new();
+    for entry in entries {
         let partition = partition(entry)?;
         if partitions.insert(partition.clone(), entry.clone()).is_some() {
             return Err(message!("tool-json-duplicate", partition = display(&partition)));
@@ -25,7 +26,7 @@ pub fn parse(text: &str) -> Result<BTreeMap<TopicPartition, Value>, Message> {
     Ok(partitions)
 }
 
-/// Checks the syntax and the version.
+/// Parses a file's JSON, and checks its version.
 pub fn document(text: &str) -> Result<Value, Message> {
     let text = with_line_feeds(text);
     let json: Value = serde_json::from_str(&text).map_err(|error| syntax_error(&text, &error))?;
@@ -43,6 +44,7 @@ fn syntax_error(text: &str, error: &serde_json::Error) -> Message {
         .take_while(|(byte, _)| *byte < error.column())
         .count()
         .max(1);
+
     // serde_json gives the cause only together with its position.
     let cause = error
         .to_string()
@@ -62,7 +64,7 @@ pub fn partition(entry: &Value) -> Result<TopicPartition, Message> {
     Ok(TopicPartition { topic: topic(entry)?, partition: integer(entry, "partition")? })
 }
 
-/// A JSON string.
+/// The text as a JSON string.
 pub fn quoted(text: &str) -> String {
     Value::from(text).to_string()
 }

@@ -21,10 +21,11 @@ pub(super) use row;
 pub enum Width {
     /// Longer cells push the rest of their row to the right.
     Fixed(usize),
-    /// As wide as the widest cell.
+    /// The column is as wide as its widest cell, and at least this wide.
     AtLeast(usize),
 }
 
+/// The length as Java counts it.
 fn length(text: &str) -> usize {
     text.encode_utf16().count()
 }
@@ -48,6 +49,7 @@ pub fn spaced(columns: &[(&str, Width)], rows: &[Vec<String>]) -> String {
         Width::AtLeast(width) => width.max(widest(rows, column)),
     });
     let widths: Vec<usize> = widths.collect();
+
     let line = |row: &Vec<String>| join(row.iter().zip(&widths).map(|(cell, width)| pad(cell, *width)), " ");
     let header = columns.iter().map(|(header, _)| (*header).to_owned()).collect();
     join([&header].into_iter().chain(rows).map(line), "\n")
@@ -57,9 +59,7 @@ pub fn spaced(columns: &[(&str, Width)], rows: &[Vec<String>]) -> String {
 pub fn tabbed(headers: &[&str], mut rows: Vec<Vec<String>>) -> String {
     rows.insert(0, headers.iter().map(|header| (*header).to_owned()).collect());
     let widths: Vec<usize> = (0..headers.len()).map(|column| widest(&rows, column)).collect();
-    join(
-        rows.iter()
-            .map(|row| join(row.iter().zip(&widths).map(|(cell, width)| pad(cell, *width) + "\t"), "")),
-        "\n",
-    )
+
+    let line = |row: &Vec<String>| join(row.iter().zip(&widths).map(|(cell, width)| pad(cell, *width) + "\t"), "");
+    join(rows.iter().map(line), "\n")
 }

@@ -42,9 +42,9 @@ pub struct Tool {
     state: State,
     interrupted: bool,
     activity: Box<ToolActivity>,
-    /// Printed if the tool fails: pasted characters in its arguments or files.
+    /// A note on pasted characters in the arguments or files. It is printed if the tool fails.
     note: Option<Message>,
-    /// Of the latest input, each with the index of its output.
+    /// The remarks of the latest input, each with the index of its output.
     remarks: Vec<(usize, Remark)>,
     connecting: BTreeMap<ConnectToken, Address>,
     connections: BTreeSet<ConnId>,
@@ -76,11 +76,12 @@ impl Tool {
         }
     }
 
-    /// If it ends with an error before it has reached a broker, our own part of what it prints.
+    /// Starts the tool without a cluster. If it fails at once, this returns our own messages among its output.
     pub(crate) fn refusal(mut self) -> Option<Vec<Message>> {
         let mut effects = Vec::new();
         let at = At { event: EventId::default(), now: Now { mono: Instant(0), wall_ms: 0 } };
         self.handle(at, Input::Started, &mut effects);
+
         let messages = self
             .remarks
             .into_iter()
@@ -123,6 +124,7 @@ impl Tool {
         let activity = &mut self.activity;
         activity.error = activity.error.take().or(console.error.take());
         activity.is_reduced |= console.is_reduced;
+
         match self.embedded() {
             Some(embedded) if embedded.client.producer_config().is_some() => self.activity.sent = embedded.sent,
             Some(embedded) => self.activity.received = Some(embedded.received),
@@ -157,18 +159,12 @@ impl Tool {
                 return Ok(State::Consumer(Box::new(share::start(&invocation(console)?, console)?)));
             }
             ToolKind::ProducerPerfTest => {
-                return Ok(State::ProducerPerfTest(Box::new(ProducerPerfTest::new(
-                    &invocation(console)?,
-                    now,
-                    console,
-                )?)));
+                let test = ProducerPerfTest::new(&invocation(console)?, now, console)?;
+                return Ok(State::ProducerPerfTest(Box::new(test)));
             }
             ToolKind::ConsumerPerfTest => {
-                return Ok(State::ConsumerPerfTest(Box::new(ConsumerPerfTest::new(
-                    &invocation(console)?,
-                    now,
-                    console,
-                )?)));
+                let test = ConsumerPerfTest::new(&invocation(console)?, now, console)?;
+                return Ok(State::ConsumerPerfTest(Box::new(test)));
             }
             ToolKind::Topics => topics::main,
             ToolKind::ConsumerGroups => consumer_groups::main,
@@ -202,26 +198,30 @@ impl Tool {
         if args.is_empty() {
             return Err(Stop::error(help.trim_end().to_owned()));
         }
+
         if options.has("help") || options.has("version") {
             let version = concat!("4.3.0 (steplog ", env!("CARGO_PKG_VERSION"), ")");
             console.println(if options.has("help") { help.trim_end() } else { version });
             console.exit(0);
             return Err(Stop::Pending);
         }
+
         let invocation = Invocation { args: args.to_vec(), options, environment: environment.clone() };
         invocation.warn_of_unknown_keys(kind, console);
         invocation.warn_of_invalid_booleans(console);
         Ok(invocation)
     }
 
-    /// Returns the address if the input is a failed connection attempt.
+    /// Keeps track of the connections. Returns the address if the input is a failed connection attempt.
     fn track_input(&mut self, input: &Input) -> Option<Address> {
         match input {
             Input::Opened { conn, by: OpenedBy::Connect(token), .. } => {
                 self.connecting.remove(token);
                 self.connections.insert(*conn);
             }
-            Input::Closed { conn, .. } => drop(self.connections.remove(conn)),
+            Input::Closed { conn, .. } => {
+                self.connections.remove(conn);
+            }
             Input::ConnectFailed { token, .. } => return self.connecting.remove(token),
             _ => {}
         }
@@ -230,8 +230,12 @@ impl Tool {
 
     fn track_effect(&mut self, effect: &EffectKind, unreachable: Option<&Address>, console: &mut Console) {
         match (effect, unreachable) {
-            (EffectKind::Connect { token, address }, _) => drop(self.connecting.insert(*token, address.clone())),
-            (EffectKind::Close(conn), _) => drop(self.connections.remove(conn)),
+            (EffectKind::Connect { token, address }, _) => {
+                self.connecting.insert(*token, address.clone());
+            }
+            (EffectKind::Close(conn), _) => {
+                self.connections.remove(conn);
+            }
             (EffectKind::Note(Note::ConnectionFailed { .. }), Some(Address { host, port }))
                 if self.kind == ToolKind::Kcat =>
             {
@@ -256,21 +260,21 @@ impl Tool {
 }
 
 fn note_on_files(environment: &Environment) -> Option<Message> {
-    let texts = environment
-        .text_files
-        .iter()
-        .map(|(path, text)| (path, Pasted::find(text)));
-    let properties = environment.property_files.iter().map(|(path, properties)| {
-        (
-            path,
-            properties
-                .iter()
-                .find_map(|(key, value)| Pasted::find(key).or(Pasted::find(value))),
-        )
-    });
-    texts
-        .chain(properties)
-        .find_map(|(path, pasted)| Some(message!("tool-pasted-in-file", path, pasted = pasted?)))
+    for (path, text) in &environment.text_files {
+        if let Some(pasted) = Pasted::find(text) {
+            return Some(message!("tool-pasted-in-file", path, pasted));
+        }
+    }
+
+    for (path, properties) in &environment.property_files {
+        if let Some(pasted) = properties
+            .iter()
+            .find_map(|(key, value)| Pasted::find(key).or(Pasted::find(value)))
+        {
+            return Some(message!("tool-pasted-in-file", path, pasted));
+        }
+    }
+    None
 }
 
 impl Node for Tool {
@@ -284,6 +288,7 @@ impl Node for Tool {
                     State::Exited
                 });
         }
+
         let interrupt = matches!(input, Input::Command(_, Command::Console(ConsoleInput::Interrupt)));
         let first_effect = out.len();
         match &mut self.state {
@@ -291,6 +296,7 @@ impl Node for Tool {
             State::Script(_) | State::ProducerPerfTest(_) | State::ConsumerPerfTest(_) if interrupt => {
                 console.exit(INTERRUPTED)
             }
+            // A second Ctrl-C does not wait for the client to close.
             _ if interrupt && self.interrupted => console.exit(INTERRUPTED),
             State::Script(script) => script.handle(at, input, &mut console, out),
             State::Producer(producer) => producer.handle(at, input, &mut console, out),
@@ -304,24 +310,29 @@ impl Node for Tool {
                 }
             }
         }
+
         self.interrupted |= interrupt;
         self.update_activity(&mut console);
         for effect in &out[first_effect..] {
             self.track_effect(&effect.kind, unreachable.as_ref(), &mut console);
         }
+
         if let Some(code) = console.take_exit() {
-            if let (1, Some(note)) = (code, self.note.take()) {
+            if code == 1
+                && let Some(note) = self.note.take()
+            {
                 console.remark(Remark::Error(note));
             }
             console.exit(code);
             self.state = State::Exited;
         }
         self.remarks = console.remarks;
+
         let mut outbox = Outbox::new(at, out);
         if matches!(self.state, State::Exited) {
-            std::mem::take(&mut self.connections)
-                .into_iter()
-                .for_each(|conn| outbox.emit(EffectKind::Close(conn)));
+            for conn in std::mem::take(&mut self.connections) {
+                outbox.emit(EffectKind::Close(conn));
+            }
         }
         for output in console.output {
             outbox.emit(EffectKind::Reply(CallId::NONE, Reply::Console(output)));

@@ -79,19 +79,22 @@ pub fn subscription(options: &Options) -> Step<Vec<Command>> {
 }
 
 fn offset(options: &Options) -> Step<SeekTo> {
-    match (options.value("offset"), options.has("from-beginning")) {
-        (Some(_), true) => Err("Options from-beginning and offset cannot be specified together.".into()),
-        (None, true) => Ok(SeekTo::Beginning),
-        (None, false) => Ok(SeekTo::End),
-        (Some(offset), false) => match (offset.to_ascii_lowercase().as_str(), offset.parse()) {
-            ("earliest", _) => Ok(SeekTo::Beginning),
-            ("latest", _) => Ok(SeekTo::End),
-            (_, Ok(offset @ 0..)) => Ok(SeekTo::Offset(offset)),
-            _ => Err(Stop::from(format!(
-                "The provided offset value '{offset}' is incorrect. Valid values are 'earliest', 'latest', or a \
-                 non-negative long."
-            ))),
-        },
+    let from_beginning = options.has("from-beginning");
+    let Some(offset) = options.value("offset") else {
+        return Ok(if from_beginning { SeekTo::Beginning } else { SeekTo::End });
+    };
+    if from_beginning {
+        return Err("Options from-beginning and offset cannot be specified together.".into());
+    }
+
+    match (offset.to_ascii_lowercase().as_str(), offset.parse()) {
+        ("earliest", _) => Ok(SeekTo::Beginning),
+        ("latest", _) => Ok(SeekTo::End),
+        (_, Ok(offset @ 0..)) => Ok(SeekTo::Offset(offset)),
+        _ => Err(Stop::from(format!(
+            "The provided offset value '{offset}' is incorrect. Valid values are 'earliest', 'latest', or a \
+             non-negative long."
+        ))),
     }
 }
 
@@ -110,10 +113,11 @@ pub fn warn_if_deprecated(invocation: &Invocation, console: &mut Console) -> Ste
 pub fn given_config(invocation: &Invocation, old_file_flag: &str) -> Step<Properties> {
     let mut config =
         invocation.client_properties(&ConsumerSettings::known_keys(), &["command-property", "consumer-property"])?;
-    if let Some(flag) = invocation.options.value("group")
-        && let Some(property) = config
-            .insert("group.id".into(), flag.into())
-            .filter(|property| property != flag)
+    let Some(flag) = invocation.options.value("group") else { return Ok(config) };
+
+    let replaced = config.insert("group.id".into(), flag.into());
+    if let Some(property) = replaced
+        && property != flag
     {
         let ids = hash_order([flag.to_owned(), property], |id| id).join("', '");
         return Err(Stop::from(format!(
@@ -127,6 +131,7 @@ pub fn given_config(invocation: &Invocation, old_file_flag: &str) -> Step<Proper
 pub fn config(invocation: &Invocation) -> Step<Properties> {
     let options = &invocation.options;
     let mut config = given_config(invocation, "consumer.config")?;
+
     if !config.contains_key("group.id") {
         config
             .entry("enable.auto.commit".into())
@@ -136,6 +141,7 @@ pub fn config(invocation: &Invocation) -> Step<Properties> {
     } else if options.has("partition") {
         return Err("Options group and partition cannot be specified together.".into());
     }
+
     if options.has("from-beginning") {
         let reset = config
             .entry("auto.offset.reset".into())
@@ -146,10 +152,9 @@ pub fn config(invocation: &Invocation) -> Step<Properties> {
             )));
         }
     }
-    config.extend(
-        options
-            .value("isolation-level")
-            .map(|level| ("isolation.level".into(), level.into())),
-    );
+
+    if let Some(level) = options.value("isolation-level") {
+        config.insert("isolation.level".into(), level.into());
+    }
     invocation.client_config(config, "console-consumer")
 }

@@ -9,12 +9,12 @@ use crate::tools::record_types::Coordinator;
 use crate::wire::WireError;
 use crate::wire::prefixed::read_prefix;
 
-/// Which record types to print. Others are skipped.
+/// A coordinator, and the ids of its record types to print. Other records are skipped.
 #[derive(Debug, Clone)]
 pub struct CoordinatorRecords(pub Coordinator, pub RangeInclusive<i16>);
 
 impl CoordinatorRecords {
-    /// Writes no line terminator, as in Kafka 4.3.0.
+    /// Appends the record as JSON. As in Kafka 4.3.0, it writes no line terminator.
     pub fn write(&self, record: &ConsumerRecord, out: &mut Vec<u8>) -> Result<(), Exception> {
         let Some(key) = &record.key else { return Ok(()) };
         let json = self.json(key, record.value.as_ref()).map_err(|error| {
@@ -28,9 +28,11 @@ impl CoordinatorRecords {
     fn json(&self, key: &Bytes, value: Option<&Bytes>) -> Result<String, WireError> {
         let CoordinatorRecords(coordinator, printed) = self;
         let id = read_prefix(key)?;
-        let Some(record_type) = coordinator.record_type(id).filter(|_| printed.contains(&id)) else {
+        if !printed.contains(&id) {
             return Ok(String::new());
-        };
+        }
+        let Some(record_type) = coordinator.record_type(id) else { return Ok(String::new()) };
+
         let value = match value {
             Some(value) => format!(r#"{{"version":{},"data":{}}}"#, read_prefix(value)?, (record_type.value)(value)?),
             None => "null".to_owned(),

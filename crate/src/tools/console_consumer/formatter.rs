@@ -17,7 +17,7 @@ const SHARE_STATE_FORMATTER: &str = "ShareGroupStateMessageFormatter";
 pub struct Delivery<'a> {
     pub record: &'a ConsumerRecord,
     pub batches: &'a [FetchedBatch],
-    /// Only a share group counts deliveries.
+    /// How often the record has been delivered. Only a share group counts that.
     pub count: Option<i16>,
 }
 
@@ -36,10 +36,12 @@ impl Formatter {
                 properties.entry(key.into()).or_insert_with(|| class.into());
             }
         }
+
         let class = invocation.options.value("formatter");
         let name = class
             .and_then(|class| class.rsplit(['.', '$']).next())
             .unwrap_or("DefaultMessageFormatter");
+
         let records = |coordinator, types| Formatter::Coordinator(CoordinatorRecords(coordinator, types));
         let formatter = match name {
             "DefaultMessageFormatter" => Formatter::Default(Box::new(DefaultFormatter::new(properties, console)?)),
@@ -51,7 +53,9 @@ impl Formatter {
             "NoOpMessageFormatter" => Formatter::NoOp,
             _ => return Err(message!("tool-unsupported-formatter", class = class.unwrap_or(name)).into()),
         };
-        let current = format!("{PACKAGE}{}.{name}", if name == SHARE_STATE_FORMATTER { ".group.share" } else { "" });
+
+        let subpackage = if name == SHARE_STATE_FORMATTER { ".group.share" } else { "" };
+        let current = format!("{PACKAGE}{subpackage}.{name}");
         match class.filter(|class| *class != current) {
             Some(class) => Err(message!("tool-renamed-class", class, current).into()),
             None => Ok(formatter),
@@ -107,6 +111,7 @@ impl Deserializer {
         let name = class
             .strip_prefix("org.apache.kafka.common.serialization.")
             .unwrap_or_default();
+
         let integers = [("ShortDeserializer", 2), ("IntegerDeserializer", 4), ("LongDeserializer", 8)];
         match integers.into_iter().find(|(class, _)| *class == name) {
             Some((class, size)) => Ok(Deserializer::Integer { class, size }),
@@ -123,13 +128,10 @@ impl Deserializer {
             Deserializer::String => out.extend_from_slice(String::from_utf8_lossy(bytes).as_bytes()),
             Deserializer::Integer { size, .. } if bytes.len() == size => {
                 let sign = if bytes[0] < 0x80 { 0 } else { -1 };
-                out.extend(
-                    bytes
-                        .iter()
-                        .fold(sign, |number: i64, byte| (number << 8) | i64::from(*byte))
-                        .to_string()
-                        .bytes(),
-                );
+                let number = bytes
+                    .iter()
+                    .fold(sign, |number: i64, byte| (number << 8) | i64::from(*byte));
+                out.extend(number.to_string().bytes());
             }
             Deserializer::Integer { class, size } => {
                 return Err(Exception::new(
@@ -156,16 +158,17 @@ pub struct DefaultFormatter {
 
 impl DefaultFormatter {
     fn new(mut properties: Properties, console: &mut Console) -> Result<DefaultFormatter, Message> {
-        let mut is_printed = |name: &str| {
-            properties
+        let mut columns = Vec::new();
+        for (name, column) in COLUMNS {
+            let is_printed_by_default = matches!(column, Column::Value);
+            if properties
                 .remove(name)
-                .map_or(name == "print.value", |value| is_true(&value))
-        };
-        let columns = COLUMNS
-            .into_iter()
-            .filter(|(name, _)| is_printed(name))
-            .map(|(_, column)| column)
-            .collect();
+                .map_or(is_printed_by_default, |value| is_true(&value))
+            {
+                columns.push(column);
+            }
+        }
+
         let [key, value, headers] = ["key.deserializer", "value.deserializer", "headers.deserializer"]
             .map(|name| Deserializer::new(properties.remove(name)));
         let mut text = |name, default: &str| properties.remove(name).unwrap_or_else(|| default.to_owned());
@@ -179,6 +182,7 @@ impl DefaultFormatter {
             value: value?,
             headers: headers?,
         };
+
         for name in properties.keys() {
             // Kafka passes these on to the deserializer, so they do change its output.
             if name.contains(".deserializer.") {
@@ -194,6 +198,7 @@ impl DefaultFormatter {
         let data = |deserializer: Deserializer, bytes: &Option<Bytes>, out: &mut Vec<u8>| {
             deserializer.write(bytes.as_deref().unwrap_or(self.null_literal.as_bytes()), out)
         };
+
         for (index, column) in self.columns.iter().enumerate() {
             match column {
                 Column::Timestamp => {
@@ -210,16 +215,20 @@ impl DefaultFormatter {
                 Column::Headers if record.headers.is_empty() => out.extend(b"NO_HEADERS"),
                 Column::Headers => {
                     for (index, (key, value)) in record.headers.iter().enumerate() {
-                        out.extend(format!("{}{key}:", if index == 0 { "" } else { &self.headers_separator }).bytes());
+                        if index > 0 {
+                            out.extend(self.headers_separator.bytes());
+                        }
+                        out.extend(format!("{key}:").bytes());
                         data(self.headers, value, out)?;
                     }
                 }
                 Column::Key => data(self.key, &record.key, out)?,
                 Column::Value => data(self.value, &record.value, out)?,
             }
-            out.extend(
-                if index + 1 < self.columns.len() { &self.column_separator } else { &self.line_separator }.bytes(),
-            );
+
+            let is_last = index + 1 == self.columns.len();
+            let separator = if is_last { &self.line_separator } else { &self.column_separator };
+            out.extend(separator.bytes());
         }
         Ok(())
     }
@@ -230,6 +239,7 @@ pub fn timestamp_type(record: &ConsumerRecord, batches: &[FetchedBatch]) -> &'st
     let batch = batches
         .filter_map(|fetched| Batch::new(&fetched.bytes).ok())
         .find(|batch| batch.last_offset() >= record.offset);
+
     match batch.map(|batch| batch.timestamp_type()) {
         Some(TimestampType::LogAppendTime) => "LogAppendTime",
         _ => "CreateTime",

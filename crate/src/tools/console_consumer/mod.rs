@@ -29,7 +29,7 @@ const CLOSE_TIMEOUT: Duration = Duration::from_ms(30_000);
 enum State {
     Ready,
     Polling,
-    /// With flow control: `count` records are being written. The calls depend on whether that succeeds.
+    /// `count` records are being written under flow control. Success leads to `acknowledgements`, failure to `rewind`.
     Writing {
         acknowledgements: Vec<Command>,
         rewind: Vec<Command>,
@@ -41,7 +41,7 @@ enum State {
 #[derive(Debug, Clone)]
 pub struct ConsoleConsumer {
     pub client: Embedded,
-    /// `None` unless the client is a share consumer.
+    /// How a share consumer acknowledges each record. Another consumer has none.
     acknowledge_type: Option<AcknowledgeType>,
     group: Option<String>,
     formatter: Formatter,
@@ -56,9 +56,9 @@ pub struct ConsoleConsumer {
     processed: u64,
     /// When the wait for the next record began.
     idle_since: Option<Instant>,
-    /// Set once the tool is to end.
+    /// The exit code, which is set once the tool is to end.
     exit_code: Option<i32>,
-    /// Reported after the client has closed.
+    /// An exception to report after the client has closed.
     failure: Option<Exception>,
 }
 
@@ -69,12 +69,14 @@ impl ConsoleConsumer {
         arguments::warn_if_deprecated(invocation, console)?;
         let config = arguments::config(invocation)?;
         let settings = ConsumerSettings::parse(&config)?;
+
         let mut client = Embedded::consumer("console-consumer", settings, invocation.environment.seed);
         for command in subscription {
             client.call(command);
         }
         let consumer =
             ConsoleConsumer::with_client(client, config.get("group.id").cloned(), None, invocation, console)?;
+
         let is_classic = config
             .get("group.protocol")
             .is_none_or(|protocol| protocol.eq_ignore_ascii_case("classic"));
@@ -96,6 +98,8 @@ impl ConsoleConsumer {
     ) -> Step<ConsoleConsumer> {
         let options = &invocation.options;
         let formatter = Formatter::new(invocation, console)?;
+
+        // A negative limit means none.
         let limit = |flag| {
             options
                 .number::<i64>(flag)
@@ -103,6 +107,11 @@ impl ConsoleConsumer {
         };
         let max_messages = limit("max-messages")?;
         let timeout_ms = limit("timeout-ms")?;
+        let warnings = console
+            .output
+            .iter()
+            .filter(|output| matches!(output, ConsoleOutput::Stdout(_)));
+
         Ok(ConsoleConsumer {
             client,
             acknowledge_type,
@@ -114,11 +123,7 @@ impl ConsoleConsumer {
             skip_errors: options.has("skip-message-on-error") || options.has("reject-message-on-error"),
             prints_shutdown: options.has("enable-systest-events"),
             flow_control: invocation.environment.flow_control,
-            unconfirmed_warnings: console
-                .output
-                .iter()
-                .filter(|output| matches!(output, ConsoleOutput::Stdout(_)))
-                .count(),
+            unconfirmed_warnings: warnings.count(),
             processed: 0,
             idle_since: None,
             exit_code: None,
@@ -146,6 +151,7 @@ impl ConsoleConsumer {
             Input::Command(..) => {}
             input => self.client.handle(at, input, out),
         }
+
         loop {
             while let Some((call, reply)) = self.client.next_reply(at, out) {
                 self.on_reply(at.now.mono, call, reply, console);
@@ -153,23 +159,29 @@ impl ConsoleConsumer {
             if self.max_messages == Some(self.processed) {
                 self.exit_code.get_or_insert(0);
             }
+
             self.state = match (&self.state, self.exit_code) {
                 (State::Ready | State::Polling, Some(_)) => {
                     State::Closing(self.client.call(Command::Close { timeout: CLOSE_TIMEOUT }))
                 }
                 (State::Ready, None) => {
-                    let idle_since = *self.idle_since.get_or_insert(at.now.mono);
-                    // The client counts in whole milliseconds, so round up.
-                    let left = self
-                        .timeout
-                        .map(|timeout| (idle_since + timeout).since(at.now.mono) + Duration::from_ms(1));
-                    self.client
-                        .call(Command::Poll { timeout: left.unwrap_or(POLL_TIMEOUT_MAX).min(POLL_TIMEOUT_MAX) });
+                    let timeout = self.poll_timeout(at.now.mono);
+                    self.client.call(Command::Poll { timeout });
                     State::Polling
                 }
                 _ => return,
             };
         }
+    }
+
+    /// How long the next poll may wait. This also starts the wait for the next record, if none has begun.
+    fn poll_timeout(&mut self, now: Instant) -> Duration {
+        let idle_since = *self.idle_since.get_or_insert(now);
+        let Some(timeout) = self.timeout else { return POLL_TIMEOUT_MAX };
+
+        // The client counts in whole milliseconds, so round up.
+        let left = (idle_since + timeout).since(now) + Duration::from_ms(1);
+        left.min(POLL_TIMEOUT_MAX)
     }
 
     fn on_reply(&mut self, now: Instant, call: CallId, reply: Reply, console: &mut Console) {
@@ -186,10 +198,9 @@ impl ConsoleConsumer {
             }
             (State::Polling, Reply::Polled { records, .. } | Reply::Acquired { records, .. }) if records.is_empty() => {
                 self.state = State::Ready;
-                if self
-                    .timeout
-                    .zip(self.idle_since)
-                    .is_some_and(|(timeout, since)| now >= since + timeout)
+                if let Some(timeout) = self.timeout
+                    && let Some(since) = self.idle_since
+                    && now >= since + timeout
                 {
                     self.terminate(&Exception::new("TimeoutException", String::new()), console);
                 }
@@ -213,6 +224,7 @@ impl ConsoleConsumer {
     ) {
         self.state = State::Ready;
         self.idle_since = None;
+
         let mut text = Vec::new();
         let mut acknowledgements = Vec::new();
         let mut count = 0;
@@ -228,6 +240,7 @@ impl ConsoleConsumer {
             count += 1;
             self.processed += 1;
         }
+
         // Closing commits the positions, which must not pass records that were not printed.
         self.call_all(self.rewind(&records[count..]));
         if self.flow_control && !text.is_empty() {
@@ -240,7 +253,7 @@ impl ConsoleConsumer {
         }
     }
 
-    /// Returns how a share consumer acknowledges the record.
+    /// Appends the record to `text`, and returns how a share consumer acknowledges it.
     fn format(
         &self,
         delivery: Delivery<'_>,
@@ -249,10 +262,12 @@ impl ConsoleConsumer {
     ) -> Result<Option<AcknowledgeType>, Exception> {
         let length = text.len();
         let Err(exception) = self.formatter.write(delivery, text) else { return Ok(self.acknowledge_type) };
+
         text.truncate(length);
         if !self.skip_errors {
             return Err(exception);
         }
+
         let verb = if self.acknowledge_type.is_some() { "rejecting" } else { "skipping" };
         self.log_error(&format!("Error processing message, {verb} this message: "), &exception, console);
         Ok(self.acknowledge_type.and(Some(AcknowledgeType::Reject)))
@@ -263,6 +278,7 @@ impl ConsoleConsumer {
             self.unconfirmed_warnings -= 1;
             return;
         }
+
         let State::Writing { acknowledgements, rewind, count } = &mut self.state else { return };
         let calls = std::mem::take(if succeeded { acknowledgements } else { rewind });
         if !succeeded {
@@ -298,7 +314,7 @@ impl ConsoleConsumer {
         }
     }
 
-    /// A poll failed. Kafka's tool exits with 0 all the same.
+    /// Ends the tool after a poll has failed. Kafka's tool exits with 0 all the same.
     fn terminate(&mut self, exception: &Exception, console: &mut Console) {
         self.log_error("Error processing message, terminating consumer process: ", exception, console);
         self.exit_code.get_or_insert(0);
@@ -316,6 +332,7 @@ impl ConsoleConsumer {
 
 fn first_offsets(records: &[ConsumerRecord]) -> BTreeMap<TopicPartition, i64> {
     let runs = records
+        // In reverse, so that a partition's earliest run is inserted last.
         .chunk_by(|first, second| first.partition == second.partition)
         .rev();
     runs.map(|run| (run[0].partition.clone(), run[0].offset)).collect()

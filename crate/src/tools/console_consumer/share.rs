@@ -11,7 +11,7 @@ use crate::tools::console::{Console, Invocation, Step, Stop};
 use crate::tools::embedded::Embedded;
 use crate::tools::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, PROPERTIES, Usage};
 
-/// Also the default of `group.id` and `client.id`.
+/// The tool's name, which is also the default of `group.id` and `client.id`.
 const NAME: &str = "console-share-consumer";
 
 pub const USAGE: Usage = Usage {
@@ -45,13 +45,14 @@ pub const USAGE: Usage = Usage {
 pub fn start(invocation: &Invocation, console: &mut Console) -> Step<ConsoleConsumer> {
     let options = &invocation.options;
     let topic = options.value("topic").ok_or("--topic is a required argument")?;
-    let acknowledge_type = match (options.has("reject"), options.has("release")) {
-        (true, true) => return Err("At most one of --reject and --release may be specified.".into()),
-        (true, false) => AcknowledgeType::Reject,
-        (false, true) => AcknowledgeType::Release,
-        (false, false) => AcknowledgeType::Accept,
+    let acknowledge_type = match options.among(&["reject", "release"])[..] {
+        [] => AcknowledgeType::Accept,
+        ["reject"] => AcknowledgeType::Reject,
+        ["release"] => AcknowledgeType::Release,
+        _ => return Err("At most one of --reject and --release may be specified.".into()),
     };
     arguments::warn_if_deprecated(invocation, console)?;
+
     let mut config = arguments::given_config(invocation, "consumer-config")?;
     let group = config.entry("group.id".into()).or_insert_with(|| NAME.into()).clone();
     config.insert("share.acknowledgement.mode".into(), "explicit".into());
@@ -63,6 +64,7 @@ pub fn start(invocation: &Invocation, console: &mut Console) -> Step<ConsoleCons
             }
             error => Stop::from(error),
         })?;
+
     let mut client = Embedded::new(Client::share_consumer(NAME, settings, invocation.environment.seed));
     client.call(Command::Subscribe { to: SubscribeTo::Topics(vec![topic.to_owned()]), listener: false });
     ConsoleConsumer::with_client(client, Some(group), Some(acknowledge_type), invocation, console)

@@ -21,9 +21,9 @@ pub(crate) const READER_PROPERTIES: [&str; 8] = [
 #[derive(Debug, Clone)]
 pub struct LineReader {
     pub topic: String,
-    /// `None` unless `parse.key` is set.
+    /// What ends the key. There is none unless `parse.key` is set.
     key_separator: Option<String>,
-    /// `None` unless `parse.headers` is set.
+    /// What ends the headers. There is none unless `parse.headers` is set.
     headers_delimiter: Option<String>,
     headers_separator: String,
     headers_key_separator: String,
@@ -36,38 +36,58 @@ fn error(message: String) -> Exception {
     Exception::new("KafkaException", message)
 }
 
+/// A property whose value separates parts of a line.
+struct Separator {
+    name: &'static str,
+    value: String,
+}
+
+impl Separator {
+    fn take(properties: &mut Properties, name: &'static str, default: &str) -> Separator {
+        Separator { name, value: properties.remove(name).unwrap_or_else(|| default.to_owned()) }
+    }
+
+    fn check_differs_from(&self, other: &Separator) -> Result<(), Exception> {
+        if self.value == other.value {
+            return Err(error(format!("{} and {} may not be equal", self.name, other.name)));
+        }
+        Ok(())
+    }
+}
+
 impl LineReader {
     pub fn new(topic: &str, mut properties: Properties, console: &mut Console) -> Step<LineReader> {
-        let [switches @ .., null_marker, key, headers_end, headers, headers_key] = READER_PROPERTIES;
-        let [parse_key, parse_headers, ignore_error] =
-            switches.map(|name| properties.remove(name).is_some_and(|value| is_true(&value)));
-        let null_marker = properties.remove(null_marker);
-        let separators = [(key, "\t"), (headers_end, "\t"), (headers, ","), (headers_key, ":")]
-            .map(|(name, default)| (name, properties.remove(name).unwrap_or_else(|| default.to_owned())));
+        let mut take_switch = |name: &str| properties.remove(name).is_some_and(|value| is_true(&value));
+        let parse_key = take_switch("parse.key");
+        let parse_headers = take_switch("parse.headers");
+        let ignore_error = take_switch("ignore.error");
+
+        let null_marker = properties.remove("null.marker");
+        let key_separator = Separator::take(&mut properties, "key.separator", "\t");
+        let headers_delimiter = Separator::take(&mut properties, "headers.delimiter", "\t");
+        let headers_separator = Separator::take(&mut properties, "headers.separator", ",");
+        let headers_key_separator = Separator::take(&mut properties, "headers.key.separator", ":");
+
         for name in properties.keys() {
             let nearest = nearest_within(name, READER_PROPERTIES, 2);
             console.hint(message!("tool-not-reader-property", name).suggesting(name, nearest));
         }
-        for (first, second) in [(1, 2), (1, 3), (2, 3)].map(|(first, second)| (&separators[first], &separators[second]))
-        {
-            if first.1 == second.1 {
-                return Err(error(format!("{} and {} may not be equal", first.0, second.0)).into());
+
+        headers_delimiter.check_differs_from(&headers_separator)?;
+        headers_delimiter.check_differs_from(&headers_key_separator)?;
+        headers_separator.check_differs_from(&headers_key_separator)?;
+        for separator in [&key_separator, &headers_delimiter, &headers_separator, &headers_key_separator] {
+            if null_marker.as_ref() == Some(&separator.value) {
+                return Err(error(format!("null.marker and {} may not be equal", separator.name)).into());
             }
         }
-        if let Some((name, _)) = separators
-            .iter()
-            .find(|(_, separator)| Some(separator) == null_marker.as_ref())
-        {
-            return Err(error(format!("null.marker and {name} may not be equal")).into());
-        }
-        let [key_separator, headers_delimiter, headers_separator, headers_key_separator] =
-            separators.map(|(_, value)| value);
+
         Ok(LineReader {
             topic: topic.to_owned(),
-            key_separator: parse_key.then_some(key_separator),
-            headers_delimiter: parse_headers.then_some(headers_delimiter),
-            headers_separator,
-            headers_key_separator,
+            key_separator: parse_key.then_some(key_separator.value),
+            headers_delimiter: parse_headers.then_some(headers_delimiter.value),
+            headers_separator: headers_separator.value,
+            headers_key_separator: headers_key_separator.value,
             null_marker,
             ignore_error,
             line_number: 0,
@@ -77,19 +97,23 @@ impl LineReader {
     pub fn read(&mut self, line: &[u8]) -> Result<ProducerRecord, Exception> {
         self.line_number += 1;
         let line = String::from_utf8_lossy(line);
+
         let mut rest = &*line;
-        let mut field = |end: &Option<String>, name: &str| match end.as_deref().map(|end| rest.split_once(end)) {
-            Some(Some((field, after))) => {
-                rest = after;
-                Ok(Some(field))
+        let mut take_field = |end: &Option<String>, name: &str| {
+            let Some(end) = end.as_deref() else { return Ok(None) };
+            match rest.split_once(end) {
+                Some((field, after)) => {
+                    rest = after;
+                    Ok(Some(field))
+                }
+                None if self.ignore_error => Ok(None),
+                None => Err(error(format!("No {name} found on line number {}: '{line}'", self.line_number))),
             }
-            Some(None) if !self.ignore_error => {
-                Err(error(format!("No {name} found on line number {}: '{line}'", self.line_number)))
-            }
-            _ => Ok(None),
         };
-        let headers = field(&self.headers_delimiter, "headers delimiter")?.filter(|headers| !self.is_null(headers));
-        let key = field(&self.key_separator, "key separator")?;
+        let headers =
+            take_field(&self.headers_delimiter, "headers delimiter")?.filter(|headers| !self.is_null(headers));
+        let key = take_field(&self.key_separator, "key separator")?;
+
         let headers = headers
             .into_iter()
             .flat_map(|headers| headers.split_terminator(&self.headers_separator));

@@ -76,7 +76,7 @@ pub struct ConsoleProducer {
     sending: Option<CallId>,
     /// The key and value sizes of records that have no result yet.
     unacknowledged: BTreeMap<CallId, [Option<usize>; 2]>,
-    /// Set once input has ended.
+    /// The exit code, which is set once input has ended.
     exit_code: Option<i32>,
     close_at: Option<Instant>,
     closing: Option<CallId>,
@@ -92,9 +92,11 @@ impl ConsoleProducer {
                 ));
             }
         }
+
         let settings = ProducerSettings::parse(&config(invocation)?)?;
         let properties = invocation.properties(&["reader-config"], &["reader-property", "property"])?;
         let reader = LineReader::new(topic, properties, console)?;
+
         Ok(ConsoleProducer {
             client: Embedded::producer("console-producer", settings, invocation.environment.seed),
             reader,
@@ -126,6 +128,7 @@ impl ConsoleProducer {
             Input::Command(..) => {}
             input => self.client.handle(at, input, out),
         }
+
         loop {
             self.advance(at, console, out);
             let Some((call, reply)) = self.client.next_reply(at, out) else { return };
@@ -142,6 +145,7 @@ impl ConsoleProducer {
         if self.sending.is_some() || self.closing.is_some() {
             return;
         }
+
         if let Some((call, line)) = self.lines.pop_front() {
             Outbox::new(at, out).emit(EffectKind::Reply(call, Reply::Returned));
             match self.reader.read(&line) {
@@ -155,6 +159,7 @@ impl ConsoleProducer {
                 Err(exception) => self.fail(&exception, console),
             }
         }
+
         if self.exit_code.is_some() {
             self.closing = Some(self.client.call(Command::Shutdown));
         }
@@ -162,12 +167,17 @@ impl ConsoleProducer {
 
     fn on_reply(&mut self, call: CallId, reply: Reply, console: &mut Console) {
         if self.closing == Some(call) {
-            return console.exit(self.exit_code.unwrap_or(0));
+            console.exit(self.exit_code.unwrap_or(0));
+            return;
         }
-        let sizes = if reply == Reply::Returned { None } else { self.unacknowledged.remove(&call) };
-        if !(reply == Reply::Returned && self.sync) && self.sending == Some(call) {
+
+        // `send` returns first, and the record's result follows. With `--sync`, the next line waits for that.
+        let is_result = reply != Reply::Returned;
+        let sizes = if is_result { self.unacknowledged.remove(&call) } else { None };
+        if self.sending == Some(call) && (is_result || !self.sync) {
             self.sending = None;
         }
+
         match reply {
             Reply::Threw(exception) => self.fail(&exception, console),
             Reply::Failed(exception) if self.sync => self.fail(&java::execution(exception), console),
@@ -202,12 +212,15 @@ fn config(invocation: &Invocation) -> Step<Properties> {
     let options = &invocation.options;
     let mut config =
         invocation.client_properties(&ProducerSettings::known_keys(), &["command-property", "producer-property"])?;
+
     if options.has("compression-codec") {
         config.insert("compression.type".into(), options.value("compression-codec").unwrap_or("gzip").into());
     }
     for (flag, key, default) in CONFIG_FLAGS {
-        if let Some(value) = options.value(flag).or(default.filter(|_| !config.contains_key(key))) {
+        if let Some(value) = options.value(flag) {
             config.insert(key.into(), value.into());
+        } else if let Some(default) = default {
+            config.entry(key.into()).or_insert_with(|| default.into());
         }
     }
     invocation.client_config(config, "console-producer")

@@ -100,25 +100,30 @@ pub fn describe_groups(admin: &mut Admin<'_>, ids: &[String]) -> Step<BTreeMap<S
             for group in response.unwrap_or_default().groups {
                 retry_if_possible(group.error_code)?;
                 if ErrorCode(group.error_code) == ErrorCode::GROUP_ID_NOT_FOUND {
-                    not_found.extend(group.error_message.map(|message| (group.group_id, message)));
+                    if let Some(message) = group.error_message {
+                        not_found.insert(group.group_id, message);
+                    }
                 } else if ErrorCode(group.error_code) != ErrorCode::UNSUPPORTED_VERSION {
                     let result = result(group.error_code, group.error_message.as_deref());
                     groups.insert(group.group_id.clone(), result.map(|()| consumer_group(&coordinator, group)));
                 }
             }
+
             ids.retain(|id| !groups.contains_key(id));
             if ids.is_empty() {
                 continue;
             }
+
             let response: DescribeGroupsResponse =
                 attempt.send(Some(&coordinator), DescribeGroupsRequest { groups: ids, ..Default::default() })?;
             for group in response.groups {
                 retry_if_possible(group.error_code)?;
                 // As in Kafka, the first message is kept: a share group "is not a consumer group".
-                let first = not_found
-                    .get(&group.group_id)
-                    .filter(|_| ErrorCode(group.error_code) == ErrorCode::GROUP_ID_NOT_FOUND);
-                let result = result(group.error_code, first.or(group.error_message.as_ref()).map(String::as_str));
+                let message = match not_found.get(&group.group_id) {
+                    Some(first) if ErrorCode(group.error_code) == ErrorCode::GROUP_ID_NOT_FOUND => Some(first.as_str()),
+                    _ => group.error_message.as_deref(),
+                };
+                let result = result(group.error_code, message);
                 groups.insert(group.group_id.clone(), result.map(|()| classic_group(&coordinator, group)));
             }
         }
@@ -133,18 +138,16 @@ pub fn committed_offsets(admin: &mut Admin<'_>, ids: &[String]) -> Step<BTreeMap
             let all_topics = |group_id| OffsetFetchRequestGroup { group_id, topics: None, ..Default::default() };
             let request =
                 OffsetFetchRequest { groups: ids.into_iter().map(all_topics).collect(), ..Default::default() };
-            for group in attempt
-                .send::<OffsetFetchResponse>(Some(&coordinator), request)?
-                .groups
-            {
+            let response: OffsetFetchResponse = attempt.send(Some(&coordinator), request)?;
+
+            for group in response.groups {
                 check(group.error_code, None)?;
                 let offsets = groups.entry(group.group_id).or_default();
                 for topic in &group.topics {
-                    for entry in topic
-                        .partitions
-                        .iter()
-                        .filter(|entry| entry.error_code == 0 && entry.committed_offset >= 0)
-                    {
+                    for entry in &topic.partitions {
+                        if entry.error_code != 0 || entry.committed_offset < 0 {
+                            continue;
+                        }
                         let partition = TopicPartition { topic: topic.name.clone(), partition: entry.partition_index };
                         let leader_epoch = Some(entry.committed_leader_epoch).filter(|epoch| *epoch >= 0);
                         offsets.insert(partition, Committed { offset: entry.committed_offset, leader_epoch });

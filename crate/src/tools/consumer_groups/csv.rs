@@ -11,6 +11,7 @@ const UNQUOTED_LENGTH_MAX: usize = 24;
 
 pub fn line(fields: &[String]) -> String {
     let quoted = |field: &String| {
+        // The characters up to the comma include the space, the quote and the control characters.
         let needs_quotes = field.encode_utf16().count() > UNQUOTED_LENGTH_MAX || field.contains(|c| c <= ',');
         if needs_quotes { format!("\"{}\"", field.replace('"', "\"\"")) } else { field.clone() }
     };
@@ -26,6 +27,7 @@ pub fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, Message
     for (number, line) in (1_usize..).zip(with_line_feeds(csv).lines()) {
         let invalid = |why| Message::joined(vec![message!("tool-csv-line", number, line), why], "\n");
         let fields = fields(line).ok_or_else(|| invalid(message!("tool-csv-open-quote")))?;
+
         let (applies, topic, partition, offset) = match &fields[..] {
             [] => continue,
             [topic, partition, offset] => (is_only_group, topic, partition, offset),
@@ -36,10 +38,12 @@ pub fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, Message
             [_] | [_, _] => return Err(invalid(message!("tool-csv-missing-field"))),
             _ => return Err(invalid(message!("tool-csv-extra-field"))),
         };
+
         let (first_number, columns) = *first.get_or_insert((number, fields.len()));
         if fields.len() != columns {
             return Err(invalid(message!("tool-csv-other-columns", count = fields.len(), first_number, columns)));
         }
+
         let partition = partition
             .parse()
             .map_err(|_| invalid(message!("tool-csv-partition", partition)))?;
@@ -53,10 +57,11 @@ pub fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, Message
     Ok(plan)
 }
 
-/// Without the empty ones at the end, which spreadsheets add. `None` if a quote is not closed.
+/// The fields of a line, without the empty ones that spreadsheets add at the end. Returns `None` if a quote is open.
 fn fields(line: &str) -> Option<Vec<String>> {
     // Joined files have a byte order mark in the middle.
     let line = line.trim_start_matches('\u{feff}');
+
     let mut is_quoted = false;
     let is_separator = |c| {
         is_quoted ^= c == '"';
@@ -66,6 +71,7 @@ fn fields(line: &str) -> Option<Vec<String>> {
         Some(inside) => inside.replace("\"\"", "\""),
         None => field.to_owned(),
     };
+
     let mut fields: Vec<String> = line.split(is_separator).map(str::trim).map(unquoted).collect();
     while fields.pop_if(|last| last.is_empty()).is_some() {}
     (!is_quoted).then_some(fields)

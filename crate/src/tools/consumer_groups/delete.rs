@@ -16,7 +16,7 @@ use crate::wire::messages::offset_delete::{
     OffsetDeleteRequest, OffsetDeleteRequestPartition, OffsetDeleteRequestTopic, OffsetDeleteResponse,
 };
 
-/// `results` has the groups that the tool itself has refused to delete.
+/// Deletes the groups, and prints the result. `results` has the groups that the tool itself has refused to delete.
 pub fn delete_groups(
     kind: GroupKind,
     ids: &[String],
@@ -28,36 +28,30 @@ pub fn delete_groups(
         let mut results = Vec::new();
         for (coordinator, groups_names) in attempt.group_coordinators(ids)? {
             let request = DeleteGroupsRequest { groups_names, ..Default::default() };
-            for group in attempt
-                .send::<DeleteGroupsResponse>(Some(&coordinator), request)?
-                .results
-            {
+            let response: DeleteGroupsResponse = attempt.send(Some(&coordinator), request)?;
+            for group in response.results {
                 retry_if_possible(group.error_code)?;
                 results.push((group.group_id, result(group.error_code, None).err()));
             }
         }
         Ok(results)
     })?);
+
     let kind = kind.name();
     let results = hash_order(results, |(id, _)| id);
-    let deleted = join(
-        results
-            .iter()
-            .filter(|(_, failure)| failure.is_none())
-            .map(|(id, _)| format!("'{id}'")),
-        ", ",
-    );
+    let successes = results.iter().filter(|(_, failure)| failure.is_none());
+    let deleted = join(successes.map(|(id, _)| format!("'{id}'")), ", ");
+
     if results.iter().all(|(_, failure)| failure.is_none()) {
         admin
             .console
             .println(format!("Deletion of requested {kind} groups ({deleted}) was successful."));
         return Ok(());
     }
+
     print_error(admin.console, &format!("Deletion of some {kind} groups failed:"));
-    for (id, failure) in results
-        .iter()
-        .filter_map(|(id, failure)| Some((id, failure.as_ref()?)))
-    {
+    for (id, failure) in &results {
+        let Some(failure) = failure else { continue };
         admin
             .console
             .println(format!("* Group '{id}' could not be deleted due to: {}", java::to_string(failure)));
@@ -74,17 +68,19 @@ pub fn delete_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let group = options.required("group")?;
     let mut partitions = BTreeSet::new();
     let mut results = PartitionResults::new();
+
     for topic in options.values("topic") {
         match listed_partitions(topic)? {
             Some(listed) => partitions.extend(listed),
             None => match catch(admin.describe_topics(&[topic]))? {
                 Ok(topics) => partitions.extend(topics.iter().flat_map(|topic| topic.topic_partitions())),
                 Err(exception) => {
-                    drop(results.insert(TopicPartition { topic: topic.to_owned(), partition: -1 }, Err(exception)))
+                    results.insert(TopicPartition { topic: topic.to_owned(), partition: -1 }, Err(exception));
                 }
             },
         }
     }
+
     match catch(offset_delete(admin, group, &partitions))? {
         Ok(deleted) => {
             if deleted.values().all(Result::is_ok) {
@@ -98,22 +94,26 @@ pub fn delete_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         }
         Err(exception) => {
             print_error(admin.console, &exception.message);
-            results.extend(
-                partitions
-                    .into_iter()
-                    .map(|partition| (partition, Err(exception.clone()))),
-            );
+            for partition in partitions {
+                results.insert(partition, Err(exception.clone()));
+            }
         }
     }
+
     let mut rows = Vec::new();
     for (TopicPartition { topic, partition }, result) in results {
-        if let Err(exception) = &result {
-            admin.console.note_error(&java::to_string(exception));
-        }
-        let status = result
-            .map_or_else(|exception| format!("Error: {}", java::to_string(&exception)), |()| "Successful".to_owned());
-        rows.push(row![topic, if partition < 0 { MISSING.to_owned() } else { partition.to_string() }, status]);
+        let status = match result {
+            Ok(()) => "Successful".to_owned(),
+            Err(exception) => {
+                let error = java::to_string(&exception);
+                admin.console.note_error(&error);
+                format!("Error: {error}")
+            }
+        };
+        let partition = if partition < 0 { MISSING.to_owned() } else { partition.to_string() };
+        rows.push(row![topic, partition, status]);
     }
+
     rows.shared_sort_by_key(|row| row[..2].concat());
     let columns = [("TOPIC", Width::AtLeast(15)), ("PARTITION", Width::Fixed(10)), ("STATUS", Width::Fixed(15))];
     admin.console.println(format!("\n{}", spaced(&columns, &rows)));
@@ -132,18 +132,19 @@ fn offset_delete(
                 .map(|partition_index| OffsetDeleteRequestPartition { partition_index, ..Default::default() });
             OffsetDeleteRequestTopic { name, partitions: entries.collect(), ..Default::default() }
         });
+
         let coordinator = attempt.group_coordinator(group)?;
         let request = OffsetDeleteRequest { group_id: group.to_owned(), topics, ..Default::default() };
         let response: OffsetDeleteResponse = attempt.send(Some(&coordinator), request)?;
         check(response.error_code, None)?;
-        let results = response.topics.iter().flat_map(|topic| {
-            topic.partitions.iter().map(|entry| {
-                (
-                    TopicPartition { topic: topic.name.clone(), partition: entry.partition_index },
-                    result(entry.error_code, None),
-                )
-            })
-        });
-        Ok(results.collect())
+
+        let mut results = PartitionResults::new();
+        for topic in &response.topics {
+            for entry in &topic.partitions {
+                let partition = TopicPartition { topic: topic.name.clone(), partition: entry.partition_index };
+                results.insert(partition, result(entry.error_code, None));
+            }
+        }
+        Ok(results)
     })
 }

@@ -15,20 +15,20 @@ use crate::tools::table::{Width, join, row, spaced};
 
 pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let ids = selected_groups(GroupKind::Consumer, options, admin)?;
-    let groups = rethrow(calls::describe_groups(admin, &ids), |exception| java::execution(exception).into())?;
-    let groups = groups
-        .into_iter()
-        .map(|(id, group)| group.map(|group| (id, group)).map_err(java::execution));
-    let groups: BTreeMap<String, Group> = groups.collect::<Result<_, _>>()?;
+    let mut groups = BTreeMap::new();
+    for (id, group) in rethrow(calls::describe_groups(admin, &ids), |exception| java::execution(exception).into())? {
+        groups.insert(id, group.map_err(java::execution)?);
+    }
+
     let verbose = options.has("verbose");
     if options.has("members") {
-        groups
-            .iter()
-            .for_each(|(id, group)| print_members(id, group, verbose, admin.console));
+        for (id, group) in &groups {
+            print_members(id, group, verbose, admin.console);
+        }
     } else if options.has("state") {
-        groups
-            .iter()
-            .for_each(|(id, group)| print_state(id, group, verbose, admin.console));
+        for (id, group) in &groups {
+            print_state(id, group, verbose, admin.console);
+        }
     } else {
         let mut committed = rethrow(calls::committed_offsets(admin, &ids), unchecked)?;
         let assigned = groups
@@ -40,6 +40,7 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
             .cloned()
             .collect();
         let ends = rethrow(admin.list_offsets(&Vec::from_iter(partitions), LATEST), unchecked)?;
+
         for (id, group) in &groups {
             print_offsets(id, group, &committed.remove(id).unwrap_or_default(), &ends, verbose, admin.console);
         }
@@ -47,7 +48,7 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     Ok(())
 }
 
-/// Comments on the state. Returns whether the group exists.
+/// Prints a remark about any state but Stable. Returns whether the group exists.
 fn report_state(id: &str, group: &Group, console: &mut Console) -> bool {
     match group.state.as_str() {
         "Dead" => print_error(console, &format!("Consumer group '{id}' does not exist.")),
@@ -62,12 +63,13 @@ pub fn cell(value: Option<impl ToString>) -> String {
     value.map_or_else(|| MISSING.to_owned(), |value| value.to_string())
 }
 
-/// The columns whose flag is set.
+/// Formats a table. Each column has its header, its width, and whether it is shown.
 pub fn table(columns: &[(&str, Width, bool)], mut rows: Vec<Vec<String>>) -> String {
     for row in &mut rows {
         let mut shown = columns.iter().map(|(.., shown)| *shown);
         row.retain(|_| shown.next() == Some(true));
     }
+
     let shown: Vec<_> = columns
         .iter()
         .filter(|(.., shown)| *shown)
@@ -100,6 +102,7 @@ fn print_offsets(
             cell(member.map(|member| &member.client_id)),
         ]
     };
+
     let mut members: Vec<&Member> = group.members.iter().collect();
     members.shared_sort_by_key(|member| std::cmp::Reverse(member.assignment.len()));
     let assigned: BTreeSet<_> = members.iter().flat_map(|member| &member.assignment).collect();
@@ -107,12 +110,10 @@ fn print_offsets(
     for member in &members {
         rows.extend(member.assignment.iter().map(|partition| row(partition, Some(member))));
     }
-    rows.extend(
-        committed
-            .keys()
-            .filter(|partition| !assigned.contains(partition))
-            .map(|partition| row(partition, None)),
-    );
+    for partition in committed.keys().filter(|partition| !assigned.contains(partition)) {
+        rows.push(row(partition, None));
+    }
+
     let columns = [
         ("GROUP", AtLeast(15), true),
         ("TOPIC", AtLeast(15), true),
@@ -141,6 +142,7 @@ pub fn assignment_text(partitions: &[TopicPartition]) -> Option<String> {
 
 fn print_members(id: &str, group: &Group, verbose: bool, console: &mut Console) {
     report_state(id, group, console);
+
     let any = |test: fn(&Member) -> bool| group.members.iter().any(test);
     let is_migrating = any(|member| member.upgraded == Some(true)) && any(|member| member.upgraded == Some(false));
     let columns = [
@@ -157,6 +159,7 @@ fn print_members(id: &str, group: &Group, verbose: bool, console: &mut Console) 
         ("TARGET-ASSIGNMENT", AtLeast(20), verbose),
         ("UPGRADED", Fixed(0), verbose && is_migrating),
     ];
+
     let rows = group.members.iter().map(|member| {
         row![
             id,
@@ -185,6 +188,7 @@ fn print_state(id: &str, group: &Group, verbose: bool, console: &mut Console) {
         ("TARGET-ASSIGNMENT-EPOCH", Fixed(25), verbose),
         ("#MEMBERS", Fixed(0), true),
     ];
+
     let coordinator = coordinator_text(&group.coordinator);
     let assignor = cell(Some(&group.assignor).filter(|assignor| !assignor.is_empty()));
     let row =

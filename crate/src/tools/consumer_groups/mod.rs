@@ -78,7 +78,7 @@ impl GroupKind {
         let mut groups = rethrow(admin.list_groups(), unchecked)?;
         // A consumer group that only stores offsets has no protocol type.
         groups.retain(|group| {
-            group.protocol_type == self.name() || group.protocol_type.is_empty() && self == GroupKind::Consumer
+            group.protocol_type == self.name() || (group.protocol_type.is_empty() && self == GroupKind::Consumer)
         });
         Ok(hash_order(groups, |group| &group.group_id))
     }
@@ -87,6 +87,7 @@ impl GroupKind {
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     admin.timeout_ms = Some(options.number("timeout")?.unwrap_or(30_000));
+
     let result = match validate(options)? {
         "list" => list(options, admin),
         "describe" => describe::describe(options, admin),
@@ -106,7 +107,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     report_failure(GroupKind::Consumer, result, admin.console)
 }
 
-/// Kafka's tools exit with 0 after an exception.
+/// Prints an exception, and succeeds. Kafka's tools exit with 0 after one.
 pub fn report_failure(kind: GroupKind, result: Step<()>, console: &mut Console) -> Step<()> {
     if let Err(exception) = catch(result)? {
         print_error(console, &format!("Executing {} group command failed due to {}", kind.name(), exception.message));
@@ -115,7 +116,7 @@ pub fn report_failure(kind: GroupKind, result: Step<()>, console: &mut Console) 
     Ok(())
 }
 
-/// Returns the action.
+/// Checks the flags, and returns the action.
 fn validate(options: &Options) -> Step<&'static str> {
     if !options.has("validate-regex") {
         options.required("bootstrap-server")?;
@@ -123,6 +124,7 @@ fn validate(options: &Options) -> Step<&'static str> {
     let [action] = options.among(&ACTIONS)[..] else {
         return Err(format!("Command must include exactly one action: --{}", ACTIONS.join(", --")).into());
     };
+
     if matches!(action, "describe" | "delete" | "reset-offsets") && !options.has("group") && !options.has("all-groups")
     {
         return Err(format!("Option [{action}] takes one of these options: [group], [all-groups]").into());
@@ -130,7 +132,8 @@ fn validate(options: &Options) -> Step<&'static str> {
     if action == "delete" && options.has("topic") {
         return Err("The consumer does not support topic-specific offset deletion from a consumer group.".into());
     }
-    check_flags(action, options).map(|()| action)
+    check_flags(action, options)?;
+    Ok(action)
 }
 
 /// Fails on flags that conflict, or that belong to another action.
@@ -147,6 +150,8 @@ pub fn check_flags(action: &str, options: &Options) -> Step<()> {
         }
         _ => {}
     }
+
+    // Flags, and the only actions that take them.
     let only_with: [(&[&str], &[&str]); 7] = [
         (&["group"], &["describe", "delete", "reset-offsets", "delete-offsets"]),
         (&["topic"], &["reset-offsets", "delete-offsets"]),
@@ -157,8 +162,11 @@ pub fn check_flags(action: &str, options: &Options) -> Step<()> {
         (&reset::SCENARIOS, &["reset-offsets"]),
     ];
     for (flags, _) in only_with.iter().filter(|(_, actions)| !actions.contains(&action)) {
-        flags.iter().try_for_each(|flag| options.exclude(flag, &[action]))?;
+        for flag in *flags {
+            options.exclude(flag, &[action])?;
+        }
     }
+
     options.exclude("group", &["all-groups"])?;
     Ok(())
 }
@@ -173,7 +181,7 @@ pub fn unchecked(exception: Exception) -> Stop {
     Stop::Throw(java::wrap("RuntimeException", java::execution(exception)))
 }
 
-/// `--group` or `--all-groups`.
+/// The groups that `--group` or `--all-groups` selects.
 pub fn selected_groups(kind: GroupKind, options: &Options, admin: &mut Admin<'_>) -> Step<Vec<String>> {
     if options.has("all-groups") {
         return Ok(kind.list(admin)?.into_iter().map(|group| group.group_id).collect());
@@ -208,29 +216,45 @@ pub fn name_filter(
 fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let states = name_filter(options, "state", &STATES, "state")?;
     let types = name_filter(options, "type", &TYPES, "types")?;
+
     let mut rows = Vec::new();
     for group in GroupKind::Consumer.list(admin)? {
         let state = canonical(&STATES, &group.group_state).unwrap_or("Unknown");
         let group_type = canonical(&TYPES, &group.group_type).unwrap_or("Unknown");
-        if (states.is_empty() || states.contains(&state)) && (types.is_empty() || types.contains(&group_type)) {
-            let mut row = row![group.group_id];
-            row.extend(options.has("type").then(|| group_type.to_owned()));
-            row.extend(options.has("state").then(|| state.to_owned()));
-            rows.push(row);
+        let is_selected =
+            (states.is_empty() || states.contains(&state)) && (types.is_empty() || types.contains(&group_type));
+        if !is_selected {
+            continue;
         }
+
+        let mut row = row![group.group_id];
+        if options.has("type") {
+            row.push(group_type.to_owned());
+        }
+        if options.has("state") {
+            row.push(state.to_owned());
+        }
+        rows.push(row);
     }
-    let width = rows
+
+    let longest_id = rows
         .iter()
         .map(|row| row[0].encode_utf16().count())
-        .fold(15, usize::max)
-        + 10;
-    let mut columns = vec![("GROUP", Width::Fixed(width))];
-    columns.extend(options.has("type").then_some(("TYPE", Width::Fixed(20))));
-    columns.extend(options.has("state").then_some(("STATE", Width::Fixed(20))));
+        .fold(15, usize::max);
+    let mut columns = vec![("GROUP", Width::Fixed(longest_id + 10))];
+    if options.has("type") {
+        columns.push(("TYPE", Width::Fixed(20)));
+    }
+    if options.has("state") {
+        columns.push(("STATE", Width::Fixed(20)));
+    }
+
     if columns.len() > 1 {
         admin.console.println(spaced(&columns, &rows));
     } else {
-        rows.iter().for_each(|row| admin.console.println(&row[0]));
+        for row in &rows {
+            admin.console.println(&row[0]);
+        }
     }
     Ok(())
 }

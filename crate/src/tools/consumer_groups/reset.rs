@@ -24,6 +24,7 @@ pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let scenario = validate(options, admin)?;
     let ids = selected_groups(GroupKind::Consumer, options, admin)?;
     let groups = rethrow(calls::describe_groups(admin, &ids), unchecked)?;
+
     let mut rows = Vec::new();
     for (id, group) in hash_order(groups, |(id, _)| id) {
         match group.map(|group| group.state) {
@@ -37,17 +38,23 @@ pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
             Err(exception) if exception.class != "GroupIdNotFoundException" => return Err(unchecked(exception)),
             _ => {}
         }
+
         let plan = plan(invocation, scenario, &id, admin)?;
         if options.has("execute") && !plan.is_empty() {
             calls::alter_offsets(admin, &id, &plan)?;
         }
         rows.extend(plan_rows(&id, plan));
     }
-    let first_exported = usize::from(options.values("group").len() == 1);
-    admin.console.println(match (options.has("export"), ids.is_empty()) {
-        (false, false) => plan_table(&rows),
-        _ => join(rows.iter().map(|row| csv::line(&row[first_exported..])), ""),
-    });
+
+    if options.has("export") || ids.is_empty() {
+        // The CSV of a single group has no column for it.
+        let first_column = if options.values("group").len() == 1 { 1 } else { 0 };
+        admin
+            .console
+            .println(join(rows.iter().map(|row| csv::line(&row[first_column..])), ""));
+    } else {
+        admin.console.println(plan_table(&rows));
+    }
     Ok(())
 }
 
@@ -68,7 +75,7 @@ pub fn plan_table(rows: &[Vec<String>]) -> String {
     format!("\n{}", spaced(&columns, rows))
 }
 
-/// Returns the scenario.
+/// Checks the flags, and returns the scenario.
 fn validate(options: &Options, admin: &mut Admin<'_>) -> Step<&'static str> {
     match options.among(&["execute", "dry-run"]).len() {
         0 => admin.console.eprintln(
@@ -79,6 +86,7 @@ fn validate(options: &Options, admin: &mut Admin<'_>) -> Step<&'static str> {
         1 => {}
         _ => return Err(BOTH_MODES.into()),
     }
+
     let Some(&scenario) = options.among(&SCENARIOS).first() else {
         return Err(format!(
             "Option '[reset-offsets]' requires one of the following scenarios: [[{}]]",
@@ -86,6 +94,7 @@ fn validate(options: &Options, admin: &mut Admin<'_>) -> Step<&'static str> {
         )
         .into());
     };
+
     options.exclude(scenario, &SCENARIOS)?;
     if options.among(&["all-topics", "topic", "from-file"]).is_empty() {
         return Err("One of the reset scopes should be defined: --all-topics, --topic.".into());
@@ -103,6 +112,7 @@ fn plan(invocation: &Invocation, scenario: &str, group: &str, admin: &mut Admin<
         }
         return clamp(plan, admin);
     }
+
     let committed = rethrow(calls::committed_offsets(admin, &[group.to_owned()]), unchecked)?
         .remove(group)
         .unwrap_or_default();
@@ -111,14 +121,16 @@ fn plan(invocation: &Invocation, scenario: &str, group: &str, admin: &mut Admin<
     } else {
         scope(BTreeSet::new(), &options.values("topic"), admin)?
     };
+
     match scenario {
         "to-current" => {
-            let ends = offsets(&partitions, LATEST, admin)?.into_iter();
-            Ok(ends
-                .map(|(partition, end)| {
-                    (partition.clone(), committed.get(&partition).map_or(end, |current| current.offset))
-                })
-                .collect())
+            let mut plan = offsets(&partitions, LATEST, admin)?;
+            for (partition, offset) in &mut plan {
+                if let Some(current) = committed.get(partition) {
+                    *offset = current.offset;
+                }
+            }
+            Ok(plan)
         }
         "to-offset" => {
             let offset: i64 = options.required_number(scenario)?;
@@ -126,22 +138,24 @@ fn plan(invocation: &Invocation, scenario: &str, group: &str, admin: &mut Admin<
         }
         "shift-by" => {
             let shift = options.required_number(scenario)?;
-            let shifted = partitions
-                .into_iter()
-                .map(|partition| match committed.get(&partition) {
-                    Some(current) => Ok((partition, current.offset.saturating_add(shift))),
-                    None => Err(format!(
-                        "Cannot shift offset for partition {} since there is no current committed offset",
-                        display(&partition)
-                    )),
-                });
-            clamp(shifted.collect::<Result<_, _>>()?, admin)
+            let mut plan = Plan::new();
+            for partition in partitions {
+                let Some(current) = committed.get(&partition) else {
+                    let name = display(&partition);
+                    return Err(format!(
+                        "Cannot shift offset for partition {name} since there is no current committed offset"
+                    )
+                    .into());
+                };
+                plan.insert(partition, current.offset.saturating_add(shift));
+            }
+            clamp(plan, admin)
         }
         _ => plan_from_log(options, scenario, &partitions, admin),
     }
 }
 
-/// The scenarios that name an end of the log or a time.
+/// The plan of a scenario that names an end of the log or a time.
 pub fn plan_from_log(
     options: &Options,
     scenario: &str,
@@ -152,22 +166,25 @@ pub fn plan_from_log(
         "to-earliest" => offsets(partitions, EARLIEST, admin),
         "to-latest" => offsets(partitions, LATEST, admin),
         _ => {
-            let text = options.required(scenario)?;
-            let (timestamp, format) = match scenario {
-                "to-datetime" => (datetime::parse(text), "YYYY-MM-DDThh:mm:ss.sss"),
-                _ => (
-                    duration_ms(text)
-                        .zip(Some(admin.wall_ms()?))
-                        .map(|(ago, now)| now.saturating_sub(ago)),
-                    "PnDTnHnMnS",
-                ),
-            };
-            let timestamp = timestamp.ok_or_else(|| {
-                format!("Cannot parse argument '{text}' of option {scenario}. The format is {format}.")
-            })?;
+            let timestamp = timestamp(options, scenario, admin)?;
             at_time(partitions, timestamp.max(0), admin)
         }
     }
+}
+
+/// The time that `--to-datetime` or `--by-duration` names.
+fn timestamp(options: &Options, scenario: &str, admin: &mut Admin<'_>) -> Step<i64> {
+    let text = options.required(scenario)?;
+    let invalid = |format: &str| {
+        Stop::from(format!("Cannot parse argument '{text}' of option {scenario}. The format is {format}."))
+    };
+    if scenario == "to-datetime" {
+        return datetime::parse(text).ok_or_else(|| invalid("YYYY-MM-DDThh:mm:ss.sss"));
+    }
+
+    let now = admin.wall_ms()?;
+    let ago = duration_ms(text).ok_or_else(|| invalid("PnDTnHnMnS"))?;
+    Ok(now.saturating_sub(ago))
 }
 
 /// The partitions of `--topic NAME:0,1`, or `None` for `--topic NAME`.
@@ -180,7 +197,7 @@ pub fn listed_partitions(argument: &str) -> Result<Option<Vec<TopicPartition>>, 
     partitions.collect::<Result<_, _>>().map(Some)
 }
 
-/// `partitions` and those of the `--topic` arguments. All of them exist and have a leader.
+/// Adds the partitions of the `--topic` arguments to `partitions`. Fails unless all exist and have a leader.
 pub fn scope(
     mut partitions: BTreeSet<TopicPartition>,
     arguments: &[&str],
@@ -193,6 +210,7 @@ pub fn scope(
             None => whole_topics.push(argument),
         }
     }
+
     let names: Vec<&str> = partitions
         .iter()
         .map(|partition| &*partition.topic)
@@ -200,28 +218,19 @@ pub fn scope(
         .collect();
     let mut leaders = BTreeMap::new();
     for topic in admin.describe_topics(&names)? {
-        leaders.extend(
-            topic
-                .topic_partitions()
-                .zip(topic.partitions.iter().map(|partition| partition.leader_id)),
-        );
-        partitions.extend(
-            topic
-                .topic_partitions()
-                .filter(|_| whole_topics.contains(&&*topic.name)),
-        );
+        let leader_ids = topic.partitions.iter().map(|partition| partition.leader_id);
+        leaders.extend(topic.topic_partitions().zip(leader_ids));
+        if whole_topics.contains(&&*topic.name) {
+            partitions.extend(topic.topic_partitions());
+        }
     }
+
     for (leader, class, problem) in [
         (None, "UnknownTopicOrPartitionException", "do not exist"),
         (Some(&-1), "LeaderNotAvailableException", "have no leader"),
     ] {
-        let affected = join(
-            partitions
-                .iter()
-                .filter(|partition| leaders.get(partition) == leader)
-                .map(display),
-            ",",
-        );
+        let affected = partitions.iter().filter(|partition| leaders.get(partition) == leader);
+        let affected = join(affected.map(display), ",");
         if !affected.is_empty() {
             return Err(Exception::new(class, format!("The partitions \"{affected}\" {problem}")).into());
         }
@@ -239,13 +248,9 @@ fn offsets(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>)
 
 fn at_time(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>) -> Step<Plan> {
     let mut plan = offsets(partitions, timestamp, admin)?;
-    let without_record = hash_order(
-        partitions
-            .iter()
-            .filter(|partition| plan.get(partition) == Some(&-1))
-            .cloned(),
-        |partition| partition,
-    );
+    let without_record = partitions.iter().filter(|partition| plan.get(partition) == Some(&-1));
+    let without_record = hash_order(without_record.cloned(), |partition| partition);
+
     for TopicPartition { topic, partition } in &without_record {
         admin.console.println(format!(
             "\nWarn: Partition {partition} from topic {topic} is empty. Falling back to latest known offset."
@@ -260,12 +265,14 @@ fn clamp(mut plan: Plan, admin: &mut Admin<'_>) -> Step<Plan> {
     let partitions: Vec<_> = plan.keys().cloned().collect();
     let starts = offsets(&partitions, EARLIEST, admin)?;
     let ends = offsets(&partitions, LATEST, admin)?;
+
     for (partition, offset) in &mut plan {
         let (limit, comparison) = match (starts[partition], ends[partition]) {
             (_, end) if *offset > end => (end, "higher than latest"),
             (start, _) if *offset < start => (start, "lower than earliest"),
             _ => continue,
         };
+
         let partition = display(partition);
         let message = format!(
             "New offset ({offset}) is {comparison} offset for topic partition {partition}. Value will be set to {limit}"

@@ -73,15 +73,18 @@ fn timestamp_type(batch: &Batch<&[u8]>) -> &'static str {
 pub(super) fn dump(mut input: Input, options: &Options, out: &mut Output<'_, '_>) -> Result<(), Failure> {
     input.len = input.len.min(options.max_bytes.unwrap_or(u64::MAX));
     let path = input.path.clone();
+
     let mut position = 0;
     // Kafka starts every file at -1, so it also lists the start of a later segment as a gap.
     let mut previous_offset = -1_i64;
+
     while let Some(batch) = input.batch(position)? {
         let line = BatchLine::new(&batch, position);
         out.line(format_args!("{line}"))?;
         if !line.is_valid {
             out.warn(Failure::describe(&path, position, "the batch does not match its CRC"))?;
         }
+
         if options.deep_iteration {
             let printed = for_each_record(&batch, &path, position, |record| {
                 if record.offset != previous_offset.wrapping_add(1) {
@@ -95,6 +98,7 @@ pub(super) fn dump(mut input: Input, options: &Options, out: &mut Output<'_, '_>
         }
         position += batch.size_in_bytes();
     }
+
     if position < input.len && options.max_bytes.is_none() {
         let trailing = input.len - position;
         let name = super::file_name(&path);
@@ -128,8 +132,11 @@ fn print_record(
     if !options.skip_record_metadata {
         print_record_metadata(batch, record, out);
     }
-    if let Some(decoder) = options.decoder.filter(|_| !batch.is_control_batch()) {
-        print_contents(decoder, record, if options.skip_record_metadata { "| " } else { " " }, &mut out.text);
+    if let Some(decoder) = options.decoder
+        && !batch.is_control_batch()
+    {
+        let prefix = if options.skip_record_metadata { "| " } else { " " };
+        print_contents(decoder, record, prefix, &mut out.text);
     }
     out.end_line()
 }
@@ -140,6 +147,7 @@ fn print_record_metadata(batch: &Batch<&[u8]>, record: &Record<'_>, out: &mut Ou
         ..0 => NO_SEQUENCE,
         base => add_to_sequence(base, record.offset.wrapping_sub(batch.base_offset()) as i32),
     };
+
     out.print(format_args!(
         "| offset: {} {}: {} keySize: {} valueSize: {} sequence: {sequence} headerKeys: [",
         record.offset,
@@ -148,8 +156,12 @@ fn print_record_metadata(batch: &Batch<&[u8]>, record: &Record<'_>, out: &mut Ou
         size(record.key),
         size(record.value),
     ));
+
     for (index, (key, _)) in record.headers().enumerate() {
-        out.print(format_args!("{}{}", if index == 0 { "" } else { "," }, String::from_utf8_lossy(key)));
+        if index > 0 {
+            out.text.push(',');
+        }
+        out.text += &String::from_utf8_lossy(key);
     }
     out.text.push(']');
     if batch.is_control_batch() {

@@ -27,15 +27,19 @@ pub(super) enum Decoder {
 
 /// Appends ` key: … payload: …`, with `prefix` in place of the first space.
 pub(super) fn print_contents(decoder: Decoder, record: &Record<'_>, mut prefix: &str, out: &mut String) {
-    let owned = |(key, payload): (Option<String>, Option<String>)| (key.map(Cow::Owned), payload.map(Cow::Owned));
     let (key, payload) = match decoder {
         Decoder::String => (record.key.map(utf8), record.value.map(utf8)),
-        Decoder::Coordinator(coordinator) => owned(coordinator_record(coordinator, record)),
+        Decoder::Coordinator(coordinator) => {
+            let (key, payload) = coordinator_record(coordinator, record);
+            (Some(Cow::Owned(key)), payload.map(Cow::Owned))
+        }
         Decoder::ClusterMetadata => {
             let skipped = |error| format!("Error at {}, skipping. {error}", record.offset);
-            owned((None, Some(metadata_record(&bytes(record.value)).unwrap_or_else(skipped))))
+            let payload = metadata_record(&bytes(record.value)).unwrap_or_else(skipped);
+            (None, Some(Cow::Owned(payload)))
         }
     };
+
     for (label, text) in [("key: ", key), ("payload: ", payload)] {
         if let Some(text) = text {
             out.extend([prefix, label, &text]);
@@ -44,7 +48,7 @@ pub(super) fn print_contents(decoder: Decoder, record: &Record<'_>, mut prefix: 
     }
 }
 
-/// Validating is several times faster than the lossy conversion, and most text is valid.
+/// Converts bytes to text. Validating is several times faster than the lossy conversion, and most text is valid.
 fn utf8(bytes: &[u8]) -> Cow<'_, str> {
     str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes), Cow::Borrowed)
 }
@@ -76,6 +80,8 @@ pub(super) fn control_record(record: &Record<'_>) -> String {
 fn metadata_record(value: &Bytes) -> Result<String, WireError> {
     let (_, version, _) = record_type(value)?;
     let (name, data) = MetadataRecord::decode(value)?.name_and_json(version);
+
+    // Kafka prints `TopicRecord` as `TOPIC_RECORD`.
     let mut constant = String::new();
     for character in name.chars() {
         if character.is_ascii_uppercase() && !constant.is_empty() {
@@ -86,17 +92,18 @@ fn metadata_record(value: &Bytes) -> Result<String, WireError> {
     Ok(format!(r#"{{"type":"{constant}","version":{version},"data":{data}}}"#))
 }
 
-/// Key and payload. As in Kafka, an error takes the place of the key.
-fn coordinator_record(coordinator: Coordinator, record: &Record<'_>) -> (Option<String>, Option<String>) {
+/// The record's key and payload as JSON. As in Kafka, an error takes the place of the key.
+fn coordinator_record(coordinator: Coordinator, record: &Record<'_>) -> (String, Option<String>) {
     let offset = record.offset;
     let key = bytes(record.key);
     let decoded = read_prefix(&key).and_then(|id| {
         let Some(mut record_type) = coordinator.record_type(id) else {
-            return Ok((Some(format!("Unknown record type {id} at offset {offset}, skipping.")), None));
+            return Ok((format!("Unknown record type {id} at offset {offset}, skipping."), None));
         };
         if (coordinator, id) == (Coordinator::Group, GROUP_METADATA) {
             record_type.value = group_metadata;
         }
+
         let key = format!(r#"{{"type":"{id}","data":{}}}"#, (record_type.key)(&key)?);
         let payload = match record.value.map(Bytes::copy_from_slice) {
             Some(value) => {
@@ -104,9 +111,9 @@ fn coordinator_record(coordinator: Coordinator, record: &Record<'_>) -> (Option<
             }
             None => "<DELETE>".to_owned(),
         };
-        Ok((Some(key), Some(payload)))
+        Ok((key, Some(payload)))
     });
-    decoded.unwrap_or_else(|error| (Some(format!("Error at offset {offset}, skipping. {error}")), None))
+    decoded.unwrap_or_else(|error| (format!("Error at offset {offset}, skipping. {error}"), None))
 }
 
 /// A classic group, with the subscriptions and assignments of consumers decoded in place of their base64.
@@ -117,6 +124,7 @@ fn group_metadata(value: &Bytes) -> Result<String, WireError> {
     if group.protocol_type != "consumer" {
         return Ok(json);
     }
+
     let mut decoded = String::new();
     let mut rest = json.as_str();
     for member in &group.members {

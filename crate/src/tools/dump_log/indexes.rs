@@ -20,13 +20,15 @@ pub(super) struct Index {
 }
 
 impl Index {
+    /// The absolute offset in an entry, whose relative offset is at the position `at`.
     fn offset(&self, entry: &[u8], at: usize) -> i64 {
         self.base_offset
             .wrapping_add(i32::from_be_bytes(field(entry, at)).into())
     }
 
-    /// The check by which a starting broker decides whether to rebuild the index. `offset_at` is the position of the
-    /// relative offset in an entry; what precedes it is a timestamp.
+    /// Checks the index as a starting broker does, to decide whether to rebuild it.
+    ///
+    /// `offset_at` is the position of the relative offset in an entry. What precedes it is a timestamp.
     fn check_sanity<const N: usize>(&mut self, offset_at: usize, out: &mut Output<'_, '_>) -> Result<(), Failure> {
         let entries = self.file.len / N as u64;
         let extra = self.file.len % N as u64;
@@ -41,6 +43,7 @@ impl Index {
                 return corrupt("the last offset is less than the base offset");
             }
         }
+
         if extra > 0 {
             return Err(self
                 .file
@@ -64,6 +67,7 @@ impl Index {
         if self.is_unused::<OFFSET_ENTRY_BYTES>()? {
             return out.line(format_args!("{} is empty.", self.file.path));
         }
+
         for slot in 0.. {
             let Some(entry) = self.file.entry::<OFFSET_ENTRY_BYTES>(slot)? else { break };
             let offset = self.offset(&entry, 0);
@@ -72,6 +76,7 @@ impl Index {
             if offset == self.base_offset && slot > 0 {
                 break;
             }
+
             let Some(log_offset) = self.log.batch(position.into())?.map(|batch| batch.last_offset()) else {
                 let why = format!("the entry points to position {position}, where the segment has no batch");
                 return Err(self.file.damage(slot * OFFSET_ENTRY_BYTES as u64, why));
@@ -94,6 +99,7 @@ impl Index {
         if self.is_unused::<TIME_ENTRY_BYTES>()? {
             return out.line(format_args!("{} is empty.", self.file.path));
         }
+
         let path = self.file.path.clone();
         let mut previous_timestamp = NO_TIMESTAMP;
         let mut previous_offset = i64::MIN;
@@ -105,6 +111,7 @@ impl Index {
             if offset == self.base_offset && slot > 0 {
                 break;
             }
+
             // Offsets ascend in an intact index, so one pass over the segment checks all entries.
             if offset < previous_offset {
                 position = 0;
@@ -124,6 +131,7 @@ impl Index {
                     out.note(Finding::TimestampOutOfOrder, &path, line)?;
                 }
             }
+
             if !options.verify_index_only {
                 out.line(format_args!("timestamp: {timestamp} offset: {offset}"))?;
             }
@@ -163,27 +171,27 @@ pub(super) fn dump_aborted_transactions(mut file: Input, out: &mut Output<'_, '_
         ))?;
         slot += 1;
     }
-    match slot * TXN_ENTRY_BYTES as u64 {
-        end if end < file.len => out.warn(Failure::describe(&file.path, end, "the file ends inside an entry")),
-        _ => Ok(()),
+
+    let end = slot * TXN_ENTRY_BYTES as u64;
+    if end < file.len {
+        out.warn(Failure::describe(&file.path, end, "the file ends inside an entry"))?;
     }
+    Ok(())
 }
 
 pub(super) fn dump_producer_snapshot(mut file: Input, out: &mut Output<'_, '_>) -> Result<(), Failure> {
     let bytes = file.read(0, u64::MAX)?;
     let Some(producers) = decode_producer_snapshot(bytes) else {
+        // The file begins with a version of two bytes, and a CRC of four that covers the rest.
         let stored = u32::from_be_bytes(field(bytes, 2));
-        return match bytes
-            .get(6..)
-            .map(crate::checksum::crc32c)
-            .filter(|computed| *computed != stored)
-        {
-            Some(computed) => out.warn(format_args!(
+        return match bytes.get(6..).map(crate::checksum::crc32c) {
+            Some(computed) if computed != stored => out.warn(format_args!(
                 "Snapshot is corrupt (CRC is no longer valid). Stored crc: {stored}. Computed crc: {computed}"
             )),
-            None => out.warn("Snapshot failed schema validation: unknown version or wrong length"),
+            _ => out.warn("Snapshot failed schema validation: unknown version or wrong length"),
         };
     };
+
     for (producer_id, state) in producers {
         out.print(format_args!(
             "producerId: {producer_id} producerEpoch: {} coordinatorEpoch: {} currentTxnFirstOffset: {} lastTimestamp: {}",

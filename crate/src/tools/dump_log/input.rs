@@ -4,7 +4,7 @@ use super::Failure;
 use crate::disk::{Disk, DiskError, Slice};
 use crate::record::{Batch, BatchError, LOG_OVERHEAD, MAGIC_VALUE_V2, MIN_RECORD_OVERHEAD};
 
-/// Small enough to stay in the processor's cache between the read and the checksum.
+/// The size of one read. It is small enough to stay in the processor's cache between the read and the checksum.
 const WINDOW_BYTES: u64 = 128 * 1024;
 const MAGIC_POSITION: usize = 16;
 
@@ -25,7 +25,7 @@ impl<D: Disk> Files for D {
 
 pub(super) struct Input {
     pub path: String,
-    /// May be lowered to ignore the rest of the file.
+    /// The file's length. It may be lowered to ignore the rest of the file.
     pub len: u64,
     contents: Slice,
     window: Vec<u8>,
@@ -44,14 +44,17 @@ impl Input {
         })
     }
 
-    /// Fewer than `len` bytes only at the end of the file.
+    /// Reads `len` bytes, or fewer at the end of the file.
     pub fn read(&mut self, position: u64, len: u64) -> Result<&[u8], Failure> {
         let left = self.len.saturating_sub(position);
         let len = len.min(left);
+
         let (bytes, start): (&[u8], u64) = match &self.contents {
             Slice::Bytes(bytes) => (bytes, 0),
             Slice::File(range) => {
-                if position < self.window_start || position + len > self.window_start + self.window.len() as u64 {
+                let is_in_window =
+                    position >= self.window_start && position + len <= self.window_start + self.window.len() as u64;
+                if !is_in_window {
                     self.window.resize(len.max(WINDOW_BYTES).min(left) as usize, 0);
                     self.window_start = position;
                     range.source.read_at(range.position + position, &mut self.window)?;
@@ -59,8 +62,10 @@ impl Input {
                 (&self.window, self.window_start)
             }
         };
+
+        let offset = position - start;
         Ok(bytes
-            .get((position - start) as usize..(position - start + len) as usize)
+            .get(offset as usize..(offset + len) as usize)
             .unwrap_or_default())
     }
 
@@ -74,14 +79,17 @@ impl Input {
         let Ok(header) = <[u8; MAGIC_POSITION + 2]>::try_from(self.read(position, MAGIC_POSITION as u64 + 2)?) else {
             return Ok(None);
         };
+
         let length = i32::from_be_bytes(field(&header, 8));
         if length < MIN_RECORD_OVERHEAD {
             return Err(self.damage(position, BatchError::SizeBelowMinimum { size: length }));
         }
+
         let size = length as u64 + LOG_OVERHEAD as u64;
         if position + size > self.len {
             return Ok(None);
         }
+
         match header[MAGIC_POSITION] as i8 {
             MAGIC_VALUE_V2 if size >= crate::record::RECORD_BATCH_OVERHEAD as u64 => {
                 Ok(Batch::new(self.read(position, size)?).ok())

@@ -23,7 +23,7 @@ pub use input::Files;
 pub use options::flags;
 pub use output::{Sink, Stream};
 
-/// Those that `dump_file` reads.
+/// The extensions of the files that `dump_file` reads.
 const EXTENSIONS: [&str; 6] = ["log", "checkpoint", "index", "timeindex", "txnindex", "snapshot"];
 
 /// Why a file was not dumped to its end.
@@ -58,9 +58,10 @@ pub fn run(arguments: &[String], files: &mut dyn Files, sink: &mut Sink<'_>) -> 
     })
 }
 
-/// As [`run`], but returns an error in the arguments instead of printing it.
+/// Runs the tool like [`run`], but returns an error in the arguments instead of printing it.
 pub(crate) fn try_run(arguments: &[String], files: &mut dyn Files, sink: &mut Sink<'_>) -> Result<i32, Message> {
     let given = options::parse(arguments)?;
+
     let mut out = Output::new(sink);
     // The only failure that is left here is a sink that has had enough.
     let _ = if given.has("help") {
@@ -72,7 +73,7 @@ pub(crate) fn try_run(arguments: &[String], files: &mut dyn Files, sink: &mut Si
     } else {
         dump_all(&Options::of(&given)?, files, &mut out)
     };
-    Ok(i32::from(out.has_failed))
+    Ok(if out.has_failed { 1 } else { 0 })
 }
 
 /// Whether the tool reads a file of this name. It ignores any other.
@@ -95,6 +96,7 @@ fn dump_file(path: &str, options: &Options, files: &mut dyn Files, out: &mut Out
     let (stem, extension) = path.rsplit_once('.').unwrap_or((path, ""));
     let name = file_name(stem);
     let base_offset = name.split('.').next().and_then(|digits| digits.parse::<i64>().ok());
+
     let index = |files: &mut dyn Files| {
         let misnamed =
             || Failure::Error(format!("{path}: an index must be named after the base offset of its segment"));
@@ -102,20 +104,22 @@ fn dump_file(path: &str, options: &Options, files: &mut dyn Files, out: &mut Out
         let base_offset = base_offset.ok_or_else(misnamed)?;
         Ok::<_, Failure>(Index { file, log: Input::open(files, &format!("{stem}.log"))?, base_offset })
     };
+
     match extension {
-        "log" | "checkpoint" => {
+        "log" => {
             let file = Input::open(files, path)?;
-            let snapshot_id = name
-                .split_once('-')
-                .map(|(offset, epoch)| (offset.parse::<i64>(), epoch.parse::<i32>()));
-            match (extension, base_offset, snapshot_id) {
-                ("log", Some(offset), _) => out.line(format_args!("Log starting offset: {offset}"))?,
-                ("checkpoint", _, Some((Ok(offset), Ok(epoch)))) => {
-                    out.line(format_args!("Snapshot end offset: {offset}, epoch: {epoch}"))?;
-                }
-                ("checkpoint", ..) if name == "bootstrap" => out.line(format_args!("KRaft bootstrap snapshot"))?,
-                // Kafka fails on a renamed file. Its batches are still readable.
-                _ => {}
+            // Kafka fails on a renamed file. Its batches are still readable.
+            if let Some(offset) = base_offset {
+                out.line(format_args!("Log starting offset: {offset}"))?;
+            }
+            batches::dump(file, options, out)
+        }
+        "checkpoint" => {
+            let file = Input::open(files, path)?;
+            if let Some((offset, epoch)) = snapshot_id(name) {
+                out.line(format_args!("Snapshot end offset: {offset}, epoch: {epoch}"))?;
+            } else if name == "bootstrap" {
+                out.line(format_args!("KRaft bootstrap snapshot"))?;
             }
             batches::dump(file, options, out)
         }
@@ -131,6 +135,12 @@ fn dump_file(path: &str, options: &Options, files: &mut dyn Files, out: &mut Out
              file. For a partition directory, pass DIR/*.log"
         )),
     }
+}
+
+/// The end offset and the epoch in the name of a metadata snapshot.
+fn snapshot_id(name: &str) -> Option<(i64, i32)> {
+    let (offset, epoch) = name.split_once('-')?;
+    Some((offset.parse().ok()?, epoch.parse().ok()?))
 }
 
 fn file_name(path: &str) -> &str {

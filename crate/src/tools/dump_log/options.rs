@@ -30,7 +30,7 @@ pub(super) const USAGE: Usage = Usage {
     unsupported: &["remote-log-metadata-decoder"],
 };
 
-/// Of several, Kafka uses the first in this order.
+/// The flags that choose a decoder. If several are given, Kafka uses the first in this order.
 const DECODERS: [(&str, Decoder); 7] = [
     ("offsets-decoder", Decoder::Coordinator(Coordinator::Group)),
     ("transaction-log-decoder", Decoder::Coordinator(Coordinator::Transaction)),
@@ -48,26 +48,25 @@ pub fn flags() -> Vec<String> {
 
 /// Parses the arguments, with each plain path as one more `--files`.
 pub(super) fn parse(arguments: &[String]) -> Result<options::Options, Message> {
-    let mut is_value = false;
-    let arguments = arguments.iter().map(|argument| {
+    let mut with_flags = Vec::new();
+    let mut expects_value = false;
+    for argument in arguments {
         let name = argument.trim_start_matches('-');
         let is_flag = name != argument;
-        let takes_value = is_flag
-            && USAGE
-                .flags
-                .iter()
-                .any(|flag| flag.0.starts_with(name) && !flag.1.is_empty());
-        let follows_flag = std::mem::replace(&mut is_value, takes_value);
-        if is_flag || follows_flag { argument.clone() } else { format!("--files={argument}") }
-    });
-    options::Options::parse(&USAGE, &arguments.collect::<Vec<_>>())
+        with_flags.push(if is_flag || expects_value { argument.clone() } else { format!("--files={argument}") });
+
+        let takes_value = |Flag(flag, value, _): &Flag| flag.starts_with(name) && !value.is_empty();
+        expects_value = is_flag && USAGE.flags.iter().any(takes_value);
+    }
+
+    options::Options::parse(&USAGE, &with_flags)
 }
 
 #[derive(Debug)]
 pub(super) struct Options {
     pub files: Vec<String>,
     pub deep_iteration: bool,
-    /// `None` prints no keys and values.
+    /// The decoder of keys and values. Without one, they are not printed.
     pub decoder: Option<Decoder>,
     pub skip_record_metadata: bool,
     pub verify_index_only: bool,
@@ -82,12 +81,14 @@ impl Options {
                 return Err(message!("tool-unsupported-decoder", flag, class, supported = STRING_DECODER));
             }
         }
+
         given.required("files").map_err(Message::verbatim)?;
         let files = given.values("files").into_iter().flat_map(|list| list.split(','));
         let decoder = DECODERS
             .into_iter()
             .find(|(flag, _)| given.has(flag))
             .map(|(_, decoder)| decoder);
+
         Ok(Options {
             files: files.filter(|path| !path.is_empty()).map(str::to_owned).collect(),
             deep_iteration: given.has("deep-iteration") || decoder.is_some(),

@@ -49,10 +49,10 @@ const KNOWN_METADATA_LEVELS: std::ops::RangeInclusive<i16> = 7..=31;
 
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
-    match options
+    let subcommand = options
         .subcommand
-        .ok_or("Missing command: describe, upgrade, downgrade or disable")?
-    {
+        .ok_or("Missing command: describe, upgrade, downgrade or disable")?;
+    match subcommand {
         "describe" => describe(options, admin),
         verb => update::update(verb, options, admin),
     }
@@ -63,6 +63,7 @@ fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     if let Some(id @ ..0) = node_id {
         return Err(format!("Invalid node id {id}: must be non-negative.").into());
     }
+
     let response = admin.call("describeFeatures", |attempt| {
         let broker = node_id.map(|id| attempt.broker(id)).transpose()?;
         let request = ApiVersionsRequest {
@@ -75,8 +76,10 @@ fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         Ok(response)
     });
     let response = rethrow(response, |exception| Stop::error(java::to_string(&exception)))?;
+
     let epoch = response.finalized_features_epoch;
     let epoch = if epoch < 0 { "-".to_owned() } else { epoch.to_string() };
+
     let mut lines = BTreeSet::new();
     for feature in &response.supported_features {
         let name = &feature.name;
@@ -91,7 +94,9 @@ fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
              FinalizedVersionLevel: {finalized:15}  Epoch: {epoch}"
         ));
     }
-    lines.iter().for_each(|line| admin.console.println(line));
+    for line in &lines {
+        admin.console.println(line);
+    }
     Ok(())
 }
 

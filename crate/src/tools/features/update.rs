@@ -7,7 +7,7 @@ use crate::wire::messages::administration::update_features::{
     FeatureUpdateKey, UpdateFeaturesRequest, UpdateFeaturesResponse,
 };
 
-/// FeatureUpdate.UpgradeType.
+// The ids of Kafka's FeatureUpdate.UpgradeType.
 const UPGRADE: i8 = 1;
 const SAFE_DOWNGRADE: i8 = 2;
 const UNSAFE_DOWNGRADE: i8 = 3;
@@ -21,33 +21,42 @@ pub fn update(verb: &str, options: &Options, admin: &mut Admin<'_>) -> Step<()> 
         check(response.error_code, response.error_message.as_deref())?;
         Ok(response.results)
     }))?;
+
     let (success, failure) = if validate_only { ("can be", "Can not") } else { ("was", "Could not") };
     let mut failures = 0;
     for FeatureUpdateKey { feature, max_version_level, .. } in &updates {
-        let outcome = results.as_ref().map_err(Clone::clone).and_then(|results| {
-            let own = results.iter().find(|entry| entry.feature == *feature);
-            own.map_or(Ok(()), |entry| result(entry.error_code, entry.error_message.as_deref()))
-        });
-        failures += usize::from(outcome.is_err());
+        let outcome = match &results {
+            Ok(results) => match results.iter().find(|entry| entry.feature == *feature) {
+                Some(entry) => result(entry.error_code, entry.error_message.as_deref()),
+                None => Ok(()),
+            },
+            Err(exception) => Err(exception.clone()),
+        };
+        if outcome.is_err() {
+            failures += 1;
+        }
+
         let level = if verb == "disable" { String::new() } else { format!(" to {max_version_level}") };
         admin.console.println(match outcome {
             Ok(()) => format!("{feature} {success} {verb}d{level}."),
             Err(exception) => format!("{failure} {verb} {feature}{level}. {}", exception.message),
         });
     }
+
     if failures > 0 {
         return Err(Stop::error(format!("{failures} out of {} operation(s) failed.", updates.len())));
     }
     Ok(())
 }
 
-/// Sorted by name.
+/// The updates that the `--feature` flags request, sorted by name.
 fn updates(verb: &str, options: &Options) -> Result<Vec<FeatureUpdateKey>, String> {
     let upgrade_type = match verb {
         "upgrade" => UPGRADE,
         _ if options.has("unsafe") => UNSAFE_DOWNGRADE,
         _ => SAFE_DOWNGRADE,
     };
+
     let mut updates: Vec<FeatureUpdateKey> = Vec::new();
     for argument in options.values("feature") {
         let (name, max_version_level) = if verb == "disable" { (argument, 0) } else { name_and_level(argument)? };
@@ -59,12 +68,14 @@ fn updates(verb: &str, options: &Options) -> Result<Vec<FeatureUpdateKey>, Strin
                         maxVersionLevel:0 is < 1."
                 .into());
         }
+
         let Err(index) = updates.binary_search_by(|update| update.feature.as_str().cmp(name)) else {
             return Err(format!("Feature {name} was specified more than once."));
         };
         let feature = name.to_owned();
         updates.insert(index, FeatureUpdateKey { feature, max_version_level, upgrade_type, ..Default::default() });
     }
+
     if updates.is_empty() { Err(format!("You must specify at least one feature to {verb}")) } else { Ok(updates) }
 }
 
@@ -74,10 +85,8 @@ fn name_and_level(argument: &str) -> Result<(&str, i16), String> {
         .split_once('=')
         .ok_or_else(|| invalid("equals sign not found"))?;
     let level = level.trim();
-    Ok((
-        name.trim(),
-        level
-            .parse()
-            .map_err(|_| invalid(&format!("unable to parse {level} as a short")))?,
-    ))
+    let level = level
+        .parse()
+        .map_err(|_| invalid(&format!("unable to parse {level} as a short")))?;
+    Ok((name.trim(), level))
 }

@@ -62,13 +62,11 @@ impl Arguments {
                     continue;
                 }
             };
+
             while let Some(letter) = letters.next() {
                 if WITH_VALUE.contains(letter) {
-                    let value = if letters.as_str().is_empty() {
-                        args.next().map(String::as_str)
-                    } else {
-                        Some(letters.as_str())
-                    };
+                    let attached = letters.as_str();
+                    let value = if attached.is_empty() { args.next().map(String::as_str) } else { Some(attached) };
                     let value = value.ok_or_else(|| unknown(message!("kcat-needs-value", letter)))?;
                     parsed.options.push((letter, value.to_owned()));
                     break;
@@ -114,10 +112,10 @@ impl Arguments {
 
     /// How many records to produce or consume at most.
     pub fn count(&self) -> Step<u64> {
-        Ok(self
-            .number('c')?
-            .filter(|count| *count > 0)
-            .map_or(u64::MAX, |count| count.unsigned_abs().into()))
+        Ok(match self.number('c')? {
+            Some(count @ 1..) => count.unsigned_abs().into(),
+            _ => u64::MAX,
+        })
     }
 
     /// The value with its escape sequences replaced.
@@ -162,7 +160,7 @@ pub fn flags() -> Vec<String> {
         .collect()
 }
 
-/// Includes standard input, which selects the mode if none is given.
+/// The files that a producer reads. They include standard input, which selects the mode if none is given.
 pub fn files(args: &[String]) -> Vec<(FileKind, String)> {
     let mut files = Vec::new();
     if let Ok(arguments) = Arguments::parse(args)
@@ -174,7 +172,7 @@ pub fn files(args: &[String]) -> Vec<(FileKind, String)> {
     files
 }
 
-/// Whether it reads lines from a terminal.
+/// Whether kcat reads lines from a terminal with these arguments.
 pub fn reads_input(args: &[String]) -> bool {
     Arguments::parse(args).is_ok_and(|given| given.mode() == Some(Mode::Produce) && given.operands.is_empty())
 }

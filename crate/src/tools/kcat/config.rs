@@ -13,6 +13,7 @@ const SAME: &str = "acks allow.auto.create.topics auto.commit.interval.ms auto.o
     isolation.level linger.ms max.in.flight.requests.per.connection max.partition.fetch.bytes max.poll.interval.ms \
     metadata.max.age.ms partitioner request.timeout.ms retries retry.backoff.ms security.protocol session.timeout.ms";
 
+/// librdkafka's name of a property, and the Java client's.
 const RENAMED: [(&str, &str); 9] = [
     ("compression.codec", "compression.type"),
     ("fetch.message.max.bytes", "max.partition.fetch.bytes"),
@@ -32,13 +33,15 @@ pub fn properties(arguments: &Arguments, environment: &Environment) -> Step<Prop
             config.insert(key.into(), value.into());
         }
     }
+
     for pair in arguments.values('X') {
         let Some((name, value)) = pair.split_once('=') else {
             let text = format!("% Expected -X property=value, not {pair}, use -X list to display available properties");
             return Err(Stop::Error(with_advice(&text, message!("kcat-no-property-list", properties = SAME))));
         };
+
         let key = name.strip_prefix("topic.").unwrap_or(name);
-        let key = match RENAMED.iter().find(|(own, _)| *own == key) {
+        let key = match RENAMED.iter().find(|(librdkafka, _)| *librdkafka == key) {
             Some((_, java)) => java,
             None if SAME.split(' ').any(|same| same == key) => key,
             None => {
@@ -46,6 +49,7 @@ pub fn properties(arguments: &Arguments, environment: &Environment) -> Step<Prop
                 return Err(Stop::Error(with_advice(&text, message!("kcat-only-common-properties"))));
             }
         };
+
         let value = match (key, value) {
             ("auto.offset.reset", "smallest" | "beginning") => "earliest",
             ("auto.offset.reset", "largest" | "end") => "latest",
@@ -55,15 +59,17 @@ pub fn properties(arguments: &Arguments, environment: &Environment) -> Step<Prop
         };
         config.insert(key.into(), value.into());
     }
+
     if let Some(codec) = config.get("compression.type")
         && !["none", "gzip", "snappy", "lz4", "zstd"].contains(&codec.as_str())
     {
         return Err(invalid("compression.codec", codec));
     }
+
     let given = config
         .get("bootstrap.servers")
         .ok_or_else(|| missing("-b <broker,..>"))?;
-    let with_port = |one: &str| if one.contains(':') { one.to_owned() } else { format!("{one}:9092") };
+    let with_port = |host: &str| if host.contains(':') { host.to_owned() } else { format!("{host}:9092") };
     let given = given.split(',').map(with_port).collect::<Vec<_>>().join(",");
     config.insert("bootstrap.servers".into(), environment.bootstrap.clone().unwrap_or(given));
     set_default(&mut config, "client.id", "rdkafka");

@@ -30,6 +30,23 @@ enum Start {
     Time(i64),
 }
 
+impl Start {
+    fn parse(text: &str) -> Step<Start> {
+        let start = match text {
+            "stored" => Some(Start::Stored),
+            "beginning" => Some(Start::Beginning),
+            "end" => Some(Start::BeforeEnd(0)),
+            _ if let Some(time) = text.strip_prefix("s@") => time.parse().ok().map(Start::Time),
+            _ => match text.parse::<i64>() {
+                Ok(count @ ..0) => Some(Start::BeforeEnd(count.saturating_neg())),
+                Ok(offset) => Some(Start::Offset(offset)),
+                Err(_) => None,
+            },
+        };
+        start.ok_or_else(|| error(format!("-o {text} is not supported here; see kcat -h")))
+    }
+}
+
 #[derive(Debug, Clone)]
 struct Assigned {
     partition: TopicPartition,
@@ -37,14 +54,14 @@ struct Assigned {
     end: i64,
     /// The offset in the last "Reached end" line.
     reported: Option<i64>,
-    /// The last poll returned records of it.
+    /// Whether the last poll returned records of this partition.
     has_records: bool,
 }
 
 #[derive(Debug, Clone)]
 pub struct Consumer {
     arguments: Arguments,
-    /// Gets `metadata`, before the client starts.
+    /// The script that fetches `metadata`, before the client starts.
     lookup: Option<Box<Script>>,
     metadata: MetadataResponse,
     pub client: Embedded,
@@ -55,6 +72,7 @@ pub struct Consumer {
     assigned: Vec<Assigned>,
     /// The calls to make before the next poll, one at a time and the last one first.
     planned: Vec<Command>,
+    /// The planned call that has no reply yet.
     current: Option<(CallId, Command)>,
     /// The end of the "rebalanced" line, which waits for the member id.
     rebalance: String,
@@ -79,41 +97,36 @@ impl Consumer {
             let message = "Error: file/topic list only allowed in producer(-P)/kafkaconsumer(-G) mode";
             return Err(Stop::error(message.to_owned()));
         }
-        let offset = arguments
-            .value('o')
-            .unwrap_or(if is_member { "stored" } else { "beginning" });
-        let start = match (offset, offset.strip_prefix("s@").unwrap_or(offset).parse::<i64>()) {
-            ("stored", _) => Start::Stored,
-            ("beginning", _) => Start::Beginning,
-            ("end", _) => Start::BeforeEnd(0),
-            (_, Ok(time)) if offset.starts_with('s') => Start::Time(time),
-            (_, Ok(count @ ..0)) => Start::BeforeEnd(count.saturating_neg()),
-            (_, Ok(offset)) => Start::Offset(offset),
-            _ => return Err(error(format!("-o {offset} is not supported here; see kcat -h"))),
-        };
+
+        let default_start = if is_member { "stored" } else { "beginning" };
+        let start = Start::parse(arguments.value('o').unwrap_or(default_start))?;
         let group = config.get("group.id").cloned();
         if matches!(start, Start::Stored) && group.is_none() {
             let partition = arguments.partition()?.unwrap_or(0);
             return Err(error(format!("Failed to start consuming topic {topic} [{partition}]: {INVALID_ARGUMENT}")));
         }
+
         if !is_member && !matches!(start, Start::Stored) {
             set_default(&mut config, "enable.auto.commit", "false");
         }
         set_default(&mut config, "isolation.level", "read_committed");
         set_default(&mut config, "allow.auto.create.topics", "false");
+
         // An invalid format is an error even if there are no records.
         format::text(&arguments, &blank_record())?;
         let settings = ConsumerSettings::parse(&config).map_err(error)?;
         let client = Embedded::consumer("kcat", settings, environment.seed);
+
         let mut connection = Properties::new();
         for key in ["bootstrap.servers", "client.id"] {
             set_default(&mut connection, key, config.get(key).map_or("", String::as_str));
         }
+
         Ok(Consumer {
             lookup: Some(metadata::script(metadata::fetch, args, connection, environment)?),
             metadata: MetadataResponse::default(),
             client,
-            group: group.filter(|_| is_member),
+            group: if is_member { group } else { None },
             topics,
             start,
             records_left: arguments.count()?,
@@ -128,7 +141,7 @@ impl Consumer {
         })
     }
 
-    /// `connections` are the open ones. The lookup's are closed when it ends.
+    /// Handles one input. `connections` are the open ones, which are closed when the lookup ends.
     pub fn handle(
         &mut self,
         at: At,
@@ -140,7 +153,8 @@ impl Consumer {
         match (input, &mut self.lookup) {
             (Input::Command(_, Command::Console(ConsoleInput::Interrupt)), _) => {
                 self.is_done = true;
-                if self.lookup.is_some() || self.group.is_none() && !matches!(self.start, Start::Stored) {
+                let has_offsets_to_commit = self.group.is_some() || matches!(self.start, Start::Stored);
+                if self.lookup.is_some() || !has_offsets_to_commit {
                     console.exit(0);
                     return Ok(());
                 }
@@ -148,26 +162,33 @@ impl Consumer {
             (input, Some(lookup)) => {
                 lookup.handle(at, input, console, out);
                 let Some(metadata) = lookup.last_result::<MetadataResponse>() else { return Ok(()) };
+
+                // The lookup has ended, but the tool continues.
                 console.take_exit();
                 self.metadata = metadata.clone();
                 self.lookup = None;
-                connections
-                    .iter()
-                    .for_each(|conn| Outbox::new(at, out).emit(EffectKind::Close(*conn)));
+                for conn in connections {
+                    Outbox::new(at, out).emit(EffectKind::Close(*conn));
+                }
                 self.subscribe(console)?;
             }
             (Input::Command(..), None) => {}
             (input, None) => self.client.handle(at, input, out),
         }
+
         loop {
             while let Some((call, reply)) = self.client.next_reply(at, out) {
                 self.on_reply(call, reply, console)?;
             }
             if self.current.is_some() {
                 return Ok(());
-            } else if let Some(command) = self.planned.pop() {
+            }
+
+            if let Some(command) = self.planned.pop() {
                 let call = self.client.call(command.clone());
-                self.current = (!matches!(command, Command::ListenerReturned)).then_some((call, command));
+                if !matches!(command, Command::ListenerReturned) {
+                    self.current = Some((call, command));
+                }
             } else if self.is_done && self.closing.is_none() {
                 self.closing = Some(self.client.call(Command::Close { timeout: CLOSE_TIMEOUT }));
             } else if !self.is_done && !self.is_polling {
@@ -193,6 +214,7 @@ impl Consumer {
             self.arguments
                 .inform(console, "Waiting for group rebalance".to_owned());
         }
+
         let wanted = self.arguments.partition()?;
         let mut partitions = Vec::new();
         for topic in &self.topics {
@@ -204,6 +226,7 @@ impl Consumer {
                     None => format!("Topic {topic} error: {why}"),
                 }));
             }
+
             if let Some(index) = wanted.filter(|index| !(0..=last).contains(index)) {
                 return Err(error(format!(
                     "Topic {topic} (with partitions 0..{last}): partition {index} does not exist"
@@ -213,6 +236,7 @@ impl Consumer {
                 partitions.push(TopicPartition { topic: topic.clone(), partition });
             }
         }
+
         if self.group.is_some() {
             self.planned
                 .push(Command::Subscribe { to: SubscribeTo::Topics(self.topics.clone()), listener: true });
@@ -229,6 +253,7 @@ impl Consumer {
             .current
             .take_if(|(current, _)| *current == call)
             .map(|(_, command)| command);
+
         match (command, reply) {
             (_, Reply::Rebalance { event, partitions }) => self.on_rebalance(event, partitions),
             _ if self.closing == Some(call) => console.exit(0),
@@ -266,10 +291,11 @@ impl Consumer {
     fn on_rebalance(&mut self, event: RebalanceEvent, partitions: Vec<TopicPartition>) {
         let names: Vec<_> = partitions
             .iter()
-            .map(|one| format!("{} [{}]", one.topic, one.partition))
+            .map(|TopicPartition { topic, partition }| format!("{topic} [{partition}]"))
             .collect();
         let is_assigned = event == RebalanceEvent::Assigned;
         self.rebalance = format!("{}: {}", if is_assigned { "assigned" } else { "revoked" }, names.join(", "));
+
         self.assigned.clear();
         self.planned = vec![Command::ListenerReturned];
         if is_assigned && !partitions.is_empty() {
@@ -306,7 +332,6 @@ impl Consumer {
     fn print(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch], console: &mut Console) -> Step<()> {
         let mut text = Vec::new();
         for record in records {
-            let TopicPartition { topic, partition } = &record.partition;
             if self.records_left == 0 {
                 // Closing commits the positions, which must not pass records that were not printed. The seek to the
                 // lowest offset is planned first, so it is made last.
@@ -315,21 +340,19 @@ impl Consumer {
                 continue;
             }
             self.records_left -= 1;
-            text.append(&mut if self.arguments.has('J') {
-                let entry = self
-                    .partitions_of(topic)
-                    .iter()
-                    .find(|entry| entry.partition_index == *partition);
-                format::json(&self.arguments, record, batches, entry.map_or(-1, |entry| entry.leader_id))
-            } else {
-                format::text(&self.arguments, record)?
-            });
+            text.append(&mut self.format(record, batches)?);
         }
+
         if !text.is_empty() {
             console.write(text);
         }
+
         self.is_done |= self.records_left == 0;
-        for assigned in self.assigned.iter_mut().rev().filter(|_| !self.is_done) {
+        if self.is_done {
+            return Ok(());
+        }
+
+        for assigned in self.assigned.iter_mut().rev() {
             assigned.has_records = records.iter().any(|record| record.partition == assigned.partition);
             self.planned
                 .push(Command::Position { partition: assigned.partition.clone() });
@@ -337,7 +360,21 @@ impl Consumer {
         Ok(())
     }
 
-    /// Past its first end offset, a partition is at its end when a poll returns none of its records.
+    fn format(&self, record: &ConsumerRecord, batches: &[FetchedBatch]) -> Step<Vec<u8>> {
+        if !self.arguments.has('J') {
+            return format::text(&self.arguments, record);
+        }
+
+        let TopicPartition { topic, partition } = &record.partition;
+        let entry = self
+            .partitions_of(topic)
+            .iter()
+            .find(|entry| entry.partition_index == *partition);
+        Ok(format::json(&self.arguments, record, batches, entry.map_or(-1, |entry| entry.leader_id)))
+    }
+
+    /// Prints "Reached end", once for each offset. Past its first end offset, a partition is at its end when a poll
+    /// returns none of its records.
     fn report_end(&mut self, partition: &TopicPartition, offset: i64, console: &mut Console) {
         let exits = self.arguments.has('e');
         let Some(assigned) = self
@@ -347,10 +384,13 @@ impl Consumer {
         else {
             return;
         };
-        let is_at_end = offset == assigned.end || offset > assigned.end && (exits || !assigned.has_records);
-        if self.is_done || !is_at_end || assigned.reported.replace(offset) == Some(offset) {
+
+        let is_at_end = offset == assigned.end || (offset > assigned.end && (exits || !assigned.has_records));
+        if self.is_done || !is_at_end || assigned.reported == Some(offset) {
             return;
         }
+        assigned.reported = Some(offset);
+
         self.is_done = exits && self.assigned.iter().all(|assigned| assigned.reported.is_some());
         let TopicPartition { topic, partition } = partition;
         let suffix = if self.is_done { ": exiting" } else { "" };

@@ -13,10 +13,12 @@ pub fn text(arguments: &Arguments, record: &ConsumerRecord) -> Step<Vec<u8>> {
     };
     let key = record.key.as_deref();
     let value = record.value.as_deref();
+
     let Some(mut format) = arguments.value('f') else {
         let key = arguments.bytes('K').map(|delimiter| [shown(key), delimiter].concat());
         return Ok([key.unwrap_or_default(), shown(value), delimiter(arguments)].concat());
     };
+
     let number = |number: i64| number.to_string().into_bytes();
     let size = |bytes: Option<&[u8]>| number(bytes.map_or(-1, |bytes| bytes.len() as i64));
     let mut out = Vec::new();
@@ -39,6 +41,7 @@ pub fn text(arguments: &Arguments, record: &ConsumerRecord) -> Step<Vec<u8>> {
         });
         format = rest.as_str();
     }
+
     out.append(&mut unescape(format));
     Ok(out)
 }
@@ -50,6 +53,7 @@ fn headers(record: &ConsumerRecord) -> Vec<u8> {
             out.extend_from_slice(part);
         }
     }
+    // The last header has no comma after it.
     out.pop();
     out
 }
@@ -61,11 +65,15 @@ pub fn json(arguments: &Arguments, record: &ConsumerRecord, batches: &[FetchedBa
         r#"{{"topic":"{}","partition":{},"offset":{offset},"tstype":"{kind}","ts":{timestamp},"broker":{broker}"#,
         partition.topic, partition.partition
     );
+
     for (index, (name, value)) in record.headers.iter().enumerate() {
         json += if index == 0 { r#","headers":["# } else { "," };
         json += &format!("{},{}", json_string(Some(name.as_bytes())), json_string(value.as_deref()));
     }
-    json += if record.headers.is_empty() { "" } else { "]" };
+    if !record.headers.is_empty() {
+        json.push(']');
+    }
+
     let key = json_string(record.key.as_deref());
     let value = json_string(record.value.as_deref());
     [format!(r#"{json},"key":{key},"payload":{value}}}"#).into_bytes(), delimiter(arguments)].concat()

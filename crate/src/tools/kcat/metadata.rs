@@ -8,9 +8,10 @@ use crate::node::TopicPartition;
 use crate::tools::admin::{Admin, Main, PartitionResults, Script};
 use crate::tools::console::{Invocation, Properties, Step, rethrow};
 use crate::tools::options::Options;
+use crate::tools::table::join;
 use crate::tools::{Environment, get_offsets};
 use crate::wire::ErrorCode;
-use crate::wire::messages::metadata::MetadataResponse;
+use crate::wire::messages::metadata::{MetadataResponse, MetadataResponsePartition, MetadataResponseTopic};
 
 const TIMEOUT_MS: u64 = 5000;
 
@@ -24,6 +25,7 @@ pub fn script(main: Main, args: &[String], mut config: Properties, mut environme
         config.remove("allow.auto.create.topics");
     }
     AdminConfig::parse(&config).map_err(error)?;
+
     let bootstrap = config.get("bootstrap.servers").map_or("", String::as_str);
     let flags = [format!("--bootstrap-server={bootstrap}"), "--command-config=-X".to_owned()];
     let options = Options::parse(&get_offsets::USAGE, &flags)?;
@@ -54,11 +56,32 @@ pub fn error_text(code: ErrorCode) -> String {
 pub fn list(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let arguments = Arguments::parse(&invocation.args)?;
     let query = arguments.value('t');
-    let is_json = arguments.has('J');
-    let MetadataResponse { brokers, topics, controller_id, .. } = request(admin, query)?;
-    // Both formats are built, and one is printed.
+    let metadata = request(admin, query)?;
+
+    let listing = if arguments.has('J') { json_listing(&metadata, query) } else { text_listing(&metadata, query) };
+    admin.console.write(listing.into_bytes());
+    Ok(())
+}
+
+/// A topic's partitions, in the order of their indices.
+fn sorted_partitions(topic: &MetadataResponseTopic) -> impl Iterator<Item = (usize, &MetadataResponsePartition)> {
+    (0..topic.partitions.len()).filter_map(|index| {
+        let entry = topic
+            .partitions
+            .iter()
+            .find(|entry| entry.partition_index as usize == index)?;
+        Some((index, entry))
+    })
+}
+
+fn text_listing(metadata: &MetadataResponse, query: Option<&str>) -> String {
+    let MetadataResponse { brokers, topics, controller_id, .. } = metadata;
+    let error_suffix = |code: i16, prefix: &str| match code {
+        0 => String::new(),
+        _ => format!("{prefix}{}", error_text(ErrorCode(code))),
+    };
+
     let mut text = String::new();
-    let mut json = String::new();
     for (index, broker) in brokers.iter().enumerate() {
         let id = broker.node_id;
         let address = format!("{}:{}", broker.host, broker.port);
@@ -66,43 +89,60 @@ pub fn list(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
             let name = query.unwrap_or("all topics");
             let count = brokers.len();
             text += &format!("Metadata for {name} (from broker {id}: {address}/{id}):\n {count} brokers:\n");
+        }
+        let role = if id == *controller_id { " (controller)" } else { "" };
+        text += &format!("  broker {id} at {address}{role}\n");
+    }
+
+    text += &format!(" {} topics:\n", topics.len());
+    for topic in topics {
+        let name = topic.name.as_deref().unwrap_or_default();
+        let error = error_suffix(topic.error_code, " ");
+        text += &format!("  topic \"{name}\" with {} partitions:{error}\n", topic.partitions.len());
+
+        for (index, entry) in sorted_partitions(topic) {
+            let leader = entry.leader_id;
+            let replicas = join(&entry.replica_nodes, ",");
+            let isrs = join(&entry.isr_nodes, ",");
+            let error = error_suffix(entry.error_code, ", ");
+            text += &format!("    partition {index}, leader {leader}, replicas: {replicas}, isrs: {isrs}{error}\n");
+        }
+    }
+    text
+}
+
+fn json_listing(metadata: &MetadataResponse, query: Option<&str>) -> String {
+    let MetadataResponse { brokers, topics, controller_id, .. } = metadata;
+    let error_field = |code: i16| match code {
+        0 => String::new(),
+        _ => format!(r#""error":"{}","#, error_text(ErrorCode(code))),
+    };
+    let id_objects = |ids: &[i32]| join(ids.iter().map(|id| format!(r#"{{"id":{id}}}"#)), ",");
+
+    let mut json = String::new();
+    for (index, broker) in brokers.iter().enumerate() {
+        let id = broker.node_id;
+        let address = format!("{}:{}", broker.host, broker.port);
+        if index == 0 {
             json += &format!(
                 r#"{{"originating_broker":{{"id":{id},"name":"{address}/{id}"}},"query":{{"topic":{}}},"controllerid":{controller_id},"brokers":["#,
                 json_string(Some(query.unwrap_or("*").as_bytes()))
             );
         }
-        text += &format!("  broker {id} at {address}{}\n", if id == controller_id { " (controller)" } else { "" });
         json += &format!(r#"{}{{"id":{id},"name":"{address}"}}"#, comma(index));
     }
-    text += &format!(" {} topics:\n", topics.len());
+
     json += r#"],"topics":["#;
-    let failure = |code: i16, prefix: &str| match (code, is_json) {
-        (0, _) => String::new(),
-        (_, true) => format!(r#""error":"{}","#, error_text(ErrorCode(code))),
-        (_, false) => format!("{prefix}{}", error_text(ErrorCode(code))),
-    };
-    let ids = |ids: &[i32]| {
-        let id = |id: &i32| if is_json { format!(r#"{{"id":{id}}}"#) } else { id.to_string() };
-        ids.iter().map(id).collect::<Vec<_>>().join(",")
-    };
     for (index, topic) in topics.iter().enumerate() {
-        let name = topic.name.as_deref().unwrap_or_default();
-        let error = failure(topic.error_code, " ");
-        text += &format!("  topic \"{name}\" with {} partitions:{error}\n", topic.partitions.len());
-        json += &format!(r#"{}{{"topic":{},{error}"partitions":["#, comma(index), json_string(Some(name.as_bytes())));
-        for index in 0..topic.partitions.len() {
-            let Some(entry) = topic
-                .partitions
-                .iter()
-                .find(|entry| entry.partition_index as usize == index)
-            else {
-                continue;
-            };
+        let name = json_string(Some(topic.name.as_deref().unwrap_or_default().as_bytes()));
+        let error = error_field(topic.error_code);
+        json += &format!(r#"{}{{"topic":{name},{error}"partitions":["#, comma(index));
+
+        for (index, entry) in sorted_partitions(topic) {
             let leader = entry.leader_id;
-            let replicas = ids(&entry.replica_nodes);
-            let isrs = ids(&entry.isr_nodes);
-            let error = failure(entry.error_code, ", ");
-            text += &format!("    partition {index}, leader {leader}, replicas: {replicas}, isrs: {isrs}{error}\n");
+            let replicas = id_objects(&entry.replica_nodes);
+            let isrs = id_objects(&entry.isr_nodes);
+            let error = error_field(entry.error_code);
             json += &format!(
                 r#"{}{{"partition":{index},{error}"leader":{leader},"replicas":[{replicas}],"isrs":[{isrs}]}}"#,
                 comma(index)
@@ -110,10 +150,7 @@ pub fn list(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         }
         json += "]}";
     }
-    admin
-        .console
-        .write(if is_json { json + "]}" } else { text }.into_bytes());
-    Ok(())
+    json + "]}"
 }
 
 fn comma(index: usize) -> &'static str {
@@ -122,12 +159,13 @@ fn comma(index: usize) -> &'static str {
 
 pub fn query(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let arguments = Arguments::parse(&invocation.args)?;
-    arguments
-        .value('t')
-        .ok_or_else(|| missing("-t <topic>:<partition>:<offset_or_timestamp>"))?;
+    if !arguments.has('t') {
+        return Err(missing("-t <topic>:<partition>:<offset_or_timestamp>"));
+    }
     if arguments.has('J') {
         return Err(error("-J is not supported with -Q here"));
     }
+
     admin.timeout_ms = Some(TIMEOUT_MS);
     let failed = |why: &str| error(format!("offsets_for_times failed: {why}"));
     let mut offsets = PartitionResults::new();
@@ -136,6 +174,7 @@ pub fn query(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
             parse_query(given).ok_or_else(|| error(r#"-t: expected "topic:partition:offset_or_timestamp""#))?;
         offsets.extend(rethrow(admin.list_offsets(&[partition], timestamp), |_| failed("Local: Timed out"))?);
     }
+
     let mut text = String::new();
     for (TopicPartition { topic, partition }, offset) in offsets {
         let offset = offset.map_err(|exception| match exception.class {

@@ -29,6 +29,7 @@ pub(super) fn start(args: &[String], environment: Environment, console: &mut Con
         console.exit(0);
         return Ok(State::Exited);
     }
+
     let config = config::properties(&arguments, &environment)?;
     let mode = arguments.mode().unwrap_or_else(|| {
         let is_redirected = environment.text_files.contains_key(STDIN);
@@ -36,6 +37,7 @@ pub(super) fn start(args: &[String], environment: Environment, console: &mut Con
         arguments.inform(console, format!("Auto-selecting {name} mode (use -P or -C to override)"));
         mode
     });
+
     Ok(match mode {
         Mode::List => State::Script(metadata::script(metadata::list, args, config, environment)?),
         Mode::Query => State::Script(metadata::script(metadata::query, args, config, environment)?),

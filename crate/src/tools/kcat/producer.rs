@@ -17,7 +17,7 @@ pub struct Producer {
     /// The topic, partition, key and headers from the options.
     template: ProducerRecord,
     key_delimiter: Option<Vec<u8>>,
-    /// Empty if each file is one record.
+    /// What ends a record. It is empty if each file is one record.
     delimiter: Vec<u8>,
     empty_is_null: bool,
     hashes_with_crc: bool,
@@ -46,6 +46,7 @@ impl Producer {
             headers: arguments.values('H').map(header).collect(),
             ..ProducerRecord::default()
         };
+
         let cannot_open = |path| error(format!("Cannot open {path}: No such file or directory"));
         let input = match arguments.operands.as_slice() {
             [] => environment.text_files.get(STDIN),
@@ -53,20 +54,23 @@ impl Producer {
             _ => return Err(error("Only one file can be produced here")),
         };
         let is_split = arguments.operands.is_empty() || arguments.has('l');
+
         let partitioner = config.remove("partitioner");
-        let (hashes_with_crc, ignores_keys) = match partitioner.as_deref() {
-            None | Some("consistent_random") => (true, "true"),
-            Some("murmur2_random") => (false, "false"),
-            Some("random") => (false, "true"),
+        // With librdkafka's default, `record` hashes the key itself.
+        let hashes_with_crc = matches!(partitioner.as_deref(), None | Some("consistent_random"));
+        let ignores_keys = match partitioner.as_deref() {
+            None | Some("consistent_random" | "random") => "true",
+            Some("murmur2_random") => "false",
             Some(other) => return Err(invalid("partitioner", other)),
         };
         set_default(&mut config, "partitioner.ignore.keys", ignores_keys);
         set_default(&mut config, "enable.idempotence", "false");
         let settings = ProducerSettings::parse(&config).map_err(error)?;
+
         Ok(Producer {
             client: Embedded::producer("kcat", settings, environment.seed),
             template,
-            key_delimiter: arguments.bytes('K').filter(|_| is_split),
+            key_delimiter: if is_split { arguments.bytes('K') } else { None },
             delimiter: if is_split { format::delimiter(arguments) } else { Vec::new() },
             empty_is_null: arguments.has('Z'),
             hashes_with_crc,
@@ -95,14 +99,19 @@ impl Producer {
             Input::Command(..) => {}
             input => self.client.handle(at, input, out),
         }
+
         loop {
             if self.waiting.is_none() {
                 self.waiting = self.next_command(console).map(|command| self.client.call(command));
             }
             let Some((call, reply)) = self.client.next_reply(at, out) else { return };
             let was_awaited = self.waiting.take_if(|waiting| *waiting == call).is_some();
+            if was_awaited && self.is_closing {
+                console.exit(self.exit_code);
+                return;
+            }
+
             match reply {
-                _ if was_awaited && self.is_closing => return console.exit(self.exit_code),
                 Reply::Partitions(count) => self.partitions = Some(count),
                 Reply::Failed(exception) | Reply::Threw(exception) => {
                     let is_timeout = exception.class == "TimeoutException";
@@ -130,35 +139,37 @@ impl Producer {
             if message.is_empty() {
                 continue;
             }
+
             self.records_left -= 1;
-            if self
+            let partition_exists = self
                 .template
                 .partition
-                .is_none_or(|partition| (0..count).contains(&partition))
-            {
+                .is_none_or(|partition| (0..count).contains(&partition));
+            if partition_exists {
                 return Some(Command::Send(self.record(message, count)));
             }
             self.fail("Local: Unknown partition", console);
         }
+
         self.is_closing = !self.reads_input();
         self.is_closing.then_some(Command::Shutdown)
     }
 
     fn record(&self, message: Bytes, partitions: i32) -> ProducerRecord {
         let mut record = self.template.clone();
-        let unless_null = |bytes: Bytes| Some(bytes).filter(|bytes| !(bytes.is_empty() && self.empty_is_null));
-        match self
-            .key_delimiter
-            .as_ref()
-            .and_then(|delimiter| split(&message, delimiter))
+        let unless_null = |bytes: Bytes| if bytes.is_empty() && self.empty_is_null { None } else { Some(bytes) };
+        if let Some(delimiter) = &self.key_delimiter
+            && let Some((key, value)) = split(&message, delimiter)
         {
-            Some((key, value)) => (record.key, record.value) = (unless_null(key).or(record.key), unless_null(value)),
-            None => record.value = Some(message),
+            record.key = unless_null(key).or(record.key);
+            record.value = unless_null(value);
+        } else {
+            record.value = Some(message);
         }
-        if let Some(key) = record
-            .key
-            .as_ref()
-            .filter(|key| self.hashes_with_crc && !key.is_empty())
+
+        if self.hashes_with_crc
+            && let Some(key) = &record.key
+            && !key.is_empty()
         {
             let hashed = crc32(key).checked_rem(partitions.unsigned_abs());
             record.partition = record.partition.or(hashed.map(u32::cast_signed));
@@ -186,8 +197,14 @@ fn split(bytes: &Bytes, delimiter: &[u8]) -> Option<(Bytes, Bytes)> {
 
 /// CRC-32 (IEEE). The engine's wasm does not link crc32fast.
 fn crc32(bytes: &[u8]) -> u32 {
-    let shift = |crc: u32, _| (crc >> 1) ^ ((crc & 1) * 0xEDB8_8320);
-    !bytes
-        .iter()
-        .fold(!0, |crc, byte| (0..8).fold(crc ^ u32::from(*byte), shift))
+    const POLYNOMIAL: u32 = 0xEDB8_8320;
+
+    let mut crc = u32::MAX;
+    for byte in bytes {
+        crc ^= u32::from(*byte);
+        for _ in 0..8 {
+            crc = (crc >> 1) ^ ((crc & 1) * POLYNOMIAL);
+        }
+    }
+    !crc
 }

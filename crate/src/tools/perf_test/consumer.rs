@@ -58,7 +58,7 @@ pub struct ConsumerPerfTest {
     pub client: Embedded,
     records_wanted: u64,
     timeout: Duration,
-    /// Set with `--show-detailed-stats`.
+    /// The interval of the reports. Only `--show-detailed-stats` has any.
     reporting_interval: Option<Duration>,
     date_format: String,
     start_wall_ms: i64,
@@ -75,12 +75,14 @@ impl ConsumerPerfTest {
     pub fn new(invocation: &Invocation, now: Instant, console: &mut Console) -> Step<ConsumerPerfTest> {
         let Invocation { options, environment, .. } = invocation;
         options.require("bootstrap-server")?;
+
         let to = match one_of(options, ["topic", "include"])? {
             "topic" => SubscribeTo::Topics(vec![options.required("topic")?.to_owned()]),
             flag => SubscribeTo::ClientPattern(options.required(flag)?.to_owned()),
         };
         let mut records_wanted = options.required_number(one_of(options, ["messages", "num-records"])?)?;
         options.exclude("consumer.config", &["command-config"])?;
+
         let reporting_ms = options
             .number("reporting-interval")?
             .unwrap_or(DEFAULT_REPORTING_INTERVAL_MS);
@@ -92,15 +94,18 @@ impl ConsumerPerfTest {
         if datetime::format_as(&date_format, 0).contains(|c: char| c.is_ascii_alphabetic()) {
             return Err("--date-format supports only the fields yyyy, MM, dd, HH, mm, ss and SSS.".into());
         }
+
         let settings = ConsumerSettings::parse(&config(invocation)?)?;
         for (old, new) in DEPRECATED.into_iter().filter(|(old, _)| options.has(old)) {
             console.println(format!("Warning: --{old} is deprecated. Use --{new} instead."));
         }
+
         if environment.is_simulated && records_wanted > SIMULATED_RECORDS_MAX {
             console.reduce(message!("tool-perf-fewer-consumed", records_wanted, max = SIMULATED_RECORDS_MAX));
             records_wanted = SIMULATED_RECORDS_MAX;
         }
         print_hints(invocation, console);
+
         let is_detailed = options.has("show-detailed-stats");
         if !options.has("hide-header") {
             console.println(format!(
@@ -109,6 +114,7 @@ impl ConsumerPerfTest {
                 if is_detailed { "time, threadId" } else { "start.time, end.time" }
             ));
         }
+
         let mut client = Embedded::consumer(USAGE.name, settings, environment.seed);
         client.call(Command::Subscribe { to, listener: true });
         client.call(Command::Poll { timeout: Duration::ZERO });
@@ -133,17 +139,15 @@ impl ConsumerPerfTest {
         if !matches!(input, Input::Command(..)) {
             self.client.handle(at, input, out);
         }
+
         while let Some((call, reply)) = self.client.next_reply(at, out) {
             match reply {
                 Reply::Rebalance { event, partitions } => self.on_rebalance(at.now.mono, event, partitions.len()),
                 _ if self.closing == Some(call) => console.exit(0),
                 Reply::Polled { records, .. } => self.on_records(at.now, &records, console),
                 Reply::Failed(exception) => {
-                    return console.stop(Stop::error(format!(
-                        "{}\n{}",
-                        exception.message,
-                        java::stack_trace(&exception)
-                    )));
+                    console.stop(Stop::error(format!("{}\n{}", exception.message, java::stack_trace(&exception))));
+                    return;
                 }
                 _ => {}
             }
@@ -173,6 +177,7 @@ impl ConsumerPerfTest {
                 counts.records += 1;
                 counts.bytes += bytes as u64;
             }
+
             if self
                 .reporting_interval
                 .is_some_and(|interval| now.mono >= self.window.start + interval)
@@ -182,6 +187,7 @@ impl ConsumerPerfTest {
                 self.window = Counts { start: now.mono, ..Counts::default() };
             }
         }
+
         let is_complete = self.total.records >= self.records_wanted;
         let deadline = self.last_record_at + self.timeout;
         if !is_complete && now.mono < deadline {
@@ -191,6 +197,7 @@ impl ConsumerPerfTest {
                 .call(Command::Poll { timeout: left.min(POLL_TIMEOUT_MAX) });
             return;
         }
+
         if !is_complete {
             console.println(format!(
                 "WARNING: Exiting before consuming the expected number of records: timeout ({} ms) exceeded. You can \
@@ -213,6 +220,7 @@ impl ConsumerPerfTest {
             0 if self.reporting_interval.is_some() => decimal(0, 1, 4),
             _ => rate(amount, unit, fetch_ms, 4),
         };
+
         format!(
             "{}, {}, {}, {}, {}, {fetch_ms}, {}, {}",
             decimal(self.total.bytes.into(), MEGABYTE.into(), 4),

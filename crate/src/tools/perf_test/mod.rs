@@ -21,7 +21,8 @@ fn decimal(dividend: u128, divisor: u128, digits: u32) -> String {
             let width = digits as usize;
             format!("{}.{:0width$}", (scaled / scale) as u64, (scaled % scale) as u64)
         }
-        None => if dividend == 0 { "NaN" } else { "Infinity" }.to_owned(),
+        None if dividend == 0 => "NaN".to_owned(),
+        None => "Infinity".to_owned(),
     }
 }
 

@@ -49,9 +49,12 @@ impl Payloads {
             Source::Letters(size) => std::mem::replace(size, bytes_max.min(*size)),
             Source::File(entries) => {
                 let longest = entries.iter().map(Bytes::len).max().unwrap_or(0);
-                entries.iter_mut().for_each(|entry| entry.truncate(bytes_max));
+                for entry in entries {
+                    entry.truncate(bytes_max);
+                }
                 longest
             }
+            // No index has more digits than this.
             Source::Monotonic => u64::MAX.ilog10() as usize + 1,
         }
     }
@@ -73,6 +76,7 @@ fn read_file(invocation: &Invocation, console: &mut Console) -> Step<Vec<Bytes>>
     let options = &invocation.options;
     console.println(format!("Reading payloads from: {}", options.required("payload-file")?));
     let text = invocation.text_file("payload-file")?;
+
     let delimiter = options
         .value("payload-delimiter")
         .filter(|delimiter| *delimiter != "\\n")
@@ -81,6 +85,7 @@ fn read_file(invocation: &Invocation, console: &mut Console) -> Step<Vec<Bytes>>
     if text.is_empty() {
         return Err(Stop::error("File does not exist or empty file provided.".to_owned()));
     }
+
     let entries = text.strip_suffix(delimiter).unwrap_or(text).split(delimiter);
     let entries: Vec<_> = entries
         .map(|entry| Bytes::copy_from_slice(entry.as_bytes()))

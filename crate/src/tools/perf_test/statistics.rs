@@ -55,11 +55,13 @@ impl Statistics {
     fn percentile(&self, per_mille: u64) -> u64 {
         let rank = self.records * per_mille / 1000;
         let mut seen = 0;
-        let found = self.latencies.iter().find(|(_, count)| {
-            seen += **count;
-            seen > rank
-        });
-        found.map_or(0, |(latency_ms, _)| *latency_ms)
+        for (latency_ms, count) in &self.latencies {
+            seen += count;
+            if seen > rank {
+                return *latency_ms;
+            }
+        }
+        0
     }
 }
 

@@ -18,10 +18,12 @@ pub fn generate(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         ids.push(java::parse_int(id)?);
     }
     check_unique("Broker list", ids.iter().map(i32::to_string).collect())?;
+
     let names = plan::parse_topics(invocation.text_file(TOPICS)?)?;
     check_unique("List of topics to reassign", names.clone())?;
     let mut topics = BTreeSet::new();
     topics.extend(names);
+
     let mut current = current_assignment(&topics, admin)?;
     log_dirs::fill_in(&mut current, admin)?;
     let brokers = usable_brokers(&ids, !options.has("disable-rack-aware"), admin)?;
@@ -38,6 +40,7 @@ pub fn generate(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
             proposed.push(Assignment::new(partition.clone(), replicas));
         }
     }
+
     admin.console.println(format!(
         "Current partition replica assignment\n{}\n\n{PROPOSED_HEADING}\n{}",
         plan::to_json(&current),
@@ -47,24 +50,26 @@ pub fn generate(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 }
 
 fn check_unique(what: &str, items: Vec<String>) -> Result<(), Exception> {
-    match duplicates(items).join(", ") {
-        repeated if repeated.is_empty() => Ok(()),
-        repeated => Err(command_failed(format!("{what} contains duplicate entries: [{repeated}]"))),
+    let repeated = duplicates(items).join(", ");
+    if !repeated.is_empty() {
+        return Err(command_failed(format!("{what} contains duplicate entries: [{repeated}]")));
     }
+    Ok(())
 }
 
-/// Like Kafka's tool, this ignores ids that no running broker has.
+/// The brokers to place replicas on. Like Kafka's tool, this ignores ids that no running broker has.
 fn usable_brokers(ids: &[i32], is_rack_aware: bool, admin: &mut Admin<'_>) -> Step<Vec<UsableBroker>> {
+    let cluster = admin.describe_cluster(false)?;
     let mut brokers = Vec::new();
-    for broker in admin
-        .describe_cluster(false)?
+    for broker in cluster
         .brokers
         .iter()
         .filter(|broker| ids.contains(&broker.broker_id))
     {
-        let rack = broker.rack.clone().filter(|_| is_rack_aware);
+        let rack = if is_rack_aware { broker.rack.clone() } else { None };
         brokers.push(UsableBroker { id: broker.broker_id, rack, fenced: false });
     }
+
     if brokers.iter().any(|broker| broker.rack.is_some()) && brokers.iter().any(|broker| broker.rack.is_none()) {
         let message = "Not all brokers have rack information. Add --disable-rack-aware in command line to make replica \
                        assignment without rack information.";

@@ -28,7 +28,7 @@ impl Move {
     }
 }
 
-/// TopicPartitionReplica.toString.
+/// A replica's name, as Kafka's TopicPartitionReplica prints it.
 fn replica_name(topic: &str, partition: i32, broker: i32) -> String {
     format!("{topic}-{partition}-{broker}")
 }
@@ -37,11 +37,10 @@ fn replica_name(topic: &str, partition: i32, broker: i32) -> String {
 pub fn moves(plan: &[Assignment]) -> Vec<Move> {
     let mut moves: Vec<Move> = Vec::new();
     for Assignment { partition, replicas, log_dirs } in plan {
-        for (&broker, log_dir) in replicas
-            .iter()
-            .zip(log_dirs)
-            .filter(|(_, log_dir)| *log_dir != ANY_LOG_DIR)
-        {
+        for (&broker, log_dir) in replicas.iter().zip(log_dirs) {
+            if log_dir == ANY_LOG_DIR {
+                continue;
+            }
             let index = moves.partition_point(|earlier| earlier.broker <= broker);
             moves.insert(index, Move { broker, partition: partition.clone(), log_dir: log_dir.clone() });
         }
@@ -59,7 +58,7 @@ pub fn brokers(moves: &[Move]) -> BTreeSet<i32> {
 #[derive(Debug, Default)]
 pub struct Locations {
     current: BTreeMap<String, String>,
-    /// Of the replicas that are being moved.
+    /// The target directories of the replicas that are being moved.
     future: BTreeMap<String, String>,
 }
 
@@ -113,14 +112,14 @@ impl Locations {
         self.current.contains_key(&target.replica()) && !self.future.contains_key(&target.replica())
     }
 
-    /// For each of the moves that is in progress, the move that cancels it.
+    /// The moves that cancel those of `moves` that are in progress.
     pub fn reversals(&self, moves: &[Move]) -> Vec<Move> {
         let mut reversals = Vec::new();
-        for target in moves
-            .iter()
-            .filter(|target| self.future.contains_key(&target.replica()))
-        {
-            if let Some(log_dir) = self.current.get(&target.replica()).cloned() {
+        for target in moves {
+            let replica = target.replica();
+            if self.future.contains_key(&replica)
+                && let Some(log_dir) = self.current.get(&replica).cloned()
+            {
                 reversals.push(Move { broker: target.broker, partition: target.partition.clone(), log_dir });
             }
         }
@@ -132,19 +131,14 @@ impl Locations {
 pub fn fill_in(current: &mut [Assignment], admin: &mut Admin<'_>) -> Step<()> {
     let running = admin.brokers()?;
     let mut brokers = BTreeSet::new();
-    brokers.extend(
-        current
-            .iter()
-            .flat_map(|entry| &entry.replicas)
-            .filter(|id| running.contains_key(id)),
-    );
+    let replicas = current.iter().flat_map(|entry| &entry.replicas);
+    brokers.extend(replicas.filter(|id| running.contains_key(id)));
+
     let locations = Locations::describe(&brokers, admin)?;
     for Assignment { partition, replicas, log_dirs } in current {
         for (broker, log_dir) in replicas.iter().zip(log_dirs) {
-            if let Some(path) = locations
-                .current
-                .get(&replica_name(&partition.topic, partition.partition, *broker))
-            {
+            let replica = replica_name(&partition.topic, partition.partition, *broker);
+            if let Some(path) = locations.current.get(&replica) {
                 log_dir.clone_from(path);
             }
         }
@@ -155,6 +149,7 @@ pub fn fill_in(current: &mut [Assignment], admin: &mut Admin<'_>) -> Step<()> {
 /// Starts the moves, one broker at a time. A broker rejects a move until it has the replica.
 pub fn start(moves: &[Move], timeout_ms: Option<u64>, admin: &mut Admin<'_>) -> Step<()> {
     admin.timeout_ms = timeout_ms.or(Some(DEFAULT_TIMEOUT_MS));
+
     let mut pending = moves;
     for of_broker in moves.chunk_by(|first, second| first.broker == second.broker) {
         match catch(admin.call("alterReplicaLogDirs", |attempt| alter_log_dirs(of_broker, attempt)))? {
@@ -167,6 +162,7 @@ pub fn start(moves: &[Move], timeout_ms: Option<u64>, admin: &mut Admin<'_>) -> 
             }
             Err(exception) => return Err(exception.into()),
         }
+
         for Move { broker, partition, log_dir } in of_broker {
             admin.console.println(format!(
                 "Successfully started moving log directory to {log_dir} for replica {} with broker {broker} ",
@@ -174,11 +170,12 @@ pub fn start(moves: &[Move], timeout_ms: Option<u64>, admin: &mut Admin<'_>) -> 
             ));
         }
     }
+
     admin.timeout_ms = None;
     Ok(())
 }
 
-/// `moves` are those of one broker.
+/// Requests the moves, which all belong to one broker.
 fn alter_log_dirs(moves: &[Move], attempt: &mut Attempt<'_>) -> Attempted<()> {
     let broker = attempt.broker(moves[0].broker)?;
     let mut request = AlterReplicaLogDirsRequest::default();
@@ -198,6 +195,7 @@ fn alter_log_dirs(moves: &[Move], attempt: &mut Attempt<'_>) -> Attempted<()> {
             }),
         }
     }
+
     let response: AlterReplicaLogDirsResponse = attempt.send(Some(&broker), request)?;
     for topic in &response.results {
         for entry in &topic.partitions {

@@ -97,11 +97,14 @@ fn action(options: &Options) -> Step<&'static Action> {
     if !options.has("bootstrap-server") {
         return Err("Please specify either --bootstrap-server or --bootstrap-controller".into());
     }
-    action.required.iter().try_for_each(|flag| options.require(flag))?;
-    for flag in ACTIONS
+
+    for flag in action.required {
+        options.require(flag)?;
+    }
+    let flags_of_all_actions = ACTIONS
         .iter()
-        .flat_map(|other| other.required.iter().chain(other.optional))
-    {
+        .flat_map(|other| other.required.iter().chain(other.optional));
+    for flag in flags_of_all_actions {
         if options.has(flag) && !action.required.contains(flag) && !action.optional.contains(flag) {
             return Err(format!("Option \"[{flag}]\" can't be used with action \"[{}]\"", action.flag).into());
         }
@@ -139,10 +142,9 @@ fn ongoing<'a>(active: &'a Reassignments, partition: &TopicPartition) -> Option<
 fn current_assignment(topics: &BTreeSet<String>, admin: &mut Admin<'_>) -> Step<Vec<Assignment>> {
     let mut all = cluster_assignment(admin)?;
     all.retain(|current| topics.contains(&current.partition.topic));
-    match topics
-        .iter()
-        .find(|topic| !all.iter().any(|current| current.partition.topic == **topic))
-    {
+
+    let exists = |topic: &String| all.iter().any(|current| current.partition.topic == *topic);
+    match topics.iter().find(|topic| !exists(topic)) {
         Some(topic) => Err(not_found(format!("Topic {topic} not found."))),
         None => Ok(all),
     }
@@ -161,10 +163,12 @@ fn cluster_assignment(admin: &mut Admin<'_>) -> Step<Vec<Assignment>> {
 
 fn list(_: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let active = admin.list_reassignments()?;
-    admin.console.println(match active.is_empty() {
-        true => "No partition reassignments found.",
-        false => "Current partition reassignments:",
-    });
+    if active.is_empty() {
+        admin.console.println("No partition reassignments found.");
+        return Ok(());
+    }
+    admin.console.println("Current partition reassignments:");
+
     for ((topic, index), entry) in &active {
         let mut line = format!("{topic}-{index}:");
         let lists =
@@ -183,8 +187,10 @@ fn execute(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let broker_rate = rate("throttle")?;
     let log_dir_rate = rate(LOG_DIR_THROTTLE)?;
     let timeout_ms = options.number("timeout")?;
+
     let plan = plan::parse(invocation.text_file(PLAN)?)?;
     plan::check_executable(&plan)?;
+
     let active = admin.list_reassignments()?;
     if !active.is_empty() && !options.has("additional") {
         let message = "Cannot execute because there is an existing partition assignment.  Use --additional to override \
@@ -192,13 +198,15 @@ fn execute(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
                        flag can also be used to change the throttle by resubmitting the current reassignment.";
         return Err(fail(message.to_owned(), admin));
     }
+
     let current = rollback_plan(&plan, admin)?;
     admin.console.println(format!(
         "Current partition replica assignment\n\n{}\n\nSave this to use as the --{PLAN} option during rollback",
         plan::to_json(&current)
     ));
+
     let moves = log_dirs::moves(&plan);
-    if broker_rate.or(log_dir_rate).is_some() {
+    if broker_rate.is_some() || log_dir_rate.is_some() {
         admin.console.println(
             "Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is \
              removed.",
@@ -210,6 +218,7 @@ fn execute(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     if let Some(rate) = log_dir_rate {
         throttles::set_between_log_dirs(rate, &moves, admin)?;
     }
+
     let errors = alter(&plan, !options.has(KEEP_FACTOR), admin)?;
     if !errors.is_empty() {
         return Err(fail(format!("Error reassigning partition(s):\n{}", errors.join("\n")), admin));
@@ -225,13 +234,11 @@ fn execute(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 /// Where the plan's partitions are now, in the plan's order. Fails if it names an unknown broker or partition.
 fn rollback_plan(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<Vec<Assignment>> {
     let brokers = admin.brokers()?;
-    if let Some(id) = plan
-        .iter()
-        .flat_map(|target| &target.replicas)
-        .find(|id| !brokers.contains_key(id))
-    {
+    let mut replicas = plan.iter().flat_map(|target| &target.replicas);
+    if let Some(id) = replicas.find(|id| !brokers.contains_key(id)) {
         return Err(command_failed(format!("Unknown broker id {id}")).into());
     }
+
     let mut current = current_assignment(&plan::topics(plan), admin)?;
     current.retain(|current| plan::find(plan, &current.partition).is_some());
     let missing = plan
@@ -241,6 +248,7 @@ fn rollback_plan(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<Vec<Assignm
     if !missing.is_empty() {
         return Err(not_found(format!("Unable to find partition: {missing}")));
     }
+
     log_dirs::fill_in(&mut current, admin)?;
     Ok(current)
 }
@@ -252,9 +260,11 @@ fn alter(plan: &[Assignment], allow_replication_factor_change: bool, admin: &mut
         .map(|target| (&target.partition, (!target.replicas.is_empty()).then_some(&target.replicas)));
     let request = requests::reassign(&targets.collect::<Vec<_>>(), REQUEST_TIMEOUT_MS);
     let request = AlterPartitionReassignmentsRequest { allow_replication_factor_change, ..request };
+
     admin.call("alterPartitionReassignments", |attempt| {
         let response: AlterPartitionReassignmentsResponse = attempt.send(None, request.clone())?;
         check(response.error_code, response.error_message.as_deref())?;
+
         let mut errors = Vec::new();
         for topic in &response.responses {
             for entry in &topic.partitions {
@@ -271,29 +281,31 @@ fn verify(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let plan = plan::parse(invocation.text_file(PLAN)?)?;
     let active = admin.list_reassignments()?;
     let current = cluster_assignment(admin)?;
+
     admin.console.println("Status of partition reassignment:");
     for target in &plan {
         let name = display(&target.partition);
         let replicas = plan::find(&current, &target.partition).map_or(&[][..], |current| &current.replicas);
-        admin
-            .console
-            .println(if ongoing(&active, &target.partition).is_some() {
-                format!("Reassignment of partition {name} is still in progress.")
-            } else if replicas == target.replicas {
-                format!("Reassignment of partition {name} is completed.")
-            } else {
-                format!(
-                    "There is no active reassignment of partition {name}, but replica set is {} rather than {}.",
-                    join(replicas, ","),
-                    join(&target.replicas, ",")
-                )
-            });
+        let status = if ongoing(&active, &target.partition).is_some() {
+            format!("Reassignment of partition {name} is still in progress.")
+        } else if replicas == target.replicas {
+            format!("Reassignment of partition {name} is completed.")
+        } else {
+            format!(
+                "There is no active reassignment of partition {name}, but replica set is {} rather than {}.",
+                join(replicas, ","),
+                join(&target.replicas, ",")
+            )
+        };
+        admin.console.println(status);
     }
+
     let moves = log_dirs::moves(&plan);
     let locations = Locations::describe(&log_dirs::brokers(&moves), admin)?;
     admin
         .console
         .println(join(moves.iter().map(|target| locations.status(target)), "\n"));
+
     let is_done = active.is_empty() && moves.iter().all(|target| locations.is_settled(target));
     if is_done && !invocation.options.has("preserve-throttles") {
         throttles::clear(&plan, admin)?;
@@ -305,12 +317,12 @@ fn cancel(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let timeout_ms = invocation.options.number("timeout")?;
     let plan = plan::parse(invocation.text_file(PLAN)?)?;
     let active = admin.list_reassignments()?;
+
     let mut cancelled = Vec::new();
-    for target in plan
-        .iter()
-        .filter(|target| ongoing(&active, &target.partition).is_some())
-    {
-        cancelled.push(Assignment::new(target.partition.clone(), Vec::new()));
+    for target in &plan {
+        if ongoing(&active, &target.partition).is_some() {
+            cancelled.push(Assignment::new(target.partition.clone(), Vec::new()));
+        }
     }
     if cancelled.is_empty() {
         admin
@@ -329,6 +341,7 @@ fn cancel(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
             .console
             .println(format!("Successfully cancelled partition reassignment{ending} for: {names}"));
     }
+
     let moves = log_dirs::moves(&plan);
     let reversals = Locations::describe(&log_dirs::brokers(&moves), admin)?.reversals(&moves);
     if reversals.is_empty() {
@@ -338,6 +351,7 @@ fn cancel(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
             .write("None of the specified partition moves are active.".into());
     }
     log_dirs::start(&reversals, timeout_ms, admin)?;
+
     if !invocation.options.has("preserve-throttles") {
         throttles::clear(&plan, admin)?;
     }

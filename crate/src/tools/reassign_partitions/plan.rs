@@ -9,14 +9,14 @@ use crate::ordered::BTreeSet;
 use crate::tools::partitions_json::{self, quoted};
 use crate::tools::table::join;
 
-/// In place of a log directory: the broker chooses.
+/// The word in place of a log directory that lets the broker choose.
 pub const ANY_LOG_DIR: &str = "any";
 
 #[derive(Debug)]
 pub struct Assignment {
     pub partition: TopicPartition,
     pub replicas: Vec<i32>,
-    /// One for each replica.
+    /// The log directory of each replica.
     pub log_dirs: Vec<String>,
 }
 
@@ -71,28 +71,25 @@ pub fn parse(text: &str) -> Result<Vec<Assignment>, Exception> {
 fn parse_assignment(entry: &Value) -> Result<Assignment, Exception> {
     let partition = partitions_json::partition(entry).map_err(invalid)?;
     let expected = |what: &str, field: &str| invalid(format!("Expected {what} in the field `{field}` of {entry}"));
+
     let mut replicas = Vec::new();
     for id in entry["replicas"]
         .as_array()
         .ok_or_else(|| expected("a list", "replicas"))?
     {
-        replicas.push(
-            id.as_i64()
-                .and_then(|id| id.try_into().ok())
-                .ok_or_else(|| expected("integers", "replicas"))?,
-        );
+        let id = id.as_i64().and_then(|id| id.try_into().ok());
+        replicas.push(id.ok_or_else(|| expected("integers", "replicas"))?);
     }
+
     let mut target = Assignment::new(partition, replicas);
     if entry.get("log_dirs").is_some() {
         target.log_dirs.clear();
         for path in list(entry, "log_dirs")? {
-            target.log_dirs.push(
-                path.as_str()
-                    .ok_or_else(|| expected("strings", "log_dirs"))?
-                    .to_owned(),
-            );
+            let path = path.as_str().ok_or_else(|| expected("strings", "log_dirs"))?;
+            target.log_dirs.push(path.to_owned());
         }
     }
+
     if target.log_dirs.len() != target.replicas.len() {
         return Err(command_failed(format!(
             "Size of replicas list [{}] is different from size of log dirs list [{}] for partition {}",
@@ -117,7 +114,21 @@ pub fn duplicates(items: Vec<String>) -> Vec<String> {
 }
 
 pub fn check_executable(plan: &[Assignment]) -> Result<(), Exception> {
+    if plan.is_empty() {
+        return Err(command_failed("Partition reassignment list cannot be empty".to_owned()));
+    }
+    if plan.iter().any(|target| target.replicas.is_empty()) {
+        return Err(command_failed("Partition replica list cannot be empty".to_owned()));
+    }
+
     let partitions = duplicates(plan.iter().map(|target| display(&target.partition)).collect());
+    if !partitions.is_empty() {
+        let partitions = partitions.join(",");
+        return Err(command_failed(format!(
+            "Partition reassignment contains duplicate topic partitions: {partitions}"
+        )));
+    }
+
     let mut replicas = Vec::new();
     for target in plan {
         let ids = duplicates(target.replicas.iter().map(i32::to_string).collect());
@@ -125,17 +136,11 @@ pub fn check_executable(plan: &[Assignment]) -> Result<(), Exception> {
             replicas.push(format!("{} contains multiple entries for {}", display(&target.partition), ids.join(",")));
         }
     }
-    Err(command_failed(if plan.is_empty() {
-        "Partition reassignment list cannot be empty".to_owned()
-    } else if plan.iter().any(|target| target.replicas.is_empty()) {
-        "Partition replica list cannot be empty".to_owned()
-    } else if !partitions.is_empty() {
-        format!("Partition reassignment contains duplicate topic partitions: {}", partitions.join(","))
-    } else if !replicas.is_empty() {
-        format!("Partition replica lists may not contain duplicate entries: {}", replicas.join(". "))
-    } else {
-        return Ok(());
-    }))
+    if !replicas.is_empty() {
+        let replicas = replicas.join(". ");
+        return Err(command_failed(format!("Partition replica lists may not contain duplicate entries: {replicas}")));
+    }
+    Ok(())
 }
 
 pub fn to_json(plan: &[Assignment]) -> String {

@@ -42,12 +42,14 @@ pub fn set_between_brokers(
         let replicas = target.map_or(&entry.replicas, |target| &target.replicas);
         transfers.push(Transfer { topic, partition: *partition, sources, replicas });
     }
+
     for (Assignment { partition, replicas, .. }, current) in plan.iter().zip(current) {
         if ongoing(active, partition).is_none() {
             let sources = current.replicas.clone();
             transfers.push(Transfer { topic: &partition.topic, partition: partition.partition, sources, replicas });
         }
     }
+
     let mut topics = plan::topics(plan);
     topics.extend(active.keys().map(|(topic, _)| topic.clone()));
     let mut brokers = BTreeSet::new();
@@ -61,11 +63,13 @@ pub fn set_between_brokers(
                 brokers.insert(*id);
             }
         }
+
         let leaders = join(&leaders, ",");
         let followers = join(&followers, ",");
         let changes = [(LEADER_REPLICAS, Some(&*leaders)), (FOLLOWER_REPLICAS, Some(&*followers))];
         admin.alter_configs(None, TOPIC, topic, &changes)?;
     }
+
     let rate = rate.to_string();
     alter_brokers(&brokers, &[(LEADER_RATE, Some(&rate)), (FOLLOWER_RATE, Some(&rate))], admin)?;
     admin
@@ -84,18 +88,15 @@ pub fn set_between_log_dirs(rate: i64, moves: &[Move], admin: &mut Admin<'_>) ->
 
 pub fn clear(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<()> {
     let mut brokers = BTreeSet::new();
-    brokers.extend(
-        admin
-            .brokers()?
-            .keys()
-            .chain(plan.iter().flat_map(|target| &target.replicas)),
-    );
+    brokers.extend(admin.brokers()?.keys());
+    brokers.extend(plan.iter().flat_map(|target| &target.replicas));
     let ending = plural(brokers.len());
     let ids = join(&brokers, ",");
     admin
         .console
         .println(format!("Clearing broker-level throttles on broker{ending} {ids}"));
     alter_brokers(&brokers, &[(LEADER_RATE, None), (FOLLOWER_RATE, None), (LOG_DIR_RATE, None)], admin)?;
+
     let topics = hash_order(plan::topics(plan), |topic| topic);
     let ending = plural(topics.len());
     let names = topics.join(",");

@@ -13,7 +13,7 @@ use crate::wire::messages::share::offsets::{
     DeleteShareGroupOffsetsResponse, DeleteShareGroupOffsetsResponseTopic,
 };
 
-/// The group with its coordinator.
+/// Describes a group, and returns it with its coordinator.
 pub fn describe_group(admin: &mut Admin<'_>, group: &str) -> Step<(ClusterNode, DescribedGroup)> {
     admin.call("describeShareGroups", |attempt| {
         let coordinator = attempt.group_coordinator(group)?;
@@ -39,17 +39,21 @@ pub fn alter_offsets(admin: &mut Admin<'_>, group: &str, plan: &Plan) -> Step<()
         ..Default::default()
     });
     let request = AlterShareGroupOffsetsRequest { group_id: group.to_owned(), topics, ..Default::default() };
+
     admin.call("alterShareGroupOffsets", |attempt| {
         let coordinator = attempt.group_coordinator(group)?;
         let response: AlterShareGroupOffsetsResponse = attempt.send(Some(&coordinator), request.clone())?;
+
+        // An error of the whole request fails every partition.
         let mut error_code = response.error_code;
-        let mut failed: Vec<_> = plan.keys().filter(|_| error_code != 0).cloned().collect();
+        let mut failed: Vec<_> = if error_code == 0 { Vec::new() } else { plan.keys().cloned().collect() };
         for topic in &response.responses {
             for entry in topic.partitions.iter().filter(|entry| entry.error_code != 0) {
                 error_code = entry.error_code;
                 failed.push(TopicPartition { topic: topic.topic_name.clone(), partition: entry.partition_index });
             }
         }
+
         let message = format!("Failed altering group offsets for the following partitions: {}", display_all(&failed));
         check(error_code, Some(&message))
     })
@@ -64,6 +68,7 @@ pub fn delete_offsets(
         |&name: &&str| DeleteShareGroupOffsetsRequestTopic { topic_name: name.to_owned(), ..Default::default() };
     let topics = topics.iter().map(topic).collect();
     let request = DeleteShareGroupOffsetsRequest { group_id: group.to_owned(), topics, ..Default::default() };
+
     admin.call("deleteShareGroupOffsets", |attempt| {
         let coordinator = attempt.group_coordinator(group)?;
         let response: DeleteShareGroupOffsetsResponse = attempt.send(Some(&coordinator), request.clone())?;

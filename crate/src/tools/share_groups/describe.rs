@@ -20,6 +20,7 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     for id in BTreeSet::from_iter(selected_groups(GroupKind::Share, options, admin)?) {
         groups.push(rethrow(calls::describe_group(admin, &id), |exception| java::execution(exception).into())?);
     }
+
     let verbose = options.has("verbose");
     for (coordinator, group) in groups {
         let id = &group.group_id;
@@ -28,6 +29,7 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
             admin.console.println(offsets_table(id, &offsets, verbose));
             continue;
         }
+
         if group.group_state == "Empty" {
             admin
                 .console
@@ -46,6 +48,7 @@ fn offsets_table(id: &str, offsets: &[ShareOffset], verbose: bool) -> String {
     if offsets.is_empty() {
         return format!("\nShare group '{id}' has no offset information.");
     }
+
     let columns = [
         ("GROUP", AtLeast(15), true),
         ("TOPIC", AtLeast(15), true),
@@ -54,6 +57,7 @@ fn offsets_table(id: &str, offsets: &[ShareOffset], verbose: bool) -> String {
         ("START-OFFSET", Fixed(13), true),
         ("LAG", Fixed(0), true),
     ];
+
     let rows = offsets
         .iter()
         .map(|&ShareOffset { ref partition, start_offset, leader_epoch, lag }| {
@@ -72,6 +76,7 @@ fn state_table(coordinator: &ClusterNode, group: &DescribedGroup, verbose: bool)
         ("ASSIGNMENT-EPOCH", Fixed(17), verbose),
         ("#MEMBERS", Fixed(0), true),
     ];
+
     let DescribedGroup { group_id, group_state, group_epoch, assignment_epoch, members, .. } = group;
     let row = row![group_id, coordinator_text(coordinator), group_state, group_epoch, assignment_epoch, members.len()];
     table(&columns, vec![row])
@@ -87,6 +92,7 @@ fn members_table(group: DescribedGroup, verbose: bool) -> String {
         ("MEMBER-EPOCH", Fixed(13), verbose),
         ("ASSIGNMENT", Fixed(0), true),
     ];
+
     let mut rows: Vec<Vec<String>> = Vec::new();
     for member in group.members {
         let partitions = assigned_partitions(member.assignment);

@@ -48,6 +48,7 @@ const STATES: [&str; 3] = ["Dead", "Empty", "Stable"];
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     admin.timeout_ms = Some(options.number("timeout")?.unwrap_or(30_000));
+
     let result = match validate(options)? {
         "list" => list(options, admin),
         "describe" => describe::describe(options, admin),
@@ -58,12 +59,13 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     consumer_groups::report_failure(GroupKind::Share, result, admin.console)
 }
 
-/// Returns the action.
+/// Checks the flags, and returns the action.
 fn validate(options: &Options) -> Step<&'static str> {
     options.required("bootstrap-server")?;
     let [action] = options.among(&ACTIONS)[..] else {
         return Err(format!("Command must include exactly one action: --{}.", ACTIONS.join(", --")).into());
     };
+
     let problem = match (action, options.among(&["group", "all-groups"]).len()) {
         ("describe", 0) => "takes one of these options: [all-groups], [group]",
         ("delete", 0) => "takes the options [group] or [all-groups]",
@@ -74,27 +76,39 @@ fn validate(options: &Options) -> Step<&'static str> {
     Err(format!("Option [{action}] {problem}").into())
 }
 
-/// Returns the scenario.
+/// Checks the flags of `--reset-offsets`, and returns the scenario.
 fn validate_reset(options: &Options) -> Result<&'static str, String> {
     options
         .exclude("execute", &["dry-run"])
         .map_err(|_| reset::BOTH_MODES)?;
+
     let lacks = |flags: &[&str]| options.among(flags).is_empty();
-    let needed = match options.among(&SCENARIOS).first() {
-        _ if lacks(&["execute", "dry-run"]) => "the option: [execute] or [dry-run]",
-        _ if lacks(&["group"]) => "the option: [group]",
-        _ if options.values("group").len() > 1 => "only one [group]",
-        _ if lacks(&["all-topics", "topic"]) => "one of these options: [all-topics], [topic]",
-        None => "one of these options: [to-datetime], [to-earliest], [to-latest]",
-        Some(&scenario) => return options.exclude(scenario, &SCENARIOS).map(|()| scenario),
+    let takes = |needed: &str| format!("Option [reset-offsets] takes {needed}");
+    if lacks(&["execute", "dry-run"]) {
+        return Err(takes("the option: [execute] or [dry-run]"));
+    }
+    if lacks(&["group"]) {
+        return Err(takes("the option: [group]"));
+    }
+    if options.values("group").len() > 1 {
+        return Err(takes("only one [group]"));
+    }
+    if lacks(&["all-topics", "topic"]) {
+        return Err(takes("one of these options: [all-topics], [topic]"));
+    }
+
+    let Some(&scenario) = options.among(&SCENARIOS).first() else {
+        return Err(takes("one of these options: [to-datetime], [to-earliest], [to-latest]"));
     };
-    Err(format!("Option [reset-offsets] takes {needed}"))
+    options.exclude(scenario, &SCENARIOS)?;
+    Ok(scenario)
 }
 
 fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let states = name_filter(options, "state", &STATES, "state")?;
     let mut groups = GroupKind::Share.list(admin)?;
     groups.retain(|group| states.is_empty() || states.contains(&group.group_state.as_str()));
+
     if options.has("state") {
         let rows: Vec<_> = groups
             .iter()
@@ -104,24 +118,31 @@ fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
             .console
             .println(spaced(&[("GROUP", Width::AtLeast(15)), ("STATE", Width::Fixed(0))], &rows));
     } else {
-        groups.iter().for_each(|group| admin.console.println(&group.group_id));
+        for group in &groups {
+            admin.console.println(&group.group_id);
+        }
     }
     Ok(())
 }
 
-/// DeleteGroups takes groups of any type, so the tool checks the type first.
+/// Deletes the empty share groups among the selected ones. DeleteGroups takes groups of any type, so the tool checks.
 fn delete_groups(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
-    let mut ids = selected_groups(GroupKind::Share, options, admin)?;
-    let mut refused = Vec::new();
+    let selected = selected_groups(GroupKind::Share, options, admin)?;
     let groups = GroupKind::Share.list(admin)?;
-    ids.retain(|id| {
-        let (class, message) = match groups.iter().find(|group| group.group_id == *id) {
-            Some(group) if group.group_state == "Empty" => return true,
-            Some(_) => ("GroupNotEmptyException", format!("Share group '{id}' is not EMPTY.")),
-            None => ("IllegalArgumentException", format!("Group '{id}' is not a share group.")),
+
+    let mut ids = Vec::new();
+    let mut refused = Vec::new();
+    for id in selected {
+        let refusal = match groups.iter().find(|group| group.group_id == id) {
+            Some(group) if group.group_state == "Empty" => {
+                ids.push(id);
+                continue;
+            }
+            Some(_) => Exception::new("GroupNotEmptyException", format!("Share group '{id}' is not EMPTY.")),
+            None => Exception::new("IllegalArgumentException", format!("Group '{id}' is not a share group.")),
         };
-        refused.push((id.clone(), Some(Exception::new(class, message))));
-        false
-    });
+        refused.push((id, Some(refusal)));
+    }
+
     delete::delete_groups(GroupKind::Share, &ids, refused, admin)
 }

@@ -7,6 +7,7 @@ use crate::tools::console::{Step, Stop, catch};
 use crate::tools::consumer_groups::{print_error, reset};
 use crate::tools::options::Options;
 use crate::tools::table::{Width, row, spaced};
+use crate::wire::messages::share::offsets::DeleteShareGroupOffsetsResponseTopic;
 
 pub fn reset(options: &Options, scenario: &str, admin: &mut Admin<'_>) -> Step<()> {
     let id = options.required("group")?;
@@ -17,10 +18,12 @@ pub fn reset(options: &Options, scenario: &str, admin: &mut Admin<'_>) -> Step<(
         Err(exception) if exception.class != "GroupIdNotFoundException" => return Err(Stop::error(exception.message)),
         _ => {}
     }
+
     let current = if options.has("topic") { Vec::new() } else { calls::list_offsets(admin, id)? };
     let current = current.into_iter().map(|offset| offset.partition).collect();
     let partitions = reset::scope(current, &options.values("topic"), admin)?;
     let plan = reset::plan_from_log(options, scenario, &partitions, admin)?;
+
     if options.has("execute") {
         calls::alter_offsets(admin, id, &plan)?;
     }
@@ -34,24 +37,33 @@ pub fn delete(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     if let Err(exception) = &results {
         print_error(admin.console, &exception.message);
     }
-    let failure = |topic: &str| match &results {
-        Ok(results) => match results.iter().find(|entry| entry.topic_name == topic) {
-            Some(entry) => Some(
-                result(entry.error_code, entry.error_message.as_deref())
-                    .err()?
-                    .message,
-            ),
-            None => Some(format!("Offset deletion result for topic \"{topic}\" was not included in the response")),
-        },
-        Err(exception) => Some(exception.message.clone()),
-    };
-    if let Some(message) = topics.iter().find_map(|topic| failure(topic)) {
-        admin.console.note_error(&message);
+
+    let mut rows = Vec::new();
+    for topic in topics {
+        let failure = match &results {
+            Ok(results) => failure_of(topic, results),
+            Err(exception) => Some(exception.message.clone()),
+        };
+        match failure {
+            Some(message) => {
+                admin.console.note_error(&message);
+                rows.push(row![topic, format!("Error: {message}")]);
+            }
+            None => rows.push(row![topic, "Successful"]),
+        }
     }
-    let status = |topic| failure(topic).map_or("Successful".to_owned(), |message| format!("Error: {message}"));
-    let rows: Vec<_> = topics.into_iter().map(|topic| row![topic, status(topic)]).collect();
-    admin
-        .console
-        .println(format!("\n{}", spaced(&[("TOPIC", Width::AtLeast(15)), ("STATUS", Width::Fixed(0))], &rows)));
+
+    let columns = [("TOPIC", Width::AtLeast(15)), ("STATUS", Width::Fixed(0))];
+    admin.console.println(format!("\n{}", spaced(&columns, &rows)));
     Ok(())
+}
+
+/// Why the topic's offsets were not deleted, unless they were.
+fn failure_of(topic: &str, results: &[DeleteShareGroupOffsetsResponseTopic]) -> Option<String> {
+    let Some(entry) = results.iter().find(|entry| entry.topic_name == topic) else {
+        return Some(format!("Offset deletion result for topic \"{topic}\" was not included in the response"));
+    };
+
+    let exception = result(entry.error_code, entry.error_message.as_deref()).err()?;
+    Some(exception.message)
 }

@@ -11,6 +11,7 @@ use crate::tools::java::{hash_order, presized_hash_order};
 use crate::tools::options::Options;
 use crate::tools::table::join;
 use crate::wire::Uuid;
+use crate::wire::messages::configs::DescribeConfigsResourceResult;
 use crate::wire::messages::describe_topic_partitions::DescribeTopicPartitionsResponsePartition as Partition;
 use crate::wire::messages::describe_topic_partitions::{
     DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse,
@@ -33,6 +34,7 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     if topics.is_empty() {
         return Ok(());
     }
+
     let names: Vec<String> = topics.iter().map(|topic| topic.name.clone()).collect();
     let limit = options.number("partition-size-limit-per-response")?.unwrap_or(2000);
     let mut described = if topic_id.is_none() { describe_partitions(&names, limit, admin)? } else { BTreeMap::new() };
@@ -40,31 +42,21 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let brokers = admin.brokers()?;
     let reassignments = admin.list_reassignments()?;
     let filters = options.among(&FILTERS);
+    let only_overrides = options.has("topics-with-overrides");
 
     for topic in presized_hash_order(topics, |topic| &topic.name) {
         let name = &topic.name;
         let partitions = described.remove(name).unwrap_or_else(|| from_metadata(&topic));
-        let mut config = configs.remove(name).unwrap_or_default();
-        config.shared_sort_by_key(|entry| {
-            FIRST_IN_BUCKET
-                .iter()
-                .position(|name| *name == entry.name)
-                .unwrap_or(usize::MAX)
-        });
-        let config = hash_order(config, |entry| &entry.name);
+        let config = in_kafka_order(configs.remove(name).unwrap_or_default());
         let reassignment = |partition: &Partition| reassignments.get(&(name.clone(), partition.partition_index));
         let replication_factor = |partition: &Partition| {
-            partition
-                .replica_nodes
-                .len()
-                .saturating_sub(reassignment(partition).map_or(0, |ongoing| ongoing.adding_replicas.len()))
+            let adding = reassignment(partition).map_or(0, |ongoing| ongoing.adding_replicas.len());
+            partition.replica_nodes.len().saturating_sub(adding)
         };
-        let overrides = config
-            .iter()
-            .filter(|entry| entry.config_source != ConfigSource::Default as i8);
-        let overrides =
-            join(overrides.map(|entry| format!("{}={}", entry.name, entry.value.as_deref().unwrap_or("null"))), ",");
-        if filters.is_empty() && !(options.has("topics-with-overrides") && overrides.is_empty()) {
+
+        let overrides = overrides_text(&config);
+        let is_hidden = only_overrides && overrides.is_empty();
+        if filters.is_empty() && !is_hidden {
             admin.console.println(format!(
                 "Topic: {name}\tTopicId: {}\tPartitionCount: {}\tReplicationFactor: {}\tConfigs: {overrides}",
                 topic.id,
@@ -72,11 +64,15 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
                 partitions.first().map_or(0, replication_factor),
             ));
         }
+        if only_overrides {
+            continue;
+        }
+
         let min_isr = config.iter().find(|entry| entry.name == "min.insync.replicas");
         let min_isr: usize = min_isr
             .and_then(|entry| entry.value.as_ref()?.parse().ok())
             .unwrap_or(1);
-        for partition in partitions.iter().filter(|_| !options.has("topics-with-overrides")) {
+        for partition in &partitions {
             let has_leader = brokers.contains_key(&partition.leader_id);
             let isr = partition.isr_nodes.len();
             let applies = |filter: &&str| match *filter {
@@ -95,6 +91,25 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     Ok(())
 }
 
+/// Sorts a topic's configuration into the order of Kafka's HashMap.
+fn in_kafka_order(mut config: Vec<DescribeConfigsResourceResult>) -> Vec<DescribeConfigsResourceResult> {
+    config.shared_sort_by_key(|entry| {
+        FIRST_IN_BUCKET
+            .iter()
+            .position(|name| *name == entry.name)
+            .unwrap_or(usize::MAX)
+    });
+    hash_order(config, |entry| &entry.name)
+}
+
+/// The entries that are not defaults, as `key=value,…`.
+fn overrides_text(config: &[DescribeConfigsResourceResult]) -> String {
+    let overrides = config
+        .iter()
+        .filter(|entry| entry.config_source != ConfigSource::Default as i8);
+    join(overrides.map(|entry| format!("{}={}", entry.name, entry.value.as_deref().unwrap_or("null"))), ",")
+}
+
 fn partition_line(
     topic: &str,
     partition: &Partition,
@@ -110,6 +125,7 @@ fn partition_line(
             ids(&ongoing.removing_replicas)
         )
     });
+
     format!(
         "\tTopic: {topic}\tPartition: {}\tLeader: {}\tReplicas: {}\tIsr: {}{}\tElr: {}\tLastKnownElr: {}",
         partition.partition_index,
@@ -131,7 +147,7 @@ fn with_id(id: Uuid, options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic
     Ok(topics)
 }
 
-/// Metadata has no eligible leader replicas.
+/// A topic's partitions as the Metadata response has them, which is without eligible leader replicas.
 fn from_metadata(topic: &Topic) -> Vec<Partition> {
     let partitions = topic.partitions.iter().map(|partition| Partition {
         partition_index: partition.partition_index,
@@ -143,7 +159,7 @@ fn from_metadata(topic: &Topic) -> Vec<Partition> {
     partitions.collect()
 }
 
-/// Empty if the cluster lacks DescribeTopicPartitions.
+/// The partitions of each topic, read page by page. There are none if the cluster lacks DescribeTopicPartitions.
 fn describe_partitions(names: &[String], limit: i32, admin: &mut Admin<'_>) -> Step<BTreeMap<String, Vec<Partition>>> {
     admin.call("describeTopicPartitions", |attempt| {
         let mut described: BTreeMap<String, Vec<Partition>> = BTreeMap::new();
@@ -161,6 +177,7 @@ fn describe_partitions(names: &[String], limit: i32, admin: &mut Admin<'_>) -> S
                     .or_default()
                     .extend(topic.partitions);
             }
+
             if response.next_cursor.is_none() || response.next_cursor == request.cursor {
                 break;
             }

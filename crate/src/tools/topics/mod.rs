@@ -54,15 +54,12 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     let result = match validate(options)? {
         "create" => create(options, admin),
-        "list" => matching(options, admin).map(|topics| {
-            admin
-                .console
-                .println(join(topics.iter().map(|topic| &topic.name), "\n"))
-        }),
+        "list" => list(options, admin),
         "describe" => describe::describe(options, admin),
         "alter" => alter(options, admin),
         _ => delete(options, admin),
     };
+
     rethrow(result, |exception| {
         admin
             .console
@@ -74,11 +71,12 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     })
 }
 
-/// Returns the action.
+/// Checks the flags, and returns the action.
 fn validate(options: &Options) -> Step<&'static str> {
     let [action] = options.among(&ACTIONS)[..] else {
         return Err("Command must include exactly one action: --list, --describe, --create, --alter or --delete".into());
     };
+
     if !options.has("bootstrap-server") {
         return Err("--bootstrap-server must be specified".into());
     }
@@ -95,6 +93,8 @@ fn validate(options: &Options) -> Step<&'static str> {
                 .into(),
         );
     }
+
+    // Flags, and the only actions that take them.
     let only_with: [(&[&str], &[&str]); 6] = [
         (&["config", "replication-factor", "if-not-exists"], &["create"]),
         (&["partitions", "replica-assignment"], &["alter", "create"]),
@@ -104,13 +104,24 @@ fn validate(options: &Options) -> Step<&'static str> {
         (&["exclude-internal"], &["list", "describe"]),
     ];
     for (flags, _) in only_with.iter().filter(|(_, actions)| !actions.contains(&action)) {
-        flags.iter().try_for_each(|flag| options.exclude(flag, &[action]))?;
+        for flag in *flags {
+            options.exclude(flag, &[action])?;
+        }
     }
+
     if action == "create" {
         options.exclude("replica-assignment", &["partitions", "replication-factor"])?;
     }
     options.exclude("topics-with-overrides", &describe::FILTERS)?;
     Ok(action)
+}
+
+fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+    let topics = matching(options, admin)?;
+    admin
+        .console
+        .println(join(topics.iter().map(|topic| &topic.name), "\n"));
+    Ok(())
 }
 
 fn matching(options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
@@ -120,7 +131,7 @@ fn matching(options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
     Ok(topics)
 }
 
-/// Like `matching`, and fails if `--topic` matches nothing.
+/// The topics that match. Fails if `--topic` matches none, unless `--if-exists` is given.
 fn existing(options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
     let topics = matching(options, admin)?;
     match options.value("topic") {
@@ -132,13 +143,10 @@ fn existing(options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
 }
 
 fn replica_assignment(options: &Options) -> Result<Vec<Vec<i32>>, Exception> {
+    let text = options.value("replica-assignment").unwrap_or_default();
+
     let mut assignment: Vec<Vec<i32>> = Vec::new();
-    for (index, list) in options
-        .value("replica-assignment")
-        .unwrap_or_default()
-        .split_terminator(',')
-        .enumerate()
-    {
+    for (index, list) in text.split_terminator(',').enumerate() {
         let mut brokers = Vec::new();
         for id in list.split(':').map(str::trim) {
             let id = java::parse_int(id)?;
@@ -148,6 +156,7 @@ fn replica_assignment(options: &Options) -> Result<Vec<Vec<i32>>, Exception> {
             }
             brokers.push(id);
         }
+
         if assignment.first().is_some_and(|first| first.len() != brokers.len()) {
             let message = format!("Partition {index} has different replication factor: {brokers:?}");
             return Err(Exception::new("AdminOperationException", message));
@@ -173,7 +182,7 @@ fn topic_configs(options: &Options) -> Result<Vec<(String, String)>, Exception> 
     Ok(configs.into_iter().collect())
 }
 
-/// The controller's decision is final even if its error is retriable, because it may have been carried out.
+/// Checks the controller's result. It is final even if its error is retriable, because it may have been carried out.
 fn decision(error_code: i16, message: Option<&str>) -> Attempted<()> {
     if ErrorCode(error_code) == ErrorCode::NOT_CONTROLLER {
         retry_if_possible(error_code)?;
@@ -185,12 +194,14 @@ fn create(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let name = options.required("topic")?;
     let assignment = replica_assignment(options)?;
     let configs = topic_configs(options)?;
+
     if name.contains(['.', '_']) {
         admin.console.println(
             "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. \
              To avoid issues it is best to use either, but not both.",
         );
     }
+
     let replication_factor = match options.number::<i32>("replication-factor")?.map(i16::try_from) {
         None => -1,
         Some(Ok(factor @ 1..)) => factor,
@@ -200,6 +211,7 @@ fn create(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         Some(..1) => return Err(illegal_argument("The partitions must be greater than 0").into()),
         count => count.unwrap_or(-1),
     };
+
     let topics = [NewTopic { name: name.to_owned(), partitions, replication_factor, assignment, configs }];
     let created = admin.call("createTopics", |attempt| {
         let request = requests::create_topics(&topics, REQUEST_TIMEOUT_MS);
@@ -209,6 +221,7 @@ fn create(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
             .iter()
             .try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
     });
+
     match catch(created)? {
         Ok(()) => admin.console.println(format!("Created topic {name}.")),
         Err(exception) if exception.class == "TopicExistsException" && options.has("if-not-exists") => {}
@@ -220,6 +233,7 @@ fn create(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
 fn alter(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let count = options.required_number("partitions")?;
     let assignment = replica_assignment(options)?;
+
     let topics = existing(options, admin)?.into_iter().map(|topic| {
         let new = assignment.iter().skip(topic.partitions.len());
         let new = new.map(|brokers| CreatePartitionsAssignment { broker_ids: brokers.clone(), ..Default::default() });
@@ -231,6 +245,7 @@ fn alter(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     if request.topics.is_empty() {
         return Ok(());
     }
+
     admin.call("createPartitions", |attempt| {
         let response: CreatePartitionsResponse = attempt.send(None, request.clone())?;
         response
@@ -248,6 +263,7 @@ fn delete(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     if names.is_empty() {
         return Ok(());
     }
+
     admin.call("deleteTopics", |attempt| {
         let response: DeleteTopicsResponse = attempt.send(None, requests::delete_topics(&names, REQUEST_TIMEOUT_MS))?;
         response

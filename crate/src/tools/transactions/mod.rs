@@ -68,7 +68,7 @@ fn failed_to(action: &str, cause: &Exception) -> Stop {
     Stop::error(format!("Failed to {action}: {}. Enable debug logging for additional detail.", cause.message))
 }
 
-/// Each transaction with its coordinator.
+/// The transactions of all brokers, each with the id of its coordinator.
 fn list_transactions(
     request: &ListTransactionsRequest,
     admin: &mut Admin<'_>,
@@ -78,19 +78,16 @@ fn list_transactions(
         for broker in attempt.brokers()?.values() {
             let response: ListTransactionsResponse = attempt.send(Some(broker), request.clone())?;
             check(response.error_code, None)?;
-            listed.extend(
-                response
-                    .transaction_states
-                    .into_iter()
-                    .map(|state| (broker.id, state)),
-            );
+            for state in response.transaction_states {
+                listed.push((broker.id, state));
+            }
         }
         Ok(listed)
     });
     rethrow(listed, |cause| failed_to("list transactions", &cause))
 }
 
-/// The coordinator and the state, unless the id is unknown.
+/// A transaction's coordinator and state, unless its id is unknown.
 fn describe_transaction(
     id: &str,
     admin: &mut Admin<'_>,
@@ -99,23 +96,22 @@ fn describe_transaction(
         let coordinator = attempt.transaction_coordinator(id)?;
         let request = DescribeTransactionsRequest { transactional_ids: vec![id.to_owned()], ..Default::default() };
         let mut response: DescribeTransactionsResponse = attempt.send(Some(&coordinator), request)?;
-        let state = response
-            .transaction_states
-            .pop()
-            .filter(|state| ErrorCode(state.error_code) != ErrorCode::TRANSACTIONAL_ID_NOT_FOUND);
-        state
-            .map(|state| check(state.error_code, None).map(|()| (coordinator.id, state)))
-            .transpose()
+
+        let Some(state) = response.transaction_states.pop() else { return Ok(None) };
+        if ErrorCode(state.error_code) == ErrorCode::TRANSACTIONAL_ID_NOT_FOUND {
+            return Ok(None);
+        }
+        check(state.error_code, None)?;
+        Ok(Some((coordinator.id, state)))
     })
 }
 
 fn partitions(state: &describe_transactions::TransactionState) -> Vec<TopicPartition> {
-    flatten(
-        state
-            .topics
-            .iter()
-            .map(|topic| (topic.topic.clone(), topic.partitions.clone())),
-    )
+    let topics = state
+        .topics
+        .iter()
+        .map(|topic| (topic.topic.clone(), topic.partitions.clone()));
+    flatten(topics)
 }
 
 fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
@@ -124,6 +120,7 @@ fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         transactional_id_pattern: options.value("transactional-id-pattern").map(str::to_owned),
         ..Default::default()
     };
+
     let rows = list_transactions(&request, admin)?.into_iter();
     let rows = rows.map(|(coordinator, state)| {
         row![state.transactional_id, coordinator, state.producer_id, state.transaction_state]
@@ -141,16 +138,14 @@ fn describe(id: &str, admin: &mut Admin<'_>) -> Step<()> {
             format!("DescribeTransactions request for transactionalId `{id}` failed because the ID could not be found");
         return Err(failed(Exception::new("TransactionalIdNotFoundException", message)));
     };
+
     let (start, duration) = match state.transaction_start_time_ms {
         ..0 => ("None".to_owned(), "None".to_owned()),
         start_ms => (start_ms.to_string(), (admin.console.wall_ms - start_ms).to_string()),
     };
-    let partitions = join(
-        hash_order(partitions(&state), |partition| partition)
-            .iter()
-            .map(display),
-        ",",
-    );
+    let partitions = hash_order(partitions(&state), |partition| partition);
+    let partitions = join(partitions.iter().map(display), ",");
+
     let headers = [
         "CoordinatorId",
         "TransactionalId",
@@ -177,7 +172,7 @@ fn describe(id: &str, admin: &mut Admin<'_>) -> Step<()> {
     Ok(())
 }
 
-/// InitProducerId aborts the open transaction and fences its producer.
+/// Sends InitProducerId, which aborts the open transaction and fences its producer.
 fn terminate(id: &str, admin: &mut Admin<'_>) -> Step<()> {
     let fenced = admin.call("fenceProducer", |attempt| {
         let coordinator = attempt.transaction_coordinator(id)?;
@@ -186,12 +181,8 @@ fn terminate(id: &str, admin: &mut Admin<'_>) -> Step<()> {
             transaction_timeout_ms: REQUEST_TIMEOUT_MS,
             ..Default::default()
         };
-        check(
-            attempt
-                .send::<InitProducerIdResponse>(Some(&coordinator), request)?
-                .error_code,
-            None,
-        )
+        let response: InitProducerIdResponse = attempt.send(Some(&coordinator), request)?;
+        check(response.error_code, None)
     });
     rethrow(fenced, |cause| failed_to(&format!("force terminate transactionalId `{id}`"), &cause))
 }

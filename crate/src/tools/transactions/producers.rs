@@ -22,6 +22,7 @@ pub fn run(subcommand: &str, options: &Options, admin: &mut Admin<'_>) -> Step<(
     if subcommand == "find-hanging" {
         return find_hanging(options, broker, admin);
     }
+
     let partition = TopicPartition {
         topic: options.required("topic")?.to_owned(),
         partition: options.required_number("partition")?,
@@ -32,6 +33,7 @@ pub fn run(subcommand: &str, options: &Options, admin: &mut Admin<'_>) -> Step<(
     }
 }
 
+/// Returns each partition with its error code and its active producers.
 fn request_producers(
     attempt: &mut Attempt<'_>,
     broker: &ClusterNode,
@@ -44,16 +46,15 @@ fn request_producers(
     });
     let response: DescribeProducersResponse =
         attempt.send(Some(broker), DescribeProducersRequest { topics, ..Default::default() })?;
-    let results = response.topics.into_iter().flat_map(|topic| {
-        topic.partitions.into_iter().map(move |entry| {
-            (
-                TopicPartition { topic: topic.name.clone(), partition: entry.partition_index },
-                entry.error_code,
-                entry.active_producers,
-            )
-        })
-    });
-    Ok(results.collect())
+
+    let mut results = Vec::new();
+    for topic in response.topics {
+        for entry in topic.partitions {
+            let partition = TopicPartition { topic: topic.name.clone(), partition: entry.partition_index };
+            results.push((partition, entry.error_code, entry.active_producers));
+        }
+    }
+    Ok(results)
 }
 
 /// The active producers on `broker`, or on each partition's leader.
@@ -73,6 +74,7 @@ fn producers(
                     .collect()
             }
         };
+
         let mut producers = Vec::new();
         for (partition, states) in results {
             producers.extend(states?.into_iter().map(|state| (partition.clone(), state)));
@@ -86,6 +88,7 @@ fn describe(partition: &TopicPartition, broker: Option<i32>, admin: &mut Admin<'
     let action = format!("describe producers for partition {} on {replica}", display(partition));
     let producers =
         rethrow(producers(std::slice::from_ref(partition), broker, admin), |cause| failed_to(&action, &cause))?;
+
     let rows = producers.iter().map(|(_, state)| {
         let start = if state.current_txn_start_offset < 0 {
             "None".to_owned()
@@ -101,6 +104,7 @@ fn describe(partition: &TopicPartition, broker: Option<i32>, admin: &mut Admin<'
             start
         ]
     });
+
     let headers = [
         "ProducerId",
         "ProducerEpoch",
@@ -127,6 +131,7 @@ fn abort(partition: &TopicPartition, start_offset: i64, admin: &mut Admin<'_>) -
             "Could not find any open transactions starting at offset {start_offset} on partition {name}"
         )));
     };
+
     let marker = WritableTxnMarker {
         producer_id: state.producer_id,
         producer_epoch: i16::try_from(state.producer_epoch).unwrap_or(-1),
@@ -139,6 +144,7 @@ fn abort(partition: &TopicPartition, start_offset: i64, admin: &mut Admin<'_>) -
         }),
         ..Default::default()
     };
+
     let aborted = admin.call("abortTransaction", |attempt| {
         let results = attempt.on_leaders(partitions, |attempt, leader, _| {
             let request = WriteTxnMarkersRequest { markers: vec![marker.clone()], ..Default::default() };
@@ -170,6 +176,7 @@ fn search_scope(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -
         (Some(topic), None) => admin.describe_topics(&[topic]),
         (None, None) => admin.list_topics(),
     };
+
     let topics = rethrow(topics, |cause| failed_to("describe topics", &cause))?;
     let partitions = topics
         .iter()
@@ -178,19 +185,19 @@ fn search_scope(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -
     Ok(hosted.map(|(partition, _)| partition).collect())
 }
 
-/// A transaction hangs if it is open on a partition that its coordinator does not list.
+/// Lists the transactions that hang: they are open on a partition that their coordinator does not list.
 fn find_hanging(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -> Step<()> {
     let min_age_ms = i64::from(options.number::<i32>("max-transaction-timeout")?.unwrap_or(15)) * MINUTE_MS;
     let scope = search_scope(options, broker, admin)?;
     let mut open = rethrow(producers(&scope, broker, admin), |cause| failed_to("describe producers", &cause))?;
+
     let now_ms = admin.wall_ms()?;
     let age_ms = |state: &ProducerState| now_ms.saturating_sub(state.last_timestamp);
     open.retain(|(_, state)| state.current_txn_start_offset >= 0 && age_ms(state) > min_age_ms);
     if !open.is_empty() {
         let producer_id_filters = open.iter().map(|(_, state)| state.producer_id).collect();
-        for (_, listed) in
-            list_transactions(&ListTransactionsRequest { producer_id_filters, ..Default::default() }, admin)?
-        {
+        let request = ListTransactionsRequest { producer_id_filters, ..Default::default() };
+        for (_, listed) in list_transactions(&request, admin)? {
             let described = rethrow(describe_transaction(&listed.transactional_id, admin), |cause| {
                 failed_to("describe transactions", &cause)
             })?;
@@ -198,6 +205,7 @@ fn find_hanging(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -
             open.retain(|(partition, state)| !(state.producer_id == listed.producer_id && known.contains(partition)));
         }
     }
+
     let rows = open.iter().map(|(TopicPartition { topic, partition }, state)| {
         let ProducerState {
             producer_id,
@@ -218,6 +226,7 @@ fn find_hanging(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -
             age_ms(state) / MINUTE_MS
         ]
     });
+
     let headers = [
         "Topic",
         "Partition",

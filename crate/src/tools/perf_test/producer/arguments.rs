@@ -48,10 +48,10 @@ pub struct Workload {
     pub records: u64,
     pub warmup_records: u64,
     pub payloads: Payloads,
-    /// From one record to the next. 0: no limit.
+    /// The time from one record to the next, or 0 for no limit.
     pub interval_ns: u64,
     pub reporting_interval: Duration,
-    /// `None`: no transactions.
+    /// How long each transaction lasts, if the test uses transactions.
     pub transaction_duration: Option<Duration>,
 }
 
@@ -63,6 +63,7 @@ pub fn parse(invocation: &Invocation, console: &mut Console) -> Step<(Workload, 
     {
         return Err(format!("argument --{flag} is required").into());
     }
+
     let records = positive(options, "num-records")?.unwrap_or_default();
     let warmup_records = options
         .number::<i64>("warmup-records")?
@@ -74,14 +75,15 @@ pub fn parse(invocation: &Invocation, console: &mut Console) -> Step<(Workload, 
                     --num-records."
             .into());
     }
+
     let throughput: f64 = options.required_number("throughput")?;
     let transaction_ms = positive(options, "transaction-duration-ms")?;
     let reporting_ms = positive(options, "reporting-interval")?.unwrap_or(DEFAULT_REPORTING_INTERVAL_MS);
     let payloads = Payloads::new(invocation, console)?;
     let config = config(invocation, console)?;
-    let transaction_ms = transaction_ms.or(config
-        .contains_key("transactional.id")
-        .then_some(DEFAULT_TRANSACTION_MS));
+    let is_transactional = config.contains_key("transactional.id");
+    let transaction_ms = transaction_ms.or(is_transactional.then_some(DEFAULT_TRANSACTION_MS));
+
     let mut workload = Workload {
         topic: options.required("topic")?.to_owned(),
         records,
@@ -117,6 +119,7 @@ fn config(invocation: &Invocation, console: &mut Console) -> Step<Properties> {
                     --command-config must be specified."
             .into());
     }
+
     for (old, new) in DEPRECATED.into_iter().filter(|(old, _)| options.has(old)) {
         if options.has(new) {
             return Err(format!("--{new} and --{old} cannot be specified together.").into());
@@ -125,6 +128,7 @@ fn config(invocation: &Invocation, console: &mut Console) -> Step<Properties> {
             "Option --{old} has been deprecated and will be removed in a future version. Use --{new} instead."
         ));
     }
+
     if let Some(pair) = pair_flags
         .iter()
         .flat_map(|flag| options.values(flag))
@@ -132,6 +136,7 @@ fn config(invocation: &Invocation, console: &mut Console) -> Step<Properties> {
     {
         return Err(illegal_argument(format!("Invalid property: {pair}")).into());
     }
+
     let mut config = invocation.client_properties(&ProducerSettings::known_keys(), &pair_flags)?;
     if let Some(bootstrap) = environment.bootstrap.as_deref().or(options.value("bootstrap-server")) {
         config.insert("bootstrap.servers".into(), bootstrap.into());
@@ -139,6 +144,7 @@ fn config(invocation: &Invocation, console: &mut Console) -> Step<Properties> {
     config
         .entry("client.id".into())
         .or_insert_with(|| "perf-producer-client".into());
+
     if let Some(id) = options.value("transactional-id") {
         config.insert("transactional.id".into(), id.into());
     } else if options.has("transaction-duration-ms") {
@@ -157,12 +163,14 @@ impl Workload {
         if record_bytes > SIMULATED_BYTES_MAX {
             console.reduce(message!("tool-perf-smaller-records", record_bytes, max = SIMULATED_BYTES_MAX));
         }
+
         let duration_ns = SIMULATED_DURATION_MAX.0 * 1000;
         self.interval_ns = self.interval_ns.min(duration_ns);
         let by_size = SIMULATED_BYTES_MAX / record_bytes.clamp(1, SIMULATED_BYTES_MAX);
         let records_max = SIMULATED_RECORDS_MAX
             .min(by_size)
             .min(duration_ns / self.interval_ns.max(1));
+
         if self.records > records_max {
             console.reduce(message!(
                 "tool-perf-fewer-produced",
@@ -174,6 +182,7 @@ impl Workload {
             ));
             self.records = records_max;
         }
+
         if self.warmup_records >= self.records {
             self.warmup_records = self.records / 2;
             console.reduce(message!("tool-perf-shorter-warmup", records = self.warmup_records));

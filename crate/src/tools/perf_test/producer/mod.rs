@@ -41,7 +41,7 @@ pub struct ProducerPerfTest {
     pub client: Embedded,
     workload: Workload,
     sent_records: u64,
-    /// In the order of their calls.
+    /// The records without a result, in the order of their calls.
     in_flight: VecDeque<Sent>,
     /// The call that has to return before the next one is made.
     blocked_on: Option<CallId>,
@@ -63,6 +63,7 @@ impl ProducerPerfTest {
         let settings = ProducerSettings::parse(&config)?;
         let environment = &invocation.environment;
         let mut client = Embedded::producer(USAGE.name, settings, environment.seed);
+
         print_hints(invocation, console);
         if workload.warmup_records > 0 {
             console.println(format!(
@@ -70,10 +71,14 @@ impl ProducerPerfTest {
                 workload.warmup_records
             ));
         }
+
+        let mut blocked_on = None;
+        if workload.transaction_duration.is_some() {
+            blocked_on = Some(client.call(Command::Transaction(TransactionCommand::Init)));
+        }
+
         Ok(ProducerPerfTest {
-            blocked_on: workload
-                .transaction_duration
-                .map(|_| client.call(Command::Transaction(TransactionCommand::Init))),
+            blocked_on,
             client,
             workload,
             sent_records: 0,
@@ -99,11 +104,14 @@ impl ProducerPerfTest {
             input => self.client.handle(at, input, out),
         }
         self.wake_at = None;
+
         if self.deadline.take_if(|deadline| *deadline <= now).is_some() {
             console.reduce(message!("tool-perf-time-limit"));
             self.print_summary(now, console);
-            return console.exit(0);
+            console.exit(0);
+            return;
         }
+
         let mut slice_bytes = 0;
         loop {
             while let Some((call, reply)) = self.client.next_reply(at, out) {
@@ -114,8 +122,10 @@ impl ProducerPerfTest {
             }
             if slice_bytes >= SLICE_BYTES {
                 self.awaits_slice = true;
-                return Outbox::new(at, out).emit(EffectKind::Slice(SliceToken(0)));
+                Outbox::new(at, out).emit(EffectKind::Slice(SliceToken(0)));
+                return;
             }
+
             let due = self.total.start + Duration(self.sent_records.saturating_mul(self.workload.interval_ns) / 1000);
             if now < due {
                 self.wake_at = Some(due);
@@ -147,15 +157,17 @@ impl ProducerPerfTest {
         0
     }
 
-    /// Returns the length of the value.
+    /// Sends the next record, and returns the length of its value.
     fn send(&mut self, now: Instant) -> usize {
         if self.sent_records > 0 && self.sent_records == self.workload.warmup_records {
             self.steady_state = Some(Statistics::new(now));
         }
+
         let value = self.workload.payloads.next(self.sent_records);
         let bytes = value.len();
         let record = ProducerRecord { topic: self.workload.topic.clone(), value: Some(value), ..Default::default() };
         let call = self.client.call(Command::Send(record));
+
         let is_steady_state = self.steady_state.is_some();
         self.in_flight
             .push_back(Sent { call, at: now, bytes: bytes as u64, is_steady_state, is_complete: false });
@@ -167,12 +179,16 @@ impl ProducerPerfTest {
     fn on_reply(&mut self, now: Instant, call: CallId, reply: Reply, console: &mut Console) {
         if self.closing == Some(call) {
             self.print_summary(now, console);
-            return console.exit(0);
+            console.exit(0);
+            return;
         }
+
         let index = self.in_flight.binary_search_by_key(&call, |sent| sent.call).ok();
         match (reply, index) {
             (Reply::Returned | Reply::Done, _) => {
-                self.blocked_on.take_if(|blocked_on| *blocked_on == call);
+                if self.blocked_on == Some(call) {
+                    self.blocked_on = None;
+                }
                 if self.sent_records == 0 {
                     // The measurement starts after initTransactions.
                     self.total.start = now;
@@ -191,6 +207,7 @@ impl ProducerPerfTest {
             (Reply::Failed(exception) | Reply::Threw(exception), _) => console.stop(exception.into()),
             _ => {}
         }
+
         while self.in_flight.front().is_some_and(|sent| sent.is_complete) {
             self.in_flight.pop_front();
         }
@@ -199,22 +216,25 @@ impl ProducerPerfTest {
     fn record(&mut self, sent: Sent, now: Instant, console: &mut Console) {
         let latency_ms = now.since(sent.at).as_ms();
         self.total.record(latency_ms, sent.bytes);
-        if let Some(steady_state) = self.steady_state.as_mut().filter(|_| sent.is_steady_state) {
+
+        if let Some(steady_state) = &mut self.steady_state {
+            // Progress is no longer reported for the warmup.
+            if !sent.is_steady_state {
+                return;
+            }
             if steady_state.records == 0 {
                 self.window = Statistics::new(steady_state.start);
             }
             steady_state.record(latency_ms, sent.bytes);
-        } else if self.steady_state.is_some() {
-            // Progress is no longer reported for the warmup.
-            return;
         }
+
         self.window.record(latency_ms, sent.bytes);
         if now >= self.window.start + self.workload.reporting_interval {
-            if self
+            let is_first_steady_window = self
                 .steady_state
                 .as_ref()
-                .is_some_and(|steady_state| steady_state.records == self.window.records)
-            {
+                .is_some_and(|steady_state| steady_state.records == self.window.records);
+            if is_first_steady_window {
                 console.println("In steady state.");
             }
             console.println(self.window.progress(now));
