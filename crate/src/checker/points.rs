@@ -220,7 +220,7 @@ fn right_after(event: Instant) -> Instant {
     event + LEAD + LEAD
 }
 
-/// At most `limit` of the points, spread evenly.
+/// An even sample of at most `limit` points.
 pub(super) fn sample(points: &[Point], limit: usize) -> Vec<Point> {
     let kept = spread(points.len(), limit);
     points

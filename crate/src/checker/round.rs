@@ -38,7 +38,7 @@ pub(super) enum RoundKind {
     First,
     OtherData,
     OtherSchedule,
-    /// In a long run the interval of the automatic commit ends at any poll. A short run would never see that.
+    /// The automatic commit is due at once. Its interval ends at any poll of a long run, but never in a short one.
     DueAutoCommit,
     /// Some programs commit too early only after many records, or after some time.
     Backlog,

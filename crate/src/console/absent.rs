@@ -46,7 +46,7 @@ pub(super) fn commented_command(line: &str) -> Outcome {
     }
 }
 
-/// Whether the command runs a Kafka tool with an option or a properties file. Prose may begin with a tool's name too.
+/// Whether the command runs a Kafka tool with an option or a properties file.
 fn is_kafka_call(command: &sh::Command) -> bool {
     let words: Vec<String> = command.words.iter().filter_map(Word::unexpanded).collect();
     let Launch { name, args, .. } = Launch::of(&words);

@@ -37,7 +37,7 @@ pub enum TerminalLineKind {
 #[non_exhaustive]
 pub struct TerminalLine {
     pub kind: TerminalLineKind,
-    /// Without the prompt and the line break.
+    /// The line without the prompt and the line break.
     pub text: String,
     /// The text in each language, if it is our own.
     #[serde(skip_serializing_if = "Option::is_none")]

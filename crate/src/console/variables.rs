@@ -19,7 +19,7 @@ pub(super) enum Unset {
     LeftToReader,
     /// Its name is one typo away from one that is set.
     Misspelt,
-    /// In `NAME=value command $NAME`, bash expands the words before it assigns.
+    /// It is assigned as in `NAME=value command $NAME`, where bash expands the words first.
     AssignedInFront,
     /// The shell in a container does not get this shell's variables.
     OutsideContainer,
