@@ -38,7 +38,7 @@ pub(super) enum RoundKind {
     First,
     OtherData,
     OtherSchedule,
-    /// The automatic commit is due at once. Its interval ends at any poll of a long run, but never in a short one.
+    /// The automatic commit is due after each poll. In a long run its interval ends at any poll, but not in a short one.
     DueAutoCommit,
     /// Some programs commit too early only after many records, or after some time.
     Backlog,

@@ -83,7 +83,7 @@ fn print_format(format: &str, values: &mut std::slice::Iter<'_, String>, text: &
     Ok(())
 }
 
-/// Whether bash prints this number unchanged. It reads `010` as octal, refuses `1.5`, and pads with zeros after the sign.
+/// Whether bash prints the number unchanged. It reads `010` as octal, refuses `1.5`, and pads after the sign.
 fn is_printed_as_written(value: &str, width: &str) -> bool {
     let Ok(number) = value.parse::<i64>() else { return false };
     number.to_string() == value && (number >= 0 || !width.starts_with('0'))
