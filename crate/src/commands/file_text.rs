@@ -15,6 +15,7 @@ pub fn file_text<'a>(batches: impl IntoIterator<Item = &'a [u8]>) -> String {
         if let Ok(batch) = Batch::new(bytes) {
             let _ = writeln!(text, "{}", BatchLine::new(&batch, position));
         }
+
         for (row, chunk) in bytes.chunks(BYTES_PER_ROW).enumerate() {
             let _ = write!(text, "  {:08x} ", position + (row * BYTES_PER_ROW) as u64);
             for byte in chunk {
@@ -22,6 +23,7 @@ pub fn file_text<'a>(batches: impl IntoIterator<Item = &'a [u8]>) -> String {
             }
             text.push('\n');
         }
+
         position += bytes.len() as u64;
     }
     text

@@ -17,15 +17,21 @@ fn output(stdout: String, has_passed: bool) -> Output {
     Output { stdout, stderr: String::new(), status: if has_passed { ExitStatus::Success } else { ExitStatus::Failed } }
 }
 
-/// `text` no longer has the unchanged stand-ins of a complete file.
+/// Finds a declaration of `handle` or `db` in the answer. The unchanged stand-ins have already been removed from
+/// `text`, so such a declaration is the author's.
 fn edited_stand_in(text: &str) -> Option<Message> {
-    let own = Outline::of_text(text).items.into_iter().find(|item| {
+    let edited = Outline::of_text(text).items.into_iter().find(|item| {
         matches!(
             (item.name, item.kind),
             ("handle", ItemKind::Method) | ("db", ItemKind::Variable { has_value: true, .. })
         )
     })?;
-    Some(message!("grade-own-effect", line = own.at.line, name = own.name))
+    Some(message!("grade-own-effect", line = edited.at.line, name = edited.name))
+}
+
+/// A path as a table cell, which must stay on one line.
+fn path_cell(path: &str) -> String {
+    escape_controls(path).replace('\n', "\\n").replace('\t', "\\t")
 }
 
 #[derive(Clone, Copy)]
@@ -37,21 +43,22 @@ pub(crate) struct Grade<'a> {
 }
 
 impl Grade<'_> {
-    /// The first file is the program. The error says why there is no verdict.
+    /// Checks one answer, whose first file is the program. The error says why there is no verdict.
     fn verdict(self, files: &[Source]) -> Result<Verdict, Message> {
         let mut data_sets = self.lesson.data_sets(self.variant);
         let mut text = files[0].text.clone();
         for DataSet { experiment, exercise, .. } in &data_sets {
             text = experiment.without_jvm_stand_ins(&exercise.client, &text);
         }
-        let others = Vec::from_iter(
-            files[1..]
-                .iter()
-                .map(|it| Source::new(file_name(&it.name).to_owned(), &it.text, "")),
-        );
+
+        let others: Vec<Source> = files[1..]
+            .iter()
+            .map(|file| Source::new(file_name(&file.name).to_owned(), &file.text, ""))
+            .collect();
         for DataSet { experiment, exercise, .. } in &mut data_sets {
             experiment.add_answer_files(&exercise.client, &text, &others);
         }
+
         let locate = |CompileError { source, line, column, message, .. }| {
             let Source { name, text, .. } = files.get(source).unwrap_or(&files[0]);
             with_pasted_hint(ReadError { file: name.clone(), line, column, message }, text).to_message()
@@ -61,37 +68,47 @@ impl Grade<'_> {
             CheckError::Run(why) => why.to_message(),
             CheckError::Compile(errors) => Message::joined(errors.into_iter().map(locate).collect(), "\n"),
         })?;
-        loop {
-            if let Some(mut verdict) = checker.work(&mut || false).map_err(|why| why.to_message())? {
-                if let Some(failure) = verdict.failure.as_mut().filter(|failure| failure.faults.is_empty()) {
-                    failure.causes.extend(edited_stand_in(&text));
-                }
-                return Ok(verdict);
+
+        let mut verdict = loop {
+            if let Some(verdict) = checker.work(&mut || false).map_err(|why| why.to_message())? {
+                break verdict;
             }
+        };
+
+        if let Some(failure) = &mut verdict.failure
+            && failure.faults.is_empty()
+        {
+            failure.causes.extend(edited_stand_in(&text));
         }
+        Ok(verdict)
     }
 
-    /// Each path of the command line, with its files. Unless there is just one file, each gets a row.
+    /// Grades the submissions. `arguments` has each path of the command line, with the files that were found there.
+    ///
+    /// A single file gets its full verdict. Otherwise the output is a table with a row for each file.
     pub fn check(self, arguments: Vec<(String, Vec<Submission>)>) -> Output {
-        let refuse = |why: &str| Output::error(ExitStatus::Invalid, &why);
         if self.variant.presentation.exercise.is_none() {
-            self.invalid(&self.no_exercise())
-        } else if let Some((path, _)) = arguments
-            .iter()
-            .find(|(_, files)| files.iter().all(|it| it.why_skipped().is_some()))
-        {
-            refuse(&message!("grade-no-files", path).text(self.language))
-        } else if let [(given, files)] = &arguments[..]
+            return self.invalid(&self.no_exercise());
+        }
+        for (path, files) in &arguments {
+            if files.iter().all(|file| file.why_skipped().is_some()) {
+                return Output::error(ExitStatus::Invalid, &message!("grade-no-files", path).text(self.language));
+            }
+        }
+
+        if let [(given, files)] = &arguments[..]
             && let [Submission { path, .. }] = &files[..]
             && path == given
-            && let [Answer { files, .. }] = &answers(files)[..]
+            && let [answer] = &answers(files)[..]
         {
-            files
-                .as_ref()
-                .map_or_else(|why| refuse(why), |files| self.check_one(files))
-        } else {
-            self.check_each(&Vec::from_iter(arguments.into_iter().flat_map(|(_, files)| files)))
+            return match &answer.files {
+                Ok(sources) => self.check_one(sources),
+                Err(why) => Output::error(ExitStatus::Invalid, why),
+            };
         }
+
+        let submissions: Vec<Submission> = arguments.into_iter().flat_map(|(_, files)| files).collect();
+        self.check_each(&submissions)
     }
 
     fn check_one(self, files: &[Source]) -> Output {
@@ -108,14 +125,14 @@ impl Grade<'_> {
             .each_ref()
             .map(cell);
         let mut rows = table::new(&headings.each_ref().map(String::as_str));
+
         let mut files = Vec::new();
         let mut passed = 0;
-        let path_cell = |path: &str| escape_controls(path).replace('\n', "\\n").replace('\t', "\\t");
         for Answer { path, files: sources } in answers(submissions) {
-            let verdict = sources
-                .as_ref()
-                .map_err(Message::verbatim)
-                .and_then(|sources| self.verdict(sources));
+            let verdict = match &sources {
+                Ok(sources) => self.verdict(sources),
+                Err(why) => Err(Message::verbatim(why)),
+            };
             let (result, reason) = match verdict.as_ref().map(|verdict| &verdict.failure) {
                 Ok(None) => {
                     passed += 1;
@@ -127,54 +144,59 @@ impl Grade<'_> {
                 }
                 Err(why) => (message!("grade-invalid"), cell(why)),
             };
+
             rows.add_row([path_cell(path), cell(&result), reason]);
             let used = Vec::from_iter(sources.iter().flatten().skip(1).map(|source| &source.name));
             for other in &used {
                 rows.add_row([path_cell(other), String::new(), cell(&message!("grade-part", path))]);
             }
+
             let mut file = verdict.map_or_else(|why| self.error_json(&why), |verdict| self.json_of(&verdict));
             file["file"] = json!(path);
             file["uses"] = json!(used);
             files.push(file);
         }
+
         let mut skipped = Vec::new();
-        for (path, why) in submissions
-            .iter()
-            .filter_map(|it| Some((&it.path, it.why_skipped()?)))
-        {
+        for submission in submissions {
+            let Some(why) = submission.why_skipped() else { continue };
+            let path = &submission.path;
             rows.add_row([path_cell(path), cell(&message!("grade-skipped")), cell(&why)]);
             skipped.push(json!({ "file": path, "reason": why.text(self.language) }));
         }
+
         let name = &self.variant.experiment.name;
         let count = files.len();
         let total = match skipped.len() {
             0 => message!("grade-total", passed, count),
             skipped => message!("grade-total-skipped", passed, count, skipped),
         };
-        let stdout = match self.json {
-            true => format!(
-                "{:#}\n",
-                json!({ "exercise": name, "passed": passed == count, "files": files, "skipped": skipped })
-            ),
-            false => format!("{}\n{}\n", table::text(&rows), cell(&total)),
+        let stdout = if self.json {
+            let report = json!({ "exercise": name, "passed": passed == count, "files": files, "skipped": skipped });
+            format!("{report:#}\n")
+        } else {
+            format!("{}\n{}\n", table::text(&rows), cell(&total))
         };
         output(stdout, passed == count)
     }
 
-    /// The task as a comment, and the starter or the solution.
+    /// Prints the starter below its task, or the solution below its explanation. The prose becomes a Java comment.
     pub fn listing(self, is_solution: bool) -> Output {
         let Variant { experiment, presentation, .. } = self.variant;
         let Some(exercise) = &presentation.exercise else { return self.invalid(&self.no_exercise()) };
         let starter = experiment
             .java_program(&exercise.client)
             .and_then(|program| program.files.first());
-        let (about, code) = match is_solution {
-            true => (&exercise.explanation, exercise.solution.as_str()),
-            false => (&exercise.task, starter.map_or("", |file| &file.text)),
+
+        let (about, code) = if is_solution {
+            (&exercise.explanation, exercise.solution.as_str())
+        } else {
+            (&exercise.task, starter.map_or("", |file| &file.text))
         };
         if code.is_empty() {
             return self.invalid(&message!("check-no-solution", name = experiment.name));
         }
+
         let conditions = (!is_solution).then(|| checked_with(&self.lesson.data_sets(self.variant)).text(self.language));
         let about = self
             .language
@@ -185,6 +207,7 @@ impl Grade<'_> {
         let comment: String = about
             .map(|line| format!("// {}\n", line.replace("\\u", "\\ u")))
             .collect();
+
         let stdout = escape_controls(&format!("{comment}{}\n", code.trim_end().replace('\t', "    ")));
         output(stdout, true)
     }
@@ -207,17 +230,17 @@ impl Grade<'_> {
         if let Some(failure) = &verdict.failure {
             let messages = std::iter::once(&failure.problem).chain(&failure.causes);
             lines.extend(messages.map(|message| message.text(self.language)));
-            lines.extend(
-                failure
-                    .history
-                    .iter()
-                    .map(|sentence| format!("  {}", sentence.text(self.language))),
-            );
-            lines.extend(failure.exception.as_ref().map(|message| message.text(self.language)));
-            let code = failure
-                .line
-                .and_then(|line| Some((line, text.lines().nth(line as usize - 1)?)));
-            lines.extend(code.map(|(line, code)| format!("{path}:{line}: {}", code.trim())));
+            for sentence in &failure.history {
+                lines.push(format!("  {}", sentence.text(self.language)));
+            }
+            if let Some(exception) = &failure.exception {
+                lines.push(exception.text(self.language));
+            }
+            if let Some(line) = failure.line
+                && let Some(code) = text.lines().nth(line as usize - 1)
+            {
+                lines.push(format!("{path}:{line}: {}", code.trim()));
+            }
         }
         escape_controls(&(lines.join("\n") + "\n"))
     }
@@ -225,9 +248,10 @@ impl Grade<'_> {
     fn json_of(self, Verdict { summary, runs, failure, .. }: &Verdict) -> Value {
         let text = |message: &Message| message.text(self.language);
         let mut counts = json!({ "total": runs.total(), "without-faults": runs.without_faults, "pairs": runs.pairs });
-        runs.single
-            .iter()
-            .for_each(|(fault, count)| counts[fault.name()] = json!(count));
+        for (fault, count) in &runs.single {
+            counts[fault.name()] = json!(count);
+        }
+
         let failure = failure.as_ref().map(|failure| {
             json!({
                 "problem": text(&failure.problem),
@@ -239,6 +263,7 @@ impl Grade<'_> {
                 "actions": failure.actions,
             })
         });
+
         let name = &self.variant.experiment.name;
         json!({ "exercise": name, "passed": failure.is_none(), "summary": text(summary), "runs": counts, "failure": failure })
     }

@@ -19,7 +19,8 @@ use crate::runner::{Activity, Ending, HOOKS_MAX, JavaSetup, Programs};
 use crate::script::program::JavaProgram;
 use crate::sim::{EPOCH_MS, LinkSpec, NoTrace};
 
-/// With the default time limit, a loop that sends without a pause would run for many minutes. This is about two million sends.
+/// The event limit of a run with the default time limit, which is about two million sends. Without it, a loop that
+/// sends without a pause would run for many minutes.
 const DEFAULT_EVENTS_MAX: u64 = 6_000_000;
 
 /// A long loop of sends reports its progress after this many events, which take a few seconds.
@@ -33,62 +34,67 @@ pub(crate) struct CompiledFile {
     path: String,
     pub sources: Vec<Source>,
     pub compilation: Arc<Compilation>,
-    /// What it was supplied with, and its settings if it only has those.
+    /// The notes to print about the file, such as the names that steplog supplied to it.
     notes: Vec<Message>,
-    /// The first name that it lacks and whose sample has a topic.
+    /// The first name that the file lacks, and whose supplied sample names a topic.
     invented_topic: Option<String>,
 }
 
-/// For a shared cluster, where a topic with a sample's name may be somebody else's.
+/// Fails if a supplied sample names a topic. On a shared cluster, a topic of that name may be somebody else's.
 pub(crate) fn refuse_invented_topics(files: &[CompiledFile]) -> Result<(), Message> {
-    let found = files
-        .iter()
-        .find_map(|file| Some((&file.path, file.invented_topic.as_ref()?)));
-    found.map_or(Ok(()), |(path, name)| Err(message!("run-java-invented-topic", path, name)))
+    for file in files {
+        if let Some(name) = &file.invented_topic {
+            return Err(message!("run-java-invented-topic", path = file.path, name));
+        }
+    }
+    Ok(())
 }
 
-/// `files` are paths and texts. A fragment can use the declarations of those before it. Each `main` gets the arguments.
+/// Compiles each file, given as a path and a text. A fragment can use the declarations of the files before it. Each
+/// `main` gets the `arguments`.
 pub(crate) fn compile_files(
     files: &[(String, String)],
     arguments: &[String],
 ) -> Result<Vec<CompiledFile>, Vec<ReadError>> {
     let source = |(path, text): &(String, String)| Source::new(file_name(path).to_owned(), &normalize(text), "");
     let all: Vec<Source> = files.iter().map(source).collect();
+
     let mut compiled = Vec::new();
     let mut errors = Vec::new();
     for (index, (path, _)) in files.iter().enumerate() {
+        // The file to compile comes first, followed by the earlier files from the nearest one, and then the later files.
         let mut ordered = all.clone();
         ordered[..=index].reverse();
         ordered[0].arguments = arguments.to_vec();
         let check = JavaCheck::in_text(ordered, Some(index));
         let notes = notes(&check, path);
+
         let sources = check.sources;
         for CompileError { source, line, column, message, .. } in check.errors {
-            let file = all
-                .iter()
-                .position(|other| source > 0 && *other == sources[source])
-                .unwrap_or(index);
+            let file = match source {
+                0 => index,
+                _ => all
+                    .iter()
+                    .position(|other| *other == sources[source])
+                    .unwrap_or(index),
+            };
             let error = ReadError { file: files[file].0.clone(), line, column, message };
-            errors.extend((!errors.contains(&error)).then_some(error));
-        }
-        compiled.extend(check.compilation.map(|compilation| {
-            CompiledFile {
-                path: path.clone(),
-                sources,
-                compilation,
-                notes,
-                invented_topic: check
-                    .supplied
-                    .into_iter()
-                    .find(|it| it.invents_topic)
-                    .map(|it| it.name),
+            if !errors.contains(&error) {
+                errors.push(error);
             }
-        }));
+        }
+
+        if let Some(compilation) = check.compilation {
+            let sample = check.supplied.into_iter().find(|supplied| supplied.invents_topic);
+            let invented_topic = sample.map(|supplied| supplied.name);
+            compiled.push(CompiledFile { path: path.clone(), sources, compilation, notes, invented_topic });
+        }
     }
+
     if errors.is_empty() { Ok(compiled) } else { Err(errors) }
 }
 
-/// Each file that can run is the program of the client after which it is named. Also returns the notes on them.
+/// Makes each runnable file the program of the client after which it is named. Also returns the files' notes.
 pub(crate) fn client_listings(files: Vec<CompiledFile>) -> Result<(Vec<ClientListing>, Vec<Message>), Message> {
     let mut listings = Vec::<ClientListing>::new();
     let mut notes = Vec::new();
@@ -104,26 +110,24 @@ pub(crate) fn client_listings(files: Vec<CompiledFile>) -> Result<(Vec<ClientLis
 }
 
 fn notes(check: &JavaCheck, file: &str) -> Vec<Message> {
-    let supplied = check
-        .supplied
-        .iter()
-        .map(|it| message!("fragment-supplied", file, name = it.name, code = first_line(&it.code)));
-    let settings = check
-        .settings
-        .iter()
-        .map(|it| message!("fragment-setting", key = it.key, value = it.value, default = it.default));
-    let notes = check.notes.iter().chain(&check.mistakes);
-    supplied
-        .chain(settings)
-        .chain(notes.map(|note| Message::verbatim(file).with_detail(note)))
-        .collect()
+    let mut notes = Vec::new();
+    for supplied in &check.supplied {
+        notes.push(message!("fragment-supplied", file, name = supplied.name, code = first_line(&supplied.code)));
+    }
+    for setting in &check.settings {
+        notes.push(message!("fragment-setting", key = setting.key, value = setting.value, default = setting.default));
+    }
+    for note in check.notes.iter().chain(&check.mistakes) {
+        notes.push(Message::verbatim(file).with_detail(note));
+    }
+    notes
 }
 
 pub(super) fn file_name(path: &str) -> &str {
     path.rsplit(['/', '\\']).next().unwrap_or(path)
 }
 
-/// A directory of such a name holds an experiment.
+/// Whether `path` is a Java file. A directory whose name ends in `.java` holds an experiment.
 pub(crate) fn is_java_file(path: &str, is_directory: bool) -> bool {
     path.ends_with(".java") && !is_directory
 }
@@ -135,6 +139,7 @@ pub(crate) fn check_arguments(paths: &[String], others: &[&str]) -> Result<(), M
         Some(option) => return Err(message!("run-java-option-for-experiments", option)),
         None => {}
     }
+
     for (index, path) in paths.iter().enumerate() {
         if !path.ends_with(".java") {
             return Err(message!("run-java-other-file", path));
@@ -142,13 +147,14 @@ pub(crate) fn check_arguments(paths: &[String], others: &[&str]) -> Result<(), M
             return Err(message!("run-java-file-twice", path));
         }
     }
+
     Ok(())
 }
 
 /// The options of `steplog run` that apply to Java files.
 #[derive(Debug)]
 pub(crate) struct JavaOptions {
-    /// `None` for an existing cluster.
+    /// The number of brokers to start, or `None` to use an existing cluster.
     pub brokers: Option<usize>,
     pub topics: Vec<NewTopic>,
     pub seed: u64,
@@ -158,7 +164,7 @@ pub(crate) struct JavaOptions {
 }
 
 impl JavaOptions {
-    /// With the defaults of the simulator, where nobody can press Ctrl-C.
+    /// The options of a simulated run. It always has a time limit, because nobody can press Ctrl-C there.
     pub fn simulated(
         brokers: usize,
         topics: Vec<NewTopic>,
@@ -173,22 +179,22 @@ impl JavaOptions {
 
     fn check(&self) -> Result<(), Message> {
         let of_option = |option: &str, why: Message| Message::verbatim(option).with_detail(&why);
-        if self
-            .brokers
-            .is_some_and(|brokers| !(1..=NODES_MAX).contains(&brokers))
+        if let Some(brokers) = self.brokers
+            && !(1..=NODES_MAX).contains(&brokers)
         {
             return Err(of_option("--brokers", message!("run-java-broker-count", max = NODES_MAX)));
         }
+
         let mut names = BTreeSet::new();
         for NewTopic { name, replication_factor: replicas, .. } in &self.topics {
             check_new_topic_name(name, &mut names).map_err(|why| of_option("--topic", why))?;
-            if self
-                .brokers
-                .is_some_and(|brokers| usize::try_from(*replicas).is_ok_and(|needed| needed > brokers))
+            if let Some(brokers) = self.brokers
+                && usize::try_from(*replicas).is_ok_and(|needed| needed > brokers)
             {
                 return Err(of_option("--topic", message!("run-java-too-few-brokers", name, replicas)));
             }
         }
+
         let total: i64 = self.topics.iter().map(|topic| i64::from(topic.partitions)).sum();
         if total > PARTITIONS_MAX {
             return Err(of_option("--topic", message!("file-too-many-partitions", total, max = PARTITIONS_MAX)));
@@ -212,9 +218,18 @@ impl JavaOptions {
 /// How the command ends, after the programs' own output.
 #[derive(Debug)]
 pub(crate) struct Conclusion {
-    /// Empty, or whole lines.
+    /// The text for standard error: whole lines, or nothing.
     pub stderr: String,
     pub status: u8,
+}
+
+/// How a program exited.
+struct Exit<'a> {
+    name: &'a String,
+    /// The exit code, or `None` if the shutdown hooks did not finish.
+    code: Option<i32>,
+    /// Whether `until` stopped the program.
+    is_timed: bool,
 }
 
 /// Java programs that start together on one cluster.
@@ -222,37 +237,41 @@ pub(crate) struct Conclusion {
 pub(crate) struct JavaRun {
     experiment: Arc<Experiment>,
     options: JavaOptions,
-    /// For standard error, before the programs start. Empty, or whole lines.
+    /// The text for standard error before the programs start: whole lines, or nothing.
     pub notes: String,
     /// The programs that run tests.
     tests: Vec<String>,
 }
 
 impl JavaRun {
-    /// Each file with a `main` or statements is a program. The error names an invalid option, or says that there is none.
+    /// Makes a program of each file that has a `main` or statements. Fails if there is none, or if an option is invalid.
     pub fn new(files: Vec<CompiledFile>, options: JavaOptions) -> Result<JavaRun, Message> {
         options.check()?;
+
         let mut clients = Vec::new();
         let mut programs = Vec::new();
         let mut tests = Vec::new();
         for CompiledFile { path, sources, compilation, .. } in files.iter().filter(|file| file.compilation.can_run) {
-            let is_unique = files
-                .iter()
-                .filter(|other| file_name(&other.path) == file_name(path))
-                .count()
-                == 1;
-            let name = if is_unique { file_name(path) } else { path };
-            tests.extend(compilation.has_tests.then(|| name.to_owned()));
+            let namesakes = files.iter().filter(|other| file_name(&other.path) == file_name(path));
+            let name = if namesakes.count() == 1 { file_name(path) } else { path };
+            if compilation.has_tests {
+                tests.push(name.to_owned());
+            }
             clients.push(Client { name: name.to_owned(), kind: compilation.kind, config: BTreeMap::new() });
-            programs
-                .push(JavaProgram { stop_at: options.until, ..JavaProgram::new(sources.clone()) }.into_program(name));
+            let program = JavaProgram { stop_at: options.until, ..JavaProgram::new(sources.clone()) };
+            programs.push(program.into_program(name));
         }
+
         if programs.is_empty() {
             let paths = Message::list(files.iter().map(|file| Message::verbatim(&file.path)).collect());
             return Err(message!("run-java-no-main", paths));
         }
+
         let admin = Client { name: ADMIN.to_owned(), kind: ClientKind::Admin, config: BTreeMap::new() };
-        clients.extend((!options.topics.is_empty()).then_some(admin));
+        if !options.topics.is_empty() {
+            clients.push(admin);
+        }
+
         let no_text = || Text { en: String::new(), zh: String::new() };
         let LinkSpec { delay, jitter, bytes_per_second, .. } = LinkSpec::default();
         let experiment = Arc::new(Experiment {
@@ -272,11 +291,13 @@ impl JavaRun {
             places: RunMode::ALL.into(),
             left_out: Vec::new(),
         });
+
         if options.brokers.is_none() {
             refuse_invented_topics(&files)?;
             experiment.check_own_topics()?;
         }
-        let notes = own_lines(&Vec::from_iter(files.into_iter().flat_map(|file| file.notes)), options.language);
+
+        let notes = steplog_lines(&Vec::from_iter(files.into_iter().flat_map(|file| file.notes)), options.language);
         Ok(JavaRun { experiment, options, notes, tests })
     }
 
@@ -295,16 +316,22 @@ impl JavaRun {
     pub fn simulate(&self, print: Print<'_>) -> Result<Conclusion, RunError> {
         let mut lab = Lab::for_programs(self.load(EPOCH_MS), self.options.seed).map_err(RunError::Config)?;
         while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
+
         loop {
-            lab.take_written()
-                .iter()
-                .for_each(|(stream, text)| print(*stream, text));
+            for (stream, text) in &lab.take_written() {
+                print(*stream, text);
+            }
+
             if lab.world().next_ordinal().is_multiple_of(PROGRESS_EVENTS) {
                 self.report_progress(&lab, print);
             }
+
             if !lab.step_within_limits(Instant(u64::MAX), &mut NoTrace) {
                 return Ok(self.conclude(lab.programs(), RunMode::Run));
-            } else if self.options.until == Some(RUN_MAX) && lab.world().next_ordinal() > DEFAULT_EVENTS_MAX {
+            }
+
+            let has_default_limit = self.options.until == Some(RUN_MAX);
+            if has_default_limit && lab.world().next_ordinal() > DEFAULT_EVENTS_MAX {
                 let time = seconds(lab.elapsed());
                 let millions = DEFAULT_EVENTS_MAX / 1_000_000;
                 let why = message!("run-java-too-many-events", time, millions).text(self.options.language);
@@ -320,36 +347,31 @@ impl JavaRun {
             .sum();
         if count > 0 {
             let progress = message!("run-java-progress", time = seconds(lab.elapsed()), count);
-            print(Stream::Error, &own_lines(&[progress], self.options.language));
+            print(Stream::Error, &steplog_lines(&[progress], self.options.language));
         }
     }
 
-    /// Each with the name of its program.
+    /// The name and the activity of each program.
     fn activities<'a>(&'a self, programs: &'a Programs) -> impl Iterator<Item = (&'a String, &'a Activity)> {
         let clients = self.experiment.clients.iter().enumerate();
         clients.filter_map(|(index, client)| Some((&client.name, programs.inspect(index, false)?.activity)))
     }
 
-    /// The exit code is 1 after a limit or something unsupported. Otherwise it is that of the first program that has not
-    /// exited with 0 or been stopped by `until`. Tests must finish before that.
+    /// The notices to print after the programs have ended, and the command's exit status.
     pub fn conclude(&self, programs: &Programs, mode: RunMode) -> Conclusion {
-        let exit = |(client, program): (usize, &Client)| match *programs.lifecycle(client).ending? {
-            Ending::Exited { code, is_timed } => Some((program.name.clone(), code, is_timed)),
-            Ending::Killed | Ending::Stopped { .. } => None,
-        };
-        let exits: Vec<_> = self.experiment.clients.iter().enumerate().filter_map(exit).collect();
         let mut lines = Vec::new();
         for (name, activity) in self.activities(programs) {
-            let notices = [activity.problems(), activity.notices()].concat();
-            lines.extend(
-                notices
-                    .iter()
-                    .map(|notice| Message::verbatim(name).with_detail(notice)),
-            );
+            for notice in [activity.problems(), activity.notices()].concat() {
+                lines.push(Message::verbatim(name).with_detail(&notice));
+            }
         }
-        let stopped = exits.iter().filter(|(.., is_timed)| *is_timed);
-        let stopped: Vec<Message> = stopped.map(|(name, ..)| Message::verbatim(name)).collect();
-        if let Some(until) = self.options.until.filter(|_| !stopped.is_empty()) {
+
+        let exits = self.exits(programs);
+        let stopped = exits.iter().filter(|exit| exit.is_timed);
+        let stopped: Vec<Message> = stopped.map(|exit| Message::verbatim(exit.name)).collect();
+        if let Some(until) = self.options.until
+            && !stopped.is_empty()
+        {
             let names = Message::list(stopped);
             let time = seconds(until);
             lines.push(match mode {
@@ -357,31 +379,50 @@ impl JavaRun {
                 RunMode::Real | RunMode::Bootstrap => message!("run-java-stopped", names, time),
             });
         }
-        for (name, ..) in exits.iter().filter(|(_, code, _)| code.is_none()) {
-            lines.push(message!("run-java-hooks-unfinished", name, time = seconds(HOOKS_MAX)));
+
+        for exit in exits.iter().filter(|exit| exit.code.is_none()) {
+            lines.push(message!("run-java-hooks-unfinished", name = exit.name, time = seconds(HOOKS_MAX)));
         }
         lines.extend_from_slice(programs.failure_messages());
-        let own = exits
+
+        // The operating system also keeps only the lowest byte.
+        let status = self.exit_code(programs, &exits) as u8;
+        Conclusion { stderr: steplog_lines(&lines, self.options.language), status }
+    }
+
+    fn exits(&self, programs: &Programs) -> Vec<Exit<'_>> {
+        let mut exits = Vec::new();
+        for (index, client) in self.experiment.clients.iter().enumerate() {
+            if let Some(&Ending::Exited { code, is_timed }) = programs.lifecycle(index).ending {
+                exits.push(Exit { name: &client.name, code, is_timed });
+            }
+        }
+        exits
+    }
+
+    /// The exit code is 1 after a limit or something unsupported. Otherwise it is the programs' first non-zero code.
+    fn exit_code(&self, programs: &Programs, exits: &[Exit<'_>]) -> i32 {
+        if !programs.failure_messages().is_empty() {
+            return 1;
+        }
+
+        // Being stopped by `until` is no failure, except for tests, which must finish before that.
+        let judged = exits
             .iter()
-            .filter(|(name, _, is_timed)| !is_timed || self.tests.contains(name))
-            .map(|(_, code, _)| code.unwrap_or(1));
-        let exit_code = programs
-            .failure_messages()
-            .iter()
-            .map(|_| 1)
-            .chain(own)
+            .filter(|exit| !exit.is_timed || self.tests.contains(exit.name));
+        judged
+            .map(|exit| exit.code.unwrap_or(1))
             .find(|code| *code != 0)
-            .unwrap_or(0);
-        // Like the operating system, it keeps the lowest byte.
-        Conclusion { stderr: own_lines(&lines, self.options.language), status: exit_code as u8 }
+            .unwrap_or(0)
     }
 }
 
-fn own_lines(lines: &[Message], language: Language) -> String {
+/// The messages as lines that begin with `steplog:`, to tell them from the programs' output.
+fn steplog_lines(lines: &[Message], language: Language) -> String {
     escape_controls(&String::from_iter(lines.iter().map(|line| format!("steplog: {}\n", line.text(language)))))
 }
 
-/// Without trailing zeros.
+/// A duration such as `1.5 s`, without trailing zeros.
 fn seconds(span: Duration) -> String {
     let exact = format!("{}.{:06}", span.0 / 1_000_000, span.0 % 1_000_000);
     format!("{} s", exact.trim_end_matches('0').trim_end_matches('.'))

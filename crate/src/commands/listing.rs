@@ -14,15 +14,15 @@ use crate::spelling::excerpt;
 const LINE_WIDTH: usize = 80;
 /// All but a few names fit, and so does the longest title beside them. A longer name has its own line.
 const NAME_WIDTH: usize = 30;
-/// With more, the best match would scroll off the screen.
+/// The most matches that are shown. With more, the best match would scroll off the screen.
 const MATCHES_MAX: usize = 12;
 const RELATED_MAX: usize = 3;
 
 /// A lesson with one of its variants.
 pub(crate) type Entry<'a> = (&'a Lesson, &'a Experiment);
 
-/// `exists` says whether there is an experiment at that path. A dot or a slash is not enough: `linger.ms` and
-/// `commit/abort` are words.
+/// Whether `query` is a path rather than words to search for. `exists` says whether there is an experiment at that
+/// path. To contain a dot or a slash is not enough: `linger.ms` and `commit/abort` are words.
 pub(crate) fn is_path(query: &str, exists: bool) -> bool {
     exists || query.ends_with(".toml") || query.starts_with(['.', '/'])
 }
@@ -38,7 +38,7 @@ pub(crate) struct Listing<'a> {
 }
 
 impl Listing<'_> {
-    /// Those that match, best first, or all for an empty query.
+    /// The experiments that match, best first. An empty query matches all of them.
     fn find(&self, query: &str) -> Result<Vec<&Summary>, Message> {
         let all = &self.summaries;
         let found = if query.is_empty() { all.iter().collect() } else { search(all, query, self.words_file) };
@@ -57,7 +57,7 @@ impl Listing<'_> {
             .collect()
     }
 
-    /// In a pipe, the whole list has one line for each experiment, however long.
+    /// Lists the experiments that match. In a pipe, the full list has one line for each experiment, however long.
     pub fn matches(&self, query: &str, is_terminal: bool) -> Output {
         let output = if query.is_empty() && !is_terminal { self.whole_table() } else { self.paragraphs(query) };
         output.unwrap_or_else(|error| Output::error(ExitStatus::Invalid, &error.text(self.language)))
@@ -70,17 +70,22 @@ impl Listing<'_> {
     fn paragraphs(&self, query: &str) -> Result<Output, Message> {
         let found = self.find(query)?;
         let shown = if query.is_empty() { found.len() } else { MATCHES_MAX };
+
         let text: String = found
             .iter()
             .take(shown)
             .map(|lesson| self.paragraph(lesson))
             .collect();
-        let more = (found.len() > shown).then(|| message!("list-best-matches", shown, count = found.len()));
-        let note = Message::joined(more.into_iter().chain([message!("list-next-step")]).collect(), "\n");
-        Ok(self.output(&text, Some(note)))
+
+        let mut notes = Vec::new();
+        if found.len() > shown {
+            notes.push(message!("list-best-matches", shown, count = found.len()));
+        }
+        notes.push(message!("list-next-step"));
+        Ok(self.output(&text, Some(Message::joined(notes, "\n"))))
     }
 
-    /// A name such as `rebalance` may have been meant as a word, so a note names its best matches.
+    /// Lists one experiment. A name such as `rebalance` may have been meant as a word, so a note names other matches.
     pub fn one(&self, entry: Entry<'_>) -> Output {
         let name = &entry.0.name;
         let others = search(&self.summaries, name, self.words_file)
@@ -90,6 +95,7 @@ impl Listing<'_> {
             .take(RELATED_MAX)
             .map(|other| Message::verbatim(&other.name))
             .collect();
+
         let note = (!names.is_empty()).then(|| message!("list-see-also", names = Message::list(names)));
         self.output(&self.table(&[entry]), note)
     }
@@ -110,6 +116,7 @@ impl Listing<'_> {
             message!("list-knobs"),
         ]
         .map(|heading| heading.text(self.language));
+
         let mut table = table::new(&headings.each_ref().map(String::as_str));
         for (lesson, experiment) in entries {
             let narrated = if lesson.is_narrated() { message!("list-yes") } else { message!("list-no") };
@@ -129,14 +136,25 @@ impl Listing<'_> {
         let narrated = lesson
             .is_narrated()
             .then(|| format!("[{}]", message!("list-narrated").text(self.language)));
+
         let name = lesson.name.as_str();
-        let (above, beside) = if name.len() > NAME_WIDTH { (format!("{name}\n"), "") } else { (String::new(), name) };
-        let mut lines = vec![format!("{above}{beside:NAME_WIDTH$}  {}", self.language.of(&lesson.title))];
+        let title = self.language.of(&lesson.title);
+        let heading = if name.len() > NAME_WIDTH {
+            format!("{name}\n{:NAME_WIDTH$}  {title}", "")
+        } else {
+            format!("{name:NAME_WIDTH$}  {title}")
+        };
+
+        let mut lines = vec![heading];
         for detail in narrated.into_iter().chain(lesson.knobs.iter().map(knob_text)) {
             let detail = format!("  {detail}");
-            match lines.as_mut_slice() {
-                [_, .., last] if last.width() + detail.width() <= LINE_WIDTH => last.push_str(&detail),
-                _ => lines.push(" ".repeat(NAME_WIDTH.min(LINE_WIDTH.saturating_sub(detail.width()))) + &detail),
+            if let [_heading, .., last] = lines.as_mut_slice()
+                && last.width() + detail.width() <= LINE_WIDTH
+            {
+                last.push_str(&detail);
+            } else {
+                let indent = NAME_WIDTH.min(LINE_WIDTH.saturating_sub(detail.width()));
+                lines.push(" ".repeat(indent) + &detail);
             }
         }
         lines.join("\n") + "\n"
@@ -144,13 +162,8 @@ impl Listing<'_> {
 }
 
 pub(crate) fn default_entry(lesson: &Lesson) -> Result<Entry<'_>, Message> {
-    Ok((
-        lesson,
-        &lesson
-            .variant(&BTreeMap::new())
-            .map_err(|error| error.to_message())?
-            .experiment,
-    ))
+    let variant = lesson.variant(&BTreeMap::new()).map_err(|error| error.to_message())?;
+    Ok((lesson, &variant.experiment))
 }
 
 pub(crate) fn default_entries(lessons: &[Lesson]) -> Result<Vec<Entry<'_>>, Message> {
@@ -161,7 +174,7 @@ pub(crate) fn run_modes(experiment: &Experiment) -> Vec<&'static str> {
     experiment.places.iter().copied().map(RunMode::name).collect()
 }
 
-/// `acks=1|0|all`, with the default first.
+/// A knob and its values, with the default first: `acks=1|0|all`.
 fn knob_text(knob: &Knob) -> String {
     let others = knob.values.iter().filter(|known| known.value != knob.default);
     others.fold(format!("{}={}", knob.name, knob.default), |text, known| text + "|" + &known.value)

@@ -5,7 +5,7 @@ use crate::experiment::copy::standalone_copy;
 use crate::experiment::reader::Catalog;
 use crate::message::{Language, Message, message};
 
-/// It is written beside the lesson, where an editor finds it offline, however steplog was installed.
+/// The schema is written beside the lesson, where an editor finds it offline, however steplog was installed.
 const SCHEMA_FILE: &str = "experiment.schema.json";
 
 pub(crate) struct NewLesson<'a> {
@@ -40,26 +40,31 @@ impl NewLesson<'_> {
         let create = |path: &str, text: &str| {
             create(path, text).map_err(|why| (ExitStatus::Failed, message!("new-cannot-write", path, why)))
         };
+
         let stem = self.name.strip_suffix(".toml").unwrap_or(self.name);
         let directory = stem.trim_end_matches(|c| c != '/' && c != '\\');
         if stem == directory {
             return Err(invalid(message!("new-expected-name")));
         }
+
         let text = match self.from {
             Some(name) => standalone_copy(name, self.catalog, self.language).map_err(invalid)?,
             None => self.template.to_string(),
         };
+
         let path = format!("{stem}.toml");
         let schema = format!("{directory}{SCHEMA_FILE}");
         if create(&path, &format!("#:schema ./{SCHEMA_FILE}\n\n{text}"))?.is_some() {
             return Err(invalid(message!("new-exists", path)));
         }
+
         let mut lines = vec![message!("new-wrote", path, program = self.program)];
         match create(&schema, self.schema)? {
             None => lines.push(message!("new-wrote-schema", schema)),
             Some(kept) if kept != self.schema => lines.push(message!("new-kept-schema", schema)),
             Some(_) => {}
         }
+
         Ok(Message::joined(lines, "\n"))
     }
 }

@@ -14,7 +14,7 @@ pub(crate) enum ExitStatus {
     Unsupported = 3,
 }
 
-/// Each text is empty, or ends with a line break.
+/// A command's output. Each text is empty, or ends with a line break.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Output {
     pub stdout: String,
@@ -32,9 +32,10 @@ impl Output {
 pub(crate) fn escape_controls(text: &str) -> String {
     let mut escaped = String::new();
     for c in text.chars() {
-        match c.is_control() && !matches!(c, '\n' | '\t') {
-            true => escaped.extend(c.escape_default()),
-            false => escaped.push(c),
+        if c.is_control() && !matches!(c, '\n' | '\t') {
+            escaped.extend(c.escape_default());
+        } else {
+            escaped.push(c);
         }
     }
     escaped

@@ -15,6 +15,10 @@ const HEADING_SCORE: usize = 6;
 const TEXT_SCORE_MAX: usize = 4;
 const WEIGHT_MAX: usize = 12;
 
+/// A score is multiplied by one of these factors, because someone who searches wants an explanation first.
+const NARRATED_FACTOR: usize = 5;
+const UNNARRATED_FACTOR: usize = 3;
+
 /// Removed from an English word, so that "ordering" finds "order".
 const SUFFIXES: [&str; 11] = ["ions", "ence", "ies", "ing", "ion", "ent", "ed", "es", "e", "s", "y"];
 const STEM_LENGTH_MIN: usize = 4;
@@ -28,6 +32,7 @@ pub(crate) fn search<'a>(lessons: &'a [Summary], query: &str, words_file: &str) 
         .iter()
         .map(|lesson| Document::new(lesson, keywords(&lesson.name)))
         .collect();
+
     let dictionary = Dictionary {
         ignored: strings(file.get("ignored")),
         synonyms: items(file.get("synonyms"))
@@ -35,28 +40,25 @@ pub(crate) fn search<'a>(lessons: &'a [Summary], query: &str, words_file: &str) 
             .collect(),
         documents: &documents,
     };
+
     let query = normalize(query)
         .split('=')
         .map(str::trim)
         .collect::<Vec<_>>()
         .join("=");
     let words = dictionary.words(&query);
-    let terms: Vec<Vec<&str>> = words.iter().map(|word| dictionary.term(word)).collect();
+    let terms: Vec<Term<'_>> = words.iter().map(|word| dictionary.term(word)).collect();
     let names = [query.as_str(), &words.join(" ")];
-    // A term that few lessons have says more.
-    let weight = |term: &[&str]| 2 * documents.len() / (1 + documents.iter().filter(|one| one.score(term) > 0).count());
-    let terms: Vec<_> = terms
-        .iter()
-        .map(|term| (term.as_slice(), weight(term).min(WEIGHT_MAX)))
-        .collect();
-    let mut rated: Vec<_> = lessons
-        .iter()
-        .zip(documents.iter().map(|one| one.rate(names, &terms)))
-        .collect();
+
+    let ratings = documents.iter().map(|document| document.rate(names, &terms));
+    let mut rated: Vec<_> = lessons.iter().zip(ratings).collect();
+
     let most = rated.iter().map(|(_, rating)| rating.terms_found).max().unwrap_or(0);
     rated.retain(|(_, rating)| rating.terms_found == most && most > 0 && 2 * most >= terms.len());
-    // Someone who searches wants an explanation first.
-    rated.shared_sort_by_key(|(lesson, rating)| Reverse(rating.score * if lesson.is_narrated() { 5 } else { 3 }));
+    rated.shared_sort_by_key(|(lesson, rating)| {
+        let factor = if lesson.is_narrated() { NARRATED_FACTOR } else { UNNARRATED_FACTOR };
+        Reverse(rating.score * factor)
+    });
     rated.into_iter().map(|(lesson, _)| lesson).collect()
 }
 
@@ -73,7 +75,7 @@ fn strings(list: Option<&Node<'_>>) -> Vec<String> {
         .collect()
 }
 
-/// In lower case, with ASCII for the full-width characters of a Chinese keyboard.
+/// The text in lower case, with ASCII for the full-width characters of a Chinese keyboard.
 fn normalize(text: &str) -> String {
     let narrow = |c| match c {
         '！'..='～' => char::from(b'!' + (c as u32 - '！' as u32) as u8),
@@ -90,7 +92,7 @@ fn is_chinese(c: char) -> bool {
     ('\u{4e00}'..='\u{9fff}').contains(&c)
 }
 
-/// Chinese matches anywhere, and English at the beginning of a word.
+/// Counts the word's stem in `text`. Chinese matches anywhere, and English only at the beginning of a word.
 fn occurrences(text: &str, word: &str) -> usize {
     let mut stems = SUFFIXES.iter().filter_map(|suffix| word.strip_suffix(suffix));
     let stem = stems.find(|stem| stem.len() >= STEM_LENGTH_MIN).unwrap_or(word);
@@ -103,6 +105,12 @@ fn occurrences(text: &str, word: &str) -> usize {
 struct Document {
     headings: String,
     text: String,
+}
+
+/// A word of the query, together with its synonyms.
+struct Term<'a> {
+    words: Vec<&'a str>,
+    weight: usize,
 }
 
 struct Rating {
@@ -124,14 +132,19 @@ impl Document {
         count(&self.headings).min(1) * HEADING_SCORE + count(&self.text).min(TEXT_SCORE_MAX)
     }
 
-    /// Each term has a weight. `names` are the query as typed, and without the words that do not count.
-    fn rate(&self, names: [&str; 2], terms: &[(&[&str], usize)]) -> Rating {
+    /// `names` are the query as typed, and without the words that do not count. A heading that equals one of them
+    /// raises the score of every term.
+    fn rate(&self, names: [&str; 2], terms: &[Term<'_>]) -> Rating {
         let is_named = self.headings.lines().any(|heading| names.contains(&heading));
+        let bonus = if is_named { HEADING_SCORE } else { 0 };
+
         let mut rating = Rating { terms_found: 0, score: 0 };
-        for (term, weight) in terms {
-            let score = self.score(term);
-            rating.terms_found += usize::from(score > 0);
-            rating.score += (score + usize::from(is_named) * HEADING_SCORE) * weight;
+        for term in terms {
+            let score = self.score(&term.words);
+            if score > 0 {
+                rating.terms_found += 1;
+            }
+            rating.score += (score + bonus) * term.weight;
         }
         rating
     }
@@ -145,7 +158,8 @@ struct Dictionary<'a> {
 }
 
 impl Dictionary<'_> {
-    /// Ignored words, section numbers and left-over characters count only if there is no other word.
+    /// The words of `query`. Ignored words, section numbers and single characters are dropped. If nothing remains, the
+    /// whole query is one word.
     fn words<'q>(&self, query: &'q str) -> Vec<&'q str> {
         let mut words = Vec::new();
         let mut rest = query;
@@ -154,31 +168,45 @@ impl Dictionary<'_> {
             words.push(word);
             rest = after;
         }
+
         words.retain(|word| {
             let has_meaning = self.group(word).is_some() || word.chars().filter(|c| c.is_alphabetic()).count() > 1;
             has_meaning && !self.ignored.iter().any(|ignored| ignored == word)
         });
+
         if words.is_empty() {
             words.push(query);
         }
         words
     }
 
+    /// The group of synonyms that has `word` or its singular.
     fn group(&self, word: &str) -> Option<&Vec<String>> {
         let is_listed = |known: &String| known == word || word.strip_suffix('s') == Some(known.as_str());
         self.synonyms.iter().find(|group| group.iter().any(is_listed))
     }
 
-    /// The word with its synonyms.
-    fn term<'a>(&'a self, word: &'a str) -> Vec<&'a str> {
-        self.group(word)
-            .map_or(vec![word], |group| group.iter().map(String::as_str).collect())
+    fn term<'a>(&'a self, word: &'a str) -> Term<'a> {
+        let words = match self.group(word) {
+            Some(synonyms) => synonyms.iter().map(String::as_str).collect(),
+            None => vec![word],
+        };
+
+        // A term that few lessons have says more.
+        let matching = self
+            .documents
+            .iter()
+            .filter(|document| document.score(&words) > 0)
+            .count();
+        let weight = 2 * self.documents.len() / (1 + matching);
+        Term { words, weight: weight.min(WEIGHT_MAX) }
     }
 
-    /// The bytes of the word with which `text` begins.
+    /// The length in bytes of the word with which `text` begins.
     fn word_length(&self, text: &str) -> usize {
         let listed = self.listed_length(text);
-        // The section number of `2.5.LEO`.
+
+        // A section number, as in `2.5.LEO`, is a word of its own.
         let number = text
             .split(|c: char| !c.is_ascii_digit() && c != '.')
             .next()
@@ -186,17 +214,20 @@ impl Dictionary<'_> {
         if number.ends_with('.') {
             return number.len();
         }
+
         if text.starts_with(is_latin) {
-            // With the punctuation inside `min.insync.replicas` or `acks=all`.
+            // A word includes the punctuation inside `min.insync.replicas` or `acks=all`.
             let word = text
                 .split(|c| !is_latin(c) && !"._='-".contains(c))
                 .next()
                 .unwrap_or(text);
             return word.trim_end_matches(|c| !is_latin(c)).len().max(listed.unwrap_or(0));
         }
+
         listed.unwrap_or_else(|| self.chinese_length(text))
     }
 
+    /// The length of the longest ignored word or synonym with which `text` begins.
     fn listed_length(&self, text: &str) -> Option<usize> {
         let begins = |word: &&String| {
             let after = text.strip_prefix(word.as_str());
@@ -215,8 +246,9 @@ impl Dictionary<'_> {
         let is_known = |piece: &str| {
             self.documents
                 .iter()
-                .any(|one| one.headings.contains(piece) || one.text.contains(piece))
+                .any(|document| document.headings.contains(piece) || document.text.contains(piece))
         };
+
         let ends_word = |&(at, c): &(usize, char)| {
             !is_chinese(c) || self.listed_length(&text[at..]).is_some() || !is_known(&text[..at + c.len_utf8()])
         };

@@ -20,7 +20,7 @@ pub(crate) struct Submission {
 #[serde(rename_all = "camelCase")]
 pub(crate) enum SubmissionContent {
     Java(String),
-    /// With the reason.
+    /// The file cannot be read, for this reason.
     Unreadable(String),
     Hidden,
     EmptyFolder,
@@ -34,7 +34,7 @@ pub(super) struct Answer<'a> {
 }
 
 impl Submission {
-    /// `None` unless it is skipped.
+    /// Why the file is skipped, or `None` if it is graded.
     pub(super) fn why_skipped(&self) -> Option<Message> {
         match self.content {
             SubmissionContent::Java(_) | SubmissionContent::Unreadable(_) => None,
@@ -59,10 +59,12 @@ impl JavaFile<'_> {
         let SubmissionContent::Java(text) = content else { return None };
         let text = normalize(text);
         let outline = Outline::of_text(&text);
+
         let mut root = Vec::from_iter(path.split(['/', '\\']).filter(|part| !matches!(*part, "" | ".")));
         let stem = root.pop().and_then(|name| name.split('.').next());
         let package = Vec::from_iter(outline.package.iter().flat_map(|package| package.split('.')));
         root.truncate(root.strip_suffix(&package[..]).unwrap_or(&root).len());
+
         let is_program = outline.is_fragment() || outline.main_class().is_some();
         let is_named_after_class = outline.classes().any(|class| Some(class) == stem);
         Some(JavaFile {
@@ -75,40 +77,43 @@ impl JavaFile<'_> {
     }
 }
 
-/// A file with only classes belongs to the programs beside it that use it. If none does, it is an answer itself.
+/// The source of `file`, followed by the sources whose classes it uses.
+fn with_dependencies(file: &JavaFile<'_>, all: &[Option<JavaFile<'_>>]) -> Vec<Source> {
+    let mut candidates = Vec::new();
+    if file.is_program {
+        // Another program may be another student's, so it lends its class only as it would for javac.
+        let offers_classes =
+            |other: &&JavaFile<'_>| other.root == file.root && (!other.is_program || other.is_named_after_class);
+        candidates.extend(all.iter().flatten().filter(offers_classes));
+    }
+
+    // The first of several classes with one name is taken.
+    let outline = Outline::of_text(&file.source.text);
+    candidates.shared_sort_by_key(|other| {
+        let is_imported = other
+            .package
+            .as_ref()
+            .is_some_and(|package| outline.imports_from(package));
+        (!is_imported, other.package != file.package, !other.is_named_after_class)
+    });
+
+    let sources = Vec::from_iter(candidates.iter().map(|other| other.source.clone()));
+    OtherListings::new(&sources).with_dependencies(&file.source)
+}
+
+/// The answers among the submissions. A file with only classes belongs to the programs beside it that use it. If none
+/// does, it is an answer itself.
 pub(super) fn answers(submissions: &[Submission]) -> Vec<Answer<'_>> {
     let files = Vec::from_iter(submissions.iter().map(JavaFile::of));
-    let with_classes = |own: &JavaFile<'_>| {
-        // Another program may be another student's, so it lends its class only as it would for javac.
-        let offers_classes = |it: &&JavaFile<'_>| it.root == own.root && (!it.is_program || it.is_named_after_class);
-        let mut others = Vec::from_iter(
-            files
-                .iter()
-                .flatten()
-                .filter(|it| own.is_program && offers_classes(it)),
-        );
-        // The first of several classes with one name is taken.
-        let outline = Outline::of_text(&own.source.text);
-        others.shared_sort_by_key(|it| {
-            let is_imported = it
-                .package
-                .as_ref()
-                .is_some_and(|package| outline.imports_from(package));
-            (!is_imported, it.package != own.package, !it.is_named_after_class)
-        });
-        OtherListings::new(&Vec::from_iter(others.iter().map(|it| it.source.clone()))).with_dependencies(&own.source)
-    };
-    let sources = Vec::from_iter(
-        files
-            .iter()
-            .map(|file| file.as_ref().map(with_classes).unwrap_or_default()),
-    );
+    let sources = Vec::from_iter(files.iter().map(|file| match file {
+        Some(file) => with_dependencies(file, &files),
+        None => Vec::new(),
+    }));
     let is_used = |path: &str| {
-        sources
-            .iter()
-            .flat_map(|all| all.iter().skip(1))
-            .any(|used| used.name == path)
+        let mut dependencies = sources.iter().flat_map(|sources| sources.iter().skip(1));
+        dependencies.any(|used| used.name == path)
     };
+
     let mut answers = Vec::new();
     for ((Submission { path, content }, file), sources) in submissions.iter().zip(&files).zip(&sources) {
         if let SubmissionContent::Unreadable(why) = content {

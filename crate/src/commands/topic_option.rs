@@ -6,13 +6,14 @@ use crate::node::NewTopic;
 /// Selects the broker's `default.replication.factor`.
 pub(crate) const DEFAULT_REPLICAS: i16 = -1;
 
-/// `NAME[:PARTITIONS[:REPLICAS]]`.
+/// Parses `NAME[:PARTITIONS[:REPLICAS]]`.
 pub(crate) fn parse_topic(text: &str) -> Result<NewTopic, Message> {
     let mut parts = text.split(':');
     let name = parts.next().unwrap_or_default().to_owned();
     let counts: Option<Vec<i32>> = parts
         .map(|count| count.parse().ok().filter(|count| *count > 0))
         .collect();
+
     let (partitions, replication_factor) = match counts.as_deref() {
         Some([]) => (1, DEFAULT_REPLICAS),
         Some([partitions]) => (*partitions, DEFAULT_REPLICAS),

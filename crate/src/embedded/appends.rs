@@ -16,7 +16,9 @@ impl Appends {
         let EventKind::Handled { process, effects, .. } = event.what else { return };
         for effect in effects {
             match effect.kind {
-                EffectKind::Note(Note::Appended { partition, .. }) => _ = self.accepted.insert((process, partition)),
+                EffectKind::Note(Note::Appended { partition, .. }) => {
+                    self.accepted.insert((process, partition));
+                }
                 // Only the memory limit rejects a batch with this error.
                 EffectKind::Note(Note::Refused { error_code, .. }) if error_code == ErrorCode::POLICY_VIOLATION.0 => {
                     self.rejected_by.insert(process);

@@ -16,7 +16,7 @@ const CHECK_INTERVAL: Duration = Duration::from_ms(500);
 pub(super) struct Limits {
     sockets_max: Option<usize>,
     next_check: Instant,
-    /// Each is reported once.
+    /// The limits that have been reached. Each is reported once.
     reached: Vec<SocketLimit>,
 }
 
@@ -34,7 +34,7 @@ impl Socket {
 }
 
 impl Cluster {
-    /// How many sockets the host can afford.
+    /// Sets how many sockets the host can afford.
     pub(crate) fn limit_sockets(&mut self, count: usize) {
         self.limits.sockets_max = Some(count);
     }
@@ -46,23 +46,24 @@ impl Cluster {
         }
     }
 
-    /// At the limit, closes an idle socket. False if there is none.
+    /// Closes an idle socket if the number of sockets is at its limit. Returns whether there is room for a new one.
     pub(super) fn make_room_for_socket(&mut self) -> bool {
         if self.limits.sockets_max.is_none_or(|max| self.sockets.len() < max) {
             return true;
         }
+
         self.report(SocketLimit::Sockets);
         let idle = self.sockets.iter().filter(|(id, socket)| {
+            let is_unused = socket.gateway.is_none() && socket.frames.buffered() == 0;
             let is_silent = self.now().since(socket.active_at) >= IDLE_AFTER;
-            (socket.gateway.is_none() && socket.frames.buffered() == 0)
-                || (is_silent && !self.interceptor.has_pending_request(**id))
+            is_unused || (is_silent && !self.interceptor.has_pending_request(**id))
         });
         let Some((&id, _)) = idle.min_by_key(|(_, socket)| socket.active_at) else { return false };
         self.reject(id, CloseReason::Finished);
         true
     }
 
-    /// Lets the hosts read the large requests that fit. One always does.
+    /// Lets the host read the large requests that fit into the limit. A single request fits, however large it is.
     pub(super) fn reserve_requests(&mut self) {
         let limit = self
             .server(CONTROLLER)
@@ -72,6 +73,7 @@ impl Cluster {
             .filter_map(Socket::large_request)
             .map(|size| size as u64)
             .sum::<u64>();
+
         let now = self.now();
         for (id, socket) in self.sockets.iter_mut().filter(|(_, socket)| !socket.has_reservation) {
             if let Some(size) = socket.large_request().map(|size| size as u64)
@@ -79,40 +81,52 @@ impl Cluster {
             {
                 socket.has_reservation = true;
                 socket.active_at = now;
-                reserved = reserved + size;
+                reserved += size;
                 self.events.push(Event::Socket(*id, socket.forwarded()));
             }
         }
+
         if self.sockets.values().any(Socket::awaits_reservation) {
             self.report(SocketLimit::Requests);
         }
     }
 
-    /// A broker cannot do this for a socket without a complete request, which has no simulated connection.
+    /// Closes idle sockets, and sockets that stall while others wait for their reservation.
+    ///
+    /// A broker cannot do this, because a socket has no simulated connection until its first request is complete.
     pub(super) fn close_silent_sockets(&mut self) {
         let now = self.now();
-        let Some(server) = self.server(CONTROLLER).filter(|_| now >= self.limits.next_check) else { return };
+        if now < self.limits.next_check {
+            return;
+        }
+
+        let Some(server) = self.server(CONTROLLER) else { return };
         let idle_max = server.config().connections_max_idle;
         let is_full = self.sockets.values().any(Socket::awaits_reservation);
+
         self.limits.next_check = now + CHECK_INTERVAL;
         self.reject_all(CloseReason::Finished, &|socket| {
             let silence = now.since(socket.active_at);
-            (socket.gateway.is_none() && silence >= idle_max)
-                || (is_full && socket.has_reservation && silence >= REQUEST_STALLED_AFTER)
+            let is_idle = socket.gateway.is_none() && silence >= idle_max;
+            let blocks_others = is_full && socket.has_reservation && silence >= REQUEST_STALLED_AFTER;
+            is_idle || blocks_others
         });
+
         self.reserve_requests();
     }
 
-    /// Acts between two events, because every other connection may get a large response at the same instant.
+    /// Resets sockets until their unread responses fit into the limit. This runs between any two events, because every
+    /// other connection may get a large response at the same instant.
     pub(super) fn limit_unread_responses(&mut self, event: &sim::Event) {
         let is_large = |chunks: &[Slice]| Slice::total_size(chunks) > UNREAD_BYTES_MAX;
-        if !event
+        let sends_large_response = event
             .effects()
             .iter()
-            .any(|effect| matches!(&effect.kind, EffectKind::Send { chunks, .. } if is_large(chunks)))
-        {
+            .any(|effect| matches!(&effect.kind, EffectKind::Send { chunks, .. } if is_large(chunks)));
+        if !sends_large_response {
             return;
         }
+
         while let Some((gateway, id)) = self.excess_reader() {
             self.report(SocketLimit::Responses);
             self.input(HostInput::Reset(gateway, id));
@@ -120,21 +134,19 @@ impl Cluster {
         }
     }
 
-    /// Above the limit: a socket that has stopped reading, or else the one with the newest request. One always fits.
+    /// The socket to reset if unread responses exceed the limit: one that has stopped reading, or else the one with the
+    /// newest request. A single socket is never reset.
     fn excess_reader(&self) -> Option<(sim::ProcessId, SocketId)> {
         let unread = self.sockets.iter().filter_map(|(id, socket)| {
-            Some((
-                *id,
-                socket,
-                self.lab
-                    .unread_bytes(socket.gateway?, *id)
-                    .filter(|bytes| *bytes > UNREAD_BYTES_MAX)?,
-            ))
+            let bytes = self.lab.unread_bytes(socket.gateway?, *id)?;
+            (bytes > UNREAD_BYTES_MAX).then_some((*id, socket, bytes))
         });
+
         let limit = self.server(CONTROLLER)?.config().unread_response_bytes_max();
         if unread.clone().map(|(.., bytes)| bytes).sum::<u64>() <= limit || unread.clone().count() == 1 {
             return None;
         }
+
         let is_stalled = |socket: &Socket| {
             socket
                 .full_since

@@ -25,7 +25,7 @@ use crate::sim::{self, Change, Fault, NoTrace, ProcessId, ProcessState, Stepped,
 
 use self::appends::Appends;
 use self::limits::Limits;
-use self::recorder::Recorder;
+use self::recorder::{Recorder, active};
 use self::sockets::Socket;
 
 pub(crate) use self::recorder::{Status, VERSION};
@@ -44,7 +44,7 @@ pub enum Event {
     /// [`Cluster::brokers`] may have changed.
     BrokersChanged,
     Socket(SocketId, SocketEvent),
-    /// A broker rejected records, for this reason. Only after [`Cluster::advertise`].
+    /// A broker rejected records, for this reason. It is reported only after [`Cluster::advertise`].
     MemoryFull(String),
     /// A leader appended records whose timestamps have used up half of the topic's retention. Only after
     /// [`Cluster::advertise`].
@@ -95,17 +95,17 @@ pub struct Cluster {
     lab: Lab,
     /// The host's clock, which may be ahead of the last event.
     clock: Instant,
-    /// For the next [`Cluster::run`] to return.
+    /// The events that the next [`Cluster::run`] returns.
     events: Vec<Event>,
     /// Processes of removed clients, for reuse: a world cannot drop a process.
     spare_clients: Vec<ProcessId>,
     powered_off: BTreeSet<ProcessId>,
     is_listening: bool,
     sockets: BTreeMap<SocketId, Socket>,
-    /// Those whose gateways the next [`Cluster::run`] resumes, unless the host pauses them first.
+    /// The sockets whose gateways the next [`Cluster::run`] resumes, unless the host pauses them first.
     resumable: Vec<SocketId>,
     limits: Limits,
-    /// Each with the `client.id` that it observes.
+    /// Each gateway's process, with the `client.id` that it observes.
     gateways: Vec<(Option<String>, ProcessId)>,
     interceptor: Interceptor,
     recorder: Option<Recorder>,
@@ -119,10 +119,12 @@ impl Cluster {
         if recorder.is_none() {
             lab.skip_hashing();
         }
+
         // Each step spawns one process.
         for _ in lab.world().process_ids() {
             lab.step_until(Instant::ZERO, &mut NoTrace);
         }
+
         Ok(Cluster {
             lab,
             clock: Instant::ZERO,
@@ -158,9 +160,9 @@ impl Cluster {
 
     /// Takes an action of the page: `{"control": …}`, `{"inject": {KEY: VALUE}}` or `{"cancel": ID}`.
     pub(crate) fn apply_page_action(&mut self, json: &str) -> Result<(), Message> {
-        match serde_json::from_str(json)
-            .map_err(|error| message!("embedded-invalid-action", error = error.to_string()))?
-        {
+        let action = serde_json::from_str(json)
+            .map_err(|error| message!("embedded-invalid-action", error = error.to_string()))?;
+        match action {
             PageAction::Control(control) => self.control(&control),
             PageAction::Inject(pairs) => self.inject_request_fault(RequestFault::from_pairs(&pairs)?).map(drop),
             PageAction::Cancel(id) => self.cancel_request_fault(id),
@@ -204,77 +206,81 @@ impl Cluster {
         let mut last = Vec::<sim::Event>::new();
         // Only real clients need warnings and findings, and a trace slows the world down.
         let needs_trace = self.is_listening || self.is_recording() || !self.sockets.is_empty();
+
         self.resume_sockets();
         for _ in 0..steps_max {
             let trace: &mut dyn Trace = if needs_trace { &mut last } else { &mut NoTrace };
             let Some(stepped) = self.lab.next_event(limit, trace) else { break };
             if let Some(event) = last.pop() {
-                if let Some(recorder) = self.recorder.as_mut().filter(|recorder| recorder.is_active()) {
+                if let Some(recorder) = active(&mut self.recorder) {
                     recorder.findings.observe(&event, &self.lab);
                 }
+
                 self.limit_unread_responses(&event);
                 self.collect_socket_events(event.process());
                 if self.is_listening {
                     appends.observe(event);
                 }
             }
+
             self.follow(stepped);
             if matches!(self.events.last(), Some(Event::Reply(..))) || !self.resumable.is_empty() {
                 break;
             }
         }
+
         self.close_silent_sockets();
         self.update_recording();
+
         let mut events = std::mem::take(&mut self.events);
-        let reasons = appends
-            .rejected_by
-            .iter()
-            .filter_map(|broker| self.server(*broker)?.disk().reason_to_reject_records());
-        events.extend(reasons.map(Event::MemoryFull));
-        events.extend(
-            appends
-                .accepted
-                .into_iter()
-                .filter_map(|(broker, partition)| self.old_records(broker, partition)),
-        );
+        for broker in appends.rejected_by {
+            let reason = self
+                .server(broker)
+                .and_then(|server| server.disk().reason_to_reject_records());
+            events.extend(reason.map(Event::MemoryFull));
+        }
+        for (broker, partition) in appends.accepted {
+            events.extend(self.old_records(broker, partition));
+        }
         events
     }
 
+    /// An [`Event::OldRecords`], if the newest record of the leader's log has used up half of its retention.
     fn old_records(&self, broker: ProcessId, TopicPartition { topic, partition }: TopicPartition) -> Option<Event> {
         let log = &self.server(broker)?.led_partition(&topic, partition)?.log;
-        let retention_ms = log
-            .cleanup_config()
-            .retention_ms
-            .filter(|_| log.cleanup_config().delete)?;
-        let age_ms = self
-            .lab
-            .world()
-            .clock(broker)
-            .wall_ms
-            .saturating_sub(log.newest_timestamp()?);
+        if !log.cleanup_config().delete {
+            return None;
+        }
+
+        let retention_ms = log.cleanup_config().retention_ms?;
+        let now_ms = self.lab.world().clock(broker).wall_ms;
+        let age_ms = now_ms.saturating_sub(log.newest_timestamp()?);
         (age_ms > retention_ms / 2).then_some(Event::OldRecords { topic, age_ms, retention_ms })
     }
 
+    /// Turns the result of one step of the simulation into events for the host.
     fn follow(&mut self, Stepped { replies, change, .. }: Stepped) {
         match change {
             Some(Change::Woke(token)) => {
-                self.events
-                    .extend(self.lab.woken_call(token).map(|call| Event::Reply(call, Reply::Done)));
+                if let Some(call) = self.lab.woken_call(token) {
+                    self.events.push(Event::Reply(call, Reply::Done));
+                }
             }
             Some(Change::Fault(Fault::Kill(process))) if self.lab.host_client(process).is_some() => {
                 self.spare_clients.push(process);
             }
             Some(Change::Fault(fault)) if fault.process().is_some_and(|process| self.server(process).is_some()) => {
-                match fault {
-                    Fault::PowerCut { process, .. } => _ = self.powered_off.insert(process),
-                    Fault::Start { process, .. } => _ = self.powered_off.remove(&process),
-                    _ => {}
+                if let Fault::PowerCut { process, .. } = fault {
+                    self.powered_off.insert(process);
+                } else if let Fault::Start { process, .. } = fault {
+                    self.powered_off.remove(&process);
                 }
                 self.brokers_changed();
             }
             Some(Change::Serving(_) | Change::Exited { .. }) => self.brokers_changed(),
             _ => {}
         }
+
         for (process, call, reply) in replies {
             if call != CallId::NONE && reply != Reply::Returned && self.lab.host_client(process).is_some() {
                 self.events.push(Event::Reply(call, reply));
@@ -324,7 +330,7 @@ impl Cluster {
             .world()
             .runs(broker)
             .last()
-            .is_some_and(|life| life.serving_at.is_some());
+            .is_some_and(|run| run.serving_at.is_some());
         match self.lab.world().state(broker) {
             ProcessState::Down if self.powered_off.contains(&broker) => BrokerState::PoweredOff,
             ProcessState::Down => BrokerState::Down,
@@ -339,10 +345,11 @@ impl Cluster {
         self.state(broker) == BrokerState::Running && !self.lab.is_isolated(broker.0 as i32)
     }
 
-    /// Fails if the command does not apply to the broker's state.
+    /// Applies a command, such as a crash, to a broker. Fails if the command does not apply to the broker's state.
     pub fn command_broker(&mut self, broker: i32, command: NodeCommand) -> Result<(), String> {
         let found = self.broker_processes().find(|(id, _)| *id == broker);
         let (_, process) = found.ok_or_else(|| format!("there is no broker {broker}"))?;
+
         let is_isolated = self.lab.is_isolated(broker);
         let world = self.lab.world();
         let subject = Message::verbatim(format!("broker {broker}"));
@@ -354,6 +361,7 @@ impl Cluster {
         if is_isolated && matches!(command, NodeCommand::Start | NodeCommand::ShutDown) {
             return Err(format!("broker {broker} is isolated, and needs the controller to start or shut down"));
         }
+
         self.control(&Control::Node { node: broker, command })
             .map_err(|error| error.to_string())
     }
@@ -383,13 +391,14 @@ impl Cluster {
         let process = |broker: i32| u32::try_from(broker).ok().map(ProcessId);
         let leader = self.metadata()?.topic(topic)?.partitions.get(&partition)?.leader;
         let led = self.server(process(leader)?)?.led_partition(topic, partition)?;
+
         let is_reachable = |broker: &i32| process(*broker).is_some_and(|broker| self.is_reachable(broker));
         let offsets = led.high_watermark()..led.log.log_end_offset();
-        (!offsets.is_empty() && led.has_enough_replicas() && led.registration.isr.iter().all(is_reachable))
-            .then_some(offsets)
+        let can_advance = led.has_enough_replicas() && led.registration.isr.iter().all(is_reachable);
+        (can_advance && !offsets.is_empty()).then_some(offsets)
     }
 
-    /// `broker.session.timeout.ms`
+    /// The controller's `broker.session.timeout.ms`.
     pub fn session_timeout(&self) -> Duration {
         self.server(CONTROLLER)
             .map_or(Duration::ZERO, |server| server.config().millis("broker.session.timeout.ms"))

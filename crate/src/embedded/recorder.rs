@@ -13,11 +13,11 @@ use crate::record::Codec;
 /// The page keeps the compressed journal, and a report is opened from the uncompressed one.
 const COMPRESSED_BYTES_MAX: usize = 96 << 20;
 const JOURNAL_BYTES_MAX: usize = 384 << 20;
-/// The page has a copy of all logs too.
+/// The limit for all disks, of which the page keeps a copy too.
 const DISK_BYTES_MAX: u64 = 256 << 20;
 
 const STATUS_INTERVAL: Duration = Duration::from_ms(1_000);
-/// [`Cluster::recording`] returns fewer only at the end of the journal.
+/// How much [`Cluster::recording`] returns at least, except at the end of the journal.
 const READ_BYTES: usize = 1 << 20;
 
 const NOT_RECORDED: &str = "the cluster was created without `record`";
@@ -27,13 +27,13 @@ pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// What the viewer shows beside the run.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Status {
-    /// Since t = 0. The journal has every event before it.
+    /// The time of this status since t = 0. The journal has every event before it.
     pub end_us: i64,
-    /// If they have changed.
+    /// The request faults, if they have changed since the last status.
     pub faults: Option<Vec<FaultStatus>>,
-    /// The new and the changed ones, by index.
+    /// The new and the changed findings, by index.
     pub findings: Vec<(usize, Finding)>,
-    /// It falls when one is withdrawn.
+    /// The number of all findings, which falls when one is withdrawn.
     pub finding_count: usize,
     pub stopped: Option<RecordingLimit>,
 }
@@ -60,14 +60,19 @@ impl Argument for RecordingLimit {
 pub(super) struct Recorder {
     journal: Journal,
     pub findings: Findings,
-    /// As of the last status; likewise the next two.
+    /// The time of the last status. The next two fields hold what it reported.
     reported_at: Instant,
     reported_faults: Vec<FaultStatus>,
     reported_findings: Vec<Finding>,
     is_stopped: bool,
 }
 
-/// Plain data cannot fail to serialize.
+/// The recorder, if there is one and it has not stopped.
+pub(super) fn active(recorder: &mut Option<Recorder>) -> Option<&mut Recorder> {
+    recorder.as_mut().filter(|recorder| recorder.is_active())
+}
+
+/// Serializes plain data, which cannot fail.
 fn encode(value: &impl Serialize) -> Vec<u8> {
     postcard::to_allocvec(value).unwrap_or_default()
 }
@@ -92,14 +97,15 @@ impl Recorder {
     }
 
     fn exceeded_limit(&self, disk_bytes: u64) -> Option<RecordingLimit> {
-        let limits = [
-            (self.journal.memory_bytes() > COMPRESSED_BYTES_MAX, RecordingLimit::CompressedJournal),
-            (self.journal.len() > JOURNAL_BYTES_MAX, RecordingLimit::Journal),
-            (disk_bytes > DISK_BYTES_MAX, RecordingLimit::Disks),
-        ];
-        limits
-            .into_iter()
-            .find_map(|(is_exceeded, limit)| is_exceeded.then_some(limit))
+        if self.journal.memory_bytes() > COMPRESSED_BYTES_MAX {
+            Some(RecordingLimit::CompressedJournal)
+        } else if self.journal.len() > JOURNAL_BYTES_MAX {
+            Some(RecordingLimit::Journal)
+        } else if disk_bytes > DISK_BYTES_MAX {
+            Some(RecordingLimit::Disks)
+        } else {
+            None
+        }
     }
 }
 
@@ -119,18 +125,19 @@ impl Cluster {
     }
 
     pub(super) fn mark_findings_incomplete(&mut self, cause: FindingCause) {
-        if let Some(recorder) = self.recorder.as_mut().filter(|recorder| recorder.is_active()) {
+        if let Some(recorder) = active(&mut self.recorder) {
             recorder.findings.mark_incomplete(cause);
         }
     }
 
-    /// About 1 MiB of the journal, from this byte. Less than that reaches the present.
+    /// About 1 MiB of the journal, starting at byte `from`. A shorter result reaches the journal's end.
     pub fn recording(&mut self, from: usize) -> Result<Vec<u8>, String> {
         self.record_status(None);
         let journal = &self.recorder.as_ref().ok_or(NOT_RECORDED)?.journal;
         if from > journal.len() {
             return Err(format!("the recording has only {} bytes", journal.len()));
         }
+
         let mut bytes = Vec::new();
         while bytes.len() < READ_BYTES {
             let block = journal.read(from + bytes.len());
@@ -143,37 +150,42 @@ impl Cluster {
     }
 
     pub(super) fn record(&mut self, at: Instant, kind: impl FnOnce() -> EntryKind) {
-        if let Some(recorder) = self.recorder.as_mut().filter(|recorder| recorder.is_active()) {
-            recorder
-                .journal
-                .append(&encode(&Entry { executed: self.lab.world().executed(), at, kind: kind() }));
+        if let Some(recorder) = active(&mut self.recorder) {
+            let entry = Entry { executed: self.lab.world().executed(), at, kind: kind() };
+            recorder.journal.append(&encode(&entry));
         }
     }
 
-    /// Call this after running events.
+    /// Stops the recording at a limit, and records a status when one is due. Call this after running events.
     pub(super) fn update_recording(&mut self) {
         let Some(recorder) = self.recorder.as_ref().filter(|recorder| recorder.is_active()) else { return };
         let stopped = recorder.exceeded_limit(self.lab.disk_usage().1);
-        if stopped.is_some() || self.lab.world().now() >= recorder.reported_at + STATUS_INTERVAL {
-            if let Some(limit) = stopped {
-                self.events
-                    .push(Event::RecordingStopped(limit.to_message().to_string()));
-                self.mark_findings_incomplete(FindingCause::RecordingStopped);
-            }
+        let is_status_due = self.lab.world().now() >= recorder.reported_at + STATUS_INTERVAL;
+
+        if let Some(limit) = stopped {
+            self.events
+                .push(Event::RecordingStopped(limit.to_message().to_string()));
+            self.mark_findings_incomplete(FindingCause::RecordingStopped);
+        }
+        if stopped.is_some() || is_status_due {
             self.record_status(stopped);
         }
     }
 
-    pub(super) fn record_status(&mut self, stopped: Option<RecordingLimit>) -> Option<()> {
+    /// Appends a [`Status`] to the journal. With a limit in `stopped`, it is the journal's last entry.
+    pub(super) fn record_status(&mut self, stopped: Option<RecordingLimit>) {
         let world = self.lab.world();
         let faults = self.faults();
-        let is_last = stopped.is_some();
+        let Some(begun) = self.lab.begun() else { return };
+        let Some(recorder) = active(&mut self.recorder) else { return };
+
+        // The status must not pass an event that has not run yet.
         let before_next = world
             .next_at()
             .map_or(self.clock, |next| Instant(next.0.saturating_sub(1)));
         let at = self.clock.min(before_next).max(world.now());
-        let end_us = at.since(self.lab.begun()?).0 as i64;
-        let recorder = self.recorder.as_mut().filter(|recorder| recorder.is_active())?;
+        let end_us = at.since(begun).0 as i64;
+
         let all = recorder.findings.all().iter().enumerate();
         let changed = all.filter(|(index, finding)| recorder.reported_findings.get(*index) != Some(finding));
         let findings: Vec<_> = changed.map(|(index, finding)| (index, finding.clone())).collect();
@@ -188,11 +200,13 @@ impl Cluster {
             finding_count,
             stopped,
         };
+
         recorder.reported_at = at;
         recorder.reported_faults = faults;
         let trace_hash = world.trace_hash().value();
         self.record(at, || EntryKind::Status { trace_hash, status: encode(&status).into() });
-        self.recorder.as_mut()?.is_stopped = is_last;
-        Some(())
+        if let Some(recorder) = &mut self.recorder {
+            recorder.is_stopped = stopped.is_some();
+        }
     }
 }

@@ -33,7 +33,7 @@ impl Explanation {
         Ok(Explanation::with_seed(variant, None, options)?)
     }
 
-    /// `seed` replaces the experiment's own.
+    /// Plays the lesson. If a `seed` is given, it replaces the experiment's seed.
     pub(super) fn with_seed(
         variant: &Variant,
         seed: Option<u64>,
@@ -44,6 +44,7 @@ impl Explanation {
         while !run.is_story_current() {
             run.advance();
         }
+
         let mut narrator = Narrator::new(presentation);
         let mut steps = Vec::new();
         narrator.observe(&run.frontier_snapshot());
@@ -52,17 +53,21 @@ impl Explanation {
                 let options = SceneOptions { topics: step.topics.clone(), ..options.clone() };
                 steps.push((step.clone(), run.frontier_snapshot().scene(presentation, &options)));
             }
+
             if run.has_ended() {
                 break;
             }
-            match run.advance() {
-                true => narrator.observe(&run.frontier_snapshot()),
-                false => narrator.finish(&run.frontier_snapshot()),
+            if run.advance() {
+                narrator.observe(&run.frontier_snapshot());
+            } else {
+                narrator.finish(&run.frontier_snapshot());
             }
         }
+
         let failures = run.failures().into_iter();
         let failures = failures.map(|(client, reason)| message!("explain-program-failed", client, reason));
         let problem_messages: Vec<Message> = narrator.problems().iter().cloned().chain(failures).collect();
+
         Ok(Explanation {
             steps,
             end: run.frontier_snapshot().scene(presentation, options),

@@ -26,29 +26,33 @@ pub(super) fn picture(scene: &Scene, cells: CellText, language: Language) -> Str
         format!("{} {}{recovered}{controller}", node.id, node.status.name())
     });
     lines.push(format!("nodes: {}", join(nodes, ", ")));
-    lines.extend(
-        scene
-            .cut_links
-            .iter()
-            .map(|(one, other)| format!("cut link: {one} - {other}")),
-    );
+    for (from, to) in &scene.cut_links {
+        lines.push(format!("cut link: {from} - {to}"));
+    }
+
     lines.extend(scene.partitions.iter().flat_map(|view| partition(view, cells)));
     lines.extend(scene.clients.iter().flat_map(|view| client(view, cells)));
     lines.extend(scene.groups.iter().map(group));
-    lines.extend(scene.transactions.iter().map(|view| {
-        format!(
+    for view in &scene.transactions {
+        lines.push(format!(
             "transaction {}: {}, producer id {}, epoch {}",
             view.id, view.state, view.producer_id, view.producer_epoch
-        )
-    }));
-    lines.extend((!scene.database.is_empty()).then(|| format!("database: {}", rows(&scene.database))));
+        ));
+    }
+    if !scene.database.is_empty() {
+        lines.push(format!("database: {}", rows(&scene.database)));
+    }
+
     let older = scene.output.len().saturating_sub(OUTPUT_LINES);
     lines.extend(scene.output.iter().skip(older).map(|line| format!("> {}", line.text)));
+
     for (name, readings) in [("counters", &scene.counters), ("bars", &scene.bars)] {
         if !readings.is_empty() {
-            lines.push(format!("{name}: {}", join(readings.iter().map(|of| reading(of, language)), ", ")));
+            let texts = readings.iter().map(|value| reading(value, language));
+            lines.push(format!("{name}: {}", join(texts, ", ")));
         }
     }
+
     lines
         .iter()
         .map(|line| format!("    {}\n", line.trim_end()))
@@ -65,33 +69,56 @@ fn partition(view: &PartitionView, cells: CellText) -> Vec<String> {
     if let Some(offset) = view.last_stable_offset {
         heading += &format!(", last stable offset {offset}");
     }
+
+    let mut lines = vec![heading];
+    lines.extend(aligned(&log_table(view, cells)));
+    lines.extend(view.shares.iter().flat_map(share));
+    lines
+}
+
+/// A row in the table of a partition's logs.
+struct LogRow {
+    label: String,
+    cells: Vec<String>,
+    /// The text after the last cell.
+    suffix: String,
+}
+
+/// A row of offsets, followed by a row for each replica.
+fn log_table(view: &PartitionView, cells: CellText) -> Vec<LogRow> {
     let ruler = view.columns.iter().map(|column| offsets(column.from, column.to));
-    let mut table = vec![("offset".to_string(), ruler.collect::<Vec<_>>(), String::new())];
+    let mut table = vec![LogRow { label: "offset".to_string(), cells: ruler.collect(), suffix: String::new() }];
+
     for replica in &view.replicas {
-        let row = view
-            .columns
-            .iter()
-            .enumerate()
-            .map(|(index, column)| cell(replica, index, column, cells));
-        table.push((format!("broker {}", replica.node), row.collect(), format!("HW {}", replica.high_watermark)));
+        let columns = view.columns.iter().enumerate();
+        table.push(LogRow {
+            label: format!("broker {}", replica.node),
+            cells: columns
+                .map(|(index, column)| cell(replica, index, column, cells))
+                .collect(),
+            suffix: format!("HW {}", replica.high_watermark),
+        });
     }
-    let width = |index: usize| {
-        table
-            .iter()
-            .filter_map(|(_, row, _)| Some(row.get(index)?.width()))
-            .max()
+    table
+}
+
+/// The rows as lines, with each cell padded to the width of its column.
+fn aligned(table: &[LogRow]) -> Vec<String> {
+    let column_width = |index: usize| {
+        let column = table.iter().filter_map(|row| row.cells.get(index));
+        column.map(|text| text.width()).max().unwrap_or(0)
     };
-    let rows = table.iter().map(|(name, row, end)| {
-        let padded = row
-            .iter()
-            .enumerate()
-            .map(|(index, text)| text.clone() + &" ".repeat(width(index).unwrap_or(0) - text.width() + 2));
-        format!("  {name:<10}{}{end}", padded.collect::<String>())
-    });
-    std::iter::once(heading)
-        .chain(rows)
-        .chain(view.shares.iter().flat_map(share))
-        .collect()
+
+    let mut lines = Vec::new();
+    for row in table {
+        let mut line = format!("  {:<10}", row.label);
+        for (index, text) in row.cells.iter().enumerate() {
+            line += text;
+            line += &" ".repeat(column_width(index) - text.width() + 2);
+        }
+        lines.push(line + &row.suffix);
+    }
+    lines
 }
 
 fn share(view: &ShareView) -> Vec<String> {
@@ -107,33 +134,42 @@ fn share(view: &ShareView) -> Vec<String> {
             let ms = lock.until_us / 1_000;
             format!(" by {} until {}.{:03} s", lock.holder, ms / 1_000, ms % 1_000)
         });
+
         lines.push(format!(
             "    {} {state}{lock}, delivery count {}",
             offsets(range.from, range.to),
             range.delivery_count
         ));
     }
+
     lines
 }
 
+/// A range of offsets such as `3` or `3-7`. `to` is exclusive.
 fn offsets(from: i64, to: i64) -> String {
     if to - from == 1 { from.to_string() } else { format!("{from}-{}", to - 1) }
 }
 
 fn cell(replica: &ReplicaView, index: usize, column: &Column, cells: CellText) -> String {
-    match replica.cells.get(index) {
-        Some(Some(view)) => record(view, cells),
-        _ if column.to.min(replica.log_end) <= column.from.max(replica.log_start) => String::new(),
-        _ => marked("…".to_string(), replica.gap_marks.get(index).copied().flatten()),
+    if let Some(Some(view)) = replica.cells.get(index) {
+        return record(view, cells);
     }
+
+    let log_overlaps_column = column.from.max(replica.log_start) < column.to.min(replica.log_end);
+    if !log_overlaps_column {
+        return String::new();
+    }
+    marked("…".to_string(), replica.gap_marks.get(index).copied().flatten())
 }
 
 fn record(view: &RecordView, cells: CellText) -> String {
-    let [key, value] = [&view.key, &view.value].map(|text| text.as_deref().unwrap_or("null"));
+    if matches!(view.mark, Some(RecordMark::CommitMarker | RecordMark::AbortMarker | RecordMark::Compacted)) {
+        return marked(String::new(), view.mark);
+    }
+
+    let key = view.key.as_deref().unwrap_or("null");
+    let value = view.value.as_deref().unwrap_or("null");
     let text = match cells {
-        _ if matches!(view.mark, Some(RecordMark::CommitMarker | RecordMark::AbortMarker | RecordMark::Compacted)) => {
-            String::new()
-        }
         CellText::Value => value.to_string(),
         CellText::Key => key.to_string(),
         CellText::Both => format!("{key}={value}"),
@@ -149,46 +185,56 @@ fn marked(text: String, mark: Option<RecordMark>) -> String {
 }
 
 fn client(view: &ClientView, cells: CellText) -> Vec<String> {
-    let mut state = vec![view.status.name().to_string()];
-    state.extend((view.restarts > 0).then(|| format!("restarts {}", view.restarts)));
-    state.extend(
-        view.line
-            .filter(|_| view.status != Status::Closed)
-            .map(|line| format!("line {}", line + 1)),
-    );
-    state.extend((!view.assignment.is_empty()).then(|| format!("assigned {}", partitions(&view.assignment))));
-    state.extend(view.error.map(str::to_string));
-    state.extend(view.network.map(|frame| {
-        let direction = if frame.response { "response" } else { "request" };
-        format!("{} {direction} {}", frame.api, if frame.fault == NetworkFault::Held { "held" } else { "lost" })
-    }));
-    let lists = [
-        ("buffered", &view.buffered),
-        ("in flight", &view.in_flight),
-        (if view.acks.as_deref() == Some("0") { "reported as sent" } else { "acknowledged" }, &view.acknowledged),
-        ("failed", &view.failed),
-        ("received", &view.received),
-    ];
-    let lists = lists
-        .into_iter()
-        .chain(view.processed.as_ref().map(|list| ("processed", list)));
-    let mut lines = vec![format!("{}: {}", view.name, state.join(", "))];
-    lines.extend(
-        lists
-            .filter(|(_, of)| of.total > 0)
-            .map(|(name, of)| format!("  {name}: {}", list(of, cells))),
-    );
-    let busy = view
-        .threads
-        .iter()
-        .map(|thread| &thread.records)
-        .zip(1..)
-        .filter(|(of, _)| of.total > 0);
-    lines.extend(busy.map(|(of, number)| format!("  thread {number}: {}", list(of, cells))));
-    lines.extend(
-        (!view.uncommitted_rows.is_empty()).then(|| format!("  uncommitted: {}", rows(&view.uncommitted_rows))),
-    );
+    let mut lines = vec![format!("{}: {}", view.name, client_state(view))];
+    let mut add_list = |name: &str, records: &RecordList| {
+        if records.total > 0 {
+            lines.push(format!("  {name}: {}", list(records, cells)));
+        }
+    };
+
+    let acknowledged = if view.acks.as_deref() == Some("0") { "reported as sent" } else { "acknowledged" };
+    add_list("buffered", &view.buffered);
+    add_list("in flight", &view.in_flight);
+    add_list(acknowledged, &view.acknowledged);
+    add_list("failed", &view.failed);
+    add_list("received", &view.received);
+    if let Some(processed) = &view.processed {
+        add_list("processed", processed);
+    }
+    for (index, thread) in view.threads.iter().enumerate() {
+        add_list(&format!("thread {}", index + 1), &thread.records);
+    }
+
+    if !view.uncommitted_rows.is_empty() {
+        lines.push(format!("  uncommitted: {}", rows(&view.uncommitted_rows)));
+    }
     lines
+}
+
+/// The text beside a client's name: its status, followed by the details that apply to it.
+fn client_state(view: &ClientView) -> String {
+    let mut parts = vec![view.status.name().to_string()];
+    if view.restarts > 0 {
+        parts.push(format!("restarts {}", view.restarts));
+    }
+    if let Some(line) = view.line
+        && view.status != Status::Closed
+    {
+        parts.push(format!("line {}", line + 1));
+    }
+    if !view.assignment.is_empty() {
+        parts.push(format!("assigned {}", partitions(&view.assignment)));
+    }
+    if let Some(error) = view.error {
+        parts.push(error.to_string());
+    }
+    if let Some(frame) = view.network {
+        let direction = if frame.response { "response" } else { "request" };
+        let fault = if frame.fault == NetworkFault::Held { "held" } else { "lost" };
+        parts.push(format!("{} {direction} {fault}", frame.api));
+    }
+
+    parts.join(", ")
 }
 
 fn list(list: &RecordList, cells: CellText) -> String {
@@ -205,28 +251,29 @@ fn group(view: &GroupView) -> String {
     } else {
         ("group", "generation", "committed")
     };
-    let members = view
-        .members
-        .iter()
-        .map(|member| format!("; {} has {}", member.client_id, partitions(&member.assignment)));
-    let offsets = view
-        .offsets
-        .iter()
-        .filter(|offset| offset.committed.or(offset.pending).is_some())
-        .map(|offset| {
-            let numbers = [(committed, offset.committed), ("pending", offset.pending), ("lag", offset.lag)];
-            let numbers = numbers
-                .into_iter()
-                .filter_map(|(name, number)| Some(format!("{name} {}", number?)));
-            format!("; {} {}", partitions(std::slice::from_ref(&offset.partition)), join(numbers, ", "))
-        });
-    format!("{kind} {}: {}, {epoch} {}{}", view.id, view.state, view.generation, join(members.chain(offsets), ""))
+    let mut text = format!("{kind} {}: {}, {epoch} {}", view.id, view.state, view.generation);
+
+    for member in &view.members {
+        text += &format!("; {} has {}", member.client_id, partitions(&member.assignment));
+    }
+
+    for offset in &view.offsets {
+        if offset.committed.is_none() && offset.pending.is_none() {
+            continue;
+        }
+        let numbers = [(committed, offset.committed), ("pending", offset.pending), ("lag", offset.lag)];
+        let known = numbers
+            .into_iter()
+            .filter_map(|(name, number)| Some(format!("{name} {}", number?)));
+        text += &format!("; {} {}", partitions(std::slice::from_ref(&offset.partition)), join(known, ", "));
+    }
+    text
 }
 
 fn partitions(partitions: &[TopicPartition]) -> String {
     match partitions {
         [] => "no partition".to_string(),
-        _ => join(partitions.iter().map(|of| format!("{}-{}", of.topic, of.partition)), " "),
+        _ => join(partitions.iter().map(|id| format!("{}-{}", id.topic, id.partition)), " "),
     }
 }
 
@@ -241,11 +288,10 @@ fn rows(rows: &[RowView]) -> String {
 fn reading(reading: &Reading, language: Language) -> String {
     let value = match &reading.value {
         Some(ReadingValue::Number(number)) => format!("{number} {}", reading.unit).trim_end().to_string(),
-        Some(ReadingValue::Text(text)) => reading
-            .labeled
-            .as_ref()
-            .map_or(text.as_str(), |labeled| language.of(labeled))
-            .to_owned(),
+        Some(ReadingValue::Text(text)) => match &reading.labeled {
+            Some(label) => language.of(label).to_owned(),
+            None => text.clone(),
+        },
         None => "–".to_string(),
     };
     format!("{} = {value}{}", language.of(&reading.label), if reading.alarm { " (!)" } else { "" })

@@ -22,6 +22,7 @@ pub(crate) fn explain(name: &str, variants: &[Variant], language: Language) -> O
             .map(|(name, value)| format!(" --knob {name}={value}"));
         let heading = format!("{name}{}", choices.collect::<String>());
         stdout += &format!("== {heading}: {}\n\n", language.of(&variant.experiment.title));
+
         let found = match Explanation::with_seed(variant, None, &SceneOptions::new(COLUMNS, LIST_ITEMS)) {
             Ok(explanation) => {
                 stdout += &steps(variant, &explanation, language);
@@ -35,10 +36,12 @@ pub(crate) fn explain(name: &str, variants: &[Variant], language: Language) -> O
                 .map(|problem| Message::verbatim(&heading).with_detail(problem)),
         );
     }
+
     let stdout = escape_controls(&stdout);
     if problems.is_empty() {
         return Output { stdout, stderr: String::new(), status: ExitStatus::Success };
     }
+
     problems.insert(0, message!("explain-problems", count = problems.len()));
     let error = Message::joined(problems, "\n  ").text(language);
     Output { stdout, ..Output::error(ExitStatus::Failed, &error) }
@@ -53,12 +56,14 @@ fn steps(variant: &Variant, explanation: &Explanation, language: Language) -> St
         let ms = step.us / 1000 % 1000;
         text += &format!("Step {number} of {count}, at {seconds}.{ms:03} s (event {})\n", step.event);
         text += &format!("  {}\n", language.of(&step.text));
+
         if let Some(frame) = &step.frame {
             text += &format!("  {}\n", frame.summary);
             for (name, value) in &frame.fields {
                 text += &format!("    {name} = {value}\n");
             }
         }
+
         if let Some(question) = &step.question {
             let choices: Vec<&str> = question.choices.iter().map(|choice| language.of(choice)).collect();
             let answer = explanation
@@ -67,8 +72,10 @@ fn steps(variant: &Variant, explanation: &Explanation, language: Language) -> St
                 .unwrap_or(&"?");
             text += &format!("  {} [{}] Answer: {answer}\n", language.of(&question.text), choices.join(" | "));
         }
+
         text += &format!("\n{}\n", draw(scene));
     }
+
     if count == 0 || explanation.steps.len() < count {
         text += &format!("At the end of the run\n\n{}\n", draw(&explanation.end));
     }

@@ -7,7 +7,7 @@ use crate::view::scene::{Reading, ReadingValue, SceneOptions};
 
 #[derive(Debug, Default)]
 pub struct Conclusion {
-    /// As `label: value`.
+    /// Each counter as `label: value`.
     pub counters: Vec<String>,
     pub last_step: Option<String>,
 }
@@ -19,10 +19,13 @@ impl Conclusion {
         if presentation.steps.is_empty() && presentation.counters.is_empty() {
             return Conclusion::default();
         }
+
         let Ok(Explanation { steps, end, .. }) = Explanation::with_seed(variant, seed, &SceneOptions::new(1, 1)) else {
             return Conclusion::default();
         };
-        let last = steps.last().filter(|_| steps.len() == presentation.steps.len());
+
+        let reached_last_step = steps.len() == presentation.steps.len();
+        let last = if reached_last_step { steps.last() } else { None };
         let counters = &last.map_or(&end, |(_, scene)| scene).counters;
         Conclusion {
             counters: counters.iter().map(counter).collect(),
@@ -30,7 +33,8 @@ impl Conclusion {
         }
     }
 
-    /// Narration and most counters read the state of the nodes. A run in real time has only what its clients measured.
+    /// The conclusion of a run in real time, which has only the counters that its clients can measure. Narration and
+    /// the other counters read the state of the nodes.
     pub fn measured(variant: &Variant, measures: &Measures) -> Conclusion {
         let counters = variant.presentation.counters.iter();
         let counters =
@@ -47,16 +51,16 @@ fn counter(Reading { label, value, .. }: &Reading) -> String {
     }
 }
 
+/// Removes `**` and backticks from narration, and resolves its backslash escapes.
 fn without_markup(text: &str) -> String {
     let mut plain = String::new();
     let mut characters = text.chars().peekable();
     while let Some(c) = characters.next() {
         match c {
-            '\\' => plain.push(
-                characters
-                    .next_if(|next| matches!(next, '\\' | '*' | '`'))
-                    .unwrap_or(c),
-            ),
+            '\\' => {
+                let escaped = characters.next_if(|next| matches!(next, '\\' | '*' | '`'));
+                plain.push(escaped.unwrap_or(c));
+            }
             '*' if characters.next_if_eq(&'*').is_some() => {}
             '`' => {}
             _ => plain.push(c),

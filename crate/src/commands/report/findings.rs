@@ -10,6 +10,9 @@ use crate::script::expression::{Expr, Ids, Value};
 use crate::script::program::{Program, StatementKind};
 use crate::spelling::excerpt;
 
+/// After a timeout, the report suggests a time limit that is this many times as long.
+const SUGGESTED_LIMIT_FACTOR: u64 = 6;
+
 /// Why a run stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Ending {
@@ -28,7 +31,7 @@ pub struct Run<'a> {
     pub ending: Ending,
     /// Why the run failed, other than by a fact.
     pub errors: Vec<Message>,
-    /// They do not change the exit status.
+    /// Likely mistakes. They do not change the exit status.
     pub warnings: Vec<Message>,
 }
 
@@ -43,100 +46,121 @@ impl<'a> Run<'a> {
     ) -> Run<'a> {
         let experiment = &variant.experiment;
         let mut report = variant.report(report, measures);
-        let failures = measures
-            .failures
-            .iter()
-            .zip(failure_messages)
-            .map(|(failure, reason)| {
-                let place = at_line(experiment, &failure.client, failure.line);
-                message!("report-client-failed", client = failure.client, place, reason)
-            });
-        let mut errors: Vec<Message> = failures.collect();
-        let mut warnings: Vec<Message> = Vec::new();
-        let late_starts = unfinished
-            .iter()
-            .filter_map(|unfinished| starts_at_latest(experiment, &unfinished.client));
-        let endless = unfinished.iter().map(|unfinished| &unfinished.client);
-        let endless = endless.filter(|client| {
-            experiment
-                .java_program(client)
-                .is_some_and(|java| java.stop_at.is_none())
-        });
-        let unfinished = unfinished.iter().map(|Unfinished { client, line }| {
+        let mut errors = Vec::new();
+        let mut warnings = Vec::new();
+
+        for (failure, reason) in measures.failures.iter().zip(failure_messages) {
+            let place = at_line(experiment, &failure.client, failure.line);
+            errors.push(message!("report-client-failed", client = failure.client, place, reason));
+        }
+
+        let unfinished_lines = unfinished.iter().map(|Unfinished { client, line }| {
             message!("report-client-unfinished", client, place = at_line(experiment, client, Some(*line)))
         });
         match ending {
             Ending::Ended => {}
-            Ending::Stopped => warnings.extend(unfinished),
+            Ending::Stopped => warnings.extend(unfinished_lines),
             Ending::TimedOut(limit) => {
-                let longer = limit.as_ms().div_ceil(1000).max(1).saturating_mul(6);
+                let longer = limit
+                    .as_ms()
+                    .div_ceil(1000)
+                    .max(1)
+                    .saturating_mul(SUGGESTED_LIMIT_FACTOR);
                 errors.push(message!("report-time-limit", limit = seconds(limit), longer));
-                errors.extend(unfinished);
-                warnings.extend(late_starts);
-                warnings.extend(endless.map(|client| message!("report-java-endless", client)));
+                errors.extend(unfinished_lines);
+                warnings.extend(timeout_causes(experiment, unfinished));
             }
         }
+
         if ending != Ending::Stopped {
-            let missed = experiment
-                .faults
-                .iter()
-                .enumerate()
-                .filter(|(index, _)| !measures.fault_at.contains_key(index));
-            let why = |fault| why_not_begun(fault, report.elapsed);
-            warnings.extend(
-                missed.map(|(index, fault)| message!("report-fault-missed", number = index + 1, why = why(fault))),
-            );
+            for (index, fault) in experiment.faults.iter().enumerate() {
+                if !measures.fault_at.contains_key(&index) {
+                    let why = why_not_begun(fault, report.elapsed);
+                    warnings.push(message!("report-fault-missed", number = index + 1, why));
+                }
+            }
         }
+
         if ending == Ending::Ended && errors.is_empty() {
             for program in &experiment.programs {
                 warnings.extend(missing_flush(program, measures));
                 warnings.extend(early_drain(program, measures));
             }
-            let facts = experiment.facts.iter().zip(&report.facts);
-            for (fact, judged) in facts.filter(|(fact, _)| !variant.unjudged.contains(&fact.name)) {
-                let omits_sends = fact.omits_sends(experiment);
-                if omits_sends {
-                    warnings.push(message!("report-fact-omits-sends", name = fact.name));
-                }
-                if judged.value.is_some() {
-                    continue;
-                }
-                let why = match measures.ambiguous_send(&fact.is) {
-                    Some(sent) => message!(
-                        "report-ambiguous-sends",
-                        topic = sent.topic,
-                        value = format!("{:?}", excerpt(&sent.value))
-                    ),
-                    None if measures.drained.is_none() && fact.is.needs_drain() => {
-                        message!("report-needs-drain")
-                    }
-                    None if omits_sends && measures.sends.is_empty() => message!("report-no-sends"),
-                    None => message!("report-did-not-happen"),
-                };
-                warnings.push(message!("report-fact-no-value", name = fact.name, why));
-            }
+            warnings.extend(fact_warnings(variant, &report, measures));
         }
+
         report.ok &= errors.is_empty();
         Run { variant, report, measures, ending, errors, warnings }
     }
 }
 
-/// ` at line 2 of its program (`wait 5 s`)`, or nothing.
-fn at_line(experiment: &Experiment, client: &str, line: Option<u32>) -> Message {
-    let text = |line: u32| experiment.program_of(client)?.lines.get(line as usize);
-    match line.and_then(|line| Some((line, text(line)?))) {
-        Some((line, text)) => message!("report-at-line", line = line + 1, text = excerpt(text.trim())),
-        None => Message::verbatim(""),
+/// The likely reasons why the `unfinished` programs reached the time limit.
+fn timeout_causes(experiment: &Experiment, unfinished: &[Unfinished]) -> Vec<Message> {
+    let mut causes = Vec::new();
+    for Unfinished { client, .. } in unfinished {
+        causes.extend(starts_at_latest(experiment, client));
     }
+    for Unfinished { client, .. } in unfinished {
+        if experiment
+            .java_program(client)
+            .is_some_and(|java| java.stop_at.is_none())
+        {
+            causes.push(message!("report-java-endless", client));
+        }
+    }
+    causes
 }
 
-/// A share consumer whose group skips the existing records, because no program changes that default.
+/// Warns of the facts that omit some sends, and explains why a fact has no value.
+fn fact_warnings(variant: &Variant, report: &Report, measures: &Measures) -> Vec<Message> {
+    let experiment = &variant.experiment;
+    let mut warnings = Vec::new();
+    for (fact, judged) in experiment.facts.iter().zip(&report.facts) {
+        if variant.unjudged.contains(&fact.name) {
+            continue;
+        }
+
+        let omits_sends = fact.omits_sends(experiment);
+        if omits_sends {
+            warnings.push(message!("report-fact-omits-sends", name = fact.name));
+        }
+        if judged.value.is_some() {
+            continue;
+        }
+
+        let why = if let Some(sent) = measures.ambiguous_send(&fact.is) {
+            message!("report-ambiguous-sends", topic = sent.topic, value = format!("{:?}", excerpt(&sent.value)))
+        } else if measures.drained.is_none() && fact.is.needs_drain() {
+            message!("report-needs-drain")
+        } else if omits_sends && measures.sends.is_empty() {
+            message!("report-no-sends")
+        } else {
+            message!("report-did-not-happen")
+        };
+        warnings.push(message!("report-fact-no-value", name = fact.name, why));
+    }
+    warnings
+}
+
+/// A position such as `` at line 2 of its program (`wait 5 s`)``. The message is empty if the line is unknown.
+fn at_line(experiment: &Experiment, client: &str, line: Option<u32>) -> Message {
+    if let Some(line) = line
+        && let Some(program) = experiment.program_of(client)
+        && let Some(text) = program.lines.get(line as usize)
+    {
+        return message!("report-at-line", line = line + 1, text = excerpt(text.trim()));
+    }
+    Message::verbatim("")
+}
+
+/// Warns of a share consumer whose group skips the existing records, because no program changes that default.
 fn starts_at_latest(experiment: &Experiment, client: &str) -> Option<Message> {
     const KEY: &str = "share.auto.offset.reset";
     let client = experiment
         .client(client)
         .filter(|client| client.kind == ClientKind::ShareConsumer)?;
     let group = client.config.get("group.id")?;
+
     let is_set = experiment
         .programs
         .iter()
@@ -150,13 +174,15 @@ fn starts_at_latest(experiment: &Experiment, client: &str) -> Option<Message> {
     (!is_set).then(|| message!("report-starts-at-latest", client = client.name, group))
 }
 
-/// A program that ends without waiting for its last sends, if some of them never completed.
+/// Warns of a program that ends without waiting for its last sends, if some of them never completed.
 fn missing_flush(program: &Program, measures: &Measures) -> Option<Message> {
     let mut statements = program.steps.iter().map(|step| &step.what);
     let last = statements.rfind(|what| !matches!(what, StatementKind::End { .. } | StatementKind::Print(_)))?;
-    if !matches!(last, StatementKind::Send(send) if !send.awaited) || statements.any(StatementKind::is_endless) {
+    let ends_without_waiting = matches!(last, StatementKind::Send(send) if !send.awaited);
+    if !ends_without_waiting || statements.any(StatementKind::is_endless) {
         return None;
     }
+
     let client = program.used_producer().unwrap_or(&program.client);
     let sends = || {
         measures
@@ -168,7 +194,7 @@ fn missing_flush(program: &Program, measures: &Measures) -> Option<Message> {
     (pending > 0).then(|| message!("report-missing-flush", client = program.client, pending, total = sends().count()))
 }
 
-/// A `drain` that waits for no other program, if it missed an acknowledged send.
+/// Warns of a `drain` that waits for no other program, if it missed an acknowledged send.
 fn early_drain(program: &Program, measures: &Measures) -> Option<Message> {
     let waits = |what: &StatementKind| matches!(what, StatementKind::WaitFor { .. } | StatementKind::WaitUntil(_));
     let mut before_waiting = program.steps.iter().take_while(|step| !waits(&step.what));
@@ -178,10 +204,8 @@ fn early_drain(program: &Program, measures: &Measures) -> Option<Message> {
         let mut lost = lost
             .into_iter()
             .filter_map(|id| measures.sends.get(usize::try_from(id).ok()?));
-        let sender = &lost
-            .find(|sent| *sent.topic == **topic && *sent.client != *program.client)?
-            .client;
-        Some(message!("report-early-drain", client = program.client, topic, sender))
+        let missed = lost.find(|sent| *sent.topic == **topic && *sent.client != *program.client)?;
+        Some(message!("report-early-drain", client = program.client, topic, sender = missed.client))
     })
 }
 

@@ -30,9 +30,9 @@ struct JsonFact<'a> {
     expected: JsonValue<'a>,
     holds: Option<bool>,
     book: Option<JsonValue<'a>>,
-    /// This and `value_text` are from release 0.2.0 of the npm package.
+    /// This key and `value_text` are kept for release 0.2.0 of the npm package.
     expected_text: String,
-    /// Only for a list or a text.
+    /// The value as text, which is present only for a list or a text.
     #[serde(skip_serializing_if = "Option::is_none")]
     value_text: Option<String>,
 }
@@ -53,7 +53,7 @@ enum JsonValue<'a> {
     },
 }
 
-/// One line, with its line break.
+/// The report as one line of JSON, with its line break.
 pub(super) fn json(run: &Run<'_>) -> String {
     let Run { variant, report, errors, warnings, .. } = run;
     let document = JsonReport {
@@ -68,6 +68,7 @@ pub(super) fn json(run: &Run<'_>) -> String {
         errors: errors.iter().map(ToString::to_string).collect(),
         warnings: warnings.iter().map(ToString::to_string).collect(),
     };
+
     // serde_json fails only on a map whose keys are not strings.
     serde_json::to_string(&document).unwrap_or_default() + "\n"
 }

@@ -22,7 +22,7 @@ use crate::sim::NoTrace;
 /// The options of `steplog run` that apply in every run mode.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct RunOptions {
-    /// Replaces the experiment's own.
+    /// A seed that replaces the experiment's seed.
     pub seed: Option<u64>,
     /// Stops the run without failing it. It replaces `time_limit`.
     pub until: Option<Duration>,
@@ -30,7 +30,7 @@ pub(crate) struct RunOptions {
     /// Long values and lists are not shortened.
     pub full: bool,
     pub json: bool,
-    /// Of the warnings and errors on stderr.
+    /// The language of the warnings and errors on stderr.
     pub language: Language,
 }
 
@@ -41,10 +41,12 @@ impl RunOptions {
     }
 
     fn ending(&self, ended: bool) -> Ending {
-        match (ended, self.until) {
-            (true, _) => Ending::Ended,
-            (false, Some(_)) => Ending::Stopped,
-            (false, None) => Ending::TimedOut(self.time_limit),
+        if ended {
+            Ending::Ended
+        } else if self.until.is_some() {
+            Ending::Stopped
+        } else {
+            Ending::TimedOut(self.time_limit)
         }
     }
 }
@@ -53,9 +55,9 @@ impl RunOptions {
 pub(crate) struct RunResults<'a> {
     pub report: Report,
     pub measures: &'a Measures,
-    /// Parallel to the failures of `measures`.
+    /// A message for each of the failures in `measures`, in the same order.
     pub failure_messages: &'a [Message],
-    /// Every program finished or failed.
+    /// Whether every program finished or failed.
     pub ended: bool,
     pub unfinished: &'a [Unfinished],
     /// Lines for stderr.
@@ -81,6 +83,7 @@ pub(crate) fn simulate(variant: &Variant, options: &RunOptions) -> Output {
     if let Some(error) = unsupported(&variant.experiment, RunMode::Run, options.language) {
         return error;
     }
+
     let mut lab = match warmed_up(&variant.experiment, options.seed) {
         Ok(lab) => lab,
         Err(error) => {
@@ -88,6 +91,7 @@ pub(crate) fn simulate(variant: &Variant, options: &RunOptions) -> Output {
             return Output::error(status, &error.to_message().text(options.language));
         }
     };
+
     lab.run(Some(options.limit()), &mut NoTrace);
     let programs = lab.programs();
     let ended = programs.ended();
@@ -103,17 +107,18 @@ pub(crate) fn simulate(variant: &Variant, options: &RunOptions) -> Output {
 pub(crate) fn render(variant: &Variant, options: &RunOptions, results: RunResults<'_>) -> Output {
     let RunResults { report, measures, failure_messages, ended, unfinished, remarks } = results;
     let run = Run::new(variant, report, measures, failure_messages, options.ending(ended), unfinished);
-    let stdout = match options.json {
-        true => json::json(&run),
-        false => {
-            let conclusion = match run.report.place {
-                _ if !ended => Conclusion::default(),
-                RunMode::Page | RunMode::Run => Conclusion::simulated(variant, options.seed),
-                RunMode::Real | RunMode::Bootstrap => Conclusion::measured(variant, measures),
-            };
-            escape_controls(&text::text(&run, &conclusion, options.full))
-        }
+
+    let stdout = if options.json {
+        json::json(&run)
+    } else {
+        let conclusion = match run.report.place {
+            _ if !ended => Conclusion::default(),
+            RunMode::Page | RunMode::Run => Conclusion::simulated(variant, options.seed),
+            RunMode::Real | RunMode::Bootstrap => Conclusion::measured(variant, measures),
+        };
+        escape_controls(&text::text(&run, &conclusion, options.full))
     };
+
     let line = |message: &Message| format!("steplog: {}", message.text(options.language));
     let warnings = run
         .warnings
@@ -121,15 +126,13 @@ pub(crate) fn render(variant: &Variant, options: &RunOptions, results: RunResult
         .map(|warning| line(&message!("report-warning", warning)))
         .collect();
     let sections = [remarks.to_vec(), warnings, run.errors.iter().map(line).collect()];
-    let stderr = escape_controls(
-        &sections
-            .map(|lines| text::lines(lines, options.full, options.language))
-            .concat(),
-    );
+    let sections = sections.map(|lines| text::lines(lines, options.full, options.language));
+    let stderr = escape_controls(&sections.concat());
+
     Output { stdout, stderr, status: if run.report.ok { ExitStatus::Success } else { ExitStatus::Failed } }
 }
 
-/// Sixteen hexadecimal digits: JSON's numbers are too small.
+/// The trace hash as sixteen hexadecimal digits, because JSON's numbers are too small for it.
 fn trace_hash(report: &Report) -> String {
     format!("{:016x}", report.trace_hash)
 }

@@ -18,14 +18,26 @@ const LINES_MAX: usize = 20;
 const ITEMS_MAX: usize = 12;
 const CHARACTERS_MAX: usize = 200;
 
-/// The facts, the programs' output and exceptions, the batches that facts refer to, a lesson's conclusion, and a summary.
+/// The whole report: a heading, the table of facts, the sections with details, and a summary.
 pub fn text(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
-    let Run { variant, report, measures, .. } = run;
-    let experiment = &variant.experiment;
-    let mut text = match experiment.title.en == report.experiment {
-        true => format!("{}\n", report.experiment),
-        false => format!("{}: {}\n", report.experiment, experiment.title.en),
+    let mut text = heading(run);
+    if !run.report.facts.is_empty() {
+        text += &format!("\n{}", facts(run, full));
+    }
+    text += &details(run, conclusion, full);
+    text + &summary(run)
+}
+
+/// The experiment's name and title, its knobs, and how it ran.
+fn heading(run: &Run<'_>) -> String {
+    let Run { variant, report, .. } = run;
+    let title = &variant.experiment.title.en;
+    let mut text = if *title == report.experiment {
+        format!("{}\n", report.experiment)
+    } else {
+        format!("{}: {title}\n", report.experiment)
     };
+
     if !variant.choices.is_empty() {
         let choices: Vec<String> = variant
             .choices
@@ -34,77 +46,76 @@ pub fn text(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
             .collect();
         text += &format!("knobs {}\n", choices.join(", "));
     }
+
     let mode = match report.place {
         RunMode::Page | RunMode::Run => "simulator",
         RunMode::Real => "real processes",
         RunMode::Bootstrap => "existing cluster",
     };
-    text += &format!("{mode}, seed {}, {} of cluster time\n", report.seed, seconds(report.elapsed));
-    if !report.facts.is_empty() {
-        text += &format!("\n{}", facts(run, full));
-    }
-    let drained = measures.drained.iter().flat_map(|drained| &drained.batches);
-    let batches = drained.filter(|batch| has_batch_fact(experiment, &batch.partition.topic));
-    let described = experiment.facts.iter().filter(|fact| fact.text.en != fact.name);
-    let difference = |(fact, judged): (&Fact, &Judged)| {
-        first_difference(judged).or_else(|| failed_comparison(&fact.is, judged, measures, full))
-    };
-    // A playground or a challenge has neither facts nor narration. `about` describes the run with the default knobs.
-    let has_only_about = report.facts.is_empty() && variant.presentation.steps.is_empty() && variant.choices.is_empty();
-    let about = experiment.about.en.lines().filter(|_| has_only_about);
-    let sections = [
-        (
-            "fact descriptions",
-            described
-                .map(|fact| printable(&format!("{}: {}", fact.name, fact.text.en), full))
-                .collect(),
-        ),
-        (
-            "differences",
-            experiment
-                .facts
-                .iter()
-                .zip(&report.facts)
-                .filter_map(difference)
-                .collect(),
-        ),
-        ("program output", measures.printed.iter().map(|line| printable(line, full)).collect()),
-        ("failed sends", exceptions(measures, full)),
-        (
-            "fetched batches",
-            file_text(batches.map(|batch| batch.bytes.as_ref()))
-                .lines()
-                .map(str::to_string)
-                .collect(),
-        ),
-        ("counters", conclusion.counters.iter().map(|line| printable(line, full)).collect()),
-        (
-            "last step",
-            conclusion
-                .last_step
-                .iter()
-                .flat_map(|text| text.lines())
-                .map(|line| printable(line, true))
-                .collect(),
-        ),
-        ("about", about.map(|line| printable(line, true)).collect()),
-    ];
-    for (heading, section) in sections {
-        let section: Vec<String> = section;
-        if !section.is_empty() {
-            text += &format!(
-                "\n{heading}\n{}",
-                lines(section, full, Language::English)
-                    .lines()
-                    .map(|line| format!("  {line}\n"))
-                    .collect::<String>()
-            );
-        }
-    }
-    text + &summary(run)
+    text + &format!("{mode}, seed {}, {} of cluster time\n", report.seed, seconds(report.elapsed))
 }
 
-/// The lines, each with a line break; of many, only the first and the last.
+/// The sections below the table of facts. An empty section is omitted.
+fn details(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
+    let Run { variant, report, measures, .. } = run;
+    let experiment = &variant.experiment;
+    let shortened = |lines: &[String]| lines.iter().map(|line| printable(line, full)).collect();
+    let unshortened = |text: &str| text.lines().map(|line| printable(line, true)).collect();
+
+    let mut sections: Vec<(&str, Vec<String>)> = vec![
+        ("fact descriptions", fact_descriptions(experiment, full)),
+        ("differences", differences(run, full)),
+        ("program output", shortened(&measures.printed)),
+        ("failed sends", exceptions(measures, full)),
+        ("fetched batches", fetched_batches(experiment, measures)),
+        ("counters", shortened(&conclusion.counters)),
+    ];
+    if let Some(last_step) = &conclusion.last_step {
+        sections.push(("last step", unshortened(last_step)));
+    }
+    // A playground or a challenge has neither facts nor narration. `about` describes the run with the default knobs.
+    if report.facts.is_empty() && variant.presentation.steps.is_empty() && variant.choices.is_empty() {
+        sections.push(("about", unshortened(&experiment.about.en)));
+    }
+
+    let mut text = String::new();
+    for (heading, section) in sections {
+        if section.is_empty() {
+            continue;
+        }
+        text += &format!("\n{heading}\n");
+        for line in lines(section, full, Language::English).lines() {
+            text += &format!("  {line}\n");
+        }
+    }
+    text
+}
+
+fn fact_descriptions(experiment: &Experiment, full: bool) -> Vec<String> {
+    let described = experiment.facts.iter().filter(|fact| fact.text.en != fact.name);
+    described
+        .map(|fact| printable(&format!("{}: {}", fact.name, fact.text.en), full))
+        .collect()
+}
+
+/// For each list or condition that does not hold, a line that says where it fails.
+fn differences(run: &Run<'_>, full: bool) -> Vec<String> {
+    let difference = |(fact, judged): (&Fact, &Judged)| {
+        first_difference(judged).or_else(|| failed_comparison(&fact.is, judged, run.measures, full))
+    };
+    let facts = run.variant.experiment.facts.iter().zip(&run.report.facts);
+    facts.filter_map(difference).collect()
+}
+
+/// A dump of the drained batches that some fact reads.
+fn fetched_batches(experiment: &Experiment, measures: &Measures) -> Vec<String> {
+    let drained = measures.drained.iter().flat_map(|drained| &drained.batches);
+    let batches = drained.filter(|batch| has_batch_fact(experiment, &batch.partition.topic));
+    let dump = file_text(batches.map(|batch| batch.bytes.as_ref()));
+    dump.lines().map(str::to_string).collect()
+}
+
+/// Joins the lines, each with a line break. Unless `full` is set, a note replaces the middle of a long list.
 pub fn lines(mut lines: Vec<String>, full: bool, language: Language) -> String {
     if !full && lines.len() > LINES_MAX + 1 {
         let hidden = LINES_MAX - 2..lines.len() - 2;
@@ -116,19 +127,23 @@ pub fn lines(mut lines: Vec<String>, full: bool, language: Language) -> String {
 
 fn facts(run: &Run<'_>, full: bool) -> String {
     let facts = &run.report.facts;
-    let columns = if facts.iter().any(|fact| fact.book.is_some()) { 6 } else { 5 };
-    let mut table = table::new(&["fact", "kind", "value", "expected", "holds", "published"][..columns]);
+    // The last column is shown only if some fact has a published figure.
+    let headings = ["fact", "kind", "value", "expected", "holds", "published"];
+    let columns = if facts.iter().any(|fact| fact.book.is_some()) { headings.len() } else { headings.len() - 1 };
+    let mut table = table::new(&headings[..columns]);
     table::wrap(&mut table, 2..=5, CELL_WIDTH);
+
     let mut is_shortened = false;
     let mut show = |value: &Value| {
         let shown = literal(value, full);
         is_shortened |= shown != literal(value, true);
         shown
     };
+
     for (fact, written) in facts.iter().zip(&run.variant.experiment.facts) {
         let is_in_ms = fact.kind == FactKind::Timing && written.is.is_time();
         let unit = if is_in_ms { " ms" } else { "" };
-        // The expected value and the published figure of such a fact belong to other knob values.
+        // The expected value and the published figure of an unjudged fact belong to other knob values.
         let applies = !run.variant.unjudged.contains(&fact.name);
         let holds = match fact.holds {
             _ if !applies => "not judged",
@@ -136,26 +151,26 @@ fn facts(run: &Run<'_>, full: bool) -> String {
             Some(false) => "NO",
             None => "",
         };
-        let row = [
-            printable(&fact.name, full),
-            fact.kind.name().to_string(),
-            fact.value
-                .as_ref()
-                .map_or_else(|| "–".to_string(), |value| show(value) + unit),
-            match &fact.expected {
-                _ if !applies => String::new(),
-                Expected::Value(value) => show(value) + unit,
-                any @ Expected::Range { min: None, max: None } => any.to_string(),
-                range => format!("{range}{unit}"),
-            },
-            holds.to_string(),
-            fact.book
-                .as_ref()
-                .filter(|_| applies)
-                .map_or_else(String::new, &mut show),
-        ];
+        let value = match &fact.value {
+            Some(value) => show(value) + unit,
+            None => "–".to_string(),
+        };
+        let expected = match &fact.expected {
+            _ if !applies => String::new(),
+            Expected::Value(value) => show(value) + unit,
+            any @ Expected::Range { min: None, max: None } => any.to_string(),
+            range => format!("{range}{unit}"),
+        };
+        let published = match &fact.book {
+            Some(figure) if applies => show(figure),
+            _ => String::new(),
+        };
+
+        let row =
+            [printable(&fact.name, full), fact.kind.name().to_string(), value, expected, holds.to_string(), published];
         table.add_row(&row[..columns]);
     }
+
     table::text(&table) + if is_shortened { " (--full shows the shortened values)\n" } else { "" }
 }
 
@@ -178,7 +193,7 @@ fn list<T>(items: &[T], show: impl Fn(&T) -> String, full: bool) -> String {
     }
 }
 
-/// One line, of bounded length unless it is `full`.
+/// The text as one line, of bounded length unless `full` is set.
 fn printable(text: &str, full: bool) -> String {
     let mut characters = text.chars();
     let line: String = characters
@@ -195,9 +210,14 @@ fn first_difference(fact: &Judged) -> Option<String> {
         Value::Texts(texts) => Some(texts.iter().cloned().map(Value::Text).collect()),
         _ => None,
     };
-    let (Some(false), Expected::Value(expected)) = (fact.holds, &fact.expected) else { return None };
+
+    if fact.holds != Some(false) {
+        return None;
+    }
+    let Expected::Value(expected) = &fact.expected else { return None };
     let found = items(fact.value.as_ref()?)?;
     let expected = items(expected)?;
+
     let index = (0..found.len().max(expected.len())).find(|index| found.get(*index) != expected.get(*index))?;
     let item = |items: &[Value]| {
         items
@@ -209,7 +229,10 @@ fn first_difference(fact: &Judged) -> Option<String> {
 
 /// The values that a condition compares, in its first part that is false.
 fn failed_comparison(condition: &Expr, fact: &Judged, measures: &Measures, full: bool) -> Option<String> {
-    let (Some(false), Some(Value::Bool(false))) = (fact.holds, &fact.value) else { return None };
+    if fact.holds != Some(false) || !matches!(fact.value, Some(Value::Bool(false))) {
+        return None;
+    }
+
     let parts = condition.conjuncts();
     let (index, failed) = parts.iter().enumerate().find(|(_, part)| !part.holds(measures))?;
     let Expr::Binary(_, left, right) = failed else { return None };
@@ -221,11 +244,10 @@ fn failed_comparison(condition: &Expr, fact: &Judged, measures: &Measures, full:
 
 /// Whether a fact reads this topic's batches.
 fn has_batch_fact(experiment: &Experiment, topic: &str) -> bool {
-    let names = |of: &Option<String>| of.as_deref().is_none_or(|named| named == topic);
-    experiment
-        .facts
-        .iter()
-        .any(|fact| matches!(&fact.is, Expr::Batch(_, of) if names(of)))
+    experiment.facts.iter().any(|fact| match &fact.is {
+        Expr::Batch(_, named) => named.as_deref().is_none_or(|named| named == topic),
+        _ => false,
+    })
 }
 
 /// Each distinct exception with the ids of its sends, in the order of the first of them.
@@ -240,6 +262,7 @@ fn exceptions(measures: &Measures, full: bool) -> Vec<String> {
             None => found.push((exception, vec![id])),
         }
     }
+
     let line = |(exception, ids): &(String, Vec<i64>)| {
         format!("{}: {}", list(ids, i64::to_string, full), printable(exception, full))
     };
@@ -254,6 +277,7 @@ fn summary(run: &Run<'_>) -> String {
     let skipped = structural
         .filter(|fact| variant.unjudged.contains(&fact.name))
         .count();
+
     let facts = match (run.ending, checked, skipped) {
         (Ending::TimedOut(_), ..) => "FAILED: cut off at the time limit, so no fact was checked".to_string(),
         (Ending::Stopped, ..) => "stopped by --until, so no fact was checked".to_string(),
@@ -263,8 +287,13 @@ fn summary(run: &Run<'_>) -> String {
         (_, _, 0) => format!("{held} of {checked} structural facts hold"),
         _ => format!("{held} of {checked} structural facts hold, {skipped} not judged for these knob values"),
     };
-    let mut parts = Vec::from_iter((!measures.failures.is_empty()).then(|| "FAILED: a program failed".to_string()));
+
+    let mut parts = Vec::new();
+    if !measures.failures.is_empty() {
+        parts.push("FAILED: a program failed".to_string());
+    }
     parts.push(facts);
+
     let faults = variant.experiment.faults.len();
     if run.ending == Ending::Ended && measures.fault_at.len() < faults {
         parts.push(format!("{} of {faults} faults never began", faults - measures.fault_at.len()));
@@ -272,5 +301,6 @@ fn summary(run: &Run<'_>) -> String {
     if report.trace_hash != 0 {
         parts.push(format!("trace {}", trace_hash(report)));
     }
+
     format!("\n{}\n", parts.join("; "))
 }
