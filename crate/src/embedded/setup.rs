@@ -21,10 +21,11 @@ const LIVE_RETENTION: [(&str, u32); 5] = [
     ("offsets.topic.segment.bytes", 2 << 20),
 ];
 
-/// Set here, in addition to [`FIXED_NODE_KEYS`].
+/// The keys that the cluster sets itself, in addition to [`FIXED_NODE_KEYS`].
 const LISTENER_KEYS: [&str; 2] = ["inter.broker.listener.name", "listener.security.protocol.map"];
 
-/// Short, since a host that follows real time waits for these delays. Not zero, so that a retry loop moves the clock.
+/// The delays are short, since a host that follows real time waits for them. They are not zero, so that a retry loop
+/// moves the clock.
 const FLUSH_DELAY: Duration = Duration::from_us(10);
 const LINK: LinkSpec = LinkSpec {
     delay: Duration::from_us(10),
@@ -49,7 +50,7 @@ pub struct Setup {
     /// Keeps a journal, and looks for findings.
     #[serde(default)]
     pub record: bool,
-    /// For `steplog lab --listen`: implies `record`, and limits the size of each partition.
+    /// The mode of `steplog lab --listen`. It implies `record`, and limits the size of each partition.
     #[serde(default)]
     pub live: bool,
 }
@@ -63,13 +64,11 @@ impl Setup {
 
     /// An experiment with only the nodes. The controller is a node of its own, so that any set of brokers can fail.
     pub(crate) fn experiment(&self) -> Result<Experiment, InvalidConfig> {
-        if let Some(key) = FIXED_NODE_KEYS
-            .iter()
-            .chain(&LISTENER_KEYS)
-            .find(|key| self.config.contains_key(**key))
-        {
+        let mut fixed_keys = FIXED_NODE_KEYS.iter().chain(&LISTENER_KEYS);
+        if let Some(key) = fixed_keys.find(|key| self.config.contains_key(**key)) {
             return Err(InvalidConfig::new("config", message!("embedded-fixed-key", key)));
         }
+
         let mut config = self.defaults();
         config.extend(self.config.clone());
         let controller = ServerNode { id: 0, roles: vec![Role::Controller], config: config.clone() };
@@ -81,7 +80,9 @@ impl Setup {
                 .insert("listeners".to_owned(), format!("PLAINTEXT://{internal},EXTERNAL://{external}"));
             node
         });
+
         let nodes = std::iter::once(controller).chain(brokers).collect();
+
         let no_text = || Text { en: String::new(), zh: String::new() };
         Ok(Experiment {
             name: String::new(),
@@ -102,9 +103,9 @@ impl Setup {
         })
     }
 
-    /// What differs from an experiment's nodes.
+    /// The settings in which an embedded cluster differs from an experiment's nodes.
     fn defaults(&self) -> BTreeMap<String, String> {
-        let numbers = [
+        let mut numbers = vec![
             ("default.replication.factor", u32::from(self.brokers.min(3))),
             ("offsets.topic.num.partitions", 1),
             ("transaction.state.log.num.partitions", 1),
@@ -117,14 +118,16 @@ impl Setup {
             // Otherwise the metadata log of an idle cluster grows.
             ("metadata.max.idle.interval.ms", 0),
         ];
-        let protocols =
-            ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT");
+        if self.live {
+            numbers.extend(LIVE_RETENTION);
+        }
+
         let numbers = numbers
             .into_iter()
-            .chain(LIVE_RETENTION.into_iter().filter(|_| self.live))
             .map(|(key, number)| (key.to_owned(), number.to_string()));
-        numbers
-            .chain([(protocols.0.to_owned(), protocols.1.to_owned())])
-            .collect()
+        let mut config: BTreeMap<String, String> = numbers.collect();
+        let protocols = "PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT";
+        config.insert("listener.security.protocol.map".to_owned(), protocols.to_owned());
+        config
     }
 }

@@ -14,7 +14,7 @@ use crate::sim::ProcessId;
 use crate::wire::frame::{FRAME_BYTES_MAX, FrameSplitter, without_prefix};
 use crate::wire::{RequestFrame, Uuid};
 
-/// A recording shows further ones together, because a world cannot drop a process.
+/// The most `client.id`s that get a gateway each. Further ones share a gateway, because a world cannot drop a process.
 const CLIENT_IDS_MAX: usize = 100;
 
 /// What happened at one of the host's sockets. Inputs for a closed socket are ignored.
@@ -33,24 +33,26 @@ pub enum SocketInput {
 pub(super) struct Socket {
     broker: i32,
     pub frames: FrameSplitter,
-    /// Chosen by the `client.id` of its first request.
+    /// The socket's gateway, which the `client.id` of its first request selects.
     pub gateway: Option<ProcessId>,
     /// How many bytes the connection's send buffer has taken.
     written: u64,
     /// When the client last sent bytes.
     pub active_at: Instant,
-    /// For its partly received request.
+    /// Whether memory is reserved for the partly received request.
     pub has_reservation: bool,
-    /// Of the responses since its gateway last resumed.
+    /// The size of the responses since the gateway last resumed.
     unread_bytes: u64,
-    /// While the host's send buffer is full.
+    /// When the host's send buffer became full. It is `None` while the buffer has room.
     pub full_since: Option<Instant>,
 }
 
 impl Socket {
-    /// It includes an incomplete frame, unless the host must stop reading in the middle of it.
+    /// Reports how many bytes the cluster has taken. An incomplete frame counts, unless the host must stop reading in
+    /// the middle of it.
     pub fn forwarded(&self) -> SocketEvent {
-        SocketEvent::Forwarded(self.written + if self.awaits_reservation() { 0 } else { self.frames.buffered() as u64 })
+        let incomplete = if self.awaits_reservation() { 0 } else { self.frames.buffered() as u64 };
+        SocketEvent::Forwarded(self.written + incomplete)
     }
 }
 
@@ -61,9 +63,8 @@ fn topic_name(lab: &Lab, id: Uuid) -> Option<String> {
 impl Cluster {
     /// Adds a fault for the requests from the host's sockets, and returns its id.
     pub(crate) fn inject_request_fault(&mut self, fault: RequestFault) -> Result<u32, Message> {
-        let id = self
-            .interceptor
-            .inject(fault, &self.broker_processes().map(|(id, _)| id).collect::<Vec<_>>())?;
+        let brokers: Vec<i32> = self.broker_processes().map(|(id, _)| id).collect();
+        let id = self.interceptor.inject(fault, &brokers)?;
         self.record_status(None);
         Ok(id)
     }
@@ -85,7 +86,7 @@ impl Cluster {
         self.interceptor.requests(filter, &|id| topic_name(&self.lab, id))
     }
 
-    /// Of all requests from the host's sockets, in the order of each API's first.
+    /// How many requests of each API the host's sockets have sent, in the order in which the APIs first appeared.
     #[cfg(target_arch = "wasm32")]
     pub(crate) fn request_counts(&self) -> &[(crate::wire::ApiKey, u64)] {
         &self.interceptor.counts_by_api
@@ -99,7 +100,7 @@ impl Cluster {
     pub fn socket_input(&mut self, socket: SocketId, input: SocketInput) {
         match input {
             SocketInput::Open { broker } => self.open(socket, broker),
-            SocketInput::Data(bytes) => _ = self.receive(socket, bytes),
+            SocketInput::Data(bytes) => self.receive(socket, bytes),
             SocketInput::Paused(is_paused) => self.set_full(socket, is_paused),
             SocketInput::Close => self.close(socket),
         }
@@ -112,6 +113,7 @@ impl Cluster {
         if !self.make_room_for_socket() {
             return self.reject(id, CloseReason::Finished);
         }
+
         let active_at = self.now();
         let max = self
             .server(CONTROLLER)
@@ -148,38 +150,45 @@ impl Cluster {
         }
     }
 
-    fn receive(&mut self, id: SocketId, bytes: Bytes) -> Option<()> {
+    fn receive(&mut self, id: SocketId, bytes: Bytes) {
         let now = self.now();
-        let socket = self.sockets.get_mut(&id)?;
+        let Some(socket) = self.sockets.get_mut(&id) else { return };
         socket.frames.push(bytes);
         socket.active_at = now;
         let had_reservation = socket.has_reservation;
+
         let socket = loop {
-            let socket = self.sockets.get_mut(&id)?;
+            // After an invalid frame, the socket is gone.
+            let Some(socket) = self.sockets.get_mut(&id) else { return };
             match socket.frames.next_with_prefix() {
                 Ok(Some(frame)) => {
                     socket.has_reservation = false;
-                    self.request(id, frame)?;
+                    self.request(id, frame);
                 }
                 Ok(None) => break socket,
                 Err(_) => self.reject(id, CloseReason::Finished),
             }
         };
-        self.events
-            .extend((socket.frames.buffered() > 0).then(|| Event::Socket(id, socket.forwarded())));
+
+        if socket.frames.buffered() > 0 {
+            self.events.push(Event::Socket(id, socket.forwarded()));
+        }
         if socket.awaits_reservation() || had_reservation != socket.has_reservation {
             self.reserve_requests();
         }
-        Some(())
     }
 
-    fn request(&mut self, id: SocketId, frame: Bytes) -> Option<()> {
-        let &Socket { broker, gateway, .. } = self.sockets.get(&id)?;
+    /// Matches a complete request against the faults, and passes it to the socket's gateway.
+    fn request(&mut self, id: SocketId, frame: Bytes) {
+        let Some(&Socket { broker, gateway, .. }) = self.sockets.get(&id) else { return };
         let request = without_prefix(&frame);
         if gateway.is_none() {
-            self.sockets.get_mut(&id)?.gateway = Some(self.gateway_for(&request));
+            let gateway = self.gateway_for(&request);
+            let Some(socket) = self.sockets.get_mut(&id) else { return };
+            socket.gateway = Some(gateway);
             self.forward(id, GatewayInput::Open { broker });
         }
+
         let world = self.lab.world();
         let time_ms = world
             .clock(CONTROLLER)
@@ -189,10 +198,10 @@ impl Cluster {
             .interceptor
             .on_request(id, broker, time_ms, &request, &|id| topic_name(&self.lab, id));
         self.forward(id, GatewayInput::Request(frame, action));
-        Some(())
     }
 
-    /// Without a recording, all clients share one gateway, which does not decode their frames.
+    /// The gateway for the request's `client.id`, which is started if it is new. Without a recording, all clients share
+    /// one gateway, which does not decode their frames.
     fn gateway_for(&mut self, request: &Bytes) -> ProcessId {
         let request = RequestFrame::new(request.clone());
         let mut client_id = self
@@ -202,9 +211,11 @@ impl Cluster {
             client_id = client_id.map(|_| "(other clients)".to_owned());
             self.mark_findings_incomplete(FindingCause::TooManyClients);
         }
+
         if let Some((_, process)) = self.gateways.iter().find(|(known, _)| *known == client_id) {
             return *process;
         }
+
         let process = self.next_process();
         self.gateways.push((client_id.clone(), process));
         self.input(HostInput::AddGateway(client_id));
@@ -230,28 +241,22 @@ impl Cluster {
 
     /// Closes the sockets to brokers that are down, if they have sent no request and so have no simulated connection.
     pub(super) fn close_unused_sockets(&mut self, why: CloseReason) {
-        for broker in self
-            .brokers()
-            .iter()
-            .filter(|broker| broker.state == BrokerState::Down)
-        {
-            self.reject_all(why, &|socket| socket.broker == broker.id && socket.gateway.is_none());
+        for broker in self.brokers() {
+            if broker.state == BrokerState::Down {
+                self.reject_all(why, &|socket| socket.broker == broker.id && socket.gateway.is_none());
+            }
         }
     }
 
     pub(super) fn reject_all(&mut self, why: CloseReason, matches: &dyn Fn(&Socket) -> bool) {
-        for id in self
-            .sockets
-            .iter()
-            .filter(|(_, socket)| matches(socket))
-            .map(|(id, _)| *id)
-            .collect::<Vec<_>>()
-        {
+        let matching = self.sockets.iter().filter(|(_, socket)| matches(socket));
+        let ids: Vec<SocketId> = matching.map(|(id, _)| *id).collect();
+        for id in ids {
             self.reject(id, why);
         }
     }
 
-    /// Call this after each event, with its process.
+    /// Passes a gateway's events on to the host. Call this after each event, with the process that handled it.
     pub(super) fn collect_socket_events(&mut self, process: Option<ProcessId>) {
         let gateway = process.and_then(|process| self.lab.gateway_mut(process));
         for (id, mut event) in gateway.map(Gateway::take_events).unwrap_or_default() {
@@ -260,8 +265,9 @@ impl Cluster {
                 SocketEvent::Data(frame) => {
                     self.interceptor.on_response(id, &without_prefix(frame));
                     socket.unread_bytes += frame.len() as u64;
-                    self.resumable
-                        .extend((socket.unread_bytes > UNREAD_BYTES_MAX).then_some(id));
+                    if socket.unread_bytes > UNREAD_BYTES_MAX {
+                        self.resumable.push(id);
+                    }
                 }
                 SocketEvent::Forwarded(written) => {
                     socket.written = *written;

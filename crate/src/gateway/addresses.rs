@@ -10,16 +10,16 @@ use crate::ordered::BTreeSet;
 /// What every listener binds, unless the user chooses another address for clients.
 pub const LOOPBACK: &str = "127.0.0.1";
 
-/// Checked [`AddressOptions`].
+/// The addresses for clients, after [`AddressOptions::check`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct ClientAddresses {
-    /// `None` selects free ports.
+    /// The first broker's port. `None` selects free ports.
     pub first_port: Option<u16>,
     pub bound_host: String,
     advertised_host: Option<String>,
-    /// One for each broker, or none to advertise the bound ports.
+    /// A port for each broker. If the list is empty, the bound ports are advertised.
     advertised_ports: Vec<u16>,
 }
 
@@ -33,7 +33,8 @@ pub struct AddressOptions {
 }
 
 impl AddressOptions {
-    /// `names` are those of the port, bind and advertise options, for errors.
+    /// Checks the options for a cluster of this many brokers. Errors call the port, bind and advertise options by their
+    /// `names`.
     pub fn check(&self, brokers: u16, names: [&str; 3]) -> Result<ClientAddresses, String> {
         let [port_name, bind_name, advertise_name] = names;
         let parse_bind = |text: &str| {
@@ -42,10 +43,12 @@ impl AddressOptions {
             })
         };
         let bind = self.bind.as_deref().map(parse_bind).transpose()?;
+
         let mut bound = ClientAddresses::on_loopback(self.port);
         if let Some(ip) = bind {
             bound.bound_host = ip.to_string();
         }
+
         let Some(text) = &self.advertise else {
             return match bind.filter(IpAddr::is_unspecified) {
                 Some(ip) => Err(format!(
@@ -54,6 +57,7 @@ impl AddressOptions {
                 None => Ok(bound),
             };
         };
+
         let invalid = |why: &str| format!("{advertise_name} {text}: {why}");
         let (host, ports) = split(text).ok_or_else(|| {
             invalid("expected HOST or HOST:PORT[,PORT…], e.g. kafka:19092. An IPv6 address needs brackets")
@@ -61,6 +65,7 @@ impl AddressOptions {
         if host.parse().is_ok_and(|ip: IpAddr| ip.is_unspecified()) {
             return Err(invalid("expected the name or address by which clients reach this machine"));
         }
+
         let advertised_ports = port_for_each(&ports, brokers).ok_or_else(|| {
             invalid(&format!(
                 "expected the first broker's port, or one for each broker. The cluster needs {brokers}, all different \
@@ -70,12 +75,13 @@ impl AddressOptions {
         if !ports.is_empty() && bound.first_port.is_none() {
             return Err(invalid(&format!("a proxy needs fixed ports to forward to. Choose them with {port_name}")));
         }
+
         Ok(ClientAddresses { advertised_host: Some(host.to_owned()), advertised_ports, ..bound })
     }
 }
 
 impl ClientAddresses {
-    /// Advertised as they are bound. Port 0 selects free ports too.
+    /// Addresses that are advertised as they are bound. Like `None`, port 0 selects free ports.
     pub fn on_loopback(first_port: Option<u16>) -> ClientAddresses {
         ClientAddresses {
             first_port: first_port.filter(|port| *port != 0),
@@ -106,12 +112,13 @@ fn split(text: &str) -> Option<(&str, Vec<&str>)> {
                 .unwrap_or(text.len()),
         ),
     };
+
     let ports: Vec<&str> = if rest.is_empty() { Vec::new() } else { rest.strip_prefix(':')?.split(',').collect() };
     let is_number = |port: &&str| !port.is_empty() && port.bytes().all(|byte| byte.is_ascii_digit());
     (!host.is_empty() && ports.iter().all(is_number)).then_some((host, ports))
 }
 
-/// A single port is the first of consecutive ones.
+/// A port for each broker. A single given port is the first of consecutive ones, and an empty list stays empty.
 fn port_for_each(given: &[&str], brokers: u16) -> Option<Vec<u16>> {
     let parsed = given
         .iter()

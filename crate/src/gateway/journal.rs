@@ -37,8 +37,9 @@ pub(crate) enum EntryKind {
 
 pub(crate) struct Journal {
     codec: Codec,
-    /// The range of each in the stream, and its compressed bytes.
+    /// Each block's range in the stream, and its compressed bytes.
     blocks: Vec<(std::ops::Range<usize>, Box<[u8]>)>,
+    /// The entries after the last block, which are not compressed yet.
     tail: Vec<u8>,
     compressed_bytes: usize,
 }
@@ -63,6 +64,7 @@ impl Journal {
     pub fn append(&mut self, entry: &[u8]) {
         self.tail.extend_from_slice(&(entry.len() as u32).to_be_bytes());
         self.tail.extend_from_slice(entry);
+
         if self.tail.len() >= BLOCK_BYTES {
             let range = self.tail_start()..self.len();
             let block = codecs::compress(self.codec, FASTEST_LEVEL, &std::mem::take(&mut self.tail));
@@ -71,14 +73,13 @@ impl Journal {
         }
     }
 
-    /// From a position to the end of its block. Empty at the end of the stream.
+    /// The bytes from a position to the end of its block. The result is empty at the end of the stream.
     pub fn read(&self, from: usize) -> Bytes {
-        let Some((range, block)) = self
-            .blocks
-            .get(self.blocks.partition_point(|(range, _)| range.end <= from))
-        else {
+        let index = self.blocks.partition_point(|(range, _)| range.end <= from);
+        let Some((range, block)) = self.blocks.get(index) else {
             return Bytes::copy_from_slice(self.tail.get(from - self.tail_start()..).unwrap_or_default());
         };
+
         let bytes = Bytes::from(codecs::decompress(self.codec, block, range.len()).unwrap_or_default());
         bytes.slice(bytes.len().min(from - range.start)..)
     }
@@ -89,7 +90,7 @@ impl Journal {
 pub(crate) struct SharedJournal(Arc<Mutex<Journal>>);
 
 impl Default for SharedJournal {
-    /// The page has less memory to spare than the host.
+    /// Compresses with zstd, because the page has less memory to spare than the host.
     fn default() -> SharedJournal {
         SharedJournal(Arc::new(Mutex::new(Journal::new(Codec::Zstd))))
     }
@@ -116,7 +117,7 @@ impl Cursor {
         Cursor { journal, position, buffer: FrameSplitter::new(i32::MAX), next: None }
     }
 
-    /// `None` until the journal has another entry.
+    /// The next entry, or `None` until the journal has another one.
     pub fn peek(&mut self) -> Option<&Entry> {
         if self.next.is_none() {
             if self.buffer.buffered() == 0 {
@@ -124,7 +125,8 @@ impl Cursor {
                 self.position += bytes.len();
                 self.buffer.push(bytes);
             }
-            self.next = postcard::from_bytes(&self.buffer.next_frame().ok()??).ok();
+            let frame = self.buffer.next_frame().ok().flatten()?;
+            self.next = postcard::from_bytes(&frame).ok();
         }
         self.next.as_ref()
     }

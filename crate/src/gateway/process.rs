@@ -28,7 +28,7 @@ pub(crate) fn gateway_address(broker: i32) -> Address {
     Address { host: format!("broker-{broker}"), port: 9094 }
 }
 
-/// Chosen by the host, and never used twice.
+/// Identifies a socket. The host chooses it, and never uses it twice.
 pub type SocketId = u64;
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -50,6 +50,14 @@ pub enum SocketEvent {
     /// The cluster has taken this many of the socket's bytes in all.
     Forwarded(u64),
     Closed(CloseReason),
+}
+
+/// The end of a connection that closed it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ClosedBy {
+    Client,
+    /// The broker or the network.
+    Cluster,
 }
 
 #[derive(Clone)]
@@ -75,11 +83,11 @@ pub(crate) struct FaultedRequest {
 pub(crate) struct Gateway {
     sockets: BTreeMap<SocketId, Socket>,
     socket_of: BTreeMap<ConnId, SocketId>,
-    /// Each command or slice handles one, so that every request has an event of its own.
+    /// The host's inputs. Each command or slice handles one of them, so that every request has an event of its own.
     inputs: VecDeque<(SocketId, GatewayInput)>,
-    /// `None` in a replay, which has no sockets.
+    /// The events for the host. It is `None` in a replay, which has no sockets.
     events: Option<Vec<(SocketId, SocketEvent)>>,
-    /// A reply tells the lab to inject them.
+    /// The faults that wait to be injected. A reply tells the lab to take them.
     faults: Vec<FaultedRequest>,
     pub(crate) observer: Option<FrameObserver>,
 }
@@ -124,7 +132,7 @@ impl Gateway {
                 out.emit(EffectKind::ResumeReads(*conn));
             }
             (Some(&mut Socket::Open { conn, .. }), GatewayInput::Close) => {
-                self.remove(conn, true, out);
+                self.remove(conn, ClosedBy::Client, out);
                 out.emit(EffectKind::Close(conn));
             }
         }
@@ -137,7 +145,10 @@ impl Gateway {
             .and_then(|observer| observer.on_request(conn, &frame, out));
         let write = WriteId { ordinal: out.at().event.ordinal, effect: out.next_index() };
         out.emit(EffectKind::Send { conn, chunks: vec![Slice::Bytes(frame.clone())] });
-        after_send.into_iter().flatten().for_each(|note| out.note(note));
+        for note in after_send.unwrap_or_default() {
+            out.note(note);
+        }
+
         if let Some(action) = action
             && let Ok(request) = RequestFrame::new(without_prefix(&frame))
         {
@@ -151,6 +162,7 @@ impl Gateway {
         if let Some(observer) = &mut self.observer {
             observer.on_response(conn, &frame, out);
         }
+
         let socket = self.socket_of.get(&conn).copied();
         if let Some(Socket::Open { unread_bytes, .. }) = socket.and_then(|socket| self.sockets.get_mut(&socket)) {
             *unread_bytes += frame.len() as u64;
@@ -162,18 +174,38 @@ impl Gateway {
     }
 
     fn report(&mut self, socket: Option<SocketId>, event: SocketEvent) {
-        if let Some((events, socket)) = self.events.as_mut().zip(socket) {
+        if let Some(events) = &mut self.events
+            && let Some(socket) = socket
+        {
             events.push((socket, event));
         }
     }
 
-    fn remove(&mut self, conn: ConnId, is_closed_by_client: bool, out: &mut Outbox<'_>) -> Option<SocketId> {
+    fn open(&mut self, socket: SocketId, conn: ConnId, broker: String, out: &mut Outbox<'_>) {
+        self.socket_of.insert(conn, socket);
         if let Some(observer) = &mut self.observer {
-            observer.on_close(conn, is_closed_by_client, out);
+            observer.on_open(conn, broker);
         }
-        self.socket_of
-            .remove(&conn)
-            .inspect(|socket| _ = self.sockets.remove(socket))
+
+        // The inputs that were held during the handshake go before all later ones, each with a slice of its own.
+        let previous = self.sockets.insert(socket, Socket::Open { conn, unread_bytes: 0 });
+        if let Some(Socket::Connecting(held)) = previous {
+            for input in held.into_iter().rev() {
+                self.inputs.push_front((socket, input));
+                out.emit(EffectKind::Slice(SliceToken(socket)));
+            }
+        }
+    }
+
+    /// Forgets a connection, and returns its socket.
+    fn remove(&mut self, conn: ConnId, closed_by: ClosedBy, out: &mut Outbox<'_>) -> Option<SocketId> {
+        if let Some(observer) = &mut self.observer {
+            observer.on_close(conn, closed_by, out);
+        }
+
+        let socket = self.socket_of.remove(&conn)?;
+        self.sockets.remove(&socket);
+        Some(socket)
     }
 }
 
@@ -187,18 +219,7 @@ impl Node for Gateway {
                 }
             }
             Input::Opened { conn, by: OpenedBy::Connect(ConnectToken(socket)), peer } => {
-                self.socket_of.insert(conn, socket);
-                if let Some(observer) = &mut self.observer {
-                    observer.on_open(conn, peer.host);
-                }
-                if let Some(Socket::Connecting(held)) =
-                    self.sockets.insert(socket, Socket::Open { conn, unread_bytes: 0 })
-                {
-                    for input in held.into_iter().rev() {
-                        self.inputs.push_front((socket, input));
-                        out.emit(EffectKind::Slice(SliceToken(socket)));
-                    }
-                }
+                self.open(socket, conn, peer.host, out);
             }
             Input::ConnectFailed { token: ConnectToken(socket), why } => {
                 self.sockets.remove(&socket);
@@ -209,13 +230,14 @@ impl Node for Gateway {
                 self.report(self.socket_of.get(&conn).copied(), SocketEvent::Forwarded(up_to));
             }
             Input::Closed { conn, why } => {
-                let socket = self.remove(conn, false, out);
+                let socket = self.remove(conn, ClosedBy::Cluster, out);
                 self.report(socket, SocketEvent::Closed(why));
             }
-            Input::Tick => self
-                .observer
-                .iter_mut()
-                .for_each(|observer| observer.sends.expire(out)),
+            Input::Tick => {
+                if let Some(observer) = &mut self.observer {
+                    observer.sends.expire(out);
+                }
+            }
             _ => {}
         }
     }

@@ -5,7 +5,7 @@ use crate::message::{Message, message};
 use crate::spelling::excerpt;
 use crate::wire::ErrorCode;
 
-/// Where librdkafka 2.16, kafkajs 2.2 or kafka-python has other words than Kafka.
+/// The names that librdkafka 2.16, kafkajs 2.2 or kafka-python use in place of Kafka's.
 const ALIASES: [(&str, ErrorCode); 14] = [
     ("UNKNOWN", ErrorCode::UNKNOWN_SERVER_ERROR),
     ("INVALID_MSG", ErrorCode::CORRUPT_MESSAGE),
@@ -23,7 +23,7 @@ const ALIASES: [(&str, ErrorCode); 14] = [
     ("INVALID_REPLICATION_ASSIGNMENT", ErrorCode::INVALID_REPLICA_ASSIGNMENT),
 ];
 
-/// A number, or a name in any case: Kafka's, that of the Java exception, or an alias.
+/// Reads a number, or a name in any case: Kafka's, that of the Java exception, or an alias.
 pub(super) fn error_code(text: &str) -> Result<i16, Message> {
     let names = || ErrorCode::errors().map(|error| (error.name(), error));
     let classes = ErrorCode::errors().map(|error| (error.exception_class(), error));
@@ -32,11 +32,16 @@ pub(super) fn error_code(text: &str) -> Result<i16, Message> {
         .chain(classes)
         .chain(ALIASES)
         .find(|(name, _)| normalize(name) == wanted);
-    found.map(|(_, error)| error.0).or(text.parse().ok()).ok_or_else(|| {
-        let names: Vec<&str> = names().map(|(name, _)| name).collect();
-        let problem = pairs::with_hint(message!("intercept-unknown-error", name = excerpt(text)), text, &names);
-        message!("intercept-with-error-examples", problem)
-    })
+    if let Some((_, error)) = found {
+        return Ok(error.0);
+    }
+    if let Ok(code) = text.parse() {
+        return Ok(code);
+    }
+
+    let names: Vec<&str> = names().map(|(name, _)| name).collect();
+    let problem = pairs::with_hint(message!("intercept-unknown-error", name = excerpt(text)), text, &names);
+    Err(message!("intercept-with-error-examples", problem))
 }
 
 /// Removes what a language adds to the words: a package, `RD_KAFKA_RESP_ERR_`, `Err`, `Exception` or `Error`.

@@ -29,7 +29,7 @@ pub struct RequestFault {
     pub(super) action: FrameAction,
     pub(super) filter: RequestFilter,
     pub(super) skip: u32,
-    /// `None` for no limit.
+    /// How many requests the fault affects, or `None` for no limit.
     pub(super) times: Option<u32>,
 }
 
@@ -109,10 +109,13 @@ impl RequestFault {
         pairs::check_keys(pairs, &[&KEYS[..], &filter::KEYS].concat())?;
         let times = match pairs.get("times") {
             Some(times) if times == UNLIMITED => None,
-            _ => pairs::number(pairs, "times")
-                .map_err(|_| invalid_times())?
-                .or(Some(1)),
+            _ => Some(
+                pairs::number(pairs, "times")
+                    .map_err(|_| invalid_times())?
+                    .unwrap_or(1),
+            ),
         };
+
         let skip = pairs::number(pairs, "skip")?.unwrap_or(0);
         let fault = Self { action: read_action(pairs)?, filter: RequestFilter::read(pairs)?, skip, times };
         fault.validate()?;
@@ -122,11 +125,14 @@ impl RequestFault {
     /// Fails if the fault could never have an effect.
     pub(super) fn validate(&self) -> Result<(), Message> {
         self.filter.validate()?;
+        if self.times == Some(0) {
+            return Err(invalid_times());
+        }
+        if self.action.span().as_ms() > SPAN_MS_MAX {
+            return Err(message!("intercept-span-too-long", max = SPAN_MS_MAX));
+        }
+
         match self.action {
-            _ if self.times == Some(0) => Err(invalid_times()),
-            action if action.span().as_ms() > SPAN_MS_MAX => {
-                Err(message!("intercept-span-too-long", max = SPAN_MS_MAX))
-            }
             FrameAction::Hold(Duration::ZERO) => Err(message!("intercept-missing-delay")),
             FrameAction::Error(code) if !ErrorCode::errors().any(|error| error.0 == code) => {
                 Err(message!("intercept-invalid-code", code))
@@ -153,8 +159,11 @@ fn read_action(pairs: &Pairs) -> Result<FrameAction, Message> {
     let verb = verb.ok_or_else(|| {
         with_kinds(pairs::with_hint(message!("intercept-unknown-kind", name = excerpt(kind)), kind, &KINDS))
     })?;
+
     let ms = pairs::number(pairs, "ms")?;
-    match (verb.on_frame(Duration::from_ms(ms.unwrap_or(0).into())), pairs.get("error")) {
+    // Only the kind `error` gives no action here, because it needs a code instead of a delay.
+    let action = verb.on_frame(Duration::from_ms(ms.unwrap_or(0).into()));
+    match (action, pairs.get("error")) {
         (Some(action), None) => Ok(action),
         (Some(_), Some(_)) => Err(message!("intercept-unexpected-error", kind)),
         (None, _) if ms.is_some() => Err(message!("intercept-unexpected-delay")),
@@ -179,11 +188,16 @@ impl FromStr for RequestFault {
 impl fmt::Display for RequestFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let RequestFilter { api, topic, partition, group, client_id, broker } = self.filter.clone();
-        let unless = |default: u64, number: u64| (number != default).then(|| number.to_string());
+        let unless_default = |number: u64, default: u64| (number != default).then(|| number.to_string());
         let parameter = match self.action {
             FrameAction::Error(code) => ("error", Some(ErrorCode(code).name().to_owned())),
-            action => ("ms", unless(0, action.span().as_ms())),
+            action => ("ms", unless_default(action.span().as_ms(), 0)),
         };
+        let times = match self.times {
+            Some(times) => unless_default(times.into(), 1),
+            None => Some(UNLIMITED.to_owned()),
+        };
+
         let values = [
             ("api", api.map(|api| api.name().to_owned())),
             parameter,
@@ -192,13 +206,10 @@ impl fmt::Display for RequestFault {
             ("group", group),
             ("clientId", client_id),
             ("broker", broker.map(|broker| broker.to_string())),
-            ("skip", unless(0, self.skip.into())),
-            (
-                "times",
-                self.times
-                    .map_or(Some(UNLIMITED.to_owned()), |times| unless(1, times.into())),
-            ),
+            ("skip", unless_default(self.skip.into(), 0)),
+            ("times", times),
         ];
+
         f.write_str(self.action.name())?;
         for (key, value) in &values {
             if let Some(value) = value {

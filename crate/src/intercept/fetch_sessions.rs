@@ -11,10 +11,11 @@ use crate::wire::{ApiKey, Uuid};
 
 const INVALID_SESSION_ID: i32 = 0;
 const INITIAL_EPOCH: i32 = 0;
-/// A client need not close its session. This is the default `max.incremental.fetch.session.cache.slots` of 3 brokers.
+/// A limit is needed because a client need not close its session. This is the default
+/// `max.incremental.fetch.session.cache.slots` of 3 brokers.
 const SESSIONS_MAX: usize = 3_000;
 
-/// Log entries share it until it changes.
+/// A session's partitions, which log entries share until they change.
 pub(super) type SessionPartitions = Arc<Partitions>;
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,7 +32,7 @@ struct Session {
 
 #[derive(Default)]
 pub(super) struct FetchSessions {
-    /// By broker and session id.
+    /// The sessions, by broker and session id.
     sessions: BTreeMap<(i32, SessionId), Session>,
 }
 
@@ -49,11 +50,11 @@ impl FetchSessions {
         let mut partitions = self.resume(&(broker, SessionId::Fetch(request.session_id)), request.session_epoch)?;
         for topic in request.topics {
             let key = (topic.topic_id, topic.topic);
-            topic
-                .partitions
-                .iter()
-                .for_each(|partition| add(&mut partitions, &key, partition.partition));
+            for partition in &topic.partitions {
+                add(&mut partitions, &key, partition.partition);
+            }
         }
+
         for topic in request.forgotten_topics_data {
             forget(&mut partitions, &(topic.topic_id, topic.topic), &topic.partitions);
         }
@@ -65,18 +66,19 @@ impl FetchSessions {
         let mut partitions = self.resume(&(broker, id), request.share_session_epoch)?;
         for topic in request.topics {
             let key = (topic.topic_id, String::new());
-            topic
-                .partitions
-                .iter()
-                .for_each(|partition| add(&mut partitions, &key, partition.partition_index));
+            for partition in &topic.partitions {
+                add(&mut partitions, &key, partition.partition_index);
+            }
         }
+
         for topic in request.forgotten_topics_data {
             forget(&mut partitions, &(topic.topic_id, String::new()), &topic.partitions);
         }
         Some(partitions)
     }
 
-    /// The partitions before a request with this epoch. `None` if it closes the session, or has none.
+    /// The session's partitions before a request with this epoch. It is `None` if the request closes the session, or
+    /// has none.
     fn resume(&mut self, key: &(i32, SessionId), epoch: i32) -> Option<SessionPartitions> {
         if epoch > INITIAL_EPOCH {
             return Some(Arc::clone(&self.sessions.get(key)?.partitions));
@@ -89,6 +91,7 @@ impl FetchSessions {
     pub fn on_response(&mut self, entry: &Entry) {
         let Some(partitions) = entry.session_partitions.clone() else { return };
         let Some(id) = accepted_session(entry) else { return };
+
         self.sessions
             .insert((entry.broker, id), Session { partitions, last_used: entry.ordinal });
         if self.sessions.len() > SESSIONS_MAX
@@ -116,7 +119,7 @@ fn add(partitions: &mut SessionPartitions, topic: &(Uuid, String), index: i32) {
 }
 
 fn forget(partitions: &mut SessionPartitions, topic: &(Uuid, String), indexes: &[i32]) {
-    indexes
-        .iter()
-        .for_each(|index| Arc::make_mut(partitions).remove(topic, *index));
+    for index in indexes {
+        Arc::make_mut(partitions).remove(topic, *index);
+    }
 }

@@ -66,7 +66,7 @@ impl RequestFilter {
         Ok(filter)
     }
 
-    /// Ignores other keys than its own.
+    /// Reads the filter's keys, and ignores all others.
     pub(super) fn read(pairs: &Pairs) -> Result<Self, Message> {
         Ok(Self {
             api: pairs.get("api").map(|name| api_named(name)).transpose()?,
@@ -81,21 +81,22 @@ impl RequestFilter {
     /// Fails if no valid request can match.
     pub(crate) fn validate(&self) -> Result<(), Message> {
         let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
-        if let Some(topic) = self
-            .topic
-            .as_ref()
-            .filter(|topic| topic.is_empty() || !topic.bytes().all(is_legal))
+        if let Some(topic) = &self.topic
+            && (topic.is_empty() || !topic.bytes().all(is_legal))
         {
             return Err(message!("intercept-invalid-topic", topic = excerpt(topic)));
         }
+
         if let Some(partition @ ..0) = self.partition {
             return Err(pairs::invalid_number("partition", &partition.to_string()));
         }
+
         let Some(api) = self.api else { return Ok(()) };
         let name = api.name();
         if api.api().and_then(|api| api.served(ListenerKind::Broker)).is_none() {
             return Err(message!("intercept-unserved-api", name));
         }
+
         for (key, is_given, resource) in [
             ("topic", self.topic.is_some(), ResourceType::Topic),
             ("partition", self.partition.is_some() && api != ApiKey::METADATA, ResourceType::Partition),
@@ -122,26 +123,27 @@ impl RequestFilter {
     pub(super) fn select(&self, resources: &Resources, topic_names: TopicNames<'_>) -> Option<Partitions> {
         let mut selected = Partitions::default();
         for (topic, indexes) in &resources.topics.0 {
-            match self.partition {
-                _ if self
-                    .topic
-                    .as_ref()
-                    .is_some_and(|name| *name != topic_name(topic, topic_names)) => {}
-                None => _ = selected.0.insert(topic.clone(), indexes.clone()),
-                // Only the response to Metadata lists the partitions.
-                Some(index) if indexes.contains(&index) || self.api == Some(ApiKey::METADATA) => {
-                    selected.insert(topic, index)
-                }
-                Some(_) => {}
+            if let Some(name) = &self.topic
+                && *name != topic_name(topic, topic_names)
+            {
+                continue;
+            }
+            let Some(index) = self.partition else {
+                selected.0.insert(topic.clone(), indexes.clone());
+                continue;
+            };
+            // A Metadata request lists no partitions. Only its response does.
+            if indexes.contains(&index) || self.api == Some(ApiKey::METADATA) {
+                selected.insert(topic, index);
             }
         }
+
         let has_topic = !selected.is_empty() || (self.topic.is_none() && self.partition.is_none());
-        (has_topic
-            && self
-                .group
-                .as_ref()
-                .is_none_or(|group| resources.groups.contains(group)))
-        .then_some(selected)
+        let has_group = self
+            .group
+            .as_ref()
+            .is_none_or(|group| resources.groups.contains(group));
+        (has_topic && has_group).then_some(selected)
     }
 }
 
@@ -156,13 +158,11 @@ impl FromStr for RequestFilter {
 }
 
 fn api_named(name: &str) -> Result<ApiKey, Message> {
-    api::all()
-        .iter()
-        .find(|api| api.name == name)
-        .map(|api| api.key)
-        .ok_or_else(|| {
-            let names: Vec<&str> = api::all().iter().map(|api| api.name).collect();
-            let problem = pairs::with_hint(message!("intercept-unknown-api", name = excerpt(name)), name, &names);
-            message!("intercept-with-api-examples", problem)
-        })
+    if let Some(api) = api::all().iter().find(|api| api.name == name) {
+        return Ok(api.key);
+    }
+
+    let names: Vec<&str> = api::all().iter().map(|api| api.name).collect();
+    let problem = pairs::with_hint(message!("intercept-unknown-api", name = excerpt(name)), name, &names);
+    Err(message!("intercept-with-api-examples", problem))
 }

@@ -17,7 +17,7 @@ use crate::wire::{ApiKey, Message, RequestFrame, decode_response};
 /// The limits of each class. The log is always on, so they are small beside the memory of a cluster.
 const ENTRIES_MAX: usize = 10_000;
 const BYTES_MAX: usize = 8 << 20;
-/// Copying a larger frame would cost throughput.
+/// The largest frame that is copied. Copying a larger one would cost throughput.
 const COPIED_BYTES_MAX: usize = 4 << 10;
 
 /// Copies a small frame, which could otherwise keep a whole read buffer allocated.
@@ -55,21 +55,8 @@ impl Entry {
 
     /// Whether it is a fetch or a heartbeat whose response has no records, assignment or error.
     fn is_idle(&self) -> bool {
-        let is_empty = |partition: &PartitionData| {
-            partition.error_code == 0
-                && partition
-                    .records
-                    .as_ref()
-                    .is_none_or(|records| records.size_in_bytes() == 0)
-        };
         match self.request.api_key() {
-            ApiKey::FETCH => self.read_response().is_some_and(|response: FetchResponse| {
-                response.error_code == 0
-                    && response
-                        .responses
-                        .iter()
-                        .all(|topic| topic.partitions.iter().all(is_empty))
-            }),
+            ApiKey::FETCH => self.is_idle_fetch(),
             ApiKey::HEARTBEAT => matches!(self.read_response(), Some(HeartbeatResponse { error_code: 0, .. })),
             ApiKey::CONSUMER_GROUP_HEARTBEAT => {
                 matches!(
@@ -88,7 +75,19 @@ impl Entry {
         }
     }
 
-    /// One that carries acknowledgements is not idle.
+    fn is_idle_fetch(&self) -> bool {
+        let Some(FetchResponse { error_code: 0, responses, .. }) = self.read_response() else { return false };
+        let has_no_records = |partition: &PartitionData| {
+            partition
+                .records
+                .as_ref()
+                .is_none_or(|records| records.size_in_bytes() == 0)
+        };
+        let mut results = responses.iter().flat_map(|topic| &topic.partitions);
+        results.all(|partition| partition.error_code == 0 && has_no_records(partition))
+    }
+
+    /// A ShareFetch that carries acknowledgements is not idle, even if its response is empty.
     fn is_idle_share_fetch(&self) -> bool {
         let Some(ShareFetchResponse { error_code: 0, responses, .. }) = self.read_response() else { return false };
         let Some(ShareFetchRequest { topics, .. }) = self.request.read() else { return false };
@@ -106,7 +105,7 @@ struct Queue {
 }
 
 impl Queue {
-    /// The newest entry is kept whatever its size.
+    /// Adds an entry, and evicts the oldest ones beyond the limits. The new entry is kept whatever its size.
     fn push(&mut self, entry: Entry) {
         self.bytes += entry.size_in_bytes();
         while (self.entries.len() >= ENTRIES_MAX || self.bytes > BYTES_MAX)
@@ -138,7 +137,7 @@ impl RequestLog {
         queue.push(Entry { outcome, ..entry });
     }
 
-    /// In no particular order.
+    /// The entries of all classes, in no particular order.
     pub fn entries(&self) -> impl Iterator<Item = &Entry> {
         [&self.idle, &self.produce, &self.fetch, &self.other]
             .into_iter()

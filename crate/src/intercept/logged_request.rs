@@ -44,13 +44,13 @@ pub struct LoggedRequest {
     pub time_ms: i64,
     pub api: ApiKey,
     pub version: i16,
-    /// Empty if it is null.
+    /// The `client.id`, which is empty if the request has null.
     pub client_id: String,
     pub broker: i32,
     pub correlation_id: i32,
-    /// Sorted by name.
+    /// The topics that the request refers to, sorted by name.
     pub topics: Vec<String>,
-    /// The first by name, if the request has several.
+    /// The request's group. If it has several, this is the first by name.
     pub group: Option<String>,
     pub outcome: RequestOutcome,
     /// The distinct errors at every level of the response.
@@ -72,6 +72,7 @@ impl LoggedRequest {
             .response
             .as_ref()
             .map(|frame| (frame, read_response(frame, api, version)));
+
         LoggedRequest {
             time_ms: entry.time_ms,
             api,
@@ -92,7 +93,7 @@ impl LoggedRequest {
         }
     }
 
-    /// One line, with the fields that the JavaScript API has.
+    /// The request as one line of JSON, with the fields that the JavaScript API has.
     pub fn to_json(&self) -> String {
         let LoggedRequest { time_ms, version, broker, correlation_id, request, .. } = self;
         let api = self.api.name();
@@ -102,6 +103,7 @@ impl LoggedRequest {
         let topics: Value = self.topics.iter().map(String::as_str).collect();
         let errors: Value = self.errors.iter().map(|error| error.name()).collect();
         let response = self.response.as_deref().unwrap_or("null");
+
         format!(
             "{{\"time\":{time_ms},\"api\":\"{api}\",\"version\":{version},\"clientId\":{client_id},\"broker\":{broker},\
              \"correlationId\":{correlation_id},\"topics\":{topics},\"group\":{group},\"outcome\":\"{outcome}\",\

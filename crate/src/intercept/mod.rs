@@ -41,13 +41,13 @@ pub(crate) type TopicNames<'a> = &'a dyn Fn(Uuid) -> Option<String>;
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[non_exhaustive]
 pub struct FaultStatus {
-    /// Counted from 1.
+    /// The fault's id, counted from 1.
     pub id: u32,
     /// The fault in its text form.
     pub text: String,
     /// The number of requests that it has affected.
     pub hits: u32,
-    /// False once it is cancelled or used up.
+    /// Whether the fault is neither cancelled nor used up.
     pub active: bool,
 }
 
@@ -55,7 +55,7 @@ pub struct FaultStatus {
 #[derive(Clone, serde::Serialize, serde::Deserialize)]
 pub(crate) struct Action {
     pub kind: FrameAction,
-    /// What an error affects. Empty for the whole request.
+    /// The partitions that an error affects. If there are none, it affects the whole request.
     pub failing: Partitions,
 }
 
@@ -85,31 +85,31 @@ pub(crate) struct Interceptor {
     fetch_sessions: FetchSessions,
     log: RequestLog,
     request_count: u64,
-    /// In the order of each API's first request. Unlike the log, it forgets none.
+    /// How many requests each API has had, including those that have left the log. The APIs are in the order of their
+    /// first requests.
     pub counts_by_api: Vec<(ApiKey, u64)>,
 }
 
 impl Interceptor {
-    /// Returns the fault's id. Fails if no request to one of `brokers` could match it.
+    /// Adds a fault, and returns its id. Fails if no request to one of `brokers` could match it.
     pub fn inject(&mut self, fault: RequestFault, brokers: &[i32]) -> Result<u32, Message> {
         fault.validate()?;
         if let Some(broker) = fault.filter.broker.filter(|broker| !brokers.contains(broker)) {
             let brokers: Vec<String> = brokers.iter().map(i32::to_string).collect();
             return Err(message!("intercept-unknown-broker", broker, brokers = brokers.join(", ")));
         }
+
         let id = self.faults.len() as u32 + 1;
         let status = FaultStatus { id, text: fault.to_string(), hits: 0, active: true };
         self.faults.push(InjectedFault { fault, skipped: 0, status });
         Ok(id)
     }
 
-    /// Does nothing to a fault that is no longer active.
+    /// Deactivates a fault. Does nothing to one that is no longer active.
     pub fn cancel(&mut self, id: u32) -> Result<(), Message> {
         let found = self.faults.iter_mut().find(|injected| injected.status.id == id);
-        found
-            .ok_or_else(|| message!("intercept-unknown-fault", id))?
-            .status
-            .active = false;
+        let injected = found.ok_or_else(|| message!("intercept-unknown-fault", id))?;
+        injected.status.active = false;
         Ok(())
     }
 
@@ -128,27 +128,22 @@ impl Interceptor {
     ) -> Option<Action> {
         let request = RequestFrame::new(unshared(frame)).ok()?;
         let expects_response = request.expects_response();
-        self.request_count += 1;
-        match self
-            .counts_by_api
-            .iter_mut()
-            .find(|(api, _)| *api == request.api_key())
-        {
-            Some((_, count)) => *count += 1,
-            None => self.counts_by_api.push((request.api_key(), 1)),
-        }
+        self.count_request(request.api_key());
+
         let mut entry = Entry::new(self.request_count, time_ms, broker, request);
         let connection = self.connections.entry(conn).or_default();
         entry.session_partitions = self.fetch_sessions.on_request(&entry);
         let action = if connection.is_cut { None } else { apply_faults(&mut self.faults, &entry, topic_names) };
         let kind = action.as_ref().map(|action| action.kind);
         entry.fault = kind.map(FrameAction::verb);
+
         let is_dropped = match kind {
             Some(FrameAction::CutBefore(_)) => true,
             Some(FrameAction::Error(_)) => !expects_response,
             _ => connection.is_cut,
         };
         connection.is_cut = is_dropped || matches!(kind, Some(FrameAction::CutAfter(_)));
+
         if is_dropped {
             self.log.push(entry, RequestOutcome::Disconnected);
         } else if expects_response {
@@ -157,6 +152,14 @@ impl Interceptor {
             self.log.push(entry, RequestOutcome::NoResponse);
         }
         action
+    }
+
+    fn count_request(&mut self, api: ApiKey) {
+        self.request_count += 1;
+        match self.counts_by_api.iter_mut().find(|(known, _)| *known == api) {
+            Some((_, count)) => *count += 1,
+            None => self.counts_by_api.push((api, 1)),
+        }
     }
 
     /// Logs a response that reaches the client.
@@ -175,13 +178,8 @@ impl Interceptor {
     }
 
     pub fn on_close(&mut self, conn: u64) {
-        for entry in self
-            .connections
-            .remove(&conn)
-            .unwrap_or_default()
-            .pending
-            .into_requests()
-        {
+        let Some(connection) = self.connections.remove(&conn) else { return };
+        for entry in connection.pending.into_requests() {
             self.log.push(entry, RequestOutcome::Disconnected);
         }
     }
@@ -199,6 +197,7 @@ impl Interceptor {
             .filter(|entry| filter.matches_header(entry))
             .collect();
         entries.shared_sort_by_key(|entry| entry.ordinal);
+
         let decode = |entry| {
             let resources = Resources::of(entry);
             filter
@@ -209,8 +208,10 @@ impl Interceptor {
     }
 }
 
+/// The action of the fault that affects this request, if any.
+///
 /// Every matching fault counts the request towards its `skip`. Of those that are due, only the oldest affects it.
-/// An error waits for a request whose response has a place for it.
+/// An error waits for a request whose response has a field for it.
 fn apply_faults(faults: &mut [InjectedFault], entry: &Entry, topic_names: TopicNames<'_>) -> Option<Action> {
     let resources = LazyCell::new(|| Resources::of(entry));
     let mut action = None;
@@ -223,6 +224,7 @@ fn apply_faults(faults: &mut [InjectedFault], entry: &Entry, topic_names: TopicN
             FrameAction::Error(code) => Scope::of(entry.request.api_key(), ErrorCode(code)),
             _ => Scope::Request,
         };
+
         if *skipped < fault.skip {
             *skipped += 1;
         } else if action.is_none()

@@ -35,20 +35,18 @@ fn split_value(text: &str) -> Option<(String, &str)> {
         let (value, rest) = text.split_at(first_word(text).len());
         return Some((value.to_owned(), rest));
     };
+
     let mut is_escaped = false;
     let length = inside.bytes().position(|byte| {
         let is_end = byte == b'"' && !is_escaped;
         is_escaped = byte == b'\\' && !is_escaped;
         is_end
     })?;
+
+    // The JSON string includes both quotes.
     let (quoted, rest) = text.split_at(length + 2);
-    Some((
-        serde_json::from_str::<serde_json::Value>(quoted)
-            .ok()?
-            .as_str()?
-            .to_owned(),
-        rest,
-    ))
+    let value: serde_json::Value = serde_json::from_str(quoted).ok()?;
+    Some((value.as_str()?.to_owned(), rest))
 }
 
 /// Quotes a value if [`parse`] needs that.

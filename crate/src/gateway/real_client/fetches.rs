@@ -11,18 +11,21 @@ use crate::wire::messages::share::fetch::{self as share, ShareFetchResponse};
 /// How many records of one partition in a response are decoded.
 const NEWEST_RECORDS: i64 = 32;
 
-/// Of one connection.
+/// The `isolation_level` of a Fetch that reads only committed records.
+const READ_COMMITTED: i8 = 1;
+
+/// What is known about the fetches on one connection.
 #[derive(Clone)]
 pub(super) struct FetchState {
     client: usize,
-    /// No member of another group could have opened the connection.
+    /// Whether the client is certain, because no member of another group could have opened the connection.
     is_certain: bool,
-    /// An incremental fetch repeats only the offsets that have changed.
+    /// The latest fetch offsets. An incremental fetch repeats only those that have changed.
     offsets: BTreeMap<TopicPartition, i64>,
 }
 
 impl FrameObserver {
-    /// Returns the client.
+    /// Attributes a Fetch to a client, and returns that client's index.
     pub(super) fn on_fetch(&mut self, conn: ConnId, request: &FetchRequest) -> Option<usize> {
         let client = self.fetching_client(conn, request)?;
         self.clients.all[client].has_fetch_session = request.session_epoch > 0;
@@ -33,6 +36,7 @@ impl FrameObserver {
         if let Some(state) = &self.connections.get(&conn)?.fetch {
             return Some(state.client);
         }
+
         let topic = request.topics.first()?;
         let partition = self
             .topics
@@ -40,6 +44,7 @@ impl FrameObserver {
         let (client, is_certain) = self
             .fetching_member(conn, &partition)
             .unwrap_or_else(|| (self.clients.standalone_consumer(conn), false));
+
         self.clients.all[client].connect(conn);
         self.connections.get_mut(&conn)?.fetch = Some(FetchState { client, is_certain, offsets: BTreeMap::new() });
         Some(client)
@@ -56,6 +61,7 @@ impl FrameObserver {
         if let Some((index, _)) = members.clone().find(|(_, member)| member.connections.contains(&conn)) {
             return Some((index, true));
         }
+
         let owners = members.filter(|(_, member)| !member.has_exited && member.assignment.contains(partition));
         let broker = &self.connections.get(&conn)?.broker;
         let fetches_here = |index| {
@@ -74,7 +80,8 @@ impl FrameObserver {
     ) -> Option<()> {
         let state = self.connections.get_mut(&exchange.conn)?.fetch.as_mut()?;
         let client = self.clients.all.get_mut(state.client)?;
-        client.is_read_committed = request.isolation_level == 1;
+        client.is_read_committed = request.isolation_level == READ_COMMITTED;
+
         for topic in &request.topics {
             for wanted in &topic.partitions {
                 let partition = self.topics.partition(&topic.topic, topic.topic_id, wanted.partition);
@@ -84,16 +91,17 @@ impl FrameObserver {
                 state.offsets.insert(partition, wanted.fetch_offset);
             }
         }
+
         for topic in exchange.response::<FetchResponse>()?.responses {
             for data in topic.partitions.iter().filter(|data| data.error_code == 0) {
                 let partition = self
                     .topics
                     .partition(&topic.topic, topic.topic_id, data.partition_index);
                 let Some(&fetch_offset) = state.offsets.get(&partition) else { continue };
-                let (next_offset, records, newest) = read(&partition, data, fetch_offset);
+                let Fetched { next_offset, records, newest } = read(&partition, data, fetch_offset);
                 out.note(Note::Observed(Observation::Fetched {
                     client: state.client,
-                    group: client.group.clone().filter(|_| state.is_certain),
+                    group: if state.is_certain { client.group.clone() } else { None },
                     partition,
                     fetch_offset,
                     next_offset,
@@ -132,15 +140,17 @@ impl FrameObserver {
 /// The number of acquired records, and the newest of them. The batches may have other members' records too.
 fn read_acquired(partition: &TopicPartition, data: &share::PartitionData) -> (u32, Vec<ConsumerRecord>) {
     let last = data.acquired_records.last().map_or(0, |range| range.last_offset);
+    let is_acquired = |offset: i64| {
+        data.acquired_records
+            .iter()
+            .any(|range| (range.first_offset..=range.last_offset).contains(&offset))
+    };
+
     let mut count = 0;
     let mut newest = Vec::new();
     for batch in batches(Some(&data.records)).filter(|batch| !batch.is_control_batch()) {
         for_each_record(&batch, &mut |record| {
-            if data
-                .acquired_records
-                .iter()
-                .any(|range| (range.first_offset..=range.last_offset).contains(&record.offset))
-            {
+            if is_acquired(record.offset) {
                 count += 1;
                 if record.offset > last - NEWEST_RECORDS {
                     newest.push(consumer_record(partition, batch.partition_leader_epoch(), &record));
@@ -151,26 +161,39 @@ fn read_acquired(partition: &TopicPartition, data: &share::PartitionData) -> (u3
     (count, newest)
 }
 
-/// The next offset to fetch, the number of records from `from` on, and the newest of them.
-fn read(partition: &TopicPartition, data: &PartitionData, from: i64) -> (i64, u32, Vec<ConsumerRecord>) {
+/// What a Fetch response has for one partition.
+struct Fetched {
+    next_offset: i64,
+    /// The number of records from the fetch offset on.
+    records: u32,
+    newest: Vec<ConsumerRecord>,
+}
+
+/// Reads the records from offset `from` on. The first batch may begin before that.
+fn read(partition: &TopicPartition, data: &PartitionData, from: i64) -> Fetched {
     let end = batches(data.records.as_ref())
         .last()
         .map_or(from, |batch| batch.next_offset().max(from));
+
     let mut count = 0;
     let mut newest = Vec::new();
     for batch in batches(data.records.as_ref()).filter(|batch| !batch.is_control_batch()) {
+        // A batch whose records all count, and are too old to be shown, need not be decompressed.
         if batch.base_offset() >= from && batch.next_offset() <= end - NEWEST_RECORDS {
             count += batch.record_count().unsigned_abs();
             continue;
         }
         for_each_record(&batch, &mut |record| {
-            count += u32::from(record.offset >= from);
+            if record.offset >= from {
+                count += 1;
+            }
             if record.offset >= from.max(end - NEWEST_RECORDS) {
                 newest.push(consumer_record(partition, batch.partition_leader_epoch(), &record));
             }
         });
     }
-    (end, count, newest)
+
+    Fetched { next_offset: end, records: count, newest }
 }
 
 fn consumer_record(partition: &TopicPartition, leader_epoch: i32, record: &Record<'_>) -> ConsumerRecord {

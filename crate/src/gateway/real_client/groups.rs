@@ -19,11 +19,10 @@ impl FrameObserver {
         let mut offsets = BTreeMap::new();
         for topic in topics {
             for commit in topic.partitions {
-                offsets.insert(
-                    self.topics
-                        .partition(&topic.name, topic.topic_id, commit.partition_index),
-                    commit.committed_offset,
-                );
+                let partition = self
+                    .topics
+                    .partition(&topic.name, topic.topic_id, commit.partition_index);
+                offsets.insert(partition, commit.committed_offset);
             }
         }
         Some((group_id, offsets))
@@ -43,6 +42,7 @@ impl FrameObserver {
         out: &mut Outbox<'_>,
     ) -> Option<()> {
         let (group_id, offsets) = self.read_commit(&exchange.request)?;
+
         for topic in exchange.response::<OffsetCommitResponse>()?.topics {
             for result in topic.partitions {
                 let partition = self
@@ -65,14 +65,15 @@ impl FrameObserver {
         Some(())
     }
 
-    /// For a response without an error.
+    /// Updates a client's assignment or offsets after a coordinator's response without an error.
     pub(super) fn on_group_response(&mut self, index: usize, exchange: &Exchange) -> Option<()> {
         let client = self.clients.all.get_mut(index)?;
         let request = &exchange.request;
         match request.api_key() {
             ApiKey::SYNC_GROUP => {
                 client.error = None;
-                self.assign(index, decode_assignment(&exchange.response::<SyncGroupResponse>()?.assignment).ok()?);
+                let response: SyncGroupResponse = exchange.response()?;
+                self.assign(index, decode_assignment(&response.assignment).ok()?);
             }
             ApiKey::LEAVE_GROUP => client.assignment.clear(),
             ApiKey::CONSUMER_GROUP_HEARTBEAT => {
@@ -106,14 +107,15 @@ impl FrameObserver {
         Some(())
     }
 
-    /// The previous owners lose the partitions, even if they have not received that yet.
+    /// Gives a member its new assignment. The previous owners lose those partitions, even if they do not know that yet.
     fn assign(&mut self, index: usize, partitions: Vec<TopicPartition>) {
         let group = self.clients.all[index].group.clone();
         for member in self.clients.all.iter_mut().filter(|member| member.group == group) {
-            partitions
-                .iter()
-                .for_each(|partition| _ = member.assignment.remove(partition));
+            for partition in &partitions {
+                member.assignment.remove(partition);
+            }
         }
+
         self.clients.all[index].assignment.clear();
         self.clients.all[index].assignment.extend(partitions);
     }
@@ -122,12 +124,9 @@ impl FrameObserver {
 fn partitions(topics: &TopicNames, assignment: Assignment) -> Vec<TopicPartition> {
     let mut partitions = Vec::new();
     for topic in assignment.topic_partitions {
-        partitions.extend(
-            topic
-                .partitions
-                .iter()
-                .map(|n| topics.partition("", topic.topic_id, *n)),
-        );
+        for partition in topic.partitions {
+            partitions.push(topics.partition("", topic.topic_id, partition));
+        }
     }
     partitions
 }

@@ -2,6 +2,7 @@
 
 use crate::client::POLL_TIMEOUT_REASON;
 use crate::experiment::ClientKind;
+use crate::gateway::process::ClosedBy;
 use crate::node::{ConnId, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::messages::offset_commit::OffsetCommitRequest;
@@ -9,17 +10,15 @@ use crate::wire::schema::Kind;
 use crate::wire::tree::{self, Label, Leaf};
 use crate::wire::{ApiKey, ErrorCode, RequestFrame, messages};
 
-/// For each kind. Further ones are shown as an earlier one, if possible one that has disconnected.
+/// The most clients of each kind. A further one is shown as an earlier one, if possible one that has disconnected.
 const CLIENTS_MAX: usize = 32;
 const CLIENT_ID_CHARS_MAX: usize = 200;
-/// The name of its assignor in JoinGroup.
+/// The name of the assignor that Kafka Streams sends in JoinGroup.
 const KAFKA_STREAMS: &str = "stream";
 
 pub(crate) fn shown_client_id(client_id: &str) -> String {
-    if client_id.is_empty() { "(no client.id)" } else { client_id }
-        .chars()
-        .take(CLIENT_ID_CHARS_MAX)
-        .collect()
+    let client_id = if client_id.is_empty() { "(no client.id)" } else { client_id };
+    client_id.chars().take(CLIENT_ID_CHARS_MAX).collect()
 }
 
 /// What the frames have shown of one producer or consumer.
@@ -31,24 +30,24 @@ pub(crate) struct RealClient {
     pub producer_id: Option<i64>,
     pub transactional_id: Option<String>,
     pub group: Option<String>,
-    /// Empty while it is joining. `None` for a consumer that assigns partitions itself.
+    /// The member id, which is empty while the client is joining. A consumer that assigns partitions itself has `None`.
     pub member_id: Option<String>,
-    /// It has left the group because `max.poll.interval.ms` had passed.
+    /// Whether the client has left the group because `max.poll.interval.ms` had passed.
     pub has_poll_timeout: bool,
     pub is_read_committed: bool,
     pub assignment: BTreeSet<TopicPartition>,
     /// The offsets of its successful commits.
     pub committed: BTreeMap<TopicPartition, i64>,
-    /// Those that it has sent to its open transaction.
+    /// The offsets that the client has sent to its open transaction.
     pub(super) pending_offsets: BTreeMap<TopicPartition, i64>,
-    /// The last one, until a request of the same API succeeds.
+    /// The last error, until a request of the same API succeeds.
     pub error: Option<(ApiKey, ErrorCode)>,
     pub connections: Vec<ConnId>,
-    /// It has closed its last connection itself.
+    /// Whether the client has closed its last connection itself.
     pub has_exited: bool,
-    /// A static member and Kafka Streams send no LeaveGroup when they close.
+    /// Whether the client sends no LeaveGroup when it closes, like a static member or Kafka Streams.
     stays_in_group: bool,
-    /// Its last Fetch continued a session. The Java consumer ends its sessions when it closes.
+    /// Whether the last Fetch continued a session. The Java consumer ends its sessions when it closes.
     pub(super) has_fetch_session: bool,
 }
 
@@ -75,7 +74,7 @@ impl RealClient {
         }
     }
 
-    /// Then the expiry of its session is the normal way to leave.
+    /// Whether the client closed in an orderly way without LeaveGroup. The expiry of its session is then normal.
     pub fn has_closed_without_leaving(&self) -> bool {
         self.stays_in_group && self.has_exited && !self.has_fetch_session
     }
@@ -92,39 +91,43 @@ impl RealClient {
 pub(super) struct Clients {
     pub client_id: String,
     pub all: Vec<RealClient>,
-    /// Two connected clients are shown as one.
+    /// Whether two connected clients are shown as one.
     pub has_merged: bool,
 }
 
 impl Clients {
-    /// The first client of this kind that matches, which is added if there is none.
-    fn find_or_add(&mut self, conn: ConnId, kind: ClientKind, is_it: &dyn Fn(&RealClient) -> bool) -> usize {
-        let of_kind = || self.all.iter().enumerate().filter(|(_, client)| client.kind == kind);
-        let reused = || {
-            of_kind()
-                .nth(CLIENTS_MAX - 1)
-                .and(of_kind().min_by_key(|(_, client)| client.connections.len()))
-        };
-        let index = of_kind()
-            .find(|(_, client)| is_it(client))
-            .or_else(reused)
-            .map_or(self.all.len(), |found| found.0);
-        if index == self.all.len() {
-            let name = if index == 0 { self.client_id.clone() } else { format!("{} #{}", self.client_id, index + 1) };
-            self.all.push(RealClient::new(name, kind));
+    /// The index of the first client of this kind that matches. If none does, a client is added or reused.
+    fn find_or_add(&mut self, conn: ConnId, kind: ClientKind, matches: &dyn Fn(&RealClient) -> bool) -> usize {
+        let of_kind = self.all.iter().enumerate().filter(|(_, client)| client.kind == kind);
+        let index = if let Some((index, _)) = of_kind.clone().find(|(_, client)| matches(client)) {
+            index
+        } else if of_kind.clone().count() >= CLIENTS_MAX
+            && let Some((index, reused)) = of_kind.min_by_key(|(_, client)| client.connections.len())
+        {
+            self.has_merged |= !reused.connections.is_empty();
+            index
         } else {
-            self.has_merged |= !is_it(&self.all[index]) && !self.all[index].connections.is_empty();
-        }
+            self.add(kind)
+        };
+
         self.all[index].connect(conn);
         index
     }
 
-    /// A producer that gets a new producer id keeps its connections.
+    fn add(&mut self, kind: ClientKind) -> usize {
+        let index = self.all.len();
+        let name = if index == 0 { self.client_id.clone() } else { format!("{} #{}", self.client_id, index + 1) };
+        self.all.push(RealClient::new(name, kind));
+        index
+    }
+
+    /// Finds or adds a producer. One that gets a new producer id is recognized by its connection.
     pub fn producer(&mut self, conn: ConnId, transactional_id: Option<String>, producer_id: Option<i64>) -> usize {
         let index = self.find_or_add(conn, ClientKind::Producer, &|known| {
             known.transactional_id == transactional_id
                 && (transactional_id.is_some() || known.producer_id == producer_id || known.connections.contains(&conn))
         });
+
         let client = &mut self.all[index];
         client.transactional_id = transactional_id;
         client.producer_id = producer_id.or(client.producer_id);
@@ -136,12 +139,13 @@ impl Clients {
         self.find_or_add(conn, ClientKind::Consumer, &|known| known.member_id.is_none())
     }
 
-    /// A member that gets a new member id keeps its connection.
+    /// Finds or adds a group's member. One that gets a new member id is recognized by its connection.
     fn member(&mut self, conn: ConnId, kind: ClientKind, group: String, member_id: String) -> usize {
         let index = self.find_or_add(conn, kind, &|known| {
             let has_id = !member_id.is_empty() && known.member_id.as_ref() == Some(&member_id);
             known.group.as_ref() == Some(&group) && (has_id || known.connections.contains(&conn))
         });
+
         let client = &mut self.all[index];
         client.group = Some(group);
         if !member_id.is_empty() || client.member_id.is_none() {
@@ -158,31 +162,31 @@ impl Clients {
             .iter()
             .enumerate()
             .filter(|(_, known)| known.member_id.is_some() && known.group.as_ref() == Some(&group));
-        let on_connection = members.clone().find(|(_, member)| member.connections.contains(&conn));
-        let former = || {
-            members
-                .clone()
-                .rfind(|(_, member)| has_generation && member.assignment.is_empty())
+        let mut sender = members.clone().find(|(_, member)| member.connections.contains(&conn));
+        if sender.is_none() && has_generation {
+            // Only a former member knows a generation.
+            sender = members.clone().rfind(|(_, member)| member.assignment.is_empty());
+        }
+
+        let index = match sender {
+            Some((index, _)) => index,
+            None => self.standalone_consumer(conn),
         };
-        let index = on_connection
-            .or_else(former)
-            .map(|(index, _)| index)
-            .unwrap_or_else(|| self.standalone_consumer(conn));
+
         self.all[index].group = Some(group);
         index
     }
 
-    /// The client that sends a request of a group or a transaction. `None` for any other.
+    /// The client that sends a request of a group or a transaction. Other requests have `None`.
     pub fn sender_of(&mut self, conn: ConnId, request: &RequestFrame) -> Option<usize> {
         // Some names have a prefix, such as `v3_and_below_`.
         let names_sender = |field: &str| field.ends_with("transactional_id") || field.ends_with("member_id");
-        // The other requests can list thousands of topics.
-        if !messages::schema(Kind::Request(request.api_key().0))?
-            .root
-            .has_field(names_sender)
-        {
+        // The other requests are not decoded, because they can list thousands of topics.
+        let schema = messages::schema(Kind::Request(request.api_key().0))?;
+        if !schema.root.has_field(names_sender) {
             return None;
         }
+
         let (fields, _) = tree::request(request.bytes());
         let text = |name: &str| {
             fields.nodes.iter().find_map(|node| match (node.label, &node.value) {
@@ -190,17 +194,18 @@ impl Clients {
                 _ => None,
             })
         };
+
         if let Some(id) = text("transactional_id") {
             return Some(self.producer(conn, Some(id), None));
         }
+
         let group = text("group_id")?;
         let member_id = text("member_id")?;
         match request.api_key() {
-            ApiKey::OFFSET_COMMIT if member_id.is_empty() => Some(self.committer(
-                conn,
-                group,
-                request.read::<OffsetCommitRequest>()?.generation_id_or_member_epoch >= 0,
-            )),
+            ApiKey::OFFSET_COMMIT if member_id.is_empty() => {
+                let has_generation = request.read::<OffsetCommitRequest>()?.generation_id_or_member_epoch >= 0;
+                Some(self.committer(conn, group, has_generation))
+            }
             ApiKey::OFFSET_FETCH => None,
             ApiKey::SHARE_GROUP_HEARTBEAT | ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE => {
                 Some(self.member(conn, ClientKind::ShareConsumer, group, member_id))
@@ -208,25 +213,26 @@ impl Clients {
             api => {
                 let index = self.member(conn, ClientKind::Consumer, group, member_id);
                 let member = &mut self.all[index];
-                member.stays_in_group |= text("instance_id").is_some()
-                    || (api == ApiKey::JOIN_GROUP && text("name").is_some_and(|name| name == KAFKA_STREAMS));
-                if matches!(api, ApiKey::JOIN_GROUP | ApiKey::LEAVE_GROUP) {
-                    member.has_poll_timeout = api == ApiKey::LEAVE_GROUP
-                        && text("reason").is_some_and(|reason| reason == POLL_TIMEOUT_REASON);
+                let is_static = text("instance_id").is_some();
+                let is_streams = api == ApiKey::JOIN_GROUP && text("name").as_deref() == Some(KAFKA_STREAMS);
+                member.stays_in_group |= is_static || is_streams;
+
+                if api == ApiKey::JOIN_GROUP {
+                    member.has_poll_timeout = false;
+                } else if api == ApiKey::LEAVE_GROUP {
+                    member.has_poll_timeout = text("reason").as_deref() == Some(POLL_TIMEOUT_REASON);
                 }
                 Some(index)
             }
         }
     }
 
-    pub fn disconnect(&mut self, conn: ConnId, is_closed_by_client: bool) {
-        for client in self
-            .all
-            .iter_mut()
-            .filter(|client| client.connections.contains(&conn))
-        {
-            client.connections.retain(|own| *own != conn);
-            client.has_exited = is_closed_by_client && client.connections.is_empty();
+    pub fn disconnect(&mut self, conn: ConnId, closed_by: ClosedBy) {
+        for client in &mut self.all {
+            if client.connections.contains(&conn) {
+                client.connections.retain(|other| *other != conn);
+                client.has_exited = closed_by == ClosedBy::Client && client.connections.is_empty();
+            }
         }
     }
 }

@@ -17,6 +17,7 @@ use self::fetches::FetchState;
 use self::identity::Clients;
 pub(crate) use self::identity::{RealClient, shown_client_id};
 use self::sends::Sends;
+use super::process::ClosedBy;
 use crate::codecs::Refused;
 use crate::intercept::PendingRequests;
 use crate::metadata::MetadataImage;
@@ -27,11 +28,11 @@ use crate::wire::frame::without_prefix;
 use crate::wire::messages::fetch::FetchRequest;
 use crate::wire::{ApiKey, ErrorCode, Message, Records, RequestFrame, Uuid, decode_response, tree};
 
-/// More than a view shows of a key or value.
+/// How much of a key or value is kept, which is more than a view shows.
 const KEPT_BYTES_MAX: usize = 168;
 const DECOMPRESSED_BYTES_MAX: usize = 64 << 20;
 
-/// Beyond one of these, the observations are incomplete.
+/// The limits beyond which the observations are incomplete.
 #[derive(Clone, Copy)]
 pub(crate) enum ObserverLimit {
     Clients,
@@ -49,7 +50,7 @@ pub(crate) struct FrameObserver {
 
 #[derive(Clone, Default)]
 struct Connection {
-    /// Its host name.
+    /// The broker's host name.
     broker: String,
     requests: PendingRequests<PendingRequest>,
     fetch: Option<FetchState>,
@@ -63,7 +64,7 @@ struct PendingRequest {
     fetch: Option<Arc<FetchRequest>>,
 }
 
-/// Newer versions of the requests have only a topic's id.
+/// The topics' names by their ids, because newer versions of the requests have only the id.
 #[derive(Clone, Default)]
 pub(crate) struct TopicNames {
     by_id: BTreeMap<Uuid, String>,
@@ -73,11 +74,14 @@ pub(crate) struct TopicNames {
 impl TopicNames {
     /// The names that the image has gained since the last merge. `None` unless the image is newer.
     pub fn missing(&self, image: &MetadataImage) -> Option<TopicNames> {
+        if image.end_offset <= self.metadata_end {
+            return None;
+        }
+
         let names = image
             .topics_since(self.metadata_end)
             .map(|topic| (topic.id, topic.name.clone()));
-        (image.end_offset > self.metadata_end)
-            .then(|| TopicNames { by_id: names.collect(), metadata_end: image.end_offset })
+        Some(TopicNames { by_id: names.collect(), metadata_end: image.end_offset })
     }
 
     pub fn merge(&mut self, newer: TopicNames) {
@@ -85,9 +89,10 @@ impl TopicNames {
         self.metadata_end = newer.metadata_end;
     }
 
+    /// The partition of the topic with this `name`, or with this `id` if the name is empty.
     fn partition(&self, name: &str, id: Uuid, partition: i32) -> TopicPartition {
-        let known = self.by_id.get(&id).filter(|_| name.is_empty());
-        TopicPartition { topic: known.map_or(name, String::as_str).to_owned(), partition }
+        let topic = if name.is_empty() { self.by_id.get(&id).cloned().unwrap_or_default() } else { name.to_owned() };
+        TopicPartition { topic, partition }
     }
 }
 
@@ -118,16 +123,13 @@ impl FrameObserver {
         &self.clients.client_id
     }
 
-    /// Empty until one produces, fetches, or joins a group.
+    /// The clients with this `client.id`. A client appears once it produces, fetches, or joins a group.
     pub fn clients(&self) -> &[RealClient] {
         &self.clients.all
     }
 
     pub fn exceeded_limit(&self) -> Option<ObserverLimit> {
-        self.clients
-            .has_merged
-            .then_some(ObserverLimit::Clients)
-            .or(self.sends.exceeded_limit())
+        if self.clients.has_merged { Some(ObserverLimit::Clients) } else { self.sends.exceeded_limit() }
     }
 
     pub fn is_connected(&self) -> bool {
@@ -139,16 +141,17 @@ impl FrameObserver {
             .insert(conn, Connection { broker, ..Connection::default() });
     }
 
-    pub(crate) fn on_close(&mut self, conn: ConnId, is_closed_by_client: bool, out: &mut Outbox<'_>) {
+    pub(crate) fn on_close(&mut self, conn: ConnId, closed_by: ClosedBy, out: &mut Outbox<'_>) {
         self.connections.remove(&conn);
-        self.clients.disconnect(conn, is_closed_by_client);
+        self.clients.disconnect(conn, closed_by);
         self.sends.disconnect(conn, out);
     }
 
-    /// The frame must be sent as the next effect. Returns the notes that follow it.
+    /// Observes a request, whose frame must be sent as the next effect. Returns the notes to emit after that effect.
     pub(crate) fn on_request(&mut self, conn: ConnId, frame: &Bytes, out: &mut Outbox<'_>) -> Option<Vec<Note>> {
         let request = RequestFrame::new(without_prefix(frame)).ok()?;
         let fetch = if request.api_key() == ApiKey::FETCH { request.read().map(Arc::new) } else { None };
+
         let client = match request.api_key() {
             ApiKey::PRODUCE => {
                 let (client, completions) = self.on_produce(conn, &request, out)?;
@@ -160,18 +163,18 @@ impl FrameObserver {
             ApiKey::FETCH => fetch.as_deref().and_then(|fetch| self.on_fetch(conn, fetch)),
             _ => self.clients.sender_of(conn, &request),
         };
+
         if request.api_key() == ApiKey::OFFSET_COMMIT {
             self.on_commit(&request, out);
         }
-        if let Some(client) =
-            client.filter(|_| [ApiKey::END_TXN, ApiKey::INIT_PRODUCER_ID].contains(&request.api_key()))
+        if let Some(client) = client
+            && matches!(request.api_key(), ApiKey::END_TXN | ApiKey::INIT_PRODUCER_ID)
         {
             self.sends.end_transaction(client, out);
         }
-        self.connections
-            .get_mut(&conn)?
-            .requests
-            .push(request.correlation_id(), PendingRequest { request, client, fetch });
+
+        let pending = &mut self.connections.get_mut(&conn)?.requests;
+        pending.push(request.correlation_id(), PendingRequest { request, client, fetch });
         None
     }
 
@@ -184,17 +187,19 @@ impl FrameObserver {
         if api == ApiKey::INIT_PRODUCER_ID {
             self.sends.on_producer_id(&exchange, out);
         }
+
         let client = client?;
         let (fields, _) = tree::response(&exchange.response, api, exchange.request.version());
-        // Every new member of a classic group gets this one.
+        // MEMBER_ID_REQUIRED is no failure: every new member of a classic group gets it.
         let error = fields.errors().find(|error| *error != ErrorCode::MEMBER_ID_REQUIRED);
         let last_error = &mut self.clients.all.get_mut(client)?.error;
-        *last_error = error
-            .map(|error| (api, error))
-            .or(last_error.filter(|(of, _)| *of != api));
-        if let Some(ErrorCode(error_code)) = error {
-            out.note(Note::Observed(Observation::Error { client, api_key: api.0, error_code }));
+        if let Some(error) = error {
+            *last_error = Some((api, error));
+            out.note(Note::Observed(Observation::Error { client, api_key: api.0, error_code: error.0 }));
+        } else if last_error.is_some_and(|(failed_api, _)| failed_api == api) {
+            *last_error = None;
         }
+
         match api {
             ApiKey::PRODUCE => self.on_produce_response(&exchange, out),
             ApiKey::FETCH => self.on_fetch_response(fetch.as_deref()?, &exchange, out),
@@ -208,15 +213,11 @@ impl FrameObserver {
 
 /// The complete batches of a request or response.
 fn batches(records: Option<&Records>) -> impl Iterator<Item = Batch<Bytes>> + use<> {
-    Batches::new(
-        records
-            .and_then(|records| records.to_bytes().ok())
-            .unwrap_or_default(),
-    )
-    .map_while(Result::ok)
+    let bytes = records.and_then(|records| records.to_bytes().ok());
+    Batches::new(bytes.unwrap_or_default()).map_while(Result::ok)
 }
 
-/// False if the batch is too large to look into.
+/// Visits the batch's records. Returns false if the batch is too large to decompress.
 fn for_each_record(batch: &Batch<Bytes>, visit: &mut dyn FnMut(Record<'_>)) -> bool {
     let decompressed = batch.decompressed_records(DECOMPRESSED_BYTES_MAX);
     if let Ok(bytes) = &decompressed {
@@ -225,6 +226,7 @@ fn for_each_record(batch: &Batch<Bytes>, visit: &mut dyn FnMut(Record<'_>)) -> b
     !matches!(decompressed, Err(RecordError::Packed { refused: Refused::TooLarge, .. }))
 }
 
+/// A copy of the beginning of a key or value.
 fn kept(bytes: Option<&[u8]>) -> Option<Bytes> {
     bytes.map(|bytes| Bytes::copy_from_slice(&bytes[..bytes.len().min(KEPT_BYTES_MAX)]))
 }

@@ -17,7 +17,7 @@ use crate::wire::ErrorCode;
 /// A record that is not retried within the Java producer's default `delivery.timeout.ms` is shown as failed.
 const RETRY_WINDOW: Duration = Duration::from_ms(120_000);
 
-/// Of the records that are shown as failed. A later retry is still recognized.
+/// The most records that are kept after they have been shown as failed, so that a later retry is still recognized.
 const FAILED_RECORDS_MAX: usize = 32_768;
 
 /// kafkajs retries after a timeout without closing the connection. No request timeout is assumed to be shorter.
@@ -67,25 +67,24 @@ impl Sequence {
 /// Hashes of a record.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Content {
-    /// Of its key and value.
+    /// The hash of the key and the value.
     pub payload: u64,
-    /// Of those, its topic and its headers.
+    /// The hash of the key, the value, the topic and the headers.
     whole: u64,
 }
 
 impl Content {
     pub fn of(topic: &str, record: &Record<'_>) -> Content {
         let mut hash = TraceHash::default();
-        [record.key, record.value]
-            .into_iter()
-            .for_each(|part| hash.bytes(part.unwrap_or_default()));
+        hash.bytes(record.key.unwrap_or_default());
+        hash.bytes(record.value.unwrap_or_default());
         let payload = hash.value();
-        let headers = record
-            .headers()
-            .flat_map(|(name, value)| [name, value.unwrap_or_default()]);
-        std::iter::once(topic.as_bytes())
-            .chain(headers)
-            .for_each(|part| hash.bytes(part));
+
+        hash.bytes(topic.as_bytes());
+        for (name, value) in record.headers() {
+            hash.bytes(name);
+            hash.bytes(value.unwrap_or_default());
+        }
         Content { payload, whole: hash.value() }
     }
 }
@@ -93,8 +92,9 @@ impl Content {
 #[derive(Clone, Copy)]
 pub(super) struct SentRecord {
     pub content: Content,
+    /// Identifies the record across all its attempts.
     pub id: u64,
-    /// To the views, a retry to another partition is another send.
+    /// The send that the views show. To them, a retry to another partition is another send.
     pub call: CallId,
 }
 
@@ -105,7 +105,7 @@ pub(super) struct Attempt {
     pub correlation_id: i32,
     pub batch: u64,
     pub partition: TopicPartition,
-    /// Of its first record.
+    /// The sequence of the batch's first record.
     pub sequence: Option<Sequence>,
     pub records: Vec<SentRecord>,
 }
@@ -116,7 +116,7 @@ impl Attempt {
     }
 
     pub fn has_sequence_of(&self, other: &Attempt) -> bool {
-        self.sequence.is_some() && (self.sequence, &self.partition) == (other.sequence, &other.partition)
+        self.sequence.is_some() && self.sequence == other.sequence && self.partition == other.partition
     }
 
     fn sequence_at(&self, index: usize) -> Option<Sequence> {
@@ -132,19 +132,29 @@ pub(super) struct Unacknowledged {
     pub batch: u64,
     pub partition: TopicPartition,
     pub error: ErrorCode,
-    /// The views still await its result.
+    /// Whether the views still await the record's result.
     pub is_pending: bool,
     client: usize,
     sequence: Option<Sequence>,
     failed_at: Instant,
-    /// An equal record was taken for its retry. One with its sequence number may still follow.
+    /// Whether an equal record was taken for its retry. One with its sequence number may still follow.
     is_resent: bool,
 }
 
+impl Unacknowledged {
+    /// Whether a sequence number proves that the next record of `attempt` is this one.
+    fn is_next_in(&self, attempt: &Attempt) -> bool {
+        let sequence = attempt.sequence_at(attempt.records.len());
+        sequence.is_some() && self.sequence == sequence && self.partition == attempt.partition
+    }
+}
+
+/// A record's content and its id.
+type RecordKey = (Content, u64);
+
 #[derive(Clone, Default)]
 pub(super) struct Retries {
-    /// By content and id.
-    unacknowledged: BTreeMap<(Content, u64), Unacknowledged>,
+    unacknowledged: BTreeMap<RecordKey, Unacknowledged>,
     pub next_expiry: Option<Instant>,
     /// When each producer id was assigned, if a record was unacknowledged then.
     successors: BTreeMap<i64, Instant>,
@@ -152,17 +162,18 @@ pub(super) struct Retries {
     recent: VecDeque<(SentRecord, Origin)>,
     /// How many records have entered `recent`.
     remembered_count: u64,
-    /// For each content in `recent`, that count after its newest record.
+    /// For each content in `recent`, the value of `remembered_count` after its newest record.
     newest_by_content: BTreeMap<Content, u64>,
-    /// Of the last record that left `recent`, and of the last before it on another connection.
+    /// The origin of the last record that left `recent`, and that of the last one before it on another connection.
     forgotten: [Option<Origin>; 2],
     /// The last request that failed, until a retry shows that the producer keeps the partition.
     failure: Option<Origin>,
-    /// Then equal content is evidence of a retry only after a failure in the same partition.
+    /// Whether the application sends equal records. If so, equal content is evidence of a retry only after a failure in
+    /// the same partition.
     has_equal_records: bool,
-    /// Then only headers distinguish its records, so one with other headers is no retry.
+    /// Whether the application sends equal keys and values. If so, a record with other headers is no retry.
     has_equal_payloads: bool,
-    /// A retry may have gone unrecognized.
+    /// Whether a retry may have gone unrecognized because of a limit.
     pub has_forgotten: bool,
 }
 
@@ -173,6 +184,7 @@ impl Retries {
         }
     }
 
+    /// Remembers a record's first attempt, and notes whether the application has just sent an equal one.
     pub fn remember(&mut self, record: SentRecord, origin: Origin) {
         self.remembered_count += 1;
         let equal = self.newest_by_content.insert(record.content, self.remembered_count);
@@ -183,20 +195,21 @@ impl Retries {
             .map(|(other, _)| other.content.payload);
         self.has_equal_payloads = self.has_equal_payloads || compared.any(|other| other == record.content.payload);
         self.has_equal_records |= equal.is_some_and(|count| self.remembered_count - count <= COMPARED_RECORDS);
+
         if self.recent.len() == RECENT_RECORDS
             && let Some((evicted, oldest)) = self.recent.pop_back()
         {
             if self.recent_index(evicted.content) == Some(RECENT_RECORDS) {
                 self.newest_by_content.remove(&evicted.content);
             }
-            self.forgotten = [
-                Some(oldest),
-                self.forgotten
-                    .into_iter()
-                    .flatten()
-                    .find(|other| other.conn != oldest.conn),
-            ];
+            let on_other_connection = self
+                .forgotten
+                .into_iter()
+                .flatten()
+                .find(|other| other.conn != oldest.conn);
+            self.forgotten = [Some(oldest), on_other_connection];
         }
+
         self.recent.push_front((record, origin));
     }
 
@@ -209,67 +222,92 @@ impl Retries {
 
     /// The equal record that went to another broker at the time of the failed request.
     pub fn sent_beside_failure(&self, content: Content, new: Origin) -> Option<SentRecord> {
-        let failure = self.failure.filter(|failure| {
-            !self.has_equal_records && failure.client == new.client && new.sent_at < failure.sent_at + RETRY_WINDOW
-        })?;
+        let failure = self.failure?;
+        let may_be_retry = failure.client == new.client && new.sent_at < failure.sent_at + RETRY_WINDOW;
+        if self.has_equal_records || !may_be_retry {
+            return None;
+        }
+
         let (record, origin) = self.recent.get(self.recent_index(content)?)?;
         origin.is_parallel_to(failure).then_some(*record)
     }
 
-    /// False if [`Retries::repeats`] is false for every batch in flight.
+    /// Whether `new` can repeat any batch in flight. This is a quick check before calling [`Retries::repeats`] on each.
     pub fn may_repeat(&self, new: &Attempt) -> bool {
         new.sequence.is_some() || !self.has_equal_records
     }
 
     /// Whether `new`, whose first record has this content, repeats a batch that is in flight.
     pub fn repeats(&self, old: &Attempt, new: &Attempt, content: Content) -> bool {
-        let has_timed_out =
-            old.origin.client == new.origin.client && old.origin.sent_at + REQUEST_TIMEOUT_MIN <= new.origin.sent_at;
-        let is_next_batch = old.sequence.is_some() && old.partition == new.partition;
         let is_similar = !self.has_equal_payloads
             && old.partition.topic == new.partition.topic
             && old
                 .records
                 .first()
                 .is_some_and(|first| first.content.payload == content.payload);
-        (old.starts_with(content) || is_similar)
-            && (old.has_sequence_of(new) || (has_timed_out && !self.has_equal_records && !is_next_batch))
+        if !old.starts_with(content) && !is_similar {
+            return false;
+        }
+        if old.has_sequence_of(new) {
+            return true;
+        }
+
+        let has_timed_out =
+            old.origin.client == new.origin.client && old.origin.sent_at + REQUEST_TIMEOUT_MIN <= new.origin.sent_at;
+        let is_next_batch = old.sequence.is_some() && old.partition == new.partition;
+        has_timed_out && !self.has_equal_records && !is_next_batch
     }
 
-    /// The record that the next one of `attempt` retries.
+    /// Takes the failed record that the next record of `attempt` retries. `content` is that of the next record.
     pub fn take(&mut self, content: Content, attempt: &Attempt) -> Option<Unacknowledged> {
-        let sequence = attempt.sequence_at(attempt.records.len());
-        let is_exact = |earlier: &Unacknowledged| {
-            sequence.is_some() && (earlier.sequence, &earlier.partition) == (sequence, &attempt.partition)
-        };
-        let equal = || self.unacknowledged.range((content, 0)..=(content, u64::MAX));
-        let exact = sequence.and_then(|_| equal().find(|(_, earlier)| is_exact(earlier)));
-        // An application's own resend may get a new trace id.
-        let with_other_headers = || {
-            let [first, last] = [0, u64::MAX].map(|bound| (Content { whole: bound, ..content }, bound));
-            let mut similar = self
-                .unacknowledged
-                .range(first..=last)
-                .take_while(|_| !self.has_equal_payloads);
-            similar.find(|(_, old)| old.partition.topic == attempt.partition.topic && self.may_resend(attempt, old))
-        };
-        let resent = || equal().find(|(_, earlier)| self.may_resend(attempt, earlier));
-        let key = *exact.or_else(resent).or_else(with_other_headers)?.0;
+        let key = self.find_retried(content, attempt)?;
         let earlier = self.unacknowledged.remove(&key)?;
-        if earlier.sequence.is_some() && !is_exact(&earlier) {
+
+        // A retry with the record's own sequence number may still follow.
+        if earlier.sequence.is_some() && !earlier.is_next_in(attempt) {
             self.unacknowledged
                 .insert(key, Unacknowledged { is_resent: true, is_pending: false, ..earlier.clone() });
         }
-        self.failure = self.failure.filter(|_| earlier.partition != attempt.partition);
-        if let Some(failure) = self.failure {
-            let since_failure = |origin: Origin| Origin { sent_at: origin.sent_at.min(failure.sent_at), ..origin };
-            self.has_forgotten |= self
-                .forgotten
-                .into_iter()
-                .flatten()
-                .any(|origin| since_failure(origin).is_parallel_to(failure));
+
+        if earlier.partition == attempt.partition {
+            self.failure = None;
+        } else if let Some(failure) = self.failure {
+            self.has_forgotten |= self.has_evicted_records_beside(failure);
         }
         Some(earlier)
+    }
+
+    /// Looks for the retried record by its sequence number, then by its content, and then by only its key and value.
+    fn find_retried(&self, content: Content, attempt: &Attempt) -> Option<RecordKey> {
+        let equal = || self.unacknowledged.range((content, 0)..=(content, u64::MAX));
+        if attempt.sequence.is_some()
+            && let Some((key, _)) = equal().find(|(_, earlier)| earlier.is_next_in(attempt))
+        {
+            return Some(*key);
+        }
+        if let Some((key, _)) = equal().find(|(_, earlier)| self.may_resend(attempt, earlier)) {
+            return Some(*key);
+        }
+        if self.has_equal_payloads {
+            return None;
+        }
+
+        // An application's own resend may get a new trace id in its headers.
+        let first = (Content { whole: 0, ..content }, 0);
+        let last = (Content { whole: u64::MAX, ..content }, u64::MAX);
+        let mut similar = self.unacknowledged.range(first..=last);
+        let (key, _) =
+            similar.find(|(_, old)| old.partition.topic == attempt.partition.topic && self.may_resend(attempt, old))?;
+        Some(*key)
+    }
+
+    /// Whether `recent` may have lost records that went to another broker at the time of the failed request.
+    fn has_evicted_records_beside(&self, failure: Origin) -> bool {
+        self.forgotten.into_iter().flatten().any(|origin| {
+            // If a record from after the failure was evicted, so were those from the time of the failure.
+            let sent_at = origin.sent_at.min(failure.sent_at);
+            Origin { sent_at, ..origin }.is_parallel_to(failure)
+        })
     }
 
     /// Whether an equal record of `attempt` suggests a retry, although no sequence number proves it.
@@ -280,11 +318,8 @@ impl Retries {
             (None, None) => is_distinctive,
             // Only a producer that started after the failure can have replaced the other.
             (Some(old), Some(new)) if old.producer_id != new.producer_id => {
-                !self.has_equal_records
-                    && self
-                        .successors
-                        .get(&new.producer_id)
-                        .is_some_and(|at| *at >= earlier.failed_at)
+                let assigned_at = self.successors.get(&new.producer_id);
+                !self.has_equal_records && assigned_at.is_some_and(|at| *at >= earlier.failed_at)
             }
             (Some(old), Some(new)) if old.epoch != new.epoch => is_distinctive,
             (Some(_), Some(_)) => !self.has_equal_records,
@@ -295,6 +330,7 @@ impl Retries {
     pub fn await_retry(&mut self, attempt: Attempt, error: ErrorCode, now: Instant) {
         self.failure = Some(attempt.origin);
         self.next_expiry.get_or_insert(now + RETRY_WINDOW);
+
         for (index, &record) in attempt.records.iter().enumerate() {
             let failed = Unacknowledged {
                 record,
@@ -311,7 +347,7 @@ impl Retries {
         }
     }
 
-    /// Returns its pending records.
+    /// Forgets a client's failed records, and returns those that were still pending.
     pub fn forget_client(&mut self, client: usize) -> Vec<Unacknowledged> {
         self.failure = None;
         let pending = self.give_up(&|failed| failed.client == client);
@@ -319,32 +355,32 @@ impl Retries {
         pending
     }
 
-    /// Returns the records that are no longer pending.
+    /// Gives up the records whose retry is overdue, and returns them.
     pub fn expire(&mut self, now: Instant) -> Vec<Unacknowledged> {
         let expired = self.give_up(&|failed| failed.failed_at + RETRY_WINDOW <= now);
-        if self
+
+        let failed_count = self
             .unacknowledged
             .values()
             .filter(|failed| !failed.is_pending)
-            .count()
-            > FAILED_RECORDS_MAX
-        {
+            .count();
+        if failed_count > FAILED_RECORDS_MAX {
             self.remove_all(&|failed| !failed.is_pending);
             self.has_forgotten = true;
         }
+
         expired
     }
 
     fn give_up(&mut self, matches: &dyn Fn(&Unacknowledged) -> bool) -> Vec<Unacknowledged> {
         let mut given_up = Vec::new();
-        for failed in self
-            .unacknowledged
-            .values_mut()
-            .filter(|failed| failed.is_pending && matches(failed))
-        {
-            failed.is_pending = false;
-            given_up.push(failed.clone());
+        for failed in self.unacknowledged.values_mut() {
+            if failed.is_pending && matches(failed) {
+                failed.is_pending = false;
+                given_up.push(failed.clone());
+            }
         }
+
         let pending = self.unacknowledged.values().filter(|failed| failed.is_pending);
         self.next_expiry = pending.map(|failed| failed.failed_at + RETRY_WINDOW).min();
         given_up

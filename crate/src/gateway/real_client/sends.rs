@@ -14,16 +14,17 @@ use crate::wire::messages::init_producer_id::InitProducerIdResponse;
 use crate::wire::messages::produce::{ProduceRequest, ProduceResponse};
 use crate::wire::{ApiKey, ErrorCode, RequestFrame};
 
-/// A producer may retry a batch whose response came too late. This covers five in flight to a dozen partitions.
+/// How many acknowledged batches are kept, because a producer may retry a batch whose response came too late. This
+/// covers five requests in flight to a dozen partitions.
 const ACKNOWLEDGED_MAX: usize = 64;
 
 #[derive(Clone, Default)]
 pub(crate) struct Sends {
-    /// Oldest first. Shared with keyframes.
+    /// The batches without a response, oldest first. They are shared with keyframes.
     in_flight: VecDeque<Arc<Attempt>>,
-    /// How many of them start with each key and value. It spares searching thousands for every new batch.
+    /// How many batches in flight start with each key and value. This spares searching thousands for every new batch.
     first_payloads: BTreeMap<u64, usize>,
-    /// The last ones with sequence numbers, newest first.
+    /// The last acknowledged batches that have sequence numbers, newest first.
     acknowledged: VecDeque<Attempt>,
     retries: Retries,
     batch_count: u64,
@@ -32,7 +33,7 @@ pub(crate) struct Sends {
 }
 
 impl FrameObserver {
-    /// Returns the client, and with acks=0 the notes that complete the batches.
+    /// Observes a Produce request. Returns its client, and with acks=0 the notes that complete its batches.
     pub(super) fn on_produce(
         &mut self,
         conn: ConnId,
@@ -42,14 +43,17 @@ impl FrameObserver {
         let ProduceRequest { transactional_id, acks, topic_data, .. } = request.read()?;
         let correlation_id = request.correlation_id();
         let sent_at = out.at().now.mono;
+
         let mut sender = None;
         let mut attempts = Vec::new();
         for topic in &topic_data {
             for data in &topic.partition_data {
                 let Some(records) = batches(data.records.as_ref()).next() else { continue };
                 let producer_id = records.has_producer_id().then(|| records.producer_id());
-                let client = *sender.insert(self.clients.producer(conn, transactional_id.clone(), producer_id));
+                let client = self.clients.producer(conn, transactional_id.clone(), producer_id);
+                sender = Some(client);
                 self.clients.all[client].acks = Some(acks);
+
                 let partition = self.topics.partition(&topic.name, topic.topic_id, data.index);
                 let batch = self.sends.create_batch(&partition, out);
                 let origin = Origin { conn, client, sent_at };
@@ -64,16 +68,18 @@ impl FrameObserver {
                 attempts.push(self.sends.send(attempt, &records, acks, out));
             }
         }
+
         let ids: Vec<u64> = attempts.iter().map(|attempt| attempt.batch).collect();
-        // Only now, because no batch repeats another of its own request.
-        attempts
-            .into_iter()
-            .filter(|_| acks != 0)
-            .for_each(|attempt| self.sends.add_attempt(attempt));
-        let completed = ids.iter().filter(|_| acks == 0);
-        let completions = completed
-            .map(|batch| Note::BatchCompleted { batch: *batch, base_offset: -1 })
-            .collect();
+        let mut completions = Vec::new();
+        // The attempts are added only now, because no batch repeats another of its own request.
+        for attempt in attempts {
+            if acks == 0 {
+                completions.push(Note::BatchCompleted { batch: attempt.batch, base_offset: -1 });
+            } else {
+                self.sends.add_attempt(attempt);
+            }
+        }
+
         let api_key = ApiKey::PRODUCE.0;
         let api_version = request.version();
         out.note(Note::RequestSent { conn, api_key, api_version, correlation_id, batches: ids });
@@ -85,33 +91,17 @@ impl FrameObserver {
         for topic in exchange.response::<ProduceResponse>()?.responses {
             for result in topic.partition_responses {
                 let partition = self.topics.partition(&topic.name, topic.topic_id, result.index);
-                let is_it = |of: &Attempt| (of.origin.conn, of.correlation_id) == request && of.partition == partition;
-                let Some(attempt) = self.sends.take_attempt(&is_it) else { continue };
-                let batch = attempt.batch;
+                let is_responded_to = |attempt: &Attempt| {
+                    (attempt.origin.conn, attempt.correlation_id) == request && attempt.partition == partition
+                };
+                let Some(attempt) = self.sends.take_attempt(&is_responded_to) else { continue };
+
                 let error = ErrorCode(result.error_code);
-                // An idempotent producer retries these two as well.
-                let of_sequence = [ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER, ErrorCode::UNKNOWN_PRODUCER_ID];
-                if !error.is_error() {
-                    out.note(Note::BatchCompleted { batch, base_offset: result.base_offset });
-                    self.sends.acknowledge(attempt);
-                    continue;
-                }
-                let is_retriable = error.is_retriable() || of_sequence.contains(&error);
-                let client = attempt.origin.client;
-                let payloads = attempt.records.iter().map(|it| it.content.payload);
-                let error_code = error.0;
-                let payloads = payloads.collect();
-                out.note(Note::Observed(Observation::Rejected {
-                    client,
-                    partition,
-                    error_code,
-                    is_retriable,
-                    payloads,
-                }));
-                if is_retriable {
-                    self.sends.retries.await_retry(attempt, error, out.at().now.mono);
+                if error.is_error() {
+                    self.sends.reject(attempt, error, out);
                 } else {
-                    out.note(Note::BatchFailed { batch, error_code: error.0 });
+                    out.note(Note::BatchCompleted { batch: attempt.batch, base_offset: result.base_offset });
+                    self.sends.acknowledge(attempt);
                 }
             }
         }
@@ -121,9 +111,13 @@ impl FrameObserver {
 
 impl Sends {
     pub(super) fn exceeded_limit(&self) -> Option<ObserverLimit> {
-        self.has_skipped_batch
-            .then_some(ObserverLimit::BatchSize)
-            .or(self.retries.has_forgotten.then_some(ObserverLimit::Records))
+        if self.has_skipped_batch {
+            Some(ObserverLimit::BatchSize)
+        } else if self.retries.has_forgotten {
+            Some(ObserverLimit::Records)
+        } else {
+            None
+        }
     }
 
     pub fn next_expiry(&self) -> Option<Instant> {
@@ -150,8 +144,9 @@ impl Sends {
         self.in_flight.push_back(Arc::new(attempt));
     }
 
-    fn take_attempt(&mut self, is_it: &dyn Fn(&Attempt) -> bool) -> Option<Attempt> {
-        self.remove_attempt(self.in_flight.iter().position(|attempt| is_it(attempt))?)
+    fn take_attempt(&mut self, matches: &dyn Fn(&Attempt) -> bool) -> Option<Attempt> {
+        let index = self.in_flight.iter().position(|attempt| matches(attempt))?;
+        self.remove_attempt(index)
     }
 
     fn remove_attempt(&mut self, index: usize) -> Option<Attempt> {
@@ -164,15 +159,19 @@ impl Sends {
         Some(attempt)
     }
 
+    /// Adds the records of a batch to `attempt`, and decides for each whether it is new or a retry.
     fn send(&mut self, mut attempt: Attempt, records: &Batch<Bytes>, acks: i16, out: &mut Outbox<'_>) -> Attempt {
         let mut observed = Vec::new();
+        // The failed records that are retried in another partition. Their first send is shown as failed.
         let mut moved = Vec::new();
         let mut retried_batch = None;
+
         let is_read = for_each_record(records, &mut |record| {
             let content = Content::of(&attempt.partition.topic, &record);
             if observed.is_empty() {
                 self.detect_timeout(content, &attempt, out);
             }
+
             let id = self.call_count;
             self.call_count += 1;
             let mut sent = SentRecord { content, id, call: CallId(id) };
@@ -195,6 +194,7 @@ impl Sends {
             } else {
                 self.retries.remember(sent, attempt.origin);
             }
+
             out.note(Note::RecordBatched { call: sent.call, batch: attempt.batch });
             attempt.records.push(sent);
             observed.push(ObservedRecord {
@@ -207,6 +207,7 @@ impl Sends {
                 value: kept(record.value),
             });
         });
+
         self.has_skipped_batch |= !is_read;
         out.note(Note::Observed(Observation::Batch {
             client: attempt.origin.client,
@@ -217,7 +218,9 @@ impl Sends {
             is_transactional: records.is_transactional(),
             records: observed,
         }));
-        moved.iter().for_each(|earlier| self.fail(earlier, out));
+        for earlier in &moved {
+            self.fail(earlier, out);
+        }
         attempt
     }
 
@@ -228,29 +231,52 @@ impl Sends {
         }
     }
 
-    /// If a batch repeats one that has not failed, the producer has given that one up. `content` is its first record's.
+    fn reject(&mut self, attempt: Attempt, error: ErrorCode, out: &mut Outbox<'_>) {
+        // An idempotent producer retries these two errors as well.
+        let is_sequence_error =
+            matches!(error, ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER | ErrorCode::UNKNOWN_PRODUCER_ID);
+        let is_retriable = error.is_retriable() || is_sequence_error;
+        out.note(Note::Observed(Observation::Rejected {
+            client: attempt.origin.client,
+            partition: attempt.partition.clone(),
+            error_code: error.0,
+            is_retriable,
+            payloads: attempt.records.iter().map(|record| record.content.payload).collect(),
+        }));
+
+        if is_retriable {
+            self.retries.await_retry(attempt, error, out.at().now.mono);
+        } else {
+            out.note(Note::BatchFailed { batch: attempt.batch, error_code: error.0 });
+        }
+    }
+
+    /// If `new` repeats a batch that has not failed, the producer must have timed that batch out. `content` is that of
+    /// the first record of `new`.
     fn detect_timeout(&mut self, content: Content, new: &Attempt, out: &mut Outbox<'_>) {
-        let search = |_| {
-            self.in_flight
-                .iter()
-                .position(|old| self.retries.repeats(old, new, content))
-        };
-        let in_flight = self
-            .first_payloads
-            .get(&content.payload)
-            .filter(|_| self.retries.may_repeat(new))
-            .and_then(search);
-        let old = in_flight.and_then(|index| self.remove_attempt(index)).or_else(|| {
-            self.acknowledged.remove(
-                self.acknowledged
-                    .iter()
-                    .position(|old| old.starts_with(content) && old.has_sequence_of(new))?,
-            )
-        });
-        if let Some(old) = old {
+        if let Some(old) = self.take_repeated(content, new) {
             self.retries
                 .await_retry(old, ErrorCode::REQUEST_TIMED_OUT, out.at().now.mono);
         }
+    }
+
+    /// Takes the batch that `new` repeats, from those in flight or else from the acknowledged ones.
+    fn take_repeated(&mut self, content: Content, new: &Attempt) -> Option<Attempt> {
+        if self.first_payloads.contains_key(&content.payload)
+            && self.retries.may_repeat(new)
+            && let Some(index) = self
+                .in_flight
+                .iter()
+                .position(|old| self.retries.repeats(old, new, content))
+        {
+            return self.remove_attempt(index);
+        }
+
+        let index = self
+            .acknowledged
+            .iter()
+            .position(|old| old.starts_with(content) && old.has_sequence_of(new))?;
+        self.acknowledged.remove(index)
     }
 
     pub(super) fn disconnect(&mut self, conn: ConnId, out: &mut Outbox<'_>) {
@@ -260,22 +286,20 @@ impl Sends {
         }
     }
 
-    /// What the next transaction sends is no retry.
+    /// Fails the client's unacknowledged records, because what its next transaction sends is no retry.
     pub(super) fn end_transaction(&mut self, client: usize, out: &mut Outbox<'_>) {
-        self.retries
-            .forget_client(client)
-            .iter()
-            .for_each(|failed| self.fail(failed, out));
+        for failed in self.retries.forget_client(client) {
+            self.fail(&failed, out);
+        }
     }
 
     pub fn expire(&mut self, out: &mut Outbox<'_>) {
-        self.retries
-            .expire(out.at().now.mono)
-            .iter()
-            .for_each(|failed| self.fail(failed, out));
+        for failed in self.retries.expire(out.at().now.mono) {
+            self.fail(&failed, out);
+        }
     }
 
-    /// The record gets a batch of its own, because the others in its last one may have been retried.
+    /// Shows a record as failed. It gets a batch of its own, because the rest of its last batch may have been retried.
     fn fail(&mut self, failed: &Unacknowledged, out: &mut Outbox<'_>) {
         let batch = self.create_batch(&failed.partition, out);
         out.note(Note::RecordBatched { call: failed.record.call, batch });
