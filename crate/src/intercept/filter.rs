@@ -29,32 +29,32 @@ pub struct RequestFilter {
 }
 
 impl RequestFilter {
-    /// Only requests of this API.
+    /// Matches only requests of this API.
     pub fn api(self, api: ApiKey) -> Self {
         Self { api: Some(api), ..self }
     }
 
-    /// Only requests that refer to this topic: by name, by id or through their fetch or share session.
+    /// Matches only requests that refer to this topic: by name, by id or through their fetch or share session.
     pub fn topic(self, topic: &str) -> Self {
         Self { topic: Some(topic.to_owned()), ..self }
     }
 
-    /// Only requests that refer to the partition with this index: of [`topic`](Self::topic), or else of any topic.
+    /// Matches only requests that refer to this partition: of [`topic`](Self::topic), or else of any topic.
     pub fn partition(self, partition: i32) -> Self {
         Self { partition: Some(partition), ..self }
     }
 
-    /// Only requests that contain this group id. A Fetch request has none.
+    /// Matches only requests that contain this group id. A Fetch request has none.
     pub fn group(self, group: &str) -> Self {
         Self { group: Some(group.to_owned()), ..self }
     }
 
-    /// Only requests with this `client.id`.
+    /// Matches only requests with this `client.id`.
     pub fn client_id(self, client_id: &str) -> Self {
         Self { client_id: Some(client_id.to_owned()), ..self }
     }
 
-    /// Only requests to the broker with this node id.
+    /// Matches only requests to the broker with this node id.
     pub fn broker(self, broker: i32) -> Self {
         Self { broker: Some(broker), ..self }
     }

@@ -9,7 +9,7 @@ use crate::wire::schema::{Kind, Type};
 use crate::wire::tree::{self, Label, Leaf};
 use crate::wire::{ApiKey, RequestFrame, Uuid, messages};
 
-/// Values of `ConfigResource.Type`.
+/// The values of Kafka's `ConfigResource.Type`.
 const TOPIC_CONFIG: i64 = 2;
 const GROUP_CONFIG: i64 = 32;
 /// FindCoordinator's `key_type` for a group.
@@ -24,7 +24,7 @@ pub(super) enum ResourceType {
 
 impl ResourceType {
     /// What `field` identifies. `parent` is the field that contains it, and is empty at the top level. `config_type` is
-    /// the `resource_type` before it.
+    /// the value of the last `resource_type` field before it.
     fn of(parent: &str, field: &str, config_type: i64) -> Option<ResourceType> {
         match (parent, field, config_type) {
             ("forgotten_topics_data", ..) => None,
@@ -67,13 +67,13 @@ pub(crate) struct Resources {
     pub groups: BTreeSet<String>,
 }
 
-/// An id that has no name is returned as text.
+/// The name of a topic that a request gives by id or by name. An unknown id is returned as text.
 pub(super) fn topic_name((id, name): &(Uuid, String), topic_names: TopicNames<'_>) -> String {
     if id.is_zero() { name.clone() } else { topic_names(*id).unwrap_or_else(|| id.to_string()) }
 }
 
 impl Resources {
-    /// With the partitions of its fetch session.
+    /// The resources of a logged request, including the partitions of its fetch session.
     pub(super) fn of(entry: &Entry) -> Resources {
         Resources::read(&entry.request, entry.session_partitions.as_deref().cloned().unwrap_or_default())
     }
@@ -86,7 +86,7 @@ impl Resources {
         self.topics.0.keys().map(|topic| topic_name(topic, names)).collect()
     }
 
-    /// Adds the request's own to `topics`.
+    /// The resources that the request names, together with those in `topics`.
     fn read(request: &RequestFrame, topics: Partitions) -> Resources {
         let mut resources = Resources { topics, groups: BTreeSet::new() };
         // The partitions of the last topic.
@@ -95,6 +95,7 @@ impl Resources {
         let mut path: Vec<(u8, &str)> = Vec::new();
         let mut config_type = 0;
         let mut key_type = GROUP_KEY;
+
         for node in tree::request(request.bytes()).0.nodes {
             path.retain(|(depth, _)| *depth < node.depth);
             if let Label::Field(name) = node.label {
@@ -103,10 +104,13 @@ impl Resources {
             let name_above = |levels| path.iter().nth_back(levels).map_or("", |(_, name)| *name);
             let parent = name_above(1);
             let field = name_above(0);
+
             match (node.value, ResourceType::of(parent, field, config_type)) {
                 (Leaf::Int(value), _) if field == "resource_type" => config_type = value,
                 (Leaf::Int(value), _) if field == "key_type" => key_type = value,
-                (Leaf::Text(name), Some(ResourceType::Group)) => _ = resources.groups.insert(name),
+                (Leaf::Text(name), Some(ResourceType::Group)) => {
+                    resources.groups.insert(name);
+                }
                 (Leaf::Text(name), Some(ResourceType::Topic)) if !name.is_empty() => {
                     partitions = Some(resources.topics.0.entry((Uuid::ZERO, name)).or_default());
                 }
@@ -114,13 +118,15 @@ impl Resources {
                     partitions = Some(resources.topics.0.entry((id, String::new())).or_default());
                 }
                 (Leaf::Int(index), Some(ResourceType::Partition)) => {
-                    partitions
-                        .iter_mut()
-                        .for_each(|partitions| _ = partitions.insert(index as i32));
+                    if let Some(partitions) = &mut partitions {
+                        partitions.insert(index as i32);
+                    }
                 }
                 _ => {}
             }
         }
+
+        // FindCoordinator's keys can also be those of transactions or share state.
         if key_type != GROUP_KEY {
             resources.groups.clear();
         }

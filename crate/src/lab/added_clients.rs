@@ -24,7 +24,7 @@ impl Client {
         Ok(Client { name: name.to_owned(), kind: java_kind(files, &config, &config)?, config })
     }
 
-    /// The client, and the settings that belong to its group.
+    /// A share consumer, and the settings in `config` that belong to its group instead.
     pub(super) fn share_member(
         name: &str,
         group: &str,
@@ -32,10 +32,12 @@ impl Client {
         config: &BTreeMap<String, String>,
     ) -> (Client, Vec<(String, String)>) {
         let mut client = Client { kind: ClientKind::ShareConsumer, ..Client::group_member(name, group, config) };
+
         let group_keys = config.keys().filter(|key| GROUP_KEYS.find(key).is_some());
         let of_group = group_keys
             .filter_map(|key| Some((key.clone(), client.config.remove(key)?)))
             .collect();
+
         let mode = if acknowledgement == Acknowledgement::Implicit { "implicit" } else { "explicit" };
         client.config.insert(ACKNOWLEDGEMENT_MODE.to_owned(), mode.to_owned());
         (client, of_group)
@@ -61,7 +63,10 @@ impl Acknowledgement {
     /// The text of an added share consumer's program.
     pub(super) fn source(self, topics: &[String]) -> String {
         let source = consumer_source(topics, &BTreeMap::new());
-        if self == Acknowledgement::Implicit { source } else { format!("{source}\n    acknowledge({})", self.name()) }
+        if self == Acknowledgement::Implicit {
+            return source;
+        }
+        format!("{source}\n    acknowledge({})", self.name())
     }
 }
 
@@ -78,8 +83,8 @@ pub(super) fn consumer_source(topics: &[String], config: &BTreeMap<String, Strin
     format!("subscribe({})\nrepeat forever:\n  poll 500 ms\n  for each record:\n    handle{commit}", topics.join(", "))
 }
 
-/// Whether a control may replace the program with another one of ours. An experiment file can have such a program too.
-/// Equal steps would not suffice, because the replacement would discard an author's comments and layout.
+/// Whether the program is the generated `source`, so that a control may replace it. An experiment file can have such a
+/// program too. Equal steps would not suffice, because the replacement would discard an author's comments and layout.
 pub(super) fn is_unedited(program: &Program, source: &str) -> bool {
     program.lines.join("\n") == source
 }

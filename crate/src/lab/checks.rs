@@ -13,20 +13,20 @@ use crate::message::{Argument, Message, message};
 use crate::ordered::BTreeMap;
 
 pub(super) const NODES_MAX: usize = 9;
-/// Without those of Java programs that have ended.
+/// The most clients, not counting those of Java programs that have ended.
 const CLIENTS_MAX: usize = 32;
-/// With those. An exported experiment can have as many.
+/// The most clients, including those of ended Java programs. An exported experiment can have as many.
 const ALL_CLIENTS_MAX: usize = 500;
-/// Of all user topics together.
+/// The most partitions of all user topics together.
 const PARTITIONS_MAX: i64 = 200;
-/// Of all streams together.
+/// The highest rate of all streams together.
 const RECORDS_PER_SECOND_MAX: u64 = 1_000;
-/// Of a key, a value or a command line.
+/// The longest key, value or command line.
 const TEXT_BYTES_MAX: usize = 10_000;
-/// Of the files of one program together. A link holds them.
+/// The largest size of one program's files together, which a link must hold.
 const JAVA_BYTES_MAX: usize = 100_000;
 const NAME_CHARS_MAX: usize = 64;
-/// Of the keys of one configuration, and of the topics of one subscription.
+/// The most keys of one configuration, topics of one subscription, or files of one program.
 const ENTRIES_MAX: usize = 50;
 const PROCESSING_MS_MAX: u32 = 3_600_000;
 
@@ -82,7 +82,7 @@ fn check_processing_time(ms: u32) -> Check {
     ensure(ms <= PROCESSING_MS_MAX, || message!("control-processing-limit", max = PROCESSING_MS_MAX))
 }
 
-/// The program of an added share consumer works in only one mode.
+/// Refuses to change the acknowledgement mode, because an added share consumer's program works in only one mode.
 fn check_keeps_mode(key: &str) -> Check {
     ensure(key != ACKNOWLEDGEMENT_MODE, || message!("control-acknowledgement-mode", key))
 }
@@ -113,17 +113,7 @@ impl<'a> Checks<'a> {
             Control::AddBroker => self.check_new_broker(),
             Control::StopScenario => Ok(()),
             Control::CreateTopic { name, partitions, replication_factor, config } => {
-                check_topic_name(name).map_err(Message::verbatim)?;
-                ensure(!name.starts_with("__"), || message!("control-internal-topic"))?;
-                ensure(self.scenario.partition_count(name).is_none(), || {
-                    Message::verbatim(format!("Topic '{name}' already exists."))
-                })?;
-                ensure(*partitions > 0, || message!("control-no-partitions"))?;
-                self.check_more_partitions((*partitions).into())?;
-                let brokers = self.scenario.experiment().brokers().count();
-                ensure(usize::try_from(*replication_factor).is_ok_and(|n| (1..=brokers).contains(&n)), || {
-                    message!("control-replication-factor", brokers)
-                })?;
+                self.check_new_topic(name, *partitions, *replication_factor)?;
                 self.check_topic_config(config)
             }
             Control::AddPartitions { topic, total } => {
@@ -131,30 +121,31 @@ impl<'a> Checks<'a> {
                 ensure(*total > count, || message!("control-partition-total", topic, count))?;
                 self.check_more_partitions((total - count).into())
             }
-            Control::AddProducer { name, config } => self.check_new_client(&Client {
-                name: name.clone(),
-                kind: ClientKind::Producer,
-                config: config.clone(),
-            }),
+            Control::AddProducer { name, config } => {
+                let producer = Client { name: name.clone(), kind: ClientKind::Producer, config: config.clone() };
+                self.check_new_client(&producer)
+            }
             Control::AddConsumer { name, topics, group, config } => {
                 self.check_subscription(group, topics)?;
                 self.check_new_client(&Client::group_member(name, group, config))
             }
             Control::AddShareConsumer { name, topics, group, acknowledgement, processing_ms, config } => {
                 self.check_subscription(group, topics)?;
-                check_processing_time(*processing_ms).and(check_entries(config))?;
+                check_processing_time(*processing_ms)?;
+                check_entries(config)?;
                 config.keys().try_for_each(|key| check_keeps_mode(key))?;
-                self.check_new_client(&Client::share_member(name, group, *acknowledgement, config).0)
+                let (consumer, _) = Client::share_member(name, group, *acknowledgement, config);
+                self.check_new_client(&consumer)
             }
             Control::Acknowledge { client, acknowledgement } => {
                 self.scenario.client_named(client)?;
-                let both = [
-                    self.scenario
-                        .acknowledgement_of(client)
-                        .unwrap_or(Acknowledgement::Implicit),
-                    *acknowledgement,
-                ];
-                ensure(!both.contains(&Acknowledgement::Implicit), || message!("control-acknowledgement", client))
+                let current = self
+                    .scenario
+                    .acknowledgement_of(client)
+                    .unwrap_or(Acknowledgement::Implicit);
+                let stays_explicit =
+                    current != Acknowledgement::Implicit && *acknowledgement != Acknowledgement::Implicit;
+                ensure(stays_explicit, || message!("control-acknowledgement", client))
             }
             Control::Client { name, command } => {
                 let client = self.scenario.client_named(name)?;
@@ -173,19 +164,16 @@ impl<'a> Checks<'a> {
             }
             Control::Stream { client, topic, per_second, .. } => self.check_stream(client, topic, *per_second),
             Control::ProcessingTime { client, ms } => {
-                let handles = self
-                    .scenario
-                    .programs
-                    .processing_time(self.scenario.client_named(client)?)
-                    .is_some();
-                ensure(handles, || message!("control-no-processing", client))?;
+                let index = self.scenario.client_named(client)?;
+                let handles_records = self.scenario.programs.processing_time(index).is_some();
+                ensure(handles_records, || message!("control-no-processing", client))?;
                 check_processing_time(*ms)
             }
             Control::Transaction { client, command } => {
                 self.check_transaction(self.scenario.client_named(client)?, *command)
             }
             Control::Node { node, command } => self.scenario.cluster.check_node_command(*node, *command),
-            // It needs a running node, as a pause does.
+            // To lose a response needs a running node, as a pause does.
             Control::LoseResponse { node } => self.scenario.cluster.check_node_command(*node, NodeCommand::Pause),
             Control::Configure { target, key, value } => {
                 check_key_and_value(key, value)?;
@@ -193,7 +181,8 @@ impl<'a> Checks<'a> {
             }
             Control::RunJava { name, files } => self.check_java(name, files),
             Control::AddInstance { name, of } => {
-                self.check_new_client(&self.scenario.instance_of(of, name)?.0.before_run(true))
+                let (instance, _) = self.scenario.instance_of(of, name)?;
+                self.check_new_client(&instance.before_run(true))
             }
             Control::Java { name, fault } => {
                 let client = self.scenario.client_named(name)?;
@@ -224,13 +213,28 @@ impl<'a> Checks<'a> {
         self.scenario
             .experiment()
             .simulated_server(node)
-            .map(|_| ())
-            .map_err(|error| error.why)
+            .map_err(|error| error.why)?;
+        Ok(())
     }
 
     // --- topics ---
 
-    /// Its number of partitions.
+    fn check_new_topic(&self, name: &str, partitions: i32, replication_factor: i16) -> Check {
+        check_topic_name(name).map_err(Message::verbatim)?;
+        ensure(!name.starts_with("__"), || message!("control-internal-topic"))?;
+        ensure(self.scenario.partition_count(name).is_none(), || {
+            Message::verbatim(format!("Topic '{name}' already exists."))
+        })?;
+
+        ensure(partitions > 0, || message!("control-no-partitions"))?;
+        self.check_more_partitions(partitions.into())?;
+
+        let brokers = self.scenario.experiment().brokers().count();
+        let fits = usize::try_from(replication_factor).is_ok_and(|replicas| (1..=brokers).contains(&replicas));
+        ensure(fits, || message!("control-replication-factor", brokers))
+    }
+
+    /// Checks that the topic exists, and returns its number of partitions.
     fn existing_topic(&self, name: &str) -> Check<i32> {
         self.scenario.partition_count(name).ok_or_else(|| {
             let topics = self.scenario.topics();
@@ -252,10 +256,10 @@ impl<'a> Checks<'a> {
 
     /// A client may name topics that do not exist: a broker creates them, if its settings allow it.
     fn check_used_topics(&self, topics: &[String]) -> Check {
-        topics
-            .iter()
-            .try_for_each(|topic| check_topic_name(topic))
-            .map_err(Message::verbatim)?;
+        for topic in topics {
+            check_topic_name(topic).map_err(Message::verbatim)?;
+        }
+
         let new = topics
             .iter()
             .filter(|topic| self.scenario.partition_count(topic).is_none())
@@ -297,6 +301,7 @@ impl<'a> Checks<'a> {
             .filter(has_ended)
             .flat_map(|owner| programs.clients_of(owner))
             .count();
+
         ensure(all < CLIENTS_MAX + ended, || message!("control-client-limit", max = CLIENTS_MAX))?;
         ensure(all < ALL_CLIENTS_MAX, || message!("control-client-limit", max = ALL_CLIENTS_MAX))
     }
@@ -305,36 +310,38 @@ impl<'a> Checks<'a> {
         let name = &client.name;
         ensure(is_valid_name(name), || message!("control-client-name", max = NAME_CHARS_MAX))?;
         self.check_room_for_client()?;
-        // Nodes and terminals have these names, as hosts or as lanes.
-        let number = ["broker-", "controller-", "terminal-"]
+
+        // Nodes and terminals have names such as `broker-1` or `1`, as hosts or as lanes.
+        let prefixes = ["broker-", "controller-", "terminal-"];
+        let unprefixed = prefixes
             .iter()
-            .find_map(|prefix| name.strip_prefix(prefix));
-        let is_reserved = name == ADMIN || number.unwrap_or(name).parse::<u32>().is_ok();
+            .find_map(|prefix| name.strip_prefix(prefix))
+            .unwrap_or(name);
+        let is_reserved = name == ADMIN || unprefixed.parse::<u32>().is_ok();
         ensure(!is_reserved, || message!("control-name-reserved", name))?;
         ensure(self.scenario.cluster.world.find(name).is_none(), || message!("file-duplicate-client", name))?;
+
         check_entries(&client.config)?;
         client.config.keys().try_for_each(|key| check_client_key(key))?;
         self.scenario
             .experiment()
             .simulated_client_config(client)
-            .map(|_| ())
-            .map_err(|error| error.why)
+            .map_err(|error| error.why)?;
+        Ok(())
     }
 
     fn check_java(&self, name: &str, files: &[Source]) -> Check {
         ensure(!self.scenario.is_hosted, || message!("control-hosted-java"))?;
-        let bytes: usize = files
-            .iter()
-            .map(|file| {
-                file.name.len()
-                    + file.texts().map(String::len).sum::<usize>()
-                    + file.supplied.len()
-                    + file.arguments.len()
-            })
-            .sum();
+
+        let size = |file: &Source| {
+            let texts: usize = file.texts().map(String::len).sum();
+            file.name.len() + texts + file.supplied.len() + file.arguments.len()
+        };
+        let bytes: usize = files.iter().map(size).sum();
         ensure((1..=ENTRIES_MAX).contains(&files.len()) && bytes <= JAVA_BYTES_MAX, || {
             message!("control-java-limit", files = ENTRIES_MAX, max = JAVA_BYTES_MAX)
         })?;
+
         let experiment = self.scenario.experiment();
         match experiment.java_program(name).zip(experiment.client(name)) {
             Some((program, client)) => java_kind(files, &client.config, &program.fixed).map(drop),
@@ -342,7 +349,7 @@ impl<'a> Checks<'a> {
         }
     }
 
-    /// The name of a producer that is open.
+    /// Checks that the client is an open producer, and returns its name.
     fn open_producer(&self, client: usize) -> Check<&str> {
         let Client { name, kind, .. } = self
             .scenario
@@ -358,10 +365,9 @@ impl<'a> Checks<'a> {
 
     pub fn check_can_send(&self, client: usize) -> Check {
         let name = self.open_producer(client)?;
-        ensure(
-            !self.scenario.programs.is_transactional(client) || self.scenario.programs.is_in_transaction(client),
-            || message!("control-begin-first", name),
-        )
+        let programs = &self.scenario.programs;
+        let needs_begin = programs.is_transactional(client) && !programs.is_in_transaction(client);
+        ensure(!needs_begin, || message!("control-begin-first", name))
     }
 
     fn check_stream(&self, name: &str, topic: &String, per_second: u32) -> Check {
@@ -369,24 +375,28 @@ impl<'a> Checks<'a> {
         if per_second == 0 {
             return ensure(self.scenario.programs.stream_of(client).is_some(), || message!("control-no-stream", name));
         }
+
         self.open_producer(client)?;
         self.check_used_topics(std::slice::from_ref(topic))?;
-        let others = (0..self.scenario.cluster.clients().len()).filter(|other| *other != client);
-        let others: u64 = others
-            .filter_map(|other| Some(u64::from(self.scenario.programs.stream_of(other)?.0.per_second)))
-            .sum();
-        ensure(others + u64::from(per_second) <= RECORDS_PER_SECOND_MAX, || {
-            message!("control-stream-limit", max = RECORDS_PER_SECOND_MAX)
-        })
+
+        let mut total = u64::from(per_second);
+        for other in (0..self.scenario.cluster.clients().len()).filter(|other| *other != client) {
+            if let Some((stream, ..)) = self.scenario.programs.stream_of(other) {
+                total += u64::from(stream.per_second);
+            }
+        }
+        ensure(total <= RECORDS_PER_SECOND_MAX, || message!("control-stream-limit", max = RECORDS_PER_SECOND_MAX))
     }
 
     pub fn check_transaction(&self, client: usize, command: TransactionControl) -> Check {
         let name = self.open_producer(client)?;
         ensure(self.scenario.programs.is_transactional(client), || message!("control-not-transactional", name))?;
         ensure(!self.scenario.programs.is_scripted(client), || message!("control-scripted-transactions", name))?;
-        match (command, self.scenario.programs.is_in_transaction(client)) {
-            (TransactionControl::Begin, true) => Err(message!("control-open-transaction", name)),
-            (TransactionControl::Commit | TransactionControl::Abort, false) => {
+
+        let is_open = self.scenario.programs.is_in_transaction(client);
+        match command {
+            TransactionControl::Begin if is_open => Err(message!("control-open-transaction", name)),
+            TransactionControl::Commit | TransactionControl::Abort if !is_open => {
                 Err(message!("control-no-transaction", name))
             }
             _ => Ok(()),
@@ -396,53 +406,56 @@ impl<'a> Checks<'a> {
     // --- settings ---
 
     fn check_setting(&self, target: &Target, key: &str, value: &str) -> Check {
-        let change = BTreeMap::from([(key.to_owned(), value.to_owned())]);
         match target {
-            Target::Client { name } => {
-                self.scenario.client_named(name)?;
-                check_client_key(key)?;
-                self.scenario
-                    .acknowledgement_of(name)
-                    .map_or(Ok(()), |_| check_keeps_mode(key))?;
-                let setting = Setting { client: name.clone(), key: key.to_owned(), value: value.to_owned() };
-                self.scenario
-                    .config_with(&setting)
-                    .map(|_| ())
-                    .map_err(|error| error.why)
+            Target::Client { name } => self.check_client_setting(name, key, value),
+            Target::Topic { name } => {
+                self.existing_topic(name)?;
+                self.check_topic_config(&BTreeMap::from([(key.to_owned(), value.to_owned())]))
             }
-            Target::Topic { name } => self
-                .existing_topic(name)
-                .and_then(|_| self.check_topic_config(&change)),
-            Target::Brokers | Target::Node { .. } => {
-                ensure(!FIXED_NODE_KEYS.contains(&key), || message!("control-fixed-key", key))?;
-                check_partition_count(key, value)?;
-                if let Target::Node { id } = target {
-                    ensure(self.scenario.cluster.servers().contains_key(id), || message!("no-such-node", id))?;
-                }
-                if BROKER_KEYS.find(key).is_none() {
-                    let unknown = message!("control-no-broker-key", key);
-                    return Err(match BROKER_KEYS.nearest(key) {
-                        Some(nearest) => message!("did-you-mean", message = unknown, nearest),
-                        None => unknown,
-                    });
-                }
-                if self.scenario.dynamic_resource(target, key).is_some() {
-                    let is_per_broker = *target != Target::Brokers;
-                    return self.with_broker_configs(|current| check_broker_change(&change, is_per_broker, current));
-                }
-                let mut nodes = self
-                    .scenario
-                    .experiment()
-                    .cluster
-                    .nodes
-                    .iter()
-                    .filter(|node| target.includes_node(node.id));
-                nodes.try_for_each(|node| {
-                    let mut node = node.clone();
-                    node.config.extend(change.clone());
-                    self.check_node(&node)
-                })
+            Target::Brokers | Target::Node { .. } => self.check_node_setting(target, key, value),
+        }
+    }
+
+    fn check_client_setting(&self, name: &str, key: &str, value: &str) -> Check {
+        self.scenario.client_named(name)?;
+        check_client_key(key)?;
+        if self.scenario.acknowledgement_of(name).is_some() {
+            check_keeps_mode(key)?;
+        }
+
+        let setting = Setting { client: name.to_owned(), key: key.to_owned(), value: value.to_owned() };
+        self.scenario.config_with(&setting).map_err(|error| error.why)?;
+        Ok(())
+    }
+
+    fn check_node_setting(&self, target: &Target, key: &str, value: &str) -> Check {
+        ensure(!FIXED_NODE_KEYS.contains(&key), || message!("control-fixed-key", key))?;
+        check_partition_count(key, value)?;
+        if let Target::Node { id } = target {
+            ensure(self.scenario.cluster.servers().contains_key(id), || message!("no-such-node", id))?;
+        }
+        if BROKER_KEYS.find(key).is_none() {
+            let unknown = message!("control-no-broker-key", key);
+            return Err(match BROKER_KEYS.nearest(key) {
+                Some(nearest) => message!("did-you-mean", message = unknown, nearest),
+                None => unknown,
+            });
+        }
+
+        let change = BTreeMap::from([(key.to_owned(), value.to_owned())]);
+        if self.scenario.dynamic_resource(target, key).is_some() {
+            let is_per_broker = *target != Target::Brokers;
+            return self.with_broker_configs(|current| check_broker_change(&change, is_per_broker, current));
+        }
+
+        // A static setting takes effect at the next start, so each node must be able to start with it.
+        for node in &self.scenario.experiment().cluster.nodes {
+            if target.includes_node(node.id) {
+                let mut node = node.clone();
+                node.config.extend(change.clone());
+                self.check_node(&node)?;
             }
         }
+        Ok(())
     }
 }

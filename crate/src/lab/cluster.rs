@@ -18,9 +18,9 @@ use crate::sim::{Fault, ProcessId, ProcessSpec, ProcessState, World, WorldSetup}
 #[derive(Clone)]
 pub(super) struct SimulatedCluster {
     pub world: World<Member>,
-    /// Node id → its process.
+    /// Each node's process, by node id.
     servers: BTreeMap<i32, ProcessId>,
-    /// Parallel to [`Experiment::clients`].
+    /// Each client's process, in the order of [`Experiment::clients`].
     clients: Vec<ProcessId>,
     /// The nodes that the reader has cut off from every other process.
     isolated: BTreeSet<ProcessId>,
@@ -31,7 +31,7 @@ pub(super) struct SimulatedCluster {
 }
 
 impl SimulatedCluster {
-    /// The nodes start with the first events. The clients are not started.
+    /// Creates the processes. The nodes start with the first events, and the clients are not started.
     pub fn new(
         experiment: &Experiment,
         setup: WorldSetup,
@@ -44,10 +44,12 @@ impl SimulatedCluster {
             servers.insert(node.id, process);
             world.fault(Instant::ZERO, Fault::Start { process, boot: Duration::ZERO }, None);
         }
+
         let mut clients = Vec::new();
         for client in experiment.initial_clients() {
             clients.push(world.add(ProcessSpec::named(&client.name), Member::for_client(experiment, &client)?));
         }
+
         Ok(SimulatedCluster {
             world,
             servers,
@@ -58,7 +60,7 @@ impl SimulatedCluster {
         })
     }
 
-    /// Replaces each simulated node, before its first event.
+    /// Replaces each simulated node with a relay to a native process. Call this before the node's first event.
     pub fn use_relays(&mut self) {
         self.has_relays = true;
         for process in self.servers.values() {
@@ -81,7 +83,7 @@ impl SimulatedCluster {
         running.filter_map(|process| self.world.machine(*process)?.as_relay())
     }
 
-    /// As ListGroups names it. `None` unless the group has members on a native broker.
+    /// A group's state, as ListGroups names it. It is `None` unless the group has members on a native broker.
     pub fn real_group_state(&self, group: &str) -> Option<&str> {
         let mut groups = self.running_relays().flat_map(|relay| &relay.status.active_groups);
         groups
@@ -112,14 +114,14 @@ impl SimulatedCluster {
             .map(|(node, _)| *node)
     }
 
-    /// Also those that are down.
+    /// The simulated nodes, including those that are down.
     pub fn server_machines(&self) -> impl Iterator<Item = &Server<MemoryDisk>> {
         self.servers
             .values()
             .filter_map(|process| self.world.machine(*process)?.as_server())
     }
 
-    /// `None` unless the process stands for the real clients with one `client.id`.
+    /// The observer of a gateway, which stands for the real clients with one `client.id`. Other processes have none.
     pub fn frame_observer(&self, process: ProcessId) -> Option<&FrameObserver> {
         self.world.machine(process)?.as_gateway()?.observer.as_ref()
     }
@@ -194,12 +196,14 @@ impl SimulatedCluster {
             .ok_or_else(|| message!("no-such-node", id = node))?;
         let state = self.world.state(process);
         let is_shutting_down = self.world.is_shutting_down(process);
-        command
-            .obstacle(&message!("file-node", id = node), state, is_shutting_down, self.is_isolated(node))
-            .map_or(Ok(()), Err)
+        let subject = message!("file-node", id = node);
+        match command.obstacle(&subject, state, is_shutting_down, self.is_isolated(node)) {
+            Some(obstacle) => Err(obstacle),
+            None => Ok(()),
+        }
     }
 
-    /// `delay` is how long the node takes to exit or to boot.
+    /// Injects the faults of a command. `delay` is how long the node takes to exit or to boot.
     pub fn command_node(&mut self, node: i32, command: NodeCommand, delay: Duration, event: EventId) {
         let Some(&process) = self.servers.get(&node) else { return };
         for fault in command.faults(process, self.world.process_ids(), &mut self.isolated) {
@@ -223,9 +227,12 @@ impl SimulatedCluster {
         if self.world.state(process) != ProcessState::Booting || !self.reconfigured_nodes.remove(&id) {
             return;
         }
+
         let node = experiment.cluster.nodes.iter().find(|node| node.id == id);
-        let member = node.and_then(|node| Member::for_node(experiment, node).ok());
-        if let (Some(Member::Server(mut server)), Some(Member::Server(old))) = (member, self.world.machine(process)) {
+        if let Some(node) = node
+            && let Ok(Member::Server(mut server)) = Member::for_node(experiment, node)
+            && let Some(Member::Server(old)) = self.world.machine(process)
+        {
             *server.disk_mut() = old.disk().clone();
             self.world.replace_machine(process, Member::Server(server));
         }

@@ -76,10 +76,12 @@ impl console::ClusterAccess for Scenario {
                 self.cluster.world.replace_machine(process, member);
                 process
             }
-            None => self
-                .cluster
-                .add_process(ProcessSpec::named(&format!("terminal-{terminal}")), member, Some(event)),
+            None => {
+                let spec = ProcessSpec::named(&format!("terminal-{terminal}"));
+                self.cluster.add_process(spec, member, Some(event))
+            }
         };
+
         self.cluster
             .inject(Fault::Start { process, boot: Duration::ZERO }, event);
         process

@@ -26,10 +26,10 @@ impl Target {
     }
 }
 
-/// Each control takes effect in an event of its own.
+/// The queue of the reader's controls. Each control takes effect in an event of its own.
 #[derive(Clone, Default)]
 pub(super) struct Controls {
-    /// Those whose wake-ups wait in the world's queue, oldest first.
+    /// The controls whose wake-ups wait in the world's queue, oldest first.
     queued: VecDeque<Control>,
     executed: usize,
 }
@@ -55,11 +55,13 @@ impl Controls {
         let Some(control) = self.queued.pop_front() else { return };
         let action = self.executed;
         self.executed += 1;
+
         let checked = Checks::of(scenario).check_control(&control, console);
         let mut execution = Execution { scenario, console, action, event, orders };
         if let Err(message) = checked.and_then(|()| execution.carry_out(control)) {
             scenario.programs.fail_action(action, message);
         }
+
         scenario.programs.tick(scenario.cluster.world.now(), orders);
     }
 }
@@ -68,7 +70,7 @@ impl Controls {
 struct Execution<'a> {
     scenario: &'a mut Scenario,
     console: &'a mut Console,
-    /// Its number among the run's controls.
+    /// The control's number among those of the run.
     action: usize,
     event: EventId,
     orders: &'a mut Vec<Order>,
@@ -77,8 +79,11 @@ struct Execution<'a> {
 impl Execution<'_> {
     fn carry_out(&mut self, control: Control) -> Check {
         let action = self.action;
+        let now = self.scenario.cluster.world.now();
         match control {
-            Control::AddBroker => _ = self.scenario.start_next_broker(self.event)?,
+            Control::AddBroker => {
+                self.scenario.start_next_broker(self.event)?;
+            }
             Control::CreateTopic { name, partitions, replication_factor, config } => {
                 self.focus_on(&name);
                 let configs = config.into_iter().collect();
@@ -99,20 +104,14 @@ impl Execution<'_> {
             }
             Control::AddShareConsumer { name, topics, group, acknowledgement, processing_ms, config } => {
                 topics.iter().for_each(|topic| self.focus_on(topic));
-                let (client, of_group) = Client::share_member(&name, &group, acknowledgement, &config);
-                // One request for each, so that a refused value does not undo the others.
-                for (key, value) in of_group {
-                    let resource = ConfigResource::Group(group.clone());
-                    let changes = vec![(key, Some(value))];
-                    self.administer(AdminCommand::AlterConfigs { resource, changes })?;
-                }
+                let (client, group_settings) = Client::share_member(&name, &group, acknowledgement, &config);
+                self.configure_group(&group, group_settings)?;
                 let program = consumer_program(&name, client.kind, &topics, &acknowledgement.source(&topics))?;
                 self.add_client(client, Some(program))?;
                 self.carry_out(Control::ProcessingTime { client: name, ms: processing_ms })?;
             }
             Control::Acknowledge { client, acknowledgement } => self.set_acknowledgement(&client, acknowledgement)?,
             Control::Client { name, command } => {
-                let now = self.scenario.cluster.world.now();
                 let client = self.scenario.client_named(&name)?;
                 self.scenario
                     .programs
@@ -123,29 +122,27 @@ impl Execution<'_> {
                 let key = key.map(Bytes::from);
                 let value = value.map(Bytes::from);
                 let record = ProducerRecord { topic, partition, key, value, ..ProducerRecord::default() };
-                self.scenario
-                    .programs
-                    .enqueue(self.scenario.client_named(&client)?, action, Command::Send(record));
+                let client = self.scenario.client_named(&client)?;
+                self.scenario.programs.enqueue(client, action, Command::Send(record));
             }
             Control::Stream { client, topic, per_second, keys } => {
                 if per_second > 0 {
                     self.focus_on(&topic);
                 }
-                let now = self.scenario.cluster.world.now();
                 let client = self.scenario.client_named(&client)?;
                 self.scenario
                     .programs
                     .set_stream(now, client, action, Stream { topic, per_second, keys });
             }
             Control::ProcessingTime { client, ms } => {
+                let client = self.scenario.client_named(&client)?;
                 self.scenario
                     .programs
-                    .set_processing_time(self.scenario.client_named(&client)?, Duration::from_ms(ms.into()));
+                    .set_processing_time(client, Duration::from_ms(ms.into()));
             }
             Control::Transaction { client, command } => {
-                self.scenario
-                    .programs
-                    .transact(self.scenario.client_named(&client)?, action, command);
+                let client = self.scenario.client_named(&client)?;
+                self.scenario.programs.transact(client, action, command);
             }
             Control::Node { node, command } => {
                 self.scenario
@@ -173,7 +170,7 @@ impl Execution<'_> {
                 self.add_client(client, Some(program.into_program(&name)))?;
             }
             Control::Java { name, fault } => self.inject_into_java(self.scenario.client_named(&name)?, fault),
-            // `Lab::act` has done it.
+            // `Lab::act` has already stopped the scenario.
             Control::StopScenario => {}
         }
         Ok(())
@@ -183,12 +180,8 @@ impl Execution<'_> {
     fn focus_on(&mut self, topic: &str) {
         let focus = &self.scenario.experiment().focus.topics;
         if !focus.is_empty() && !focus.iter().any(|known| known == topic) {
-            self.scenario
-                .programs
-                .experiment_mut()
-                .focus
-                .topics
-                .push(topic.to_owned());
+            let experiment = self.scenario.programs.experiment_mut();
+            experiment.focus.topics.push(topic.to_owned());
         }
     }
 
@@ -199,6 +192,7 @@ impl Execution<'_> {
         self.scenario
             .cluster
             .add_client(self.scenario.programs.experiment(), &initial, self.event)?;
+
         let experiment = self.scenario.programs.experiment_mut();
         experiment.clients.push(client);
         experiment.programs.extend(program);
@@ -206,6 +200,7 @@ impl Execution<'_> {
         Ok(())
     }
 
+    /// Starts a Java program, as a new client or in place of the program of the client with this name.
     fn run_java(&mut self, name: String, files: Vec<Source>) -> Check {
         let old = self.scenario.experiment().java_program(&name).cloned();
         let program = match old {
@@ -213,15 +208,16 @@ impl Execution<'_> {
             None => JavaProgram::new(files.clone()),
         };
         let program = program.into_program(&name);
+
         let Ok(index) = self.scenario.client_named(&name) else {
             return self.add_client(Client::for_java(&name, &files)?, Some(program));
         };
-        let experiment = self.scenario.programs.experiment_mut();
-        experiment
-            .programs
-            .iter_mut()
-            .filter(|old| old.client == name)
-            .for_each(|old| *old = program.clone());
+
+        for old in &mut self.scenario.programs.experiment_mut().programs {
+            if old.client == name {
+                *old = program.clone();
+            }
+        }
         self.scenario
             .programs
             .start_replacement(index, self.action, self.orders);
@@ -231,26 +227,21 @@ impl Execution<'_> {
     fn inject_into_java(&mut self, owner: usize, fault: JavaFault) {
         let Scenario { programs, cluster, .. } = self.scenario;
         programs.inject(owner, fault);
-        let of_client = match fault {
+
+        let fault_on = match fault {
             JavaFault::Pause => Fault::Stop,
             JavaFault::Resume => Fault::Continue,
             JavaFault::Throw | JavaFault::ThrowOnce | JavaFault::Jitter | JavaFault::AutoCommit => return,
         };
         for client in programs.clients_of(owner).filter(|client| !programs.is_down(*client)) {
-            cluster.inject(of_client(cluster.clients()[client]), self.event);
+            cluster.inject(fault_on(cluster.clients()[client]), self.event);
         }
     }
 
-    /// The new program has the same steps, so it continues where the old one was.
+    /// Replaces a share consumer's program. The new one has the same steps, so it continues where the old one was.
     fn set_acknowledgement(&mut self, name: &str, acknowledgement: Acknowledgement) -> Check {
-        for program in self
-            .scenario
-            .programs
-            .experiment_mut()
-            .programs
-            .iter_mut()
-            .filter(|program| program.client == name)
-        {
+        let programs = &mut self.scenario.programs.experiment_mut().programs;
+        for program in programs.iter_mut().filter(|program| program.client == name) {
             let topics = program.topics();
             *program = consumer_program(name, ClientKind::ShareConsumer, &topics, &acknowledgement.source(&topics))?;
         }
@@ -270,6 +261,7 @@ impl Execution<'_> {
             let client = Client { name: ADMIN.to_owned(), kind: ClientKind::Admin, config: BTreeMap::new() };
             self.add_client(client, None)?;
         }
+
         self.scenario
             .programs
             .enqueue(admin, self.action, Command::Admin(command));
@@ -285,11 +277,21 @@ impl Execution<'_> {
         if let Target::Client { name } = target {
             return self.configure_client(Setting { client: name, key, value });
         }
+
         for node in &mut self.scenario.programs.experiment_mut().cluster.nodes {
             if target.includes_node(node.id) {
                 node.config.insert(key.clone(), value.clone());
                 self.scenario.cluster.mark_reconfigured(node.id);
             }
+        }
+        Ok(())
+    }
+
+    fn configure_group(&mut self, group: &str, settings: Vec<(String, String)>) -> Check {
+        // Each setting gets its own request, so that a refused value does not undo the others.
+        for (key, value) in settings {
+            let resource = ConfigResource::Group(group.to_owned());
+            self.administer(AdminCommand::AlterConfigs { resource, changes: vec![(key, Some(value))] })?;
         }
         Ok(())
     }
@@ -301,14 +303,14 @@ impl Execution<'_> {
         let before = self.scenario.config_of(client);
         self.scenario
             .set(self.scenario.cluster.world.now(), &setting, Some(self.event));
+
         // The standard consumer program follows enable.auto.commit.
-        let Some(at) = experiment
+        let position = experiment
             .programs
             .iter()
-            .position(|program| program.client == client.name)
-        else {
-            return Ok(());
-        };
+            .position(|program| program.client == client.name);
+        let Some(at) = position else { return Ok(()) };
+
         let program = &experiment.programs[at];
         let config = self.scenario.config_of(client);
         let topics = program.topics();

@@ -11,7 +11,7 @@ use crate::ordered::{BTreeMap, BTreeSet};
 use crate::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs};
 use crate::sim::{Change, Fault, ProcessId, Stepped, Trap};
 
-/// The token of the programs' wake-ups. That of a fault's start is 1 + its index.
+/// The token of the programs' wake-ups. The token of a fault's start is 1 + the fault's index.
 const PROGRAMS: u64 = 0;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -35,8 +35,8 @@ pub(super) struct Driver {
     wakes: BTreeSet<Instant>,
     /// The `Restart` call of each client that is starting.
     restarting: BTreeMap<usize, CallId>,
-    /// Once the scenario is stopped: how many clients it had. The calls of their programs' lines are dropped, and so are the
-    /// experiment's faults.
+    /// How many clients the scenario had when it was stopped. From then on, the calls from those clients' program lines
+    /// are dropped, and so are the experiment's faults.
     stopped_clients: Option<usize>,
 }
 
@@ -46,8 +46,8 @@ impl Driver {
         let mut traps = Vec::new();
         for (index, fault) in programs.experiment().faults.iter().enumerate() {
             let FaultKind::Frame(fault) = &fault.what else { continue };
-            let client = programs.process_of(&fault.client, cluster.process_ids());
-            let (Some(client), Some(server)) = (client, cluster.servers().get(&fault.node).copied()) else { continue };
+            let Some(client) = programs.process_of(&fault.client, cluster.process_ids()) else { continue };
+            let Some(&server) = cluster.servers().get(&fault.node) else { continue };
             cluster.world.set_trap(Trap {
                 client,
                 server,
@@ -58,6 +58,7 @@ impl Driver {
             });
             traps.push(index);
         }
+
         Driver {
             traps,
             phase: Phase::Servers(cluster.servers().len()),
@@ -98,6 +99,7 @@ impl Driver {
                 scenario.programs.reply(at, client, *call, reply, orders);
             }
         }
+
         match change {
             Some(Change::Fault(fault)) => self.on_fault(scenario, at, fault),
             Some(Change::Exited { process, .. }) => {
@@ -134,6 +136,7 @@ impl Driver {
         if matches!(change, Some(Change::Fault(_) | Change::Serving(_) | Change::Exited { .. })) {
             scenario.programs.tick(at, &mut orders);
         }
+
         self.schedule_faults(scenario, Some(event), |programs, ids| programs.due_fault_steps(at, ids));
         self.submit(scenario, orders, event);
     }
@@ -142,21 +145,27 @@ impl Driver {
         if let Some(node) = scenario.cluster.node_of(process) {
             scenario.programs.on_node_serving(at, node);
         }
-        if let Phase::Servers(missing) = self.phase {
+
+        let Phase::Servers(missing) = self.phase else { return };
+        if missing != 1 {
             self.phase = Phase::Servers(missing - 1);
-            let clients = scenario.cluster.clients().iter().enumerate();
-            let clients = clients.filter(|(client, _)| !scenario.programs.is_started_by_program(*client));
-            let clients: Vec<ProcessId> = clients.map(|(_, process)| *process).collect();
-            if missing == 1 && clients.is_empty() {
-                self.phase = Phase::WarmUp;
-                scenario.programs.warm_up(&mut Vec::new());
-            } else if missing == 1 {
-                self.phase = Phase::Clients(clients.len());
-                for process in clients {
-                    let start = Fault::Start { process, boot: Duration::ZERO };
-                    scenario.cluster.world.fault(at, start, Some(event.into()));
-                }
-            }
+            return;
+        }
+
+        // The last node serves, so the clients can start. A Java program starts its clients itself.
+        let clients = scenario.cluster.clients().iter().enumerate();
+        let clients = clients.filter(|(client, _)| !scenario.programs.is_started_by_program(*client));
+        let clients: Vec<ProcessId> = clients.map(|(_, process)| *process).collect();
+        if clients.is_empty() {
+            self.phase = Phase::WarmUp;
+            scenario.programs.warm_up(&mut Vec::new());
+            return;
+        }
+
+        self.phase = Phase::Clients(clients.len());
+        for process in clients {
+            let start = Fault::Start { process, boot: Duration::ZERO };
+            scenario.cluster.world.fault(at, start, Some(event.into()));
         }
     }
 
@@ -168,6 +177,7 @@ impl Driver {
                 .programs
                 .reply(scenario.cluster.world.now(), client, call, &Reply::Done, orders);
         }
+
         if let Phase::Clients(missing) = self.phase
             && scenario.cluster.clients().contains(&process)
         {
@@ -195,6 +205,7 @@ impl Driver {
         if self.stopped_clients.is_some() {
             return;
         }
+
         let ids = scenario.cluster.process_ids();
         for FaultStep { index, at, kind } in steps(&mut scenario.programs, ids) {
             match kind {
@@ -216,13 +227,15 @@ impl Driver {
                 .cluster
                 .reload_node_config(scenario.programs.experiment(), process);
         }
-        if let Some(node) = fault
-            .process()
-            .filter(|_| fault.is_crash())
-            .and_then(|process| scenario.cluster.node_of(process))
+
+        if fault.is_crash()
+            && let Some(process) = fault.process()
+            && let Some(node) = scenario.cluster.node_of(process)
         {
             scenario.programs.on_node_stopped(at, node);
         }
+
+        // Find the experiment's fault that this one carries out, if there is one.
         let index = match fault {
             Fault::Frame { write, .. } => scenario
                 .cluster
@@ -254,6 +267,7 @@ impl Driver {
                 None => self.deliver(scenario, order, event),
             }
         }
+
         if let Some(at) = scenario.programs.next_timeout()
             && self.wakes.first().is_none_or(|first| at < *first)
         {
@@ -284,16 +298,15 @@ impl Driver {
 
     /// Gives a client that is about to boot again its current settings.
     fn reconfigure(&self, scenario: &mut Scenario, process: ProcessId) {
-        let Some(index) = scenario
-            .cluster
-            .client_of(process)
-            .filter(|index| self.restarting.contains_key(index))
-        else {
+        let Some(index) = scenario.cluster.client_of(process) else { return };
+        if !self.restarting.contains_key(&index) {
             return;
-        };
+        }
+
         let Some(client) = scenario.experiment().clients.get(index).cloned() else { return };
         scenario.apply_deferred_settings(&client.name);
         let client = Client { config: scenario.config_of(&client), ..client };
+
         match Member::for_client(scenario.experiment(), &client) {
             Ok(member) => {
                 scenario

@@ -12,9 +12,9 @@ use crate::sim::{Change, Fault, ProcessId, ProcessSpec, Stepped, Trace};
 #[derive(Clone, Default)]
 pub(super) struct HostInputs {
     advertised: BTreeMap<i32, Address>,
-    /// The host's own.
+    /// The processes of the host's own clients.
     clients: Vec<ProcessId>,
-    /// Only in a replay.
+    /// The position in the journal, which only a replay has.
     cursor: Option<Box<Cursor>>,
     has_diverged: bool,
 }
@@ -46,14 +46,22 @@ impl HostInputs {
             let Some(cursor) = &mut self.cursor else {
                 return cluster.world.step_until(limit, trace);
             };
-            let executed = cursor.peek().filter(|_| !self.has_diverged)?.executed;
+            let executed = cursor.peek()?.executed;
+            if self.has_diverged {
+                return None;
+            }
+
+            // The world runs up to the position at which the host applied the next entry.
             let stepped = cluster.world.step_within(limit, executed, trace);
             if stepped.is_some() || cluster.world.executed() < executed {
                 return stepped;
             }
+
             let entry = cursor.take()?;
             match entry.kind {
-                EntryKind::Input(input) => _ = self.apply(scenario, controls, entry.at, input),
+                EntryKind::Input(input) => {
+                    self.apply(scenario, controls, entry.at, input);
+                }
                 EntryKind::Status { trace_hash, .. } => {
                     self.has_diverged = trace_hash != cluster.world.trace_hash().value()
                 }
@@ -61,7 +69,7 @@ impl HostInputs {
         }
     }
 
-    /// The host has checked the input.
+    /// Applies an input that the host has already checked.
     pub fn apply(
         &mut self,
         scenario: &mut Scenario,
@@ -93,11 +101,9 @@ impl HostInputs {
             HostInput::Control(json) => controls.queue(cluster, at, serde_json::from_str(&json).ok()?),
             HostInput::Advertise(addresses) => {
                 self.advertised = addresses;
-                cluster
-                    .servers()
-                    .clone()
-                    .into_values()
-                    .for_each(|process| self.advertise_at(cluster, process));
+                for process in cluster.servers().clone().into_values() {
+                    self.advertise_at(cluster, process);
+                }
             }
             HostInput::AddGateway(client_id) => {
                 let member = Member::gateway(Gateway::new(client_id, self.cursor.is_none()));
@@ -127,16 +133,16 @@ impl HostInputs {
         }
     }
 
+    /// Reacts to an event: gives a broker that begins to serve its advertised addresses, and injects the faults that
+    /// the gateways' requests have matched.
     pub fn follow_gateways(&self, cluster: &mut SimulatedCluster, stepped: &Stepped) {
         if let Some(Change::Serving(process)) = stepped.change {
             self.advertise_at(cluster, process);
         }
+
         for (process, ..) in &stepped.replies {
-            for request in cluster
-                .gateway_mut(*process)
-                .map(Gateway::take_faults)
-                .unwrap_or_default()
-            {
+            let faulted = cluster.gateway_mut(*process).map(Gateway::take_faults);
+            for request in faulted.unwrap_or_default() {
                 cluster.inject(Fault::Frame { write: request.write, action: request.action.kind }, stepped.event);
                 if !request.action.failing.is_empty()
                     && let Some((broker, conn)) = cluster.world.peer(request.conn)
@@ -151,9 +157,9 @@ impl HostInputs {
 }
 
 fn submit_call(cluster: &mut SimulatedCluster, at: Instant, process: ProcessId, call: CallId, command: Command) {
-    // The limit is a dynamic setting, and any call may lead to an append.
+    // The memory limit is a dynamic setting, and any call may lead to an append.
     cluster.apply_memory_limits();
-    // A process that was just added starts first.
+    // The call comes 1 µs later, so that a process that was just added starts first.
     cluster
         .world
         .command(at + Duration::from_us(1), process, call, command, None);

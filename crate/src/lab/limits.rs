@@ -4,19 +4,19 @@ use super::scenario::Scenario;
 use crate::message::message;
 use crate::runner::Programs;
 
-/// Without latency, a request that is retried at once makes events for ever at one instant.
+/// The most events of a run. Without latency, a request that is retried at once makes events for ever at one instant.
 const EVENTS_MAX: u64 = 50_000_000;
 
 const DISK_BYTES_MAX: u64 = 1 << 30;
 const FILES_MAX: usize = 500_000;
 
-/// Measuring the disks visits every file.
+/// The number of events between two checks, because measuring the disks visits every file.
 const MEASURE_DISKS_EVERY: u64 = 4096;
 
-/// For a run whose events are kept: in the page, and for `steplog trace`.
+/// The limit of a run whose events are kept: in the page, and for `steplog trace`.
 const HISTORY_BYTES_MAX: usize = 1 << 30;
 
-/// Called after each event.
+/// Stops the run if it has exceeded a limit. Call this after each event.
 pub(super) fn enforce(Scenario { cluster, programs, .. }: &mut Scenario) {
     programs.enforce_limits();
     let events = cluster.world.next_ordinal();

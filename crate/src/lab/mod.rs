@@ -73,9 +73,9 @@ pub struct Lab {
     driver: Driver,
     controls: Controls,
     console: Console,
-    /// Empty unless the scenario is hosted.
+    /// The inputs of a host. They are empty unless the scenario is hosted.
     host: HostInputs,
-    /// Set if the nodes are native processes.
+    /// The link to the nodes, if they are native processes.
     real: Option<RealNodes>,
 }
 
@@ -121,7 +121,7 @@ impl Lab {
         Lab::with_world(programs, WorldSetup { link, ..WorldSetup::seeded(seed) }, ProcessSpec::named)
     }
 
-    /// `server_spec` describes the process with a node's host name.
+    /// Creates a lab in a world of the caller's choice. `server_spec` describes a node's process, given its host name.
     pub(crate) fn with_world(
         programs: Programs,
         setup: WorldSetup,
@@ -151,15 +151,14 @@ impl Lab {
         if self.driver.is_warm() {
             return Ok(false);
         }
+
         let programs = self.programs();
-        if let Some((failure, what)) = programs
-            .measures()
-            .failures
-            .first()
-            .zip(programs.failure_messages().first())
+        if let Some(failure) = programs.measures().failures.first()
+            && let Some(what) = programs.failure_messages().first()
         {
             return Err(Message::verbatim(&failure.client).with_detail(what));
         }
+
         if !self.step_until(Instant::ZERO + WARM_UP_MAX, trace) {
             return Err(self.driver.missing_after(WARM_UP_MAX.as_ms() / 1000));
         }
@@ -182,17 +181,17 @@ impl Lab {
         self.seed
     }
 
-    /// Node id → its process.
+    /// Each node's process, by node id.
     pub fn servers(&self) -> &BTreeMap<i32, ProcessId> {
         self.scenario.cluster.servers()
     }
 
-    /// Parallel to [`Experiment::clients`].
+    /// Each client's process, in the order of [`Experiment::clients`].
     pub fn clients(&self) -> &[ProcessId] {
         self.scenario.cluster.clients()
     }
 
-    /// t = 0; `None` during the warm-up.
+    /// The instant of t = 0, or `None` during the warm-up.
     pub fn begun(&self) -> Option<Instant> {
         self.scenario.programs.begun()
     }
@@ -202,7 +201,7 @@ impl Lab {
         self.scenario.config_of(client)
     }
 
-    /// `None` unless the client is a consumer.
+    /// The state of a consumer. Other clients have none.
     pub(crate) fn consumer_state(&self, client: usize) -> Option<ConsumerState> {
         self.running_client(client)?.consumer_state()
     }
@@ -257,16 +256,19 @@ impl Lab {
             .host
             .step_world(&mut self.scenario, &mut self.controls, limit, trace)?;
         self.scenario.programs.clear_notes();
+
         if let Some(real) = &mut self.real {
             real.follow(&mut self.scenario, &stepped);
         }
         self.console.follow(&mut self.scenario, &stepped);
+
         if self.is_hosted() {
             self.host.follow_gateways(&mut self.scenario.cluster, &stepped);
         }
         if !stepped.replies.is_empty() && self.may_forget_records() {
             self.scenario.programs.forget_old_records();
         }
+
         let mut orders = Vec::new();
         self.driver.on_event(&mut self.scenario, &stepped, &mut orders);
         if matches!(stepped.change, Some(Change::Woke(CONTROL_TOKEN))) {
@@ -277,7 +279,8 @@ impl Lab {
         Some(stepped)
     }
 
-    /// Facts are evaluated when the programs end, and need whole lists. After a reader's control they are not checked.
+    /// Whether the programs may discard old records. Facts are evaluated when the programs end, and need whole lists
+    /// until then. After a reader's control, the facts are not checked.
     fn may_forget_records(&self) -> bool {
         let has_open_facts = || !self.experiment().facts.is_empty() && !self.programs().ended();
         self.controls.has_executed_any() || (self.programs().has_endless_loop() && !has_open_facts())
@@ -392,7 +395,7 @@ impl Lab {
 
     // --- a host and its real clients ---
 
-    /// Accepts a host's inputs. With a journal, it takes them from there, starting at this byte.
+    /// Makes the lab accept a host's inputs. A replay takes them from a journal, starting at the given byte.
     pub(crate) fn hosted(mut self, journal: Option<(SharedJournal, usize)>) -> Lab {
         self.scenario.is_hosted = true;
         self.host = HostInputs::new(journal);
@@ -403,7 +406,7 @@ impl Lab {
         self.scenario.is_hosted
     }
 
-    /// For a host that does not record.
+    /// Stops computing the trace hash, which a host that does not record has no use for.
     pub(crate) fn skip_hashing(&mut self) {
         self.scenario.cluster.world.skip_hashing();
     }
@@ -413,7 +416,7 @@ impl Lab {
         self.host.has_diverged()
     }
 
-    /// The host has checked the input.
+    /// Applies an input that the host has already checked.
     pub(crate) fn apply_input(&mut self, at: Instant, input: HostInput) -> Option<()> {
         self.host.apply(&mut self.scenario, &mut self.controls, at, input)
     }
@@ -431,12 +434,13 @@ impl Lab {
         self.scenario.cluster.frame_observer(process)
     }
 
-    /// The call of the [`HostInput::Wake`] that has this token. A hosted experiment has no faults, which use the same.
+    /// The call of the [`HostInput::Wake`] that has this token. Faults use the same tokens, but a hosted experiment has
+    /// none.
     pub(crate) fn woken_call(&self, token: u64) -> Option<CallId> {
-        token
-            .checked_sub(1)
-            .filter(|_| self.is_hosted() && token != CONTROL_TOKEN)
-            .map(CallId)
+        if !self.is_hosted() || token == CONTROL_TOKEN {
+            return None;
+        }
+        token.checked_sub(1).map(CallId)
     }
 
     pub(crate) fn real_client(&self, process: ProcessId, client: usize) -> Option<&RealClient> {

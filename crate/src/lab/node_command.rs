@@ -19,7 +19,7 @@ impl NodeCommand {
         }
     }
 
-    /// Why it does not apply to a node in this state. `node` is its name, such as `node 1`.
+    /// Why the command does not apply to a node in this state. `node` is the node's name, such as `node 1`.
     pub(crate) fn obstacle(
         self,
         node: &Message,
@@ -27,25 +27,29 @@ impl NodeCommand {
         is_shutting_down: bool,
         is_isolated: bool,
     ) -> Option<Message> {
-        Some(match (self, state) {
-            (NodeCommand::Isolate, _) if is_isolated => message!("node-is-isolated", node),
-            (NodeCommand::Reconnect, _) if !is_isolated => message!("node-is-not-isolated", node),
-            (NodeCommand::Isolate | NodeCommand::Reconnect, _) | (NodeCommand::Start, ProcessState::Down) => {
-                return None;
-            }
-            (_, ProcessState::Down) => message!("node-is-down", node),
-            (NodeCommand::Kill | NodeCommand::CutPower, _) | (NodeCommand::Resume, ProcessState::Stopped) => {
-                return None;
-            }
-            (_, ProcessState::Stopped) => message!("node-is-paused", node),
-            (_, ProcessState::Booting) => message!("node-is-starting", node),
-            (NodeCommand::Resume, _) => message!("node-is-not-paused", node),
+        match (self, state) {
+            // The network can be cut and repaired in any state.
+            (NodeCommand::Isolate, _) if is_isolated => Some(message!("node-is-isolated", node)),
+            (NodeCommand::Reconnect, _) if !is_isolated => Some(message!("node-is-not-isolated", node)),
+            (NodeCommand::Isolate | NodeCommand::Reconnect, _) => None,
+
+            // A node that is down can only be started. Any other can crash.
+            (NodeCommand::Start, ProcessState::Down) => None,
+            (_, ProcessState::Down) => Some(message!("node-is-down", node)),
+            (NodeCommand::Kill | NodeCommand::CutPower, _) => None,
+
+            (NodeCommand::Resume, ProcessState::Stopped) => None,
+            (_, ProcessState::Stopped) => Some(message!("node-is-paused", node)),
+            (_, ProcessState::Booting) => Some(message!("node-is-starting", node)),
+
+            // From here on, the node is running.
+            (NodeCommand::Resume, _) => Some(message!("node-is-not-paused", node)),
             (NodeCommand::Start | NodeCommand::ShutDown, _) if is_shutting_down => {
-                message!("node-is-shutting-down", node)
+                Some(message!("node-is-shutting-down", node))
             }
-            (NodeCommand::Start, _) => message!("node-is-running", node),
-            (NodeCommand::Pause | NodeCommand::ShutDown, _) => return None,
-        })
+            (NodeCommand::Start, _) => Some(message!("node-is-running", node)),
+            (NodeCommand::Pause | NodeCommand::ShutDown, _) => None,
+        }
     }
 
     /// The faults to inject. `all` are the processes of the world. Updates the set of `isolated` ones.
@@ -61,6 +65,7 @@ impl NodeCommand {
             Verb::Heal => isolated.remove(&process),
             _ => return Vec::from_iter(verb.on_process(process)),
         };
+
         // The link to another isolated node is cut already, and stays so.
         let links = all
             .filter(|other| *other != process && !isolated.contains(other))

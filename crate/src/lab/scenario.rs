@@ -12,14 +12,13 @@ use crate::experiment::{
     Target,
 };
 use crate::message::{Argument, message};
-use crate::metadata::MetadataImage;
 use crate::node::{CallId, Causes, Command, ConfigResource, Duration, EventId, Instant};
 use crate::ordered::BTreeMap;
 use crate::runner::Programs;
 use crate::script::program::JavaProgram;
 use crate::sim::{ProcessId, ProcessState};
 
-/// A client reads these only when it starts.
+/// The keys that a client reads only when it starts.
 const START_KEYS: [&str; 4] = ["group.id", "group.instance.id", "group.protocol", "transactional.id"];
 
 /// A change of a client's configuration during a run.
@@ -45,13 +44,13 @@ pub struct TopicSummary {
 #[derive(Clone)]
 pub(super) struct Scenario {
     pub cluster: SimulatedCluster,
-    /// They hold the experiment, with the nodes and clients that the reader has added.
+    /// The programs hold the experiment, with the nodes and clients that the reader has added.
     pub programs: Programs,
     /// Whether it is an embedded cluster or its replay.
     pub is_hosted: bool,
     /// The reader's settings, oldest first.
     settings: Arc<Vec<Setting>>,
-    /// Those of [`START_KEYS`], until their client starts again.
+    /// The reader's settings of [`START_KEYS`], which wait until their client starts again.
     deferred: Vec<Setting>,
 }
 
@@ -76,6 +75,7 @@ impl Scenario {
         if self.is_hosted {
             return Err(message!("control-hosted-broker"));
         }
+
         let experiment = self.experiment();
         let highest = self.cluster.servers().keys().next_back().copied().unwrap_or(0);
         let id = highest
@@ -90,7 +90,7 @@ impl Scenario {
         Ok(ServerNode { id, roles: vec![Role::Broker], config })
     }
 
-    /// Returns its id.
+    /// Adds and starts a broker, and returns its id.
     pub fn start_next_broker(&mut self, event: EventId) -> Check<i32> {
         // These defaults depend on the number of brokers, and must stay the same on all nodes.
         let brokers = self.experiment().brokers().count();
@@ -101,8 +101,10 @@ impl Scenario {
                     .or_insert_with(|| brokers.clamp(1, most).to_string());
             }
         }
+
         let node = self.next_broker()?;
         self.cluster.start_node(self.programs.experiment(), &node, event)?;
+
         let id = node.id;
         let experiment = self.programs.experiment_mut();
         if !experiment.focus.nodes.is_empty() {
@@ -116,34 +118,34 @@ impl Scenario {
     pub fn add_created_clients(&mut self, event: EventId) {
         while let Some(client) = self.programs.experiment().clients.get(self.cluster.clients().len()) {
             if let Err(why) = self.cluster.add_client(self.programs.experiment(), client, event) {
-                return self.programs.stop(why);
+                self.programs.stop(why);
+                return;
             }
         }
     }
 
     /// The user topics by name, then those that are being created.
     pub fn topics(&self) -> Vec<TopicSummary> {
-        let existing = self
-            .cluster
-            .metadata()
-            .into_iter()
-            .flat_map(MetadataImage::topics_by_name)
-            .map(|topic| TopicSummary {
-                name: topic.name.clone(),
-                partitions: topic.partitions.len() as i32,
-                replication_factor: topic
-                    .partitions
-                    .values()
-                    .next()
-                    .map_or(0, |first| first.replicas.len() as i16),
-            });
-        let real = self
+        let mut topics = Vec::new();
+        if let Some(metadata) = self.cluster.metadata() {
+            for topic in metadata.topics_by_name() {
+                let first = topic.partitions.values().next();
+                topics.push(TopicSummary {
+                    name: topic.name.clone(),
+                    partitions: topic.partitions.len() as i32,
+                    replication_factor: first.map_or(0, |first| first.replicas.len() as i16),
+                });
+            }
+        }
+        if let Some(relay) = self
             .cluster
             .running_relays()
-            .map(|relay| &relay.status.topics)
-            .find(|topics| !topics.is_empty());
-        let existing = existing.chain(real.cloned().unwrap_or_default());
-        let mut topics: Vec<TopicSummary> = existing.filter(|topic| !topic.name.starts_with("__")).collect();
+            .find(|relay| !relay.status.topics.is_empty())
+        {
+            topics.extend_from_slice(&relay.status.topics);
+        }
+        topics.retain(|topic| !topic.name.starts_with("__"));
+
         for new in self.programs.pending_topics() {
             if topics.iter().all(|topic| topic.name != new.name) {
                 let partitions = new.partitions;
@@ -168,7 +170,7 @@ impl Scenario {
         index.ok_or_else(|| message!("no-such-client", name).suggesting(name, names().filter(|known| *known != ADMIN)))
     }
 
-    /// Only its program may call a Java program's client.
+    /// Fails for a Java program's client, which only its program may call.
     pub fn check_not_java(&self, name: &str) -> Check {
         let is_java = self
             .client_named(name)
@@ -187,11 +189,12 @@ impl Scenario {
         Ok((client, JavaProgram { producer: None, ..program.clone() }))
     }
 
-    /// `None` unless the client runs the program of an added share consumer.
+    /// How an added share consumer acknowledges its records. It is `None` if the client runs any other program.
     pub fn acknowledgement_of(&self, name: &str) -> Option<Acknowledgement> {
-        self.experiment()
-            .client(name)
-            .filter(|client| client.kind == ClientKind::ShareConsumer)?;
+        if self.experiment().client(name)?.kind != ClientKind::ShareConsumer {
+            return None;
+        }
+
         let program = self.experiment().program_of(name)?;
         let topics = program.topics();
         Acknowledgement::ALL
@@ -202,16 +205,19 @@ impl Scenario {
 
     /// Where the cluster stores this key. `None` if a node reads it only when it starts.
     pub fn dynamic_resource(&self, target: &Target, key: &str) -> Option<ConfigResource> {
-        let key = BROKER_KEYS.find(key).filter(|key| key.is_dynamic());
+        let dynamic_key = BROKER_KEYS.find(key).filter(|key| key.is_dynamic());
         match target {
             Target::Client { .. } => None,
             Target::Topic { name } => Some(ConfigResource::Topic(name.clone())),
-            Target::Brokers => (!key?.is_per_broker()).then_some(ConfigResource::ClusterDefault),
+            Target::Brokers => {
+                let is_cluster_wide = dynamic_key.is_some_and(|key| !key.is_per_broker());
+                is_cluster_wide.then_some(ConfigResource::ClusterDefault)
+            }
             // Only the broker itself accepts the request.
             Target::Node { id } => {
                 let is_up = self.cluster.world.state(*self.cluster.servers().get(id)?) != ProcessState::Down;
                 let is_broker = self.experiment().brokers().any(|node| node.id == *id);
-                (key.is_some() && is_up && is_broker).then_some(ConfigResource::Broker(*id))
+                (dynamic_key.is_some() && is_up && is_broker).then_some(ConfigResource::Broker(*id))
             }
         }
     }
@@ -227,31 +233,24 @@ impl Scenario {
 
     /// Checks a setting of a Java program's client, together with those that the program is known to give it.
     pub fn check_java_setting(&self, Setting { client: name, key, value }: &Setting) -> Result<(), InvalidConfig> {
-        // Only the program can load a plugin.
-        let names_class = |key: &str| {
-            ["serializer", ".class", ".classes"]
-                .iter()
-                .any(|suffix| key.ends_with(suffix))
-        };
-        let index = self
-            .client_named(name)
-            .ok()
-            .filter(|index| self.programs.is_started_by_program(*index));
-        let client = index
-            .filter(|_| !names_class(key))
-            .and_then(|index| self.programs.client_to_start(index));
-        let Some(mut client) = client else { return Ok(()) };
+        let Ok(index) = self.client_named(name) else { return Ok(()) };
+        if !self.programs.is_started_by_program(index) || names_plugin(key) {
+            return Ok(());
+        }
+        let Some(mut client) = self.programs.client_to_start(index) else { return Ok(()) };
+
         // A declared `config` may be for several clients, and may leave the group to the code.
         let known = client.kind.known_keys();
         client
             .config
-            .retain(|key, _| !names_class(key) && known.iter().any(|known| known.name == key));
+            .retain(|key, _| !names_plugin(key) && known.iter().any(|known| known.name == key));
         if client.kind.is_consumer() {
             client
                 .config
                 .entry("group.id".to_owned())
                 .or_insert_with(|| name.clone());
         }
+
         client.config.insert(key.clone(), value.clone());
         self.experiment().simulated_client_config(&client).map(drop)
     }
@@ -260,21 +259,22 @@ impl Scenario {
     pub fn config_with(&self, setting: &Setting) -> Result<(ProcessId, BTreeMap<String, String>), InvalidConfig> {
         let bad = |why| InvalidConfig::new(&setting.client, why);
         // Until its program creates it, a client's process is a placeholder that accepts anything.
-        if self
-            .client_named(&setting.client)
-            .is_ok_and(|index| !self.programs.has_been_created(index))
+        if let Ok(index) = self.client_named(&setting.client)
+            && !self.programs.has_been_created(index)
         {
             self.check_java_setting(setting)?;
         }
-        let clients = self.experiment().clients.iter().zip(self.cluster.clients());
+
+        let mut clients = self.experiment().clients.iter().zip(self.cluster.clients());
         let (client, process) = clients
-            .into_iter()
             .find(|(client, _)| client.name == setting.client)
             .ok_or_else(|| bad(message!("control-unknown-client")))?;
+
         let mut keys = self.config_of(client);
         keys.extend(pairs_of(&self.deferred, client));
         keys.insert("bootstrap.servers".to_owned(), self.experiment().simulated_bootstrap());
         keys.insert(setting.key.clone(), setting.value.clone());
+
         if let Some(Member::Client(process)) = self.cluster.world.machine(*process) {
             process.accepts(&keys).map_err(|error| bad(error.to_message()))?;
         }
@@ -287,13 +287,14 @@ impl Scenario {
         self.cluster
             .world
             .command(at, process, CallId::NONE, command, because.map(Causes::from));
+
         let is_deferred = START_KEYS.contains(&setting.key.as_str());
         let settings = if is_deferred { &mut self.deferred } else { Arc::make_mut(&mut self.settings) };
         settings.retain(|old| old.client != setting.client || old.key != setting.key);
         settings.push(setting.clone());
     }
 
-    /// The client is about to start.
+    /// Applies the settings that a client reads only when it starts. Call this when it is about to start.
     pub fn apply_deferred_settings(&mut self, client: &str) {
         for setting in self.deferred.extract_if(.., |setting| setting.client == client) {
             Arc::make_mut(&mut self.settings).push(setting);
@@ -301,7 +302,15 @@ impl Scenario {
     }
 }
 
+/// Whether the key's value is a class. Only the program can load it, so it cannot be checked beforehand.
+fn names_plugin(key: &str) -> bool {
+    ["serializer", ".class", ".classes"]
+        .iter()
+        .any(|suffix| key.ends_with(suffix))
+}
+
+/// The keys and values of the settings for this client.
 fn pairs_of(settings: &[Setting], client: &Client) -> impl Iterator<Item = (String, String)> {
-    let own = settings.iter().filter(|setting| setting.client == client.name);
-    own.map(|setting| (setting.key.clone(), setting.value.clone()))
+    let of_client = settings.iter().filter(|setting| setting.client == client.name);
+    of_client.map(|setting| (setting.key.clone(), setting.value.clone()))
 }

@@ -15,7 +15,7 @@ impl Session {
         Ok(self.run()?.snapshot().record_table(query))
     }
 
-    /// `None` unless the leader's log has it.
+    /// The record at this offset, or `None` unless the leader's log has it.
     pub(crate) fn record_row(
         &self,
         partition: &TopicPartition,

@@ -15,8 +15,10 @@ use crate::ordered::BTreeMap;
 use crate::sim::{FrameAction, WriteId};
 use crate::view::scene::Outcome;
 
-/// Beyond this the oldest branch is discarded, except for the first, the previous and the newest scripted one.
+/// The most branches. Beyond it the oldest is discarded, except for the first, the previous and the newest scripted one.
 const BRANCHES_MAX: usize = 20;
+
+const US_PER_HOUR: i64 = 3_600_000_000;
 
 pub(super) struct Branch {
     pub id: u32,
@@ -35,9 +37,9 @@ pub struct BranchInfo {
     pub previous: bool,
     #[cfg_attr(target_arch = "wasm32", tsify(type = "Record<string, string>"))]
     pub knobs: BTreeMap<String, String>,
-    /// Without the knobs.
+    /// The reader's actions, without the knobs.
     pub actions: Vec<UserAction>,
-    /// Once it has been computed.
+    /// How the branch ends, once that has been computed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outcome: Option<Outcome>,
 }
@@ -48,7 +50,7 @@ pub(super) fn check_limits(earlier_actions: usize, us: i64) -> Result<(), Contro
         return Err(message!("session-too-many-actions", limit = JOURNAL_MAX).into());
     }
     if us > ACTION_US_MAX {
-        let hours = ACTION_US_MAX / 3_600_000_000;
+        let hours = ACTION_US_MAX / US_PER_HOUR;
         return Err(message!("session-action-too-late", hours).into());
     }
     Ok(())
@@ -61,10 +63,12 @@ impl Session {
         let journal = &mut self.branches[self.current].journal;
         let was_scripted = journal.is_scripted();
         journal.timed = taken.into_iter().map(Placement::Named).collect();
+
         if self.link_error.is_none() {
             let reason = self.unapplied.first().map(|text| self.rejection_reason(text));
             self.link_error = reason.map(|reason| (reason.clone(), reason.to_string()));
         }
+
         let journal = self.journal();
         if journal.is_scripted() && !was_scripted {
             // No action applied, so the run is replayed with its narration.
@@ -101,6 +105,7 @@ impl Session {
         if !action.is_from_start() {
             check_limits(self.journal().timed.len(), self.run()?.at())?;
         }
+
         let intervention = match action {
             UserAction::Knob { name, value } => {
                 return self.show(self.journal().with_knob(&self.lesson, name, value)?);
@@ -133,21 +138,26 @@ impl Session {
                 Intervention::Control(control)
             }
         };
+
+        self.intervene(intervention)
+    }
+
+    /// Takes an action at the position, and records it in the current branch or in a new one.
+    fn intervene(&mut self, intervention: Intervention) -> Result<(), Localized<SessionError>> {
         let run = self.run()?;
         let is_live = run.is_live() || matches!(intervention, Intervention::Control(_));
         let us = run.at();
         let is_newest = is_live && run.ordinal() >= run.story().next_ordinal();
-        let timed: Vec<Placement> = self
-            .replay
-            .act(intervention)
-            .into_iter()
-            .map(Placement::Named)
-            .collect();
-        if is_newest && timed.len() > self.journal().timed.len() && !self.is_narrated() {
+
+        let entries = self.replay.act(intervention);
+        let timed: Vec<Placement> = entries.into_iter().map(Placement::Named).collect();
+        let extends_branch = is_newest && timed.len() > self.journal().timed.len() && !self.is_narrated();
+        if extends_branch {
             self.rewrite(timed);
         } else {
             self.enter(Journal { timed, ..self.journal().without_timed() });
         }
+
         if is_live {
             self.finish_instant(us)?;
         }
@@ -161,6 +171,7 @@ impl Session {
             .frame_named(&frame)
             .filter(|write| run.at_event(write.ordinal) >= 0);
         let write = write.ok_or(SessionError::UnknownFrame(frame.clone()))?;
+
         let ordinal = run.ordinal();
         if !run.seek_in_flight(write)? {
             run.seek_ordinal(ordinal)?;
@@ -192,15 +203,13 @@ impl Session {
         self.unapplied.clear();
     }
 
-    /// Removes the last action at or before the position, and moves to where it was taken. If later actions depend on it,
-    /// their branch is kept. False if there is none.
+    /// Removes the last action at or before the position, and moves to where it was taken. If later actions depend on
+    /// it, their branch is kept. Returns false if there is no action to undo.
     pub(crate) fn undo_action(&mut self) -> Result<bool, Localized<SessionError>> {
         let mut journal = self.journal().clone();
-        let Some(index) = self.run()?.actions_taken().min(journal.timed.len()).checked_sub(1) else {
-            journal.timed.clear();
-            let is_undone = journal.settings.pop().is_some() || journal.programs.pop().is_some();
-            return if is_undone { self.show(journal).map(|()| true) } else { Ok(false) };
-        };
+        let taken = self.run()?.actions_taken().min(journal.timed.len());
+        let Some(index) = taken.checked_sub(1) else { return self.undo_initial_action() };
+
         let is_last = index + 1 == journal.timed.len();
         journal.timed.truncate(index);
         let is_known = self.branches.iter().any(|branch| branch.journal == journal);
@@ -209,18 +218,33 @@ impl Session {
         if needs_replay || self.replay.remove_action(index)?.is_none() {
             self.replay = Replay::new(&self.lesson, &journal, self.seed)?;
         }
+
         let undone = self.current;
         if is_last && !is_known {
             self.rewrite(journal.timed);
             return Ok(true);
         }
+
         self.enter(journal);
         if is_last && undone > 0 {
             self.branches.remove(undone);
-            self.current = self.current - usize::from(self.current > undone);
+            if self.current > undone {
+                self.current -= 1;
+            }
             self.previous = None;
         }
         Ok(true)
+    }
+
+    /// Undoes the last setting, or else the last edit of a program. Those apply from the start of the run.
+    fn undo_initial_action(&mut self) -> Result<bool, Localized<SessionError>> {
+        let mut journal = self.journal().clone();
+        journal.timed.clear();
+        let is_undone = journal.settings.pop().is_some() || journal.programs.pop().is_some();
+        if is_undone {
+            self.show(journal)?;
+        }
+        Ok(is_undone)
     }
 
     /// Starts to replay a journal, as the current branch.
@@ -238,31 +262,33 @@ impl Session {
         if *self.journal() == journal {
             return;
         }
+
         let previous = self.branches[self.current].id;
         self.previous = Some(previous);
         if let Some(known) = self.branches.iter().position(|branch| branch.journal == journal) {
             self.current = known;
             return;
         }
+
         if self.branches.len() == BRANCHES_MAX {
-            let scripted = self
-                .branches
-                .iter()
-                .rfind(|branch| branch.journal.is_scripted())
-                .map_or(0, |branch| branch.id);
-            let oldest = self
-                .branches
-                .iter()
-                .position(|branch| ![0, previous, scripted].contains(&branch.id));
-            self.branches.remove(oldest.unwrap_or(1));
+            self.discard_oldest_branch(previous);
         }
+
         self.current = self.branches.len();
         self.branches
             .push(Branch { id: self.next_id, journal, outcome: None });
         self.next_id += 1;
     }
 
-    /// Oldest first.
+    /// Discards the oldest branch other than the first, the `previous` and the newest scripted one.
+    fn discard_oldest_branch(&mut self, previous: u32) {
+        let scripted = self.branches.iter().rfind(|branch| branch.journal.is_scripted());
+        let kept = [0, previous, scripted.map_or(0, |branch| branch.id)];
+        let oldest = self.branches.iter().position(|branch| !kept.contains(&branch.id));
+        self.branches.remove(oldest.unwrap_or(1));
+    }
+
+    /// The branches, oldest first.
     pub fn branches(&self) -> Vec<BranchInfo> {
         let info = |(index, branch): (usize, &Branch)| BranchInfo {
             id: branch.id,
@@ -288,6 +314,7 @@ impl Session {
             .iter()
             .position(|branch| branch.id == id)
             .ok_or(SessionError::UnknownBranch(id))?;
+
         self.replay = Replay::new(&self.lesson, &self.branches[index].journal, self.seed)?;
         self.current = index;
         self.translation = None;

@@ -21,7 +21,8 @@ const RECORD_FUNCTIONS: [Observation; 9] = [
     Observation::Sends(SendObservation::Open),
 ];
 
-/// These stay whole while few records are processed, however many are received, as behind a poison record.
+/// The functions that read processed records. They stay complete while few records are processed, however many are
+/// received, as behind a poison record.
 const PROCESSED_FUNCTIONS: [Observation; 2] =
     [Observation::Client(ClientObservation::Processed), Observation::Client(ClientObservation::Repeated)];
 
@@ -36,10 +37,10 @@ pub struct ChallengeView {
     pub hint: Text,
     pub explanation: Text,
     pub state: ChallengeState,
-    /// Why it has failed, if its file says.
+    /// Why the challenge has failed, if its file gives a reason.
     #[serde(skip_serializing_if = "Option::is_none")]
     failure: Option<Text>,
-    /// It fails if the reader acts too late.
+    /// Whether the challenge fails if the reader acts too late.
     pub timed: bool,
     /// The actions of a share link that solves it.
     pub solution: Vec<String>,
@@ -57,11 +58,13 @@ pub enum ChallengeState {
 }
 
 impl Session {
-    /// `None` if the lesson has no challenge.
+    /// The lesson's challenge with its state, or `None` if the lesson has none.
     pub fn challenge(&self) -> Result<Option<ChallengeView>, SessionError> {
         let Some(challenge) = &self.variant().presentation.challenge else { return Ok(None) };
         let run = self.run()?;
         let observer = Observer::new(run.snapshot());
+
+        // A long run discards parts of its history, and a condition that reads those cannot be trusted.
         let is_summarized = observer.history.is_summarized;
         let mut older = observer
             .history
@@ -70,18 +73,21 @@ impl Session {
             .flat_map(|client| client.records.older.values());
         let lacks_processed = older.any(|older| older.processed > 0);
         let lacks_events = run.oldest_history().events > observer.history.first_event;
+
         let is_incomplete = |condition: &Expr| {
             (is_summarized && (condition.uses(&RECORD_LISTS) || condition.calls(&RECORD_FUNCTIONS)))
                 || (lacks_processed && condition.calls(&PROCESSED_FUNCTIONS))
                 || (lacks_events && condition.calls(&EVENT_FUNCTIONS))
                 || observer.snapshot.lab.programs().lacks_items_for(condition)
         };
+
         let is_reached = challenge.goal.evaluate(&observer) == Some(Value::Bool(true));
         let may_hold = |failed: &Expr| match failed.evaluate(&observer) {
             Some(value) => value == Value::Bool(true) || is_incomplete(failed),
             // A function of a whole log has no value once only the log's end is read.
             None => is_summarized && is_reached,
         };
+
         let failure = challenge
             .failures
             .iter()
@@ -97,6 +103,7 @@ impl Session {
         } else {
             ChallengeState::Open
         };
+
         Ok(Some(ChallengeView {
             task: challenge.task.clone(),
             hint: challenge.hint.clone(),

@@ -10,27 +10,37 @@ use crate::tools::ToolKind;
 /// A console producer or consumer that has become a client of the file.
 struct ToolClient {
     name: String,
-    /// For a producer: its topic, and what separates key and value if it reads keys.
-    input: Option<(String, Option<String>)>,
+    /// How a producer reads its input. A consumer has `None`.
+    input: Option<ProducerInput>,
+}
+
+struct ProducerInput {
+    topic: String,
+    /// What separates the key from the value, if the lines have keys.
+    separator: Option<String>,
 }
 
 #[derive(Default)]
 pub(super) struct Consoles {
-    /// By terminal.
+    /// The running tools, by terminal.
     clients: BTreeMap<usize, ToolClient>,
     /// How many of the console's events have been added.
     added: usize,
 }
 
 impl ToolClient {
+    /// The control that sends a line of input. It is `None` for a consumer, and for a line that lacks its key.
     fn send(&self, line: &str) -> Option<Control> {
-        let (topic, separator) = self.input.clone()?;
-        let (key, value) = match separator {
-            Some(separator) => line
-                .split_once(&separator)
-                .map(|(key, value)| (Some(key.to_owned()), value))?,
+        let input = self.input.as_ref()?;
+        let (key, value) = match &input.separator {
+            Some(separator) => {
+                let (key, value) = line.split_once(separator)?;
+                (Some(key.to_owned()), value)
+            }
             None => (None, line),
         };
+
+        let topic = input.topic.clone();
         Some(Control::Send { client: self.name.clone(), topic, key, value: Some(value.to_owned()), partition: None })
     }
 
@@ -56,9 +66,9 @@ impl Export<'_> {
         match kind {
             ConsoleEventKind::AddedBroker => vec![Control::AddBroker],
             ConsoleEventKind::Node { node, command, delay } => {
-                self.faults
-                    .add(*at, *node, *command, *delay)
-                    .unwrap_or_else(|what| self.omit(*at, &what));
+                if let Err(what) = self.faults.add(*at, *node, *command, *delay) {
+                    self.omit(*at, &what);
+                }
                 Vec::new()
             }
             ConsoleEventKind::Input(text) => text
@@ -69,15 +79,17 @@ impl Export<'_> {
             ConsoleEventKind::Started { .. } if self.has_failed(*terminal) => Vec::new(),
             ConsoleEventKind::Started { kind, args, source } => {
                 let arguments = Arguments::new(args);
-                let of_group = self
-                    .translate_group_configs(*at, *kind, &arguments)
-                    .map(|()| Vec::new());
-                of_group
-                    .or_else(|| self.translate_tool(*terminal, *kind, &arguments))
-                    .unwrap_or_else(|| {
-                        self.omit(*at, &format!("$ {source}"));
-                        Vec::new()
-                    })
+                if let Some((group, changes)) = group_config_changes(*kind, &arguments) {
+                    for (key, value) in changes.split(',').filter_map(|change| change.split_once('=')) {
+                        self.configure_group(*at, group, key, value);
+                    }
+                    return Vec::new();
+                }
+
+                self.translate_tool(*terminal, *kind, &arguments).unwrap_or_else(|| {
+                    self.omit(*at, &format!("$ {source}"));
+                    Vec::new()
+                })
             }
         }
     }
@@ -86,29 +98,12 @@ impl Export<'_> {
     fn has_failed(&self, terminal: usize) -> bool {
         let (past, later) = self.lab.console.history().split_at(self.consoles.added);
         let is_later = |event: &ConsoleEvent| past.last().is_some_and(|start| event.at > start.at);
-        let mut own = later.iter().filter(|event| event.terminal == terminal);
-        let next = own.find(|event| matches!(event.kind, ConsoleEventKind::Exited(_)) || is_later(event));
+        let mut in_terminal = later.iter().filter(|event| event.terminal == terminal);
+        let next = in_terminal.find(|event| matches!(event.kind, ConsoleEventKind::Exited(_)) || is_later(event));
         next.is_some_and(|event| matches!(event.kind, ConsoleEventKind::Exited(1)))
     }
 
-    /// `None` unless the command sets keys of a group.
-    fn translate_group_configs(&mut self, at: Duration, kind: ToolKind, arguments: &Arguments) -> Option<()> {
-        let entity = arguments
-            .value("entity-name")
-            .filter(|_| arguments.value("entity-type") == Some("groups"));
-        let group = entity
-            .or(arguments.value("group"))
-            .filter(|_| kind == ToolKind::Configs)?;
-        for (key, value) in arguments
-            .value("add-config")?
-            .split(',')
-            .filter_map(|change| change.split_once('='))
-        {
-            self.configure_group(at, group, key, value);
-        }
-        Some(())
-    }
-
+    /// The controls that do what a tool does, or `None` if no controls can.
     fn translate_tool(&mut self, terminal: usize, kind: ToolKind, arguments: &Arguments) -> Option<Vec<Control>> {
         let topic = arguments
             .value("topic")
@@ -116,91 +111,140 @@ impl Export<'_> {
             .to_owned();
         let existing = self.lab.topics().into_iter().find(|known| known.name == topic)?;
         let partitions = arguments.value("partitions").and_then(|count| count.parse().ok());
-        let name = free_name(
-            &format!("console-{}", if kind == ToolKind::ConsoleProducer { "producer" } else { "consumer" }),
-            |name| {
-                self.lab.experiment().client(name).is_some()
-                    || self.scripts.iter().any(|script| script.client.name == name)
-            },
-        );
-        let mut config = arguments.pairs(&["command-property", "producer-property", "consumer-property"]);
-        config.retain(|name, _| name != "bootstrap.servers" && kind.client_keys().iter().any(|key| key.name == name));
-        let (control, client, tool_input) = match kind {
-            ToolKind::Topics if arguments.has("create") => {
-                let partitions = partitions.unwrap_or(existing.partitions);
-                let replication_factor = existing.replication_factor;
-                let config = arguments.pairs(&["config"]);
-                return Some(vec![Control::CreateTopic { name: topic, partitions, replication_factor, config }]);
-            }
+
+        match kind {
+            ToolKind::Topics if arguments.has("create") => Some(vec![Control::CreateTopic {
+                name: topic,
+                partitions: partitions.unwrap_or(existing.partitions),
+                replication_factor: existing.replication_factor,
+                config: arguments.pairs(&["config"]),
+            }]),
             ToolKind::Topics if arguments.has("alter") => {
-                return Some(vec![Control::AddPartitions { topic, total: partitions? }]);
+                Some(vec![Control::AddPartitions { topic, total: partitions? }])
             }
             ToolKind::Configs if arguments.value("entity-type").is_none_or(|kind| kind == "topics") => {
-                let changes = arguments
-                    .value("add-config")
-                    .filter(|changes| !changes.contains('['))?;
-                let configure = |(key, value): (&str, &str)| Control::Configure {
-                    target: Target::Topic { name: topic.clone() },
-                    key: key.to_owned(),
-                    value: value.to_owned(),
-                };
-                return changes
-                    .split(',')
-                    .map(|change| change.split_once('=').map(configure))
-                    .collect();
+                topic_config_changes(&topic, arguments)
             }
+            _ => Some(vec![self.add_tool_client(terminal, kind, topic, arguments)?]),
+        }
+    }
+
+    /// Makes a console producer or consumer a client of the file, and returns the control that adds it.
+    fn add_tool_client(
+        &mut self,
+        terminal: usize,
+        kind: ToolKind,
+        topic: String,
+        arguments: &Arguments,
+    ) -> Option<Control> {
+        let is_taken = |name: &str| {
+            self.lab.experiment().client(name).is_some() || self.scripts.iter().any(|script| script.client.name == name)
+        };
+        let wanted = if kind == ToolKind::ConsoleProducer { "console-producer" } else { "console-consumer" };
+        let name = free_name(wanted, is_taken);
+
+        let mut config = arguments.pairs(&["command-property", "producer-property", "consumer-property"]);
+        config.retain(|name, _| name != "bootstrap.servers" && kind.client_keys().iter().any(|key| key.name == name));
+
+        let mut input = None;
+        let (client, control) = match kind {
             ToolKind::ConsoleProducer => {
-                let mut reader = arguments.pairs(&["reader-property", "property"]);
-                let separator = reader.remove("key.separator").unwrap_or_else(|| "\t".to_owned());
-                let separator = reader
-                    .remove("parse.key")
-                    .filter(|parses| parses == "true")
-                    .map(|_| separator);
+                input = Some(ProducerInput { topic, separator: key_separator(arguments) });
                 let client = Client { name: name.clone(), kind: ClientKind::Producer, config: config.clone() };
-                (Control::AddProducer { name: name.clone(), config }, client, Some((topic, separator)))
+                (client, Control::AddProducer { name: name.clone(), config })
             }
             ToolKind::ConsoleConsumer if !arguments.has("partition") => {
-                let group = arguments
-                    .value("group")
-                    .map(str::to_owned)
-                    .or_else(|| config.remove("group.id"))
-                    .unwrap_or_else(|| name.clone());
-                if arguments.has("from-beginning") {
-                    config.insert("auto.offset.reset".to_owned(), "earliest".to_owned());
-                }
-                config.extend(
-                    arguments
-                        .value("isolation-level")
-                        .map(|level| ("isolation.level".to_owned(), level.to_owned())),
-                );
-                let client = Client::group_member(&name, &group, &config);
-                (Control::AddConsumer { name: name.clone(), topics: vec![topic], group, config }, client, None)
+                consumer(name.clone(), topic, config, arguments)
             }
-            ToolKind::ConsoleShareConsumer => {
-                let group = arguments
-                    .value("group")
-                    .map(str::to_owned)
-                    .or_else(|| config.remove("group.id"));
-                let group = group.unwrap_or_else(|| "console-share-consumer".to_owned());
-                let chosen = [Acknowledgement::Release, Acknowledgement::Reject]
-                    .into_iter()
-                    .find(|of| arguments.has(of.name()));
-                let acknowledgement = chosen.unwrap_or(Acknowledgement::Accept);
-                let name = name.clone();
-                let topics = vec![topic];
-                let (client, _) = Client::share_member(&name, &group, acknowledgement, &config);
-                (
-                    Control::AddShareConsumer { name, topics, group, acknowledgement, processing_ms: 0, config },
-                    client,
-                    None,
-                )
-            }
+            ToolKind::ConsoleShareConsumer => share_consumer(name.clone(), topic, config, arguments),
             _ => return None,
         };
+
         self.experiment.simulated_client_config(&client).ok()?;
-        self.consoles
-            .clients
-            .insert(terminal, ToolClient { name, input: tool_input });
-        Some(vec![control])
+        self.consoles.clients.insert(terminal, ToolClient { name, input });
+        Some(control)
     }
+}
+
+/// The group and the value of `--add-config`, if the command sets keys of a group.
+fn group_config_changes<'a>(kind: ToolKind, arguments: &'a Arguments) -> Option<(&'a str, &'a str)> {
+    if kind != ToolKind::Configs {
+        return None;
+    }
+
+    let group = match arguments.value("entity-name") {
+        Some(name) if arguments.value("entity-type") == Some("groups") => name,
+        _ => arguments.value("group")?,
+    };
+    Some((group, arguments.value("add-config")?))
+}
+
+/// A control for each change in `--add-config`. A list in brackets is not supported.
+fn topic_config_changes(topic: &str, arguments: &Arguments) -> Option<Vec<Control>> {
+    let changes = arguments.value("add-config")?;
+    if changes.contains('[') {
+        return None;
+    }
+
+    let mut controls = Vec::new();
+    for change in changes.split(',') {
+        let (key, value) = change.split_once('=')?;
+        let target = Target::Topic { name: topic.to_owned() };
+        controls.push(Control::Configure { target, key: key.to_owned(), value: value.to_owned() });
+    }
+    Some(controls)
+}
+
+/// What separates the key from the value in a console producer's lines, if they have keys.
+fn key_separator(arguments: &Arguments) -> Option<String> {
+    let mut reader = arguments.pairs(&["reader-property", "property"]);
+    if reader.get("parse.key")? != "true" {
+        return None;
+    }
+    Some(reader.remove("key.separator").unwrap_or_else(|| "\t".to_owned()))
+}
+
+/// The value of `--group`, or else `group.id`, which is then removed from `config`.
+fn take_group(config: &mut BTreeMap<String, String>, arguments: &Arguments) -> Option<String> {
+    match arguments.value("group") {
+        Some(group) => Some(group.to_owned()),
+        None => config.remove("group.id"),
+    }
+}
+
+/// A console consumer as a client, and the control that adds it.
+fn consumer(
+    name: String,
+    topic: String,
+    mut config: BTreeMap<String, String>,
+    arguments: &Arguments,
+) -> (Client, Control) {
+    let group = take_group(&mut config, arguments).unwrap_or_else(|| name.clone());
+    if arguments.has("from-beginning") {
+        config.insert("auto.offset.reset".to_owned(), "earliest".to_owned());
+    }
+    if let Some(level) = arguments.value("isolation-level") {
+        config.insert("isolation.level".to_owned(), level.to_owned());
+    }
+
+    let client = Client::group_member(&name, &group, &config);
+    (client, Control::AddConsumer { name, topics: vec![topic], group, config })
+}
+
+/// A console share consumer as a client, and the control that adds it.
+fn share_consumer(
+    name: String,
+    topic: String,
+    mut config: BTreeMap<String, String>,
+    arguments: &Arguments,
+) -> (Client, Control) {
+    let group = take_group(&mut config, arguments).unwrap_or_else(|| "console-share-consumer".to_owned());
+    let acknowledgement = [Acknowledgement::Release, Acknowledgement::Reject]
+        .into_iter()
+        .find(|option| arguments.has(option.name()))
+        .unwrap_or(Acknowledgement::Accept);
+
+    let (client, _) = Client::share_member(&name, &group, acknowledgement, &config);
+    let topics = vec![topic];
+    (client, Control::AddShareConsumer { name, topics, group, acknowledgement, processing_ms: 0, config })
 }

@@ -5,53 +5,64 @@ use crate::experiment::{
 };
 use crate::node::Duration;
 
-/// For a pause or an isolation that the reader did not end: longer than any run.
+/// The length of a pause or an isolation that the reader did not end, which is longer than any run.
 const UNENDED: Duration = Duration::from_ms(86_400_000);
 
-/// A node cannot start at the instant at which it went down.
+/// The shortest outage, because a node cannot start at the instant at which it went down.
 const DOWN_MIN: Duration = Duration::from_ms(1);
 
 struct Outage {
     node: i32,
     command: NodeCommand,
     from: Duration,
+    /// How long the outage lasts, or `None` if the reader has not ended it.
     lasts: Option<Duration>,
     dying: Duration,
     boot: Duration,
 }
 
 #[derive(Default)]
-pub(super) struct NodeFaults(Vec<Outage>);
+pub(super) struct NodeFaults {
+    outages: Vec<Outage>,
+}
 
 impl NodeFaults {
-    /// `delay` is how long the node takes to exit or to boot. The error describes a command that ends nothing of the reader's.
+    /// Begins or ends an outage. `delay` is how long the node takes to exit or to boot. The error describes a command
+    /// that would end an outage which the reader did not begin.
     pub fn add(&mut self, at: Duration, node: i32, command: NodeCommand, delay: Duration) -> Result<(), String> {
         use NodeCommand::{CutPower, Isolate, Kill, Pause, Reconnect, Resume, ShutDown, Start};
         let unpaired = || format!("{} node {node}", command.name());
         let new = Outage { node, command, from: at, lasts: None, dying: Duration::ZERO, boot: Duration::ZERO };
+
         match command {
-            Resume => _ = self.end(at, node, &[Pause]).ok_or_else(unpaired)?,
-            Reconnect => _ = self.end(at, node, &[Isolate]).ok_or_else(unpaired)?,
+            Resume => {
+                self.end(at, node, &[Pause]).ok_or_else(unpaired)?;
+            }
+            Reconnect => {
+                self.end(at, node, &[Isolate]).ok_or_else(unpaired)?;
+            }
             Start => match self.end(at, node, &[Kill, ShutDown, CutPower]) {
                 Some(outage) => outage.boot = delay,
-                // The experiment's own fault took it down. Killing it again has no effect, and gives the start a fault to end.
+                // The experiment's own fault took the node down. Killing it again has no effect, and gives the start a
+                // fault to end.
                 None => self
-                    .0
+                    .outages
                     .push(Outage { command: Kill, lasts: Some(DOWN_MIN), boot: delay, ..new }),
             },
             Kill | CutPower | ShutDown | Pause | Isolate => {
                 if matches!(command, Kill | CutPower) {
                     self.end(at, node, &[Pause]);
                 }
-                self.0.push(Outage { dying: delay, ..new });
+                self.outages.push(Outage { dying: delay, ..new });
             }
         }
         Ok(())
     }
 
+    /// Ends the node's last outage of one of these kinds, unless that has ended already.
     fn end(&mut self, at: Duration, node: i32, begun_by: &[NodeCommand]) -> Option<&mut Outage> {
         let last = self
-            .0
+            .outages
             .iter_mut()
             .rfind(|outage| outage.node == node && begun_by.contains(&outage.command));
         let outage = last.filter(|outage| outage.lasts.is_none())?;
@@ -59,14 +70,15 @@ impl NodeFaults {
         Some(outage)
     }
 
-    /// An isolation cuts the links to all other nodes and clients of the experiment.
+    /// The outages as faults. An isolation cuts the links to all other nodes and clients of the experiment.
     pub fn finish(self, experiment: &Experiment) -> Vec<Fault> {
         let mut faults = Vec::new();
-        for Outage { node, command, from, lasts, dying, boot } in self.0 {
+        for Outage { node, command, from, lasts, dying, boot } in self.outages {
             let mut add = |what| faults.push(Fault { begins: When::At(from), what });
             let ends = || Until::After(lasts.unwrap_or(UNENDED));
             let restart = lasts.map(|lasts| Restart { when: Until::After(lasts), boot });
             let down = |how| FaultKind::Down { node: NodeSelector::Node(node), how, restart };
+
             match command {
                 NodeCommand::Pause => add(FaultKind::Pause { node: NodeSelector::Node(node), ends: ends() }),
                 NodeCommand::Isolate => {

@@ -8,25 +8,28 @@ use crate::script::program::JavaProgram;
 
 /// One start of a program.
 pub(super) struct JavaStart {
-    /// In the run.
+    /// The program's name in the run. The client in the file may have another.
     name: String,
     client: Client,
     program: JavaProgram,
 }
 
 impl Export<'_> {
-    /// The error describes what the file cannot express.
+    /// Adds a start of a program, and stops its previous one. The error describes what the file cannot express.
     pub(super) fn run_java(&mut self, at: Duration, name: &str, files: Vec<Source>) -> Result<(), String> {
         let what = || format!("run {name} again");
         if self.experiment.client(name).is_some() {
             return Err(what());
         }
+
         self.stop_java(at, Some(name));
         let is_taken = |new: &str| {
-            self.java.iter().any(|start| start.client.name == new)
-                || new != name && self.lab.experiment().client(new).is_some()
+            let is_earlier_start = self.java.iter().any(|start| start.client.name == new);
+            let is_other_client = new != name && self.lab.experiment().client(new).is_some();
+            is_earlier_start || is_other_client
         };
         let client = Client::for_java(&free_name(name, is_taken), &files).map_err(|_| what())?;
+
         self.java.push(JavaStart {
             name: name.to_owned(),
             client,
@@ -51,6 +54,7 @@ impl Export<'_> {
             .iter()
             .rfind(|start| start.name == name)
             .ok_or(format!("{} {name}", command.name()))?;
+
         if command == ClientCommand::Restart {
             return self.run_java(at, name, last.program.files.clone());
         }
@@ -58,16 +62,13 @@ impl Export<'_> {
         if command == ClientCommand::Crash { Err(format!("crash {name}, which gets Ctrl-C instead")) } else { Ok(()) }
     }
 
-    /// Without a name, every program.
+    /// Sets `stop_at` on the running starts of the program with this name, or of every program.
     fn stop_java(&mut self, at: Duration, name: Option<&str>) {
-        for JavaStart { program, .. } in self
-            .java
-            .iter_mut()
-            .filter(|start| name.is_none_or(|name| start.name == name))
-        {
-            program
-                .stop_at
-                .get_or_insert(at.max(program.start_at + Duration::from_us(1)));
+        for start in &mut self.java {
+            if name.is_none_or(|name| start.name == name) {
+                let earliest = start.program.start_at + Duration::from_us(1);
+                start.program.stop_at.get_or_insert(at.max(earliest));
+            }
         }
     }
 

@@ -32,7 +32,7 @@ const SETTLING_TIME: Duration = Duration::from_ms(1_000);
 #[derive(Clone)]
 struct Moment {
     at: Duration,
-    /// The clock reaches it at that instant.
+    /// The label that the clock reaches at that instant.
     label: String,
 }
 
@@ -43,22 +43,28 @@ pub(crate) struct Export<'a> {
     clock: Script,
     now: Moment,
     operator: Script,
-    /// Of the clients that the reader has added or acted on.
+    /// The scripts of the clients that the reader has added or acted on.
     scripts: Vec<Script>,
     java: Vec<JavaStart>,
     faults: NodeFaults,
     consoles: Consoles,
-    /// The topics that the added statements name, and those of them that the operator creates.
+    /// The topics that the added statements name.
     used_topics: BTreeSet<String>,
+    /// The topics that the operator creates.
     created_topics: BTreeSet<String>,
     streams: usize,
     comments: Vec<String>,
 }
 
-/// `wanted`, or with a number if a client has that name.
+/// The name `wanted`, followed by a number if it is taken.
 fn free_name(wanted: &str, is_taken: impl Fn(&str) -> bool) -> String {
     let mut names = std::iter::once(wanted.to_owned()).chain((2..).map(|n| format!("{wanted}{n}")));
     names.find(|name| !is_taken(name)).unwrap_or_default()
+}
+
+/// Describes an action that cannot be added to a client's program.
+fn busy(verb: &str, client: &str) -> String {
+    format!("{verb} {client}, which is running its own program")
 }
 
 /// Facts that are only printed. They replace the experiment's own, which describe the run without the reader's actions.
@@ -69,10 +75,12 @@ fn counts(experiment: &Experiment) -> Vec<Fact> {
         ("acknowledged", "reported as sent", "报告成功的发送数", count(Ids::Ok)),
         ("failed", "sends failed", "失败的发送数", count(Ids::Failed)),
     ];
+
     let mut lines = experiment.programs.iter().flat_map(|program| &program.lines);
     if lines.any(|line| matches!(line.trim(), "handle" | "handle all")) {
         counts.push(("processed", "records processed", "处理的消息数", Expr::Kept("handled".to_owned(), Field::Count)));
     }
+
     let facts = counts.into_iter().map(|(name, en, zh, is)| Fact {
         name: name.to_owned(),
         text: Text { en: en.to_owned(), zh: zh.to_owned() },
@@ -86,7 +94,7 @@ fn counts(experiment: &Experiment) -> Vec<Fact> {
 }
 
 impl<'a> Export<'a> {
-    /// `experiment` is the one with which `lab` started.
+    /// Starts an export of the run in `lab`. `experiment` is the one with which that run started.
     pub fn new(experiment: Experiment, lab: &'a Lab) -> Export<'a> {
         let admin = |name| {
             let name = free_name(name, |name| lab.experiment().client(name).is_some());
@@ -130,6 +138,7 @@ impl<'a> Export<'a> {
     /// Makes the clock reach a label at `at`.
     fn moment(&mut self, at: Duration) -> Moment {
         if at > self.now.at {
+            // Each moment takes two lines of the clock's program.
             let label = format!("{}_{}", self.clock.client.name, self.clock.len() / 2 + 1);
             self.clock
                 .push(&format!("wait {}\nreach {label}", duration(Duration(at.0 - self.now.at.0))));
@@ -138,7 +147,7 @@ impl<'a> Export<'a> {
         self.now.clone()
     }
 
-    /// The error describes a control that the file cannot express.
+    /// Adds what a control does. The error describes a control that the file cannot express.
     fn translate(&mut self, at: Duration, control: &Control) -> Result<(), String> {
         match control {
             Control::AddBroker => self.add_broker(at),
@@ -171,10 +180,11 @@ impl<'a> Export<'a> {
             }
             Control::AddShareConsumer { name, topics, group, acknowledgement, processing_ms, config } => {
                 self.used_topics.extend(topics.iter().cloned());
-                let (client, of_group) = Client::share_member(name, group, *acknowledgement, config);
-                of_group
-                    .iter()
-                    .for_each(|(key, value)| self.configure_group(at, group, key, value));
+                let (client, group_settings) = Client::share_member(name, group, *acknowledgement, config);
+                for (key, value) in &group_settings {
+                    self.configure_group(at, group, key, value);
+                }
+
                 let mut script = Script::new(client);
                 let now = self.moment(at);
                 script.start(&now, topics, &acknowledgement.source(topics))?;
@@ -207,9 +217,10 @@ impl<'a> Export<'a> {
                 let stream =
                     (*per_second > 0).then(|| Stream { topic: topic.clone(), per_second: *per_second, keys: *keys });
                 let prefix = Stream::value_prefix(self.streams);
-                self.streams += usize::from(stream.is_some());
-                self.used_topics
-                    .extend(stream.iter().map(|stream| stream.topic.clone()));
+                if stream.is_some() {
+                    self.streams += 1;
+                    self.used_topics.insert(topic.clone());
+                }
                 self.sender(client, at)?.set_stream(&now, stream, prefix);
             }
             Control::ProcessingTime { client, ms } => {
@@ -228,52 +239,63 @@ impl<'a> Export<'a> {
         Ok(())
     }
 
-    /// The script of a client whose own program has ended or is in its endless loop by `at`.
+    /// The script to which the reader's actions on a client are added. `verb` describes the action, for the error.
     fn script(&mut self, name: &str, at: Duration, verb: &str) -> Result<&mut Script, String> {
-        let known = self.scripts.iter().position(|script| script.client.name == name);
-        let index = known.unwrap_or(self.scripts.len());
-        if known.is_none() {
-            let is_shared = self.experiment.programs.iter().any(|program| {
-                program
-                    .used_producer()
-                    .is_some_and(|used| used == name || program.client == name)
-            });
-            let has_ended = self
-                .lab
-                .programs()
-                .measures()
-                .ended
-                .get(name)
-                .is_some_and(|ended| *ended <= at);
-            let script = self
-                .experiment
-                .client(name)
-                .filter(|_| !is_shared && !self.experiment.is_created_by_program(name))
-                .and_then(|client| Script::continuing(client.clone(), self.experiment.program_of(name), has_ended));
-            self.scripts
-                .push(script.ok_or_else(|| format!("{verb} {name}, which is running its own program"))?);
+        match self.find_or_add_script(name, at) {
+            Some(index) => Ok(&mut self.scripts[index]),
+            None => Err(busy(verb, name)),
         }
-        Ok(&mut self.scripts[index])
+    }
+
+    /// The index of a client's script. One can be added only if the client's own program has ended, or is in its
+    /// endless loop, by `at`.
+    fn find_or_add_script(&mut self, name: &str, at: Duration) -> Option<usize> {
+        if let Some(index) = self.scripts.iter().position(|script| script.client.name == name) {
+            return Some(index);
+        }
+
+        let shares_producer = self.experiment.programs.iter().any(|program| {
+            program
+                .used_producer()
+                .is_some_and(|used| used == name || program.client == name)
+        });
+        if shares_producer || self.experiment.is_created_by_program(name) {
+            return None;
+        }
+
+        let client = self.experiment.client(name)?.clone();
+        let ended_at = self.lab.programs().measures().ended.get(name);
+        let has_ended = ended_at.is_some_and(|ended| *ended <= at);
+        self.scripts
+            .push(Script::continuing(client, self.experiment.program_of(name), has_ended)?);
+        Some(self.scripts.len() - 1)
     }
 
     /// The producer's script. While it runs its own program, a second producer with the same settings sends for it.
     fn sender(&mut self, name: &str, at: Duration) -> Result<&mut Script, String> {
-        let twin = free_name(&format!("{name}-direct"), |name| self.lab.experiment().client(name).is_some());
-        if self.scripts.iter().all(|script| script.client.name != twin) {
-            let Err(what) = self.script(name, at, "send from").map(|_| ()) else { return self.script(name, at, "") };
-            let client = self
-                .experiment
-                .client(name)
-                .filter(|client| !client.config.contains_key("transactional.id"));
-            self.scripts
-                .push(Script::new(Client { name: twin.clone(), ..client.ok_or(what)?.clone() }));
+        let second = free_name(&format!("{name}-direct"), |name| self.lab.experiment().client(name).is_some());
+        let existing = self.scripts.iter().position(|script| script.client.name == second);
+        if let Some(index) = existing.or_else(|| self.find_or_add_script(name, at)) {
+            return Ok(&mut self.scripts[index]);
         }
-        self.script(&twin, at, "")
+
+        // A second producer with the same transactional id would fence the first.
+        let client = self
+            .experiment
+            .client(name)
+            .filter(|client| !client.config.contains_key("transactional.id"));
+        let client = client.ok_or_else(|| busy("send from", name))?;
+        let index = self.scripts.len();
+        self.scripts
+            .push(Script::new(Client { name: second, ..client.clone() }));
+        Ok(&mut self.scripts[index])
     }
 
+    /// Makes the operator run a statement. `topic` is the topic that it names, or empty.
     fn operate(&mut self, at: Duration, topic: &str, statement: &str) {
-        self.used_topics
-            .extend(Some(topic.to_owned()).filter(|topic| !topic.is_empty()));
+        if !topic.is_empty() {
+            self.used_topics.insert(topic.to_owned());
+        }
         let now = self.moment(at);
         self.operator.run(&now, &format!("{statement}\n{ON_ERROR}"));
     }
@@ -300,12 +322,13 @@ impl<'a> Export<'a> {
         Ok(())
     }
 
-    /// A file has all its nodes from the start, so this one is shut down until it was added.
+    /// Adds the next broker. A file has all its nodes from the start, so the broker is shut down until `at`.
     fn add_broker(&mut self, at: Duration) {
         let nodes = &mut self.experiment.cluster.nodes;
         let later = &self.lab.experiment().cluster.nodes;
         let Some(added) = later.get(nodes.len()) else { return };
         nodes.push(added.clone());
+
         for (node, later) in nodes.iter_mut().zip(later) {
             let pinned = INTERNAL_TOPIC_KEYS
                 .iter()
@@ -313,6 +336,7 @@ impl<'a> Export<'a> {
             node.config
                 .extend(pinned.map(|(key, value)| (key.clone(), value.clone())));
         }
+
         if at > Duration::ZERO {
             self.faults
                 .add(Duration::ZERO, added.id, NodeCommand::ShutDown, Duration::ZERO)
@@ -322,18 +346,19 @@ impl<'a> Export<'a> {
             self.operator
                 .push_front(format!("wait until dead_at({}) >= 0", added.id));
         }
-        // The topics of the warm-up must stay off the new broker.
-        for topic in self
-            .experiment
-            .topics
-            .iter_mut()
-            .filter(|topic| topic.assignment.is_empty())
-        {
-            let image = self.lab.metadata().and_then(|metadata| metadata.topic(&topic.name));
-            let partitions = image
-                .into_iter()
-                .flat_map(|image| image.partitions.values())
-                .take(topic.partitions as usize);
+
+        self.pin_assignments();
+    }
+
+    /// Gives the topics of the warm-up the replicas that they have in the run, so that they stay off a new broker.
+    fn pin_assignments(&mut self) {
+        for topic in &mut self.experiment.topics {
+            if !topic.assignment.is_empty() {
+                continue;
+            }
+            let Some(image) = self.lab.metadata().and_then(|metadata| metadata.topic(&topic.name)) else { continue };
+
+            let partitions = image.partitions.values().take(topic.partitions as usize);
             let assignment: Vec<Vec<i32>> = partitions.map(|partition| partition.replicas.to_vec()).collect();
             if assignment
                 .iter()
@@ -348,47 +373,60 @@ impl<'a> Export<'a> {
     fn declare_topics(&mut self) {
         let existing = self.lab.topics();
         for name in self.used_topics.difference(&self.created_topics) {
-            if self.experiment.topics.iter().all(|topic| topic.name != *name) {
-                let found = existing.iter().find(|topic| topic.name == *name);
-                let (partitions, replication_factor) =
-                    found.map_or((1, 1), |one| (one.partitions, one.replication_factor));
-                let assignment = Vec::new();
-                let config = BTreeMap::new();
-                self.experiment.topics.push(Topic {
-                    name: name.clone(),
-                    partitions,
-                    replication_factor,
-                    assignment,
-                    config,
-                });
+            if self.experiment.topics.iter().any(|topic| topic.name == *name) {
+                continue;
             }
+
+            let found = existing.iter().find(|topic| topic.name == *name);
+            self.experiment.topics.push(Topic {
+                name: name.clone(),
+                partitions: found.map_or(1, |topic| topic.partitions),
+                replication_factor: found.map_or(1, |topic| topic.replication_factor),
+                assignment: Vec::new(),
+                config: BTreeMap::new(),
+            });
+        }
+    }
+
+    /// Gives each producer's endless loop a finite loop until `end`, because sends in `repeat forever` are not measured.
+    fn end_streams(&mut self, end: Duration) {
+        let end = self.moment(end);
+        for script in &mut self.scripts {
+            script.stream_until(&end);
+        }
+    }
+
+    /// Gives a script to each of the experiment's producers that can have one. One that is still in its own program
+    /// needs none.
+    fn add_producer_scripts(&mut self) {
+        let producers = self
+            .experiment
+            .clients
+            .iter()
+            .filter(|client| client.kind == ClientKind::Producer);
+        let names: Vec<String> = producers.map(|client| client.name.clone()).collect();
+        for name in names {
+            self.find_or_add_script(&name, Duration::ZERO);
         }
     }
 
     /// The file for a run that lasts at least until `end`.
     pub fn finish(mut self, end: Duration, presentation: &Presentation) -> String {
         self.add_console_events(end);
-        // Sends in `repeat forever` are not measured, so a stream gets a finite loop first.
-        let endless = self
-            .experiment
-            .clients
-            .iter()
-            .filter(|client| client.kind == ClientKind::Producer);
-        for name in endless.map(|client| client.name.clone()).collect::<Vec<_>>() {
-            // A producer that is still in its own program needs no script.
-            let _ = self.script(&name, Duration::ZERO, "");
-        }
+        self.add_producer_scripts();
         self.add_java(end + SETTLING_TIME);
-        let end = self.moment(end);
-        self.scripts.iter_mut().for_each(|script| script.stream_until(&end));
+        self.end_streams(end);
+
         for script in self.scripts.iter().filter(|script| script.is_finite_producer()) {
             self.clock.push(&format!("wait for {}", word(&script.client.name)));
         }
         self.clock.push(&format!("wait {}", duration(SETTLING_TIME)));
         self.declare_topics();
+
         let Export { mut experiment, scripts, operator, clock, faults, comments, .. } = self;
         experiment.opening.question.en.clear();
         experiment.focus = Focus { apis: experiment.focus.apis, ..Focus::default() };
+
         let admins = [operator, clock].into_iter().filter(|script| script.len() > 0);
         for (client, lines) in scripts.into_iter().chain(admins).map(Script::finish) {
             experiment.programs.retain(|program| program.client != client.name);
@@ -401,9 +439,11 @@ impl<'a> Export<'a> {
                 experiment.clients.push(client);
             }
         }
+
         experiment.facts = counts(&experiment);
         let added = faults.finish(&experiment);
         experiment.faults.extend(added);
+
         let heading = "# This file cannot express these actions:\n";
         let comments = if comments.is_empty() { String::new() } else { format!("{heading}{}\n", comments.concat()) };
         comments + &experiment.to_labeled_toml(presentation)

@@ -10,7 +10,7 @@ use crate::node::Duration;
 use crate::ordered::BTreeMap;
 use crate::script::program::{INTERVAL_MIN, Program, StatementKind, TransactionCall};
 
-/// The reader's calls never end a client, so theirs must not either.
+/// Follows each exported call. An error in one of the reader's calls never ends a client, so it must not in the file.
 pub(super) const ON_ERROR: &str = "  on error: print \"{class}: {message}\"";
 
 /// The most iterations of a counted `repeat`.
@@ -39,7 +39,7 @@ struct BodyLine {
     is_handle: bool,
     /// A `wait` that is the time for each record.
     is_processing_time: bool,
-    /// It uses `{i}` as a number, which cannot have a prefix.
+    /// Whether the line uses `{i}` as a number, which cannot have a prefix.
     has_numeric_iteration: bool,
 }
 
@@ -47,18 +47,62 @@ impl BodyLine {
     fn new(text: String) -> BodyLine {
         BodyLine { text, ..BodyLine::default() }
     }
+
+    /// The line with this index in `program`.
+    fn of(program: &Program, index: usize) -> BodyLine {
+        let mut line = BodyLine::new(program.lines[index].clone());
+        let Some(step) = program.steps.iter().position(|step| step.line as usize == index) else { return line };
+
+        match &program.steps[step].what {
+            StatementKind::Handle { .. } => line.is_handle = true,
+            StatementKind::Wait(_) => line.is_processing_time = program.processing_time_at(step).is_some(),
+            StatementKind::Send(send) => line.has_numeric_iteration = send.timestamp_counts,
+            _ => {}
+        }
+        line
+    }
 }
 
-/// Every loop starts at `{i}` = 0, so the values of the later ones get a prefix.
+/// The prefix of the values in the loop with this number. Every loop starts at `{i}` = 0, so the later ones need one.
 fn part_name(part: usize) -> String {
     if part == 1 { String::new() } else { format!("{part}-") }
+}
+
+/// The lines of a program's own loop, written as its part with this number. The reader's `processing_time` replaces
+/// the program's.
+fn loop_lines(body: &[BodyLine], part: usize, processing_time: Option<Duration>) -> Vec<String> {
+    let counter = format!("{}{{i}}", part_name(part));
+    let mut lines = Vec::new();
+    for BodyLine { text, is_handle, is_processing_time, has_numeric_iteration } in body {
+        if *is_processing_time && processing_time.is_some() {
+            continue;
+        }
+
+        lines.push(if *has_numeric_iteration { text.clone() } else { text.replace("{i}", &counter) });
+        if *is_handle
+            && let Some(time) = processing_time
+            && time > Duration::ZERO
+        {
+            let indent = &text[..text.len() - text.trim_start().len()];
+            lines.push(format!("{indent}wait {}", duration(time)));
+        }
+    }
+    lines
+}
+
+/// The lines of a stream's loop, written as its part with this number.
+fn stream_lines(stream: &Stream, prefix: &str, part: usize) -> Vec<String> {
+    let key = if stream.keys == 0 { "null".to_owned() } else { format!("\"k{{i % {}}}\"", stream.keys) };
+    let part = part_name(part);
+    let send = format!("  send({}, {key}, {prefix}{part}{{i}})", stream.topic);
+    vec![send, "    on throw: print \"{class}\"".to_owned()]
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Status {
     Open,
     Closed,
-    /// Since this instant.
+    /// The client crashed at this instant.
     Crashed(Duration),
 }
 
@@ -73,7 +117,7 @@ pub(super) struct Script {
     at: Duration,
     /// The settings that the reader has changed.
     overrides: BTreeMap<String, String>,
-    /// The reader's, in place of the program's own.
+    /// The processing time that the reader has set, in place of the program's own.
     processing_time: Option<Duration>,
     has_initialized_transactions: bool,
     is_in_transaction: bool,
@@ -95,31 +139,35 @@ impl Script {
         }
     }
 
-    /// `None` if the program has neither ended nor an endless loop, so that nothing can follow it.
+    /// A script that continues the client's own program. It is `None` if nothing can follow that program, because it
+    /// has neither ended nor an endless loop.
     pub fn continuing(client: Client, program: Option<&Program>, has_ended: bool) -> Option<Script> {
         let Some(program) = program else { return Some(Script::new(client)) };
         let is_consumer = client.kind.is_consumer();
         let mut script = Script::new(client);
         script.load(program);
         if !program.interceptors.is_empty() || program.partitioner.is_some() {
-            // They must come first, and only once.
+            // Interceptors and a partitioner must come first, and only once.
             script.setup.clear();
         }
+
         for step in &program.steps {
             match step.what {
                 StatementKind::Close => script.status = Status::Closed,
                 StatementKind::Transaction(TransactionCall::Init) => script.has_initialized_transactions = true,
                 StatementKind::Restart { .. } => {
-                    (script.status, script.has_initialized_transactions) = (Status::Open, false)
+                    script.status = Status::Open;
+                    script.has_initialized_transactions = false;
                 }
                 StatementKind::Crash => return None,
                 _ => {}
             }
         }
+
         (script.activity.is_some() || (has_ended && !is_consumer)).then_some(script)
     }
 
-    /// A `repeat forever` at the end of the program becomes the activity.
+    /// Appends a program's lines. A `repeat forever` at its end becomes the activity instead.
     fn load(&mut self, program: &Program) {
         let Program { lines, steps, .. } = program;
         let endless = steps.iter().find_map(|step| match step.what {
@@ -130,24 +178,13 @@ impl Script {
             }
             _ => None,
         });
-        let Some((at, every)) = endless else { return self.lines.extend_from_slice(lines) };
-        let body = lines.iter().enumerate().skip(at + 1).map(|(index, text)| {
-            let mut line = BodyLine::new(text.clone());
-            match steps
-                .iter()
-                .enumerate()
-                .find(|(_, step)| step.line as usize == index)
-                .map(|(at, step)| (at, &step.what))
-            {
-                Some((_, StatementKind::Handle { .. })) => line.is_handle = true,
-                Some((at, StatementKind::Wait(_))) => {
-                    line.is_processing_time = program.processing_time_at(at).is_some()
-                }
-                Some((_, StatementKind::Send(send))) => line.has_numeric_iteration = send.timestamp_counts,
-                _ => {}
-            }
-            line
-        });
+        let Some((at, every)) = endless else {
+            self.lines.extend_from_slice(lines);
+            return;
+        };
+
+        let body = (at + 1..lines.len()).map(|index| BodyLine::of(program, index));
+
         let interval = if every > INTERVAL_MIN { format!(" every {}", duration(every)) } else { String::new() };
         self.activity = Some(Activity::Loop { interval, body: body.collect(), parts: 0 });
         self.setup = lines.iter().take(at).cloned().collect();
@@ -186,66 +223,50 @@ impl Script {
         Ok(())
     }
 
+    /// Writes what the client does from the script's current instant until `now`.
     fn continue_until(&mut self, now: &Moment) {
         // `restart after` covers the time after a crash.
         if now.at <= self.at || matches!(self.status, Status::Crashed(_)) {
             return;
         }
+
         let since = std::mem::replace(&mut self.at, now.at);
-        // `repeat until` tests its condition before it pauses, so a stream would send one record too many.
-        let records = match &self.activity {
-            Some(Activity::Stream { stream, began, .. }) => {
-                let due_before = |at: Duration| at.0.saturating_sub(began.0).div_ceil(stream.interval().0);
-                Some((due_before(now.at) - due_before(since)).min(RECORDS_MAX))
+        let wait = format!("wait until reached({})", now.label);
+        if let Some(Activity::Stream { stream, began, .. }) = &self.activity {
+            // A stream gets a counted loop. `repeat until` tests its condition before it pauses, so it would send one
+            // record too many.
+            let due_before = |at: Duration| at.0.saturating_sub(began.0).div_ceil(stream.interval().0);
+            let records = (due_before(now.at) - due_before(since)).min(RECORDS_MAX);
+            if records > 0 {
+                self.repeat(|interval| format!("repeat {records}{interval}:"));
             }
-            _ => None,
-        };
-        let repeats = records != Some(0)
-            && self.repeat(|interval| match records {
-                Some(records) => format!("repeat {records}{interval}:"),
-                None => format!("repeat{interval} until reached({}):", now.label),
-            });
-        if !repeats || records.is_some() {
-            self.push(&format!("wait until reached({})", now.label));
+            self.push(&wait);
+        } else if !self.repeat(|interval| format!("repeat{interval} until reached({}):", now.label)) {
+            self.push(&wait);
         }
     }
 
-    /// Writes the activity as a loop, if there is one and the client can run it. `head` is given ` every …` or nothing.
+    /// Writes the activity as a loop, if there is one and the client can run it. Returns whether it did.
+    ///
+    /// `head` makes the loop's first line from its interval, which is ` every …` or empty.
     fn repeat(&mut self, head: impl Fn(&str) -> String) -> bool {
+        if self.status != Status::Open {
+            return false;
+        }
+
         let can_send = self.is_in_transaction || self.setting("transactional.id").is_none();
         let (interval, body) = match &mut self.activity {
-            _ if self.status != Status::Open => return false,
             Some(Activity::Loop { interval, body, parts }) => {
                 *parts += 1;
-                let counter = format!("{}{{i}}", part_name(*parts));
-                let mut lines = Vec::new();
-                for BodyLine { text, is_handle, is_processing_time, has_numeric_iteration } in body {
-                    if *is_processing_time && self.processing_time.is_some() {
-                        continue;
-                    }
-                    lines.push(if *has_numeric_iteration { text.clone() } else { text.replace("{i}", &counter) });
-                    if let Some(time) = self
-                        .processing_time
-                        .filter(|time| *is_handle && *time > Duration::ZERO)
-                    {
-                        let indent = &text[..text.len() - text.trim_start().len()];
-                        lines.push(format!("{indent}wait {}", duration(time)));
-                    }
-                }
-                (interval.clone(), lines)
+                (interval.clone(), loop_lines(body, *parts, self.processing_time))
             }
             Some(Activity::Stream { stream, prefix, parts, .. }) if can_send => {
                 *parts += 1;
-                let key = if stream.keys == 0 { "null".to_owned() } else { format!("\"k{{i % {}}}\"", stream.keys) };
-                let part = part_name(*parts);
-                let send = format!("  send({}, {key}, {prefix}{part}{{i}})", stream.topic);
-                (
-                    format!(" every {}", duration(stream.interval())),
-                    vec![send, "    on throw: print \"{class}\"".to_owned()],
-                )
+                (format!(" every {}", duration(stream.interval())), stream_lines(stream, prefix, *parts))
             }
             _ => return false,
         };
+
         self.push(&head(&interval));
         self.lines.extend(body);
         true
@@ -289,7 +310,8 @@ impl Script {
     }
 
     pub fn transact(&mut self, now: &Moment, command: TransactionControl) {
-        if !std::mem::replace(&mut self.has_initialized_transactions, true) {
+        if !self.has_initialized_transactions {
+            self.has_initialized_transactions = true;
             self.run(now, &format!("init_transactions\n{ON_ERROR}"));
         }
         self.run(now, &format!("{}_transaction\n{ON_ERROR}", command.name()));
@@ -316,11 +338,13 @@ impl Script {
             .map(|(key, value)| format!("{key}={}", word(value)))
             .collect();
         let overrides = if overrides.is_empty() { String::new() } else { format!("({})", overrides.join(", ")) };
+
         let after = match self.status {
             Status::Crashed(at) if at < now.at => format!(" after {}", duration(Duration(now.at.0 - at.0))),
             _ => String::new(),
         };
         self.push(&format!("restart{overrides}{after}"));
+
         self.lines.extend_from_slice(&self.setup);
         self.status = Status::Open;
         self.at = now.at;
@@ -328,7 +352,8 @@ impl Script {
         self.is_in_transaction = false;
     }
 
-    /// A real client reads its settings only when it starts, so it restarts unless that would end a transaction.
+    /// Changes a setting. A real client reads its settings only when it starts, so the script restarts the client,
+    /// unless that would end a transaction.
     pub fn configure(&mut self, now: &Moment, key: &str, value: &str) {
         self.continue_until(now);
         self.overrides.insert(key.to_owned(), value.to_owned());

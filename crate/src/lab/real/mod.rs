@@ -31,14 +31,14 @@ use crate::sim::{Change, Fault, FrameAction, ProcessId, Stepped};
 pub struct ChangedFile {
     node: i32,
     path: String,
-    /// `None` if it has been deleted.
+    /// The file's size, or `None` if it has been deleted.
     size: Option<u64>,
-    /// The rest is zeros.
+    /// The beginning of the file. The rest is zeros.
     #[cfg_attr(target_arch = "wasm32", tsify(type = "Uint8Array"))]
     bytes: Bytes,
 }
 
-/// Its bounds keep those of [`Lab`].
+/// The host's function that lists the changed files. Its bounds let [`Lab`] keep the same auto traits.
 pub type ReadChangedFiles = Arc<dyn Fn() -> Vec<ChangedFile> + Send + Sync + RefUnwindSafe>;
 
 impl ChangedFile {
@@ -65,47 +65,47 @@ pub(crate) fn real_obstacle(experiment: &Experiment) -> Option<Message> {
     if let Some(key) = keys.find(|key| FIXED_NODE_KEYS.contains(&key.as_str())) {
         return Some(message!("real-fixed-key", key));
     }
-    experiment
-        .faults
-        .iter()
-        .zip(1_usize..)
-        .find_map(|(fault, number)| match &fault.what {
-            FaultKind::Down { how: StopMode::Kill { .. } | StopMode::Shutdown, .. } => None,
-            FaultKind::Down { .. } | FaultKind::LogDir { .. } => Some(message!("real-disk-fault", number)),
-            FaultKind::CutLink { between: [Party::Node(_), Party::Node(_)], .. } => {
-                Some(message!("real-fault-between-nodes", number))
-            }
-            FaultKind::Frame(fault) if matches!(fault.client, Party::Node(_)) => {
-                Some(message!("real-fault-between-nodes", number))
-            }
-            FaultKind::Frame(fault) if matches!(fault.action, FrameAction::Error(_)) => {
-                Some(message!("real-injected-error", number))
-            }
-            FaultKind::Pause { .. }
-            | FaultKind::CutLink { .. }
-            | FaultKind::Frame(_)
-            | FaultKind::KillClient { .. } => None,
-        })
+
+    let mut faults = experiment.faults.iter().zip(1..);
+    faults.find_map(|(fault, number)| fault_obstacle(&fault.what, number))
+}
+
+/// Why the experiment's fault with this number cannot affect native processes.
+fn fault_obstacle(fault: &FaultKind, number: usize) -> Option<Message> {
+    match fault {
+        FaultKind::Down { how: StopMode::Kill { .. } | StopMode::Shutdown, .. } => None,
+        FaultKind::Down { .. } | FaultKind::LogDir { .. } => Some(message!("real-disk-fault", number)),
+        FaultKind::CutLink { between: [Party::Node(_), Party::Node(_)], .. } => {
+            Some(message!("real-fault-between-nodes", number))
+        }
+        FaultKind::Frame(fault) if matches!(fault.client, Party::Node(_)) => {
+            Some(message!("real-fault-between-nodes", number))
+        }
+        FaultKind::Frame(fault) if matches!(fault.action, FrameAction::Error(_)) => {
+            Some(message!("real-injected-error", number))
+        }
+        FaultKind::Pause { .. } | FaultKind::CutLink { .. } | FaultKind::Frame(_) | FaultKind::KillClient { .. } => {
+            None
+        }
+    }
 }
 
 /// Every address that a node may advertise, including those of the brokers that a command can add.
 pub(crate) fn node_addresses(experiment: &Experiment) -> Vec<String> {
     let mut nodes = experiment.cluster.nodes.clone();
     let highest = nodes.iter().map(|node| node.id).max().unwrap_or(0);
-    for id in (highest..=i32::MAX)
-        .skip(1)
-        .take(NODES_MAX.saturating_sub(nodes.len()))
-    {
+    let addable = NODES_MAX.saturating_sub(nodes.len());
+    for id in (highest..=i32::MAX).skip(1).take(addable) {
         nodes.push(ServerNode { id, roles: vec![Role::Broker], config: Default::default() });
     }
-    nodes
-        .iter()
-        .flat_map(|node| {
-            node.roles
-                .iter()
-                .map(|role| simulated_address(node, *role).to_string())
-        })
-        .collect()
+
+    let mut addresses = Vec::new();
+    for node in &nodes {
+        for role in &node.roles {
+            addresses.push(simulated_address(node, *role).to_string());
+        }
+    }
+    addresses
 }
 
 #[derive(Clone)]
@@ -115,15 +115,17 @@ pub(super) struct RealNodes {
 }
 
 impl RealNodes {
-    /// Call this after each event, before the console gets it.
+    /// Collects the effects for the host, and updates the copies of the nodes' files. Call this after each event, before
+    /// the console gets it.
     pub fn follow(&mut self, scenario: &mut Scenario, stepped: &Stepped) {
         for (node, process) in scenario.cluster.servers().clone() {
-            let of_process = process_effect(scenario, node, process, stepped.change);
+            let effect = process_effect(scenario, node, process, stepped.change);
             let Some(relay) = scenario.cluster.relay_mut(node) else { continue };
-            relay.effects.extend(of_process);
+            relay.effects.extend(effect);
             self.effects
                 .extend(relay.effects.drain(..).map(|effect| (node, effect)));
         }
+
         // A command, which may read files, starts only when a line is entered or the previous command has ended.
         let is_exit = |(_, _, reply): &(_, _, Reply)| matches!(reply, Reply::Console(ConsoleOutput::Exit(_)));
         if stepped.change == Some(Change::Woke(CONTROL_TOKEN)) || stepped.replies.iter().any(is_exit) {
@@ -137,21 +139,17 @@ impl RealNodes {
     }
 }
 
-/// What has happened to a relay's process must happen to the native one.
+/// The effect that does to a native process what has just happened to its relay.
 fn process_effect(scenario: &Scenario, node: i32, process: ProcessId, change: Option<Change>) -> Option<RealEffect> {
     match change? {
         Change::Booted(booted) if booted == process => {
             let experiment = scenario.experiment();
             let node = experiment.cluster.nodes.iter().find(|known| known.id == node)?;
             let listeners = scenario.cluster.world.machine(process)?.as_relay()?.listeners();
+            let features = experiment.cluster.features.iter();
             Some(RealEffect::Start {
                 properties: node.properties(experiment, simulated_address),
-                features: experiment
-                    .cluster
-                    .features
-                    .iter()
-                    .map(|(name, level)| format!("{name}={level}"))
-                    .collect(),
+                features: features.map(|(name, level)| format!("{name}={level}")).collect(),
                 listeners: listeners
                     .map(|(name, address)| (name.clone(), address.to_string()))
                     .collect(),
@@ -171,7 +169,7 @@ fn process_effect(scenario: &Scenario, node: i32, process: ProcessId, change: Op
 }
 
 impl Lab {
-    /// `epoch_ms` is the host's clock, which the nodes have too.
+    /// Creates a lab whose nodes are native processes. `epoch_ms` is the host's clock, which the nodes have too.
     pub(crate) fn with_real_nodes(
         experiment: Arc<Experiment>,
         seed: Option<u64>,
@@ -184,7 +182,7 @@ impl Lab {
         Ok(lab)
     }
 
-    /// Each with its node, in their order. `None` if the nodes are simulated.
+    /// Takes the effects for the host in their order, each with its node. It is `None` if the nodes are simulated.
     pub(crate) fn take_real_effects(&mut self) -> Option<Vec<(i32, RealEffect)>> {
         Some(std::mem::take(&mut self.real.as_mut()?.effects))
     }

@@ -25,9 +25,9 @@ pub enum RealEffect {
     Start {
         #[cfg_attr(target_arch = "wasm32", tsify(type = "Record<string, string>"))]
         properties: BTreeMap<String, String>,
-        /// Each is `NAME=LEVEL`.
+        /// The feature levels, each as `NAME=LEVEL`.
         features: Vec<String>,
-        /// Their addresses by name.
+        /// The listeners' addresses, by name.
         #[cfg_attr(target_arch = "wasm32", tsify(type = "Record<string, string>"))]
         listeners: BTreeMap<String, String>,
     },
@@ -62,13 +62,13 @@ pub enum RealInput {
 
 #[derive(Clone)]
 pub(in crate::lab) struct Relay {
-    /// It never starts. The console reads its settings, and on its disk a copy of the node's files.
+    /// A server that never starts. The console reads its settings, and on its disk a copy of the node's files.
     pub server: Server<MemoryDisk>,
     pub status: Status,
-    /// The next command handles them.
+    /// The host's inputs, which the next command handles.
     pub inputs: Vec<RealInput>,
     pub effects: Vec<RealEffect>,
-    /// A fault on a frame needs each response in a write of its own.
+    /// Splits each connection's responses, because a fault on a frame needs each response in a write of its own.
     responses: BTreeMap<u64, FrameSplitter>,
     next_status: Option<Instant>,
 }
@@ -85,7 +85,7 @@ impl Relay {
         }
     }
 
-    /// With their names. A broker's comes first.
+    /// The name and the address of each listener. A broker's listener comes first.
     pub fn listeners(&self) -> impl Iterator<Item = (&String, &Address)> {
         let config = self.server.config();
         config
@@ -96,13 +96,8 @@ impl Relay {
     }
 
     fn connect(&mut self, conn: u64, ListenerId(index): ListenerId) {
-        let Some(address) = self
-            .listeners()
-            .nth(index as usize)
-            .map(|(_, address)| address.to_string())
-        else {
-            return;
-        };
+        let Some((_, address)) = self.listeners().nth(index as usize) else { return };
+        let address = address.to_string();
         self.responses.insert(conn, FrameSplitter::new(i32::MAX));
         self.effects.push(RealEffect::Connect { conn, address });
     }
@@ -134,7 +129,8 @@ impl Relay {
                     out.emit(EffectKind::Listen { listener: ListenerId(index), address: address.clone() });
                 }
                 out.note(Note::Serving { broker_epoch: -1 });
-                self.next_status = self.server.config().process_roles.broker.then_some(out.at().now.mono);
+                let is_broker = self.server.config().process_roles.broker;
+                self.next_status = is_broker.then_some(out.at().now.mono);
             }
             RealInput::Exited(code) => out.emit(EffectKind::Exit { code, why: ExitReason::Shutdown }),
             RealInput::Received(conn, bytes) => self.receive(conn, bytes, out),

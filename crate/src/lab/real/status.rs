@@ -11,11 +11,11 @@ use crate::wire::{Message, RequestHeader, decode_response, encode_request};
 #[derive(Clone, Default)]
 pub(in crate::lab) struct Status {
     pub topics: Vec<TopicSummary>,
-    /// Those that it coordinates and that have members.
+    /// The groups that the broker coordinates and that have members.
     pub active_groups: Vec<ListedGroup>,
 }
 
-/// Its correlation id is its API key.
+/// Encodes a request. Its API key serves as the correlation id, by which [`response`] recognizes the response.
 fn request<M: Message>(body: &M) -> Vec<Bytes> {
     let key = M::SCHEMA.kind.key();
     let header = RequestHeader {
