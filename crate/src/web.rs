@@ -47,7 +47,7 @@ type Result<T = ()> = std::result::Result<T, error::Thrown>;
 
 #[wasm_bindgen]
 extern "C" {
-    /// The global one, which windows, workers and Node all have.
+    /// The global `performance`, which windows, workers and Node all have.
     #[wasm_bindgen(thread_local_v2, js_name = performance)]
     static PERFORMANCE: Performance;
 }
@@ -69,14 +69,14 @@ pub struct Bytes {
 #[derive(Serialize, Tsify)]
 pub struct ReturnedMessage(Message);
 
-/// Maps become plain objects, and `None` becomes `undefined`.
+/// Converts a value for JavaScript. Maps become plain objects, and `None` becomes `undefined`.
 fn to_js<T: Tsify + Serialize>(value: T) -> Result<Ts<T>> {
     const SERIALIZER: serde_wasm_bindgen::Serializer =
         serde_wasm_bindgen::Serializer::new().serialize_maps_as_objects(true);
     Ok(Ts::new_unchecked(value.serialize(&SERIALIZER)?))
 }
 
-/// Begins a slice of work. The function says whether its time is spent.
+/// Begins a slice of work. The returned function says whether the slice's time is spent.
 fn deadline_after(budget_ms: f64) -> impl FnMut() -> bool {
     wasm_memory::grow_ahead();
     let now = || PERFORMANCE.with(Performance::now);
@@ -99,7 +99,7 @@ pub struct Session(session::Session);
 
 #[wasm_bindgen]
 impl Session {
-    /// `seed` replaces the experiment's own. Throws if the bytes are not a compiled lesson, or a knob is unknown.
+    /// `seed` replaces the experiment's seed. Throws if the bytes are not a compiled lesson, or a knob is unknown.
     #[wasm_bindgen(constructor)]
     pub fn new(compiled: &[u8], seed: Option<u64>, knobs: Ts<Knobs>) -> Result<Session> {
         let session = session::Session::create(Lesson::from_bytes(compiled)?, seed, &knobs.to_rust()?.0);
@@ -109,11 +109,11 @@ impl Session {
     /// Simulates for about `budget_ms`. If an action keeps the cluster from starting, this throws and returns to the
     /// previous branch, which the next call replays.
     pub fn work(&mut self, budget_ms: f64) -> Result<Ts<Progress>> {
-        to_js(
-            self.0
-                .simulate(&mut deadline_after(budget_ms))
-                .map_err(|error| error.message)?,
-        )
+        let progress = self
+            .0
+            .simulate(&mut deadline_after(budget_ms))
+            .map_err(|error| error.message)?;
+        to_js(progress)
     }
 
     /// Makes the session live: its runs never end, and `work` computes up to `us` and no further. An action, an undo, a
@@ -161,7 +161,7 @@ impl Session {
         list_to_js(self.0.branches())
     }
 
-    /// `branch` is an id from `branches`.
+    /// Starts to replay a branch, given by its id from `branches`.
     #[wasm_bindgen(js_name = switchTo)]
     pub fn switch_to(&mut self, branch: u32) -> Result {
         Ok(self.0.switch_to(branch)?)
@@ -206,7 +206,7 @@ impl Session {
         Ok(self.0.seek_event(u64::MAX)?)
     }
 
-    /// A positive `direction` is forward.
+    /// Moves to the next stop if `direction` is positive, and otherwise to the previous one.
     pub fn step(&mut self, kind: Ts<StepKind>, direction: i32, fold: bool) -> Result {
         Ok(self.0.step(kind.to_rust()?, direction > 0, fold)?)
     }

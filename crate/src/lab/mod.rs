@@ -97,7 +97,7 @@ impl Lab {
         Ok(Lab::create(experiment, seed)?)
     }
 
-    /// As [`Lab::new`], with an error in each language.
+    /// Creates a lab as [`Lab::new`] does, but its error has a text in each language.
     pub(crate) fn create(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<Lab, InvalidConfig> {
         Lab::starting_at(experiment, seed, EPOCH_MS)
     }
@@ -250,7 +250,7 @@ impl Lab {
         self.next_event(limit, trace).is_some()
     }
 
-    /// As [`Lab::step_until`], with the event's results.
+    /// Executes the next event if it is at or before `limit`, and returns its results.
     pub(crate) fn next_event(&mut self, limit: Instant, trace: &mut dyn Trace) -> Option<Stepped> {
         let stepped = self
             .host

@@ -9,12 +9,15 @@ use crate::message::{Message, message};
 use crate::script::expression::Value;
 use crate::sim::{self, InvariantViolation};
 
+/// The smallest magnitude at which a JavaScript number no longer holds every integer.
+const UNSAFE_INTEGER_MIN: u64 = 1 << 53;
+
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct Checks {
     pub facts: Vec<FactView>,
-    /// In the events computed so far; likewise `failures`.
+    /// The violations in the events computed so far. `failures` covers the same events.
     pub violations: Vec<Violation>,
     /// The programs that could not continue, or did not finish in time. In a live run, also the faults that never began.
     pub failures: Vec<Message>,
@@ -29,10 +32,10 @@ pub struct FactView {
     pub text: Text,
     #[cfg_attr(target_arch = "wasm32", tsify(type = r#""structural" | "timing""#))]
     pub kind: &'static str,
-    /// At the end of the run.
+    /// The value at the end of the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<FactValue>,
-    /// If the value is a list.
+    /// The value's items, if it is a list.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
@@ -46,14 +49,15 @@ pub struct FactView {
     /// A published figure.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub book: Option<FactValue>,
-    /// Only at the end of a scripted run without failures, for a structural fact that applies to its knob values.
+    /// Whether the fact holds. It is judged only at the end of a scripted run without failures, and only if it is a
+    /// structural fact that applies to the knob values.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub holds: Option<bool>,
     /// Where the expected value was recorded: `FILE#POINTER`.
     pub source: String,
 }
 
-/// A list is given as text.
+/// The value of a fact. A list is given as text.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(untagged)]
@@ -109,44 +113,47 @@ impl From<Value> for FactValue {
 impl Session {
     pub(crate) fn check_results(&self) -> Result<Checks, SessionError> {
         let run = self.run()?;
-        let (lab, has_ended) = match run.is_live() {
-            true => (run.lab(), run.lab().programs().ended()),
-            false => (run.frontier(), run.has_ended()),
-        };
+        let (lab, has_ended) =
+            if run.is_live() { (run.lab(), run.lab().programs().ended()) } else { (run.frontier(), run.has_ended()) };
+
         let measures = lab.programs().measures();
         let failures = run.failures();
         let is_judged = has_ended && failures.is_empty() && self.journal().is_scripted();
         let report = self.variant().report(lab.report(RunMode::Page, is_judged), measures);
         let facts = lab.experiment().facts.iter().zip(report.facts);
-        let failures = failures
-            .iter()
-            .map(|(client, reason)| Message::verbatim(client).with_detail(reason));
-        let is_missed = |index: &usize| is_judged && run.is_live() && !measures.fault_at.contains_key(index);
-        let missed = (0..lab.experiment().faults.len()).filter(is_missed);
-        let failures = failures
-            .chain(missed.map(|index| message!("run-fault-missed", number = index + 1)))
+        let facts = facts
+            .map(|(fact, judged)| fact_view(fact, judged, has_ended))
             .collect();
-        Ok(Checks {
-            facts: facts
-                .map(|(fact, judged)| fact_view(fact, judged, has_ended))
-                .collect(),
-            violations: run
-                .story()
-                .violations()
-                .map(|(us, broken)| violation(run, us, broken))
-                .collect(),
-            failures,
-        })
+
+        let mut failures: Vec<Message> = failures
+            .iter()
+            .map(|(client, reason)| Message::verbatim(client).with_detail(reason))
+            .collect();
+        if is_judged && run.is_live() {
+            for index in 0..lab.experiment().faults.len() {
+                if !measures.fault_at.contains_key(&index) {
+                    failures.push(message!("run-fault-missed", number = index + 1));
+                }
+            }
+        }
+
+        let violations = run
+            .story()
+            .violations()
+            .map(|(us, violated)| violation(run, us, violated))
+            .collect();
+        Ok(Checks { facts, violations, failures })
     }
 }
 
 fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
+    let value = if has_ended { judged.value } else { None };
     FactView {
         name: judged.name,
         text: fact.text.clone(),
         kind: fact.kind.name(),
-        items: judged.value.as_ref().filter(|_| has_ended).and_then(Value::items),
-        value: judged.value.filter(|_| has_ended).map(FactValue::from),
+        items: value.as_ref().and_then(Value::items),
+        value: value.map(FactValue::from),
         unit: match (&fact.expected, fact.kind) {
             (Expected::Value(value), _) if !matches!(value, Value::Int(_)) => FactUnit::Text,
             (_, FactKind::Timing) if fact.is.is_time() => FactUnit::Ms,
@@ -154,8 +161,7 @@ fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
         },
         expected: fact.expected.to_string(),
         expected_value: match fact.expected {
-            // A JavaScript number cannot hold a larger one.
-            Expected::Value(Value::Int(int)) if int.unsigned_abs() < 1 << 53 => FactValue::Number(int),
+            Expected::Value(Value::Int(int)) if int.unsigned_abs() < UNSAFE_INTEGER_MIN => FactValue::Number(int),
             Expected::Value(Value::Bool(bool)) => FactValue::Bool(bool),
             _ => FactValue::Text(fact.expected.to_string()),
         },
@@ -165,8 +171,8 @@ fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
     }
 }
 
-fn violation(run: &Run, us: i64, broken: &InvariantViolation) -> Violation {
-    let (what, process) = match broken.how {
+fn violation(run: &Run, us: i64, violated: &InvariantViolation) -> Violation {
+    let (what, process) = match violated.how {
         sim::Violation::AcknowledgedLost { offset, records, leader, .. } => {
             (ViolationEvent::AcknowledgedLost { offset, records: records.into() }, leader)
         }
@@ -175,16 +181,17 @@ fn violation(run: &Run, us: i64, broken: &InvariantViolation) -> Violation {
             (ViolationEvent::TwoLeaders { leader_epoch }, second)
         }
     };
+
+    let node = run
+        .frontier()
+        .servers()
+        .iter()
+        .find(|(_, server)| **server == process);
     Violation {
-        event: broken.event.ordinal,
+        event: violated.event.ordinal,
         us,
-        partition: format!("{}-{}", broken.partition.topic, broken.partition.partition),
+        partition: format!("{}-{}", violated.partition.topic, violated.partition.partition),
         what,
-        node: run
-            .frontier()
-            .servers()
-            .iter()
-            .find(|(_, of)| **of == process)
-            .map_or(-1, |(id, _)| *id),
+        node: node.map_or(-1, |(id, _)| *id),
     }
 }

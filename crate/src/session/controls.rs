@@ -20,7 +20,7 @@ pub struct JournalEntry {
     /// Microseconds since t = 0.
     pub us: i64,
     pub action: UserAction,
-    /// Why the cluster or the client refused it later.
+    /// Why the cluster or the client refused the action later.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub error: Option<String>,
@@ -39,7 +39,7 @@ pub struct Controls {
     pub topics: Vec<TopicSummary>,
     /// Whether each program has ended or reached its endless loop.
     programs_ended: bool,
-    /// The reader's last admin request that has no answer yet.
+    /// The reader's last admin request that has no response yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     pending_request: Option<UserAction>,
 }
@@ -52,9 +52,9 @@ pub struct NodeControls {
     pub broker: bool,
     pub controller: bool,
     pub commands: Vec<NodeCommand>,
-    /// Its static settings, including those that apply at its next start.
+    /// The node's static settings, including those that apply at its next start.
     pub config: Vec<(String, String)>,
-    /// The console's commands that give it its share of the replicas, if it has fewer.
+    /// The console's commands that give the node its share of the replicas, if it has fewer.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reassignment: Option<String>,
 }
@@ -72,41 +72,50 @@ pub struct ClientControls {
     pub transaction_commands: Vec<TransactionControl>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stream: Option<Stream>,
-    /// Between two records of the stream, whose `per_second` is rounded up.
+    /// The time between two records of the stream. It is exact, whereas the stream's `per_second` is rounded up.
     #[serde(skip_serializing_if = "Option::is_none")]
     stream_interval_us: Option<u64>,
-    /// Absent if its program processes no records.
+    /// The time for each record. It is absent if the client's program processes no records.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub processing_ms: Option<u64>,
-    /// Of a share consumer that the reader has added.
+    /// How a share consumer that the reader has added acknowledges its records.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub acknowledgement: Option<Acknowledgement>,
-    /// The name of the Java program that has created it.
+    /// The name of the Java program that has created the client.
     #[serde(skip_serializing_if = "Option::is_none")]
     java_program: Option<String>,
-    /// Those that its program sends to or reads.
+    /// The topics that the client's program sends to or reads.
     pub topics: Vec<String>,
     pub config: Vec<(String, String)>,
+}
+
+/// An action of the reader or of the host.
+struct NumberedAction {
+    us: i64,
+    action: UserAction,
+    /// The number by which the programs know a control. Other actions have none.
+    number: Option<usize>,
 }
 
 impl Session {
     /// The actions of the current branch other than knobs, oldest first.
     pub fn actions(&self) -> Vec<JournalEntry> {
         let programs = self.run().ok().map(|run| run.frontier().programs());
-        let entries = self.numbered_actions().map(|(us, action, number)| {
+        let entries = self.numbered_actions().map(|NumberedAction { us, action, number }| {
             let error = number.and_then(|number| programs?.action_error(number));
             JournalEntry { us, action, error: error.map(Message::to_string), error_message: error.cloned() }
         });
         entries.collect()
     }
 
-    /// Each action's time, and for a control the number by which the programs know it.
-    fn numbered_actions(&self) -> impl Iterator<Item = (i64, UserAction, Option<usize>)> {
-        let own = self
+    /// The actions of the journal, followed by the controls that the host of a recording has applied.
+    fn numbered_actions(&self) -> impl Iterator<Item = NumberedAction> {
+        let of_reader = self
             .journal()
             .entries()
             .into_iter()
             .map(|entry| (entry.position.us, entry.action));
+
         let begun = self
             .run()
             .ok()
@@ -114,13 +123,20 @@ impl Session {
             .unwrap_or_default();
         let of_host = self.recorded.iter().flat_map(|recorded| &recorded.controls);
         let of_host = of_host.map(move |(at, control)| (since(begun, *at), UserAction::Control(control.clone())));
-        let mut controls = 0..;
-        own.chain(of_host).map(move |(us, action)| {
-            let number = matches!(action, UserAction::Control(_))
-                .then(|| controls.next())
-                .flatten();
-            (us, action, number)
+
+        let mut numbers = 0..;
+        of_reader.chain(of_host).map(move |(us, action)| {
+            let number = if matches!(action, UserAction::Control(_)) { numbers.next() } else { None };
+            NumberedAction { us, action, number }
         })
+    }
+
+    /// The control that the programs know by this number.
+    fn numbered_control(&self, number: usize) -> Option<UserAction> {
+        let found = self
+            .numbered_actions()
+            .find(|numbered| numbered.number == Some(number))?;
+        Some(found.action)
     }
 
     /// The nodes, clients and topics at the position, with the commands that apply to each.
@@ -128,23 +144,20 @@ impl Session {
         let lab = self.run()?.lab();
         let experiment = lab.experiment();
         let reassignments = lab.reassignments();
+        let nodes = experiment.cluster.nodes.iter();
         let clients = experiment.clients.iter().enumerate();
+
         Ok(Controls {
-            nodes: experiment
-                .cluster
-                .nodes
-                .iter()
-                .map(|node| node_controls(lab, node, &reassignments))
-                .collect(),
+            nodes: nodes.map(|node| node_controls(lab, node, &reassignments)).collect(),
             clients: clients
                 .filter_map(|(index, client)| client_controls(lab, index, client))
                 .collect(),
             topics: lab.topics(),
             programs_ended: lab.programs().ended(),
-            pending_request: lab.programs().pending_admin_action().and_then(|pending| {
-                self.numbered_actions()
-                    .find_map(|(_, action, number)| (number == Some(pending)).then_some(action))
-            }),
+            pending_request: lab
+                .programs()
+                .pending_admin_action()
+                .and_then(|number| self.numbered_control(number)),
         })
     }
 
@@ -182,6 +195,7 @@ fn client_controls(lab: &Lab, index: usize, client: &Client) -> Option<ClientCon
         ClientKind::ShareConsumer => "share-consumer",
         ClientKind::Admin | ClientKind::Raw => return None,
     };
+
     let programs = lab.programs();
     let transaction_commands = TransactionControl::ALL.iter().copied();
     let (stream, interval) = programs.stream_of(index).unzip();
@@ -191,7 +205,7 @@ fn client_controls(lab: &Lab, index: usize, client: &Client) -> Option<ClientCon
         commands: programs.client_commands(index),
         can_send: lab.check_can_send(index).is_ok(),
         transaction_commands: transaction_commands
-            .filter(|one| lab.check_transaction(index, *one).is_ok())
+            .filter(|command| lab.check_transaction(index, *command).is_ok())
             .collect(),
         stream,
         stream_interval_us: interval.map(|interval| interval.0),

@@ -16,13 +16,13 @@ pub struct ExerciseView {
     /// The name of the program that the reader edits.
     pub program: String,
     pub task: Text,
-    /// The faults and the data sets.
+    /// A sentence that names the faults and the data sets.
     #[serde(rename = "checkedWith")]
     checked_with: Message,
     faults: Vec<ExerciseFault>,
     pub hints: Vec<Text>,
     pub starter: String,
-    /// Java that passes. May be empty.
+    /// A Java program that passes. It is empty if the exercise has no solution.
     pub solution: String,
     pub explanation: Text,
 }
@@ -31,30 +31,19 @@ pub struct ExerciseView {
 impl Session {
     pub fn exercise(&self) -> Option<ExerciseView> {
         let exercise = self.variant().presentation.exercise.clone()?;
-        let starter = self
-            .variant()
-            .experiment
-            .java_program(&exercise.client)?
-            .files
-            .first()?
-            .text
-            .clone();
-        let task = exercise.task;
-        let hints = exercise.hints;
-        let solution = exercise.solution;
-        let explanation = exercise.explanation;
+        let program = self.variant().experiment.java_program(&exercise.client)?;
+        let starter = program.files.first()?.text.clone();
         let data_sets = self.lesson.data_sets(self.variant());
-        let checked_with = checked_with(&data_sets);
-        let faults = faults(&data_sets).collect();
+
         Some(ExerciseView {
             program: exercise.client,
-            task,
-            checked_with,
-            faults,
-            hints,
+            task: exercise.task,
+            checked_with: checked_with(&data_sets),
+            faults: faults(&data_sets).collect(),
+            hints: exercise.hints,
             starter,
-            solution,
-            explanation,
+            solution: exercise.solution,
+            explanation: exercise.explanation,
         })
     }
 
@@ -75,18 +64,22 @@ impl Session {
             .filter_map(|text| Entry::parse(text, &self.variant().experiment));
         let mut names = Vec::new();
         for fault in entries.flat_map(|entry| crate::checker::linked_faults::kinds_of(&entry.action)) {
-            names.extend((!names.contains(&fault.name())).then(|| fault.name()));
+            if !names.contains(&fault.name()) {
+                names.push(fault.name());
+            }
         }
         names
     }
 
-    /// With the session's seed, or the run that it shows for a failure would be another one.
+    /// A checker for this program. It uses the session's seed, so that the session can show the very run that failed.
     #[cfg_attr(not(target_arch = "wasm32"), allow(dead_code))]
     pub(crate) fn checker(&self, text: &str) -> Result<Checker, CheckError> {
         let mut data_sets = self.lesson.data_sets(self.variant());
-        data_sets
-            .iter_mut()
-            .for_each(|it| it.experiment.seed = self.seed.unwrap_or(it.experiment.seed));
+        if let Some(seed) = self.seed {
+            for data_set in &mut data_sets {
+                data_set.experiment.seed = seed;
+            }
+        }
         Checker::new(data_sets, text)
     }
 }

@@ -3,6 +3,7 @@
 use super::{Session, SessionError};
 use crate::experiment::{Control, Target};
 use crate::history::action::{Entry, UserAction};
+use crate::history::unplayable::RunError;
 use crate::lab::Export;
 use crate::node::Duration;
 
@@ -14,21 +15,23 @@ impl Session {
     pub fn export_toml(&self) -> Result<String, SessionError> {
         let run = self.run()?;
         let journal = self.journal();
-        let mut experiment = journal
-            .experiment(&self.lesson)
-            .map_err(crate::history::unplayable::RunError::Config)?;
+        let mut experiment = journal.experiment(&self.lesson).map_err(RunError::Config)?;
         experiment.seed = run.lab().seed();
+
         let mut entries = run.entries();
         entries.retain(|entry| entry.position.us <= run.at());
+
         let is_checked = |fact: &String| journal.is_original_experiment() && !self.variant().unjudged.contains(fact);
         experiment.facts.retain(|fact| is_checked(&fact.name));
         experiment.opening.asks.retain(|ask| is_checked(&ask.fact));
+
         let is_lesson = !self.variant().experiment.facts.is_empty();
         let presentation = &self.variant().presentation;
         let console = presentation.console.to_toml();
         if entries.is_empty() && (is_lesson || run.at() == 0) {
             return Ok(experiment.to_labeled_toml(presentation) + &console);
         }
+
         let since_start = |us: i64| Duration(us.max(0).unsigned_abs());
         let mut export = Export::new(experiment, run.lab());
         for Entry { position, action } in entries {

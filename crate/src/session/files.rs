@@ -17,18 +17,22 @@ impl Session {
         replica::read(self.run()?.lab(), node, name).ok_or(SessionError::NoBytes)
     }
 
-    /// The directory before and after its last compaction up to the position. `None` if there was none, or if the run
-    /// cannot be rewound that far. This replays parts of the run, and returns to the position.
+    /// The directory before and after its last compaction up to the position. It is `None` if there was no compaction,
+    /// or if the run cannot be rewound that far. This replays parts of the run, and returns to the position.
     pub fn last_compaction(&mut self, node: i32, name: &str) -> Result<Option<[Directory; 2]>, SessionError> {
         let run = self.run_mut()?;
         let Some(ends) = last_cleaning(run, node, name) else { return Ok(None) };
+
         let ordinal = run.ordinal();
         let at = run.at();
         let mut states = Vec::new();
         for end in ends {
             run.seek_ordinal(end)?;
-            states.extend(replica::read(run.lab(), node, name).filter(|_| run.ordinal() == end));
+            if run.ordinal() == end {
+                states.extend(replica::read(run.lab(), node, name));
+            }
         }
+
         run.seek_ordinal(ordinal)?;
         if run.at() != at {
             run.seek_unclamped(at)?;
@@ -43,17 +47,23 @@ fn last_cleaning(run: &Run, node: i32, name: &str) -> Option<[u64; 2]> {
     let (topic, partition) = parse_log_directory_name(name)?;
     let wanted = TopicPartition { topic: topic.to_owned(), partition };
     let process = *run.lab().servers().get(&node)?;
+
     let mut end = run.ordinal();
     for ordinal in (0..run.ordinal()).rev() {
         let event = run.event(ordinal)?;
+        if event.process() != Some(process) {
+            continue;
+        }
+
         let mut has_started = false;
-        for note in event.notes().filter(|_| event.process() == Some(process)) {
+        for note in event.notes() {
             match note {
                 Note::LogCleaned { partition, .. } if *partition == wanted => end = ordinal + 1,
                 Note::CleaningStarted { partition, .. } if *partition == wanted => has_started = true,
                 _ => {}
             }
         }
+
         if has_started {
             return Some([ordinal, end]);
         }

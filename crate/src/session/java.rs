@@ -9,7 +9,7 @@ use crate::history::accumulated::Sender;
 use crate::history::action::{Entry, UserAction};
 use crate::history::observer::Observer;
 use crate::history::observer::idle::{Idle, Subscription};
-use crate::history::run::Placement;
+use crate::history::run::{Placement, Run};
 use crate::history::story::Stop;
 use crate::java::{Location, Source, Stream, ThreadState};
 use crate::message::{Message, message};
@@ -24,31 +24,31 @@ use crate::scrollback::PrintedLine;
 pub struct JavaProcess {
     pub files: Vec<Source>,
     pub state: JavaState,
-    /// It has ended, and a fault or a later action starts it again.
+    /// Whether the program has ended, and a fault or a later action starts it again.
     will_restart: bool,
-    /// The line of the first file that it entered last, from 1.
+    /// The line of the first file that the program entered last, from 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub line: Option<u32>,
-    /// The line of the first file at which it was killed, also after a restart.
+    /// The line of the first file at which the program was killed. It remains after a restart.
     #[serde(skip_serializing_if = "Option::is_none")]
     crash_line: Option<u32>,
-    /// Since its last start. Older lines are dropped.
+    /// The newest lines that the program has printed since its last start.
     pub output: Vec<PrintedLine>,
-    /// That of each run which crashed right before.
+    /// The output of each earlier start that ended in a crash.
     earlier_output: Vec<Vec<PrintedLine>>,
-    /// How many sends have succeeded since its last start.
+    /// How many sends have succeeded since the last start.
     pub sent: u64,
     threads: Vec<ThreadState>,
     /// The position on the clock of the threads' timeouts.
     pub clock_us: u64,
-    /// Why its consumers have nothing to read or its producers cannot send, or that it is only computing.
+    /// Why the program's consumers have nothing to read or its producers cannot send, or that it is only computing.
     pub idle: Vec<Message>,
     waiting_consumers: Vec<WaitingConsumer>,
-    /// The newest lines that its clients have logged.
+    /// The newest lines that the program's clients have logged.
     log: Vec<ClientLogLine>,
-    /// What it has done, if it has ended without printing anything.
+    /// What the program has done, if it has ended without printing anything.
     summary: Vec<Message>,
-    /// What has gone wrong, whatever its exit status.
+    /// What has gone wrong, whatever the exit status.
     problems: Vec<Message>,
     /// What the simulator does differently.
     notices: Vec<Message>,
@@ -68,13 +68,13 @@ struct WaitingConsumer {
 #[non_exhaustive]
 pub enum JavaState {
     Running,
-    /// It is running its shutdown hooks.
+    /// The program is running its shutdown hooks.
     Stopping,
     Exited {
         code: i32,
     },
     Killed,
-    /// It has reached a limit, or something that is not supported.
+    /// The program has reached a limit, or something that is not supported.
     Stopped {
         why: Message,
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -94,7 +94,7 @@ impl JavaState {
     }
 }
 
-/// The nearest stop of a program among the computed events.
+/// A search for the nearest stop of a program among the computed events.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
@@ -102,7 +102,7 @@ impl JavaState {
 pub struct StopQuery {
     pub program: String,
     pub is_backward: bool,
-    /// Without them, every line and the program's end.
+    /// The lines at which to stop. Without them, every line and the program's end are stops.
     #[serde(default)]
     pub breakpoints: Option<Vec<Location>>,
     /// Where to search from, in place of the position.
@@ -120,7 +120,7 @@ pub struct FoundStop {
 
 #[doc(hidden)]
 impl Session {
-    /// For a program that an action is about to start.
+    /// Schedules the generation of code for a program that an action is about to start.
     #[cfg(target_arch = "wasm32")]
     pub(crate) fn schedule_code(&self, action: &UserAction) -> Result<(), SessionError> {
         if let UserAction::Control(Control::RunJava { name, files }) = action {
@@ -129,52 +129,56 @@ impl Session {
         Ok(())
     }
 
-    /// `None` if there is no such program at the position. Threads are costly, and are left out unless asked for.
+    /// The program with this name at the position, if there is one. Threads are costly, and are left out unless
+    /// `with_threads` is set.
     pub fn java_process(&self, name: &str, with_threads: bool) -> Result<Option<JavaProcess>, SessionError> {
         let run = self.run()?;
         let programs = run.lab().programs();
         let clients = &run.lab().experiment().clients;
         let Some(index) = clients.iter().position(|client| client.name == name) else { return Ok(None) };
         let Some(java) = programs.inspect(index, with_threads) else { return Ok(None) };
+
         let lifecycle = programs.lifecycle(index);
         let observer = Observer::new(run.snapshot());
-        let own = programs.clients_of(index);
         let printed = |(stream, text): (_, &str)| PrintedLine { text: text.into(), is_error: stream == Stream::Error };
-        let starts_it = |placement: &Placement| {
-            let Placement::Named(Entry { action: UserAction::Control(control), .. }) = placement else { return false };
-            match control {
-                Control::Client { name, command: ClientCommand::Restart } | Control::RunJava { name, .. } => {
-                    own.clone().any(|client| clients[client].name == *name)
-                }
-                _ => false,
-            }
-        };
-        let mut later = self.journal().timed.iter().skip(run.actions_taken());
-        let clock_us = programs
-            .begun()
-            .map_or(0, |begun| begun.0)
-            .saturating_add_signed(run.at());
-        let stalls = own
-            .clone()
-            .filter_map(|client| observer.why_stalled(Sender::Client(client), Instant(clock_us)));
-        let mut idle = Vec::from_iter(stalls.chain(lifecycle.busy_notice.clone()));
+        let start_us = programs.begun().map_or(0, |begun| begun.0);
+        let clock_us = start_us.saturating_add_signed(run.at());
+
+        let mut idle = Vec::new();
+        for client in programs.clients_of(index) {
+            idle.extend(observer.why_stalled(Sender::Client(client), Instant(clock_us)));
+        }
+        idle.extend(lifecycle.busy_notice.clone());
+
         let mut waiting_consumers = Vec::new();
         for (client, deserializers) in java.activity.consumers.iter().cloned() {
             let Some(Idle { why, reads }) = observer.why_idle(Sender::Client(client)) else { continue };
-            idle.extend((!idle.contains(&why)).then_some(why));
-            waiting_consumers.extend(reads.map(|subscription| WaitingConsumer { subscription, deserializers }));
+            if !idle.contains(&why) {
+                idle.push(why);
+            }
+            if let Some(subscription) = reads {
+                waiting_consumers.push(WaitingConsumer { subscription, deserializers });
+            }
         }
+
+        let has_ended = lifecycle.ending.is_some();
         let is_silent = matches!(lifecycle.ending, Some(Ending::Exited { .. } | Ending::Killed))
             && java.output.is_empty()
             && java.earlier_output.iter().all(Vec::is_empty);
         let state = JavaState::of(&lifecycle);
-        let has_crashed = state == JavaState::Killed || !java.earlier_output.is_empty();
-        let later_ends = usize::from(lifecycle.ending.is_some() && state != JavaState::Killed);
+        let crash_line = if state == JavaState::Killed {
+            run.story().line_before_end(index, run.last_event() + 1, 0)
+        } else if !java.earlier_output.is_empty() {
+            // The crash ended an earlier start. If the current one has ended too, its end is skipped.
+            let later_ends = if has_ended { 1 } else { 0 };
+            run.story().line_before_end(index, run.last_event() + 1, later_ends)
+        } else {
+            None
+        };
+
         Ok(Some(JavaProcess {
-            crash_line: has_crashed
-                .then(|| run.story().line_before_end(index, run.last_event() + 1, later_ends))
-                .flatten(),
-            will_restart: lifecycle.ending.is_some() && (programs.is_scripted(index) || later.any(starts_it)),
+            crash_line,
+            will_restart: has_ended && (programs.is_scripted(index) || self.is_started_later(run, index)),
             files: java.files.to_vec(),
             state,
             line: programs.line_of(index).map(|line| line + 1),
@@ -196,21 +200,30 @@ impl Session {
         }))
     }
 
+    /// Whether an action after the position starts the program with this index again.
+    fn is_started_later(&self, run: &Run, program: usize) -> bool {
+        let lab = run.lab();
+        let mut later = self.journal().timed.iter().skip(run.actions_taken());
+        later.any(|placement| {
+            let Some(name) = started_client(placement) else { return false };
+            let mut clients = lab.programs().clients_of(program);
+            clients.any(|client| lab.experiment().clients[client].name == name)
+        })
+    }
+
     /// The settings of a client that a Java program has created, at the position or else later in the run.
     #[cfg(target_arch = "wasm32")]
     pub(crate) fn created_config(&self, client: &str) -> Option<Vec<(String, String)>> {
         let run = self.run().ok()?;
-        [run.lab(), run.frontier()].into_iter().find_map(|lab| {
-            let (index, client) = lab
-                .experiment()
-                .clients
-                .iter()
-                .enumerate()
-                .find(|(_, it)| it.name == client)?;
-            lab.programs()
-                .has_been_created(index)
-                .then(|| lab.config_of(client).into_iter().collect())
-        })
+        for lab in [run.lab(), run.frontier()] {
+            let clients = &lab.experiment().clients;
+            if let Some(index) = clients.iter().position(|known| known.name == client)
+                && lab.programs().has_been_created(index)
+            {
+                return Some(lab.config_of(&clients[index]).into_iter().collect());
+            }
+        }
+        None
     }
 
     /// A program at the position as files that javac accepts, with its client's settings.
@@ -218,15 +231,15 @@ impl Session {
         self.replay.experiment().jvm_files(name).unwrap_or_default()
     }
 
-    /// The same with another text, which need not have run. Empty if that does not compile.
+    /// The files of [`Session::jvm_files`] for another text of the program, which need not have run. There are none if
+    /// that text does not compile.
     #[cfg(target_arch = "wasm32")]
     pub(crate) fn edited_jvm_files(&self, name: &str, text: &str) -> Vec<Source> {
         let mut experiment = self.variant().experiment.clone();
-        experiment
-            .replace_java(name, text)
-            .ok()
-            .and_then(|_| experiment.jvm_files(name))
-            .unwrap_or_default()
+        if experiment.replace_java(name, text).is_err() {
+            return Vec::new();
+        }
+        experiment.jvm_files(name).unwrap_or_default()
     }
 
     pub fn find_stop(&self, query: &StopQuery) -> Result<Option<FoundStop>, SessionError> {
@@ -237,44 +250,54 @@ impl Session {
             .clients
             .iter()
             .position(|client| client.name == query.program);
+
         let is_wanted = |stop: &&Stop| {
             let is_breakpoint = |lines: &Vec<Location>| stop.at.is_some_and(|at| lines.contains(&at));
             Some(stop.client) == client && query.breakpoints.as_ref().is_none_or(is_breakpoint)
         };
+
         let stops = &run.story().stops;
         let from = query.event.unwrap_or(run.last_event());
-        let found = match query.is_backward {
-            true => stops[..stops.partition_point(|stop| stop.event < from)]
-                .iter()
-                .rfind(is_wanted),
-            false => stops[stops.partition_point(|stop| stop.event <= from)..]
-                .iter()
-                .find(is_wanted),
+        let found = if query.is_backward {
+            let earlier = &stops[..stops.partition_point(|stop| stop.event < from)];
+            earlier.iter().rfind(is_wanted)
+        } else {
+            let later = &stops[stops.partition_point(|stop| stop.event <= from)..];
+            later.iter().find(is_wanted)
         };
         Ok(found.map(|stop| FoundStop { event: stop.event, us: run.at_event(stop.event) }))
     }
 }
 
-/// Commits are read from the coordinator, because a program does not see the automatic ones.
+/// The name of the client that an action starts or restarts.
+fn started_client(placement: &Placement) -> Option<&str> {
+    let Placement::Named(Entry { action: UserAction::Control(control), .. }) = placement else { return None };
+    match control {
+        Control::Client { name, command: ClientCommand::Restart } | Control::RunJava { name, .. } => Some(name),
+        _ => None,
+    }
+}
+
+/// What a program has done. Its commits are read from the coordinator, because it does not see the automatic ones.
 fn summary(activity: &Activity, observer: &Observer<'_>) -> Vec<Message> {
     let mut lines = activity.summary();
-    for group in activity
-        .consumers
-        .iter()
-        .filter_map(|(client, _)| observer.group_of(*client))
-    {
-        let committed = group
-            .offsets
-            .iter()
-            .filter_map(|it| Some((topics::display(&it.partition), it.committed?)));
-        let offsets: Vec<_> = committed
-            .map(|(name, offset)| Message::verbatim(format!("`{name}@{offset}`")))
-            .collect();
-        let line = match offsets.is_empty() {
-            true => message!("activity-no-commit", group = group.id),
-            false => message!("activity-committed", group = group.id, offsets = Message::list(offsets)),
+    for (client, _) in activity.consumers.iter() {
+        let Some(group) = observer.group_of(*client) else { continue };
+        let mut offsets = Vec::new();
+        for offset in &group.offsets {
+            if let Some(committed) = offset.committed {
+                offsets.push(Message::verbatim(format!("`{}@{committed}`", topics::display(&offset.partition))));
+            }
+        }
+
+        let line = if offsets.is_empty() {
+            message!("activity-no-commit", group = group.id)
+        } else {
+            message!("activity-committed", group = group.id, offsets = Message::list(offsets))
         };
-        lines.extend((!lines.contains(&line)).then_some(line));
+        if !lines.contains(&line) {
+            lines.push(line);
+        }
     }
     lines
 }

@@ -5,7 +5,6 @@ use crate::config::{BrokerConfigs, check_topic_configs};
 use crate::experiment::{Experiment, InvalidConfig, Lesson, Role, UnknownChoice, Variant};
 use crate::history::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, Target, UserAction};
 use crate::history::run::Placement;
-use crate::java::CompileError;
 use crate::lab::check_partition_count;
 use crate::message::{Argument, message};
 use crate::ordered::BTreeMap;
@@ -16,11 +15,11 @@ pub(super) struct Journal {
     pub knobs: BTreeMap<String, String>,
     /// The index of the lesson's variant for `knobs`.
     pub variant: usize,
-    /// At most one for each target and key.
+    /// The settings that apply from the start, with at most one for each target and key.
     pub settings: Vec<InitialSetting>,
-    /// The texts that replace Java programs, each with its client.
+    /// The edited Java programs, each as its client's name and its new text.
     pub programs: Vec<(String, String)>,
-    /// Oldest first.
+    /// The actions during the run, oldest first.
     pub timed: Vec<Placement>,
 }
 
@@ -73,15 +72,16 @@ impl Journal {
         programs.chain(settings).map(Entry::from_start).chain(timed).collect()
     }
 
-    /// Keeps the settings that are still valid, except for keys that the knob itself changes.
+    /// The journal after a knob has changed. It keeps the settings that are still valid, except for keys that the knob
+    /// itself changes.
     pub fn with_knob(&self, lesson: &Lesson, name: String, value: String) -> Result<Journal, UnknownChoice> {
         let mut knobs = self.knobs.clone();
         let is_data_set = self.variant(lesson).selects_data_set(&name);
         knobs.insert(name, value);
         let mut journal = Journal::new(lesson, &knobs)?;
+
         let old = &self.variant(lesson).experiment;
         let new = &journal.variant(lesson).experiment;
-        let value_in = |experiment, setting: &InitialSetting| config(experiment, &setting.target)?.get(&setting.key);
         // A knob may choose another program, which the reader's would hide.
         let is_same = |client: &str| is_data_set || old.java_program(client) == new.java_program(client);
         journal.programs = self
@@ -90,20 +90,28 @@ impl Journal {
             .filter(|(client, _)| is_same(client))
             .cloned()
             .collect();
+
+        let value_in = |experiment, setting: &InitialSetting| config(experiment, &setting.target)?.get(&setting.key);
         let mut kept = self.settings.clone();
         kept.retain(|setting| value_in(old, setting) == value_in(new, setting));
-        journal.settings = kept.clone();
+        journal.set_valid_settings(lesson, kept);
+        Ok(journal)
+    }
+
+    /// Replaces the settings with those of `settings` that are valid.
+    fn set_valid_settings(&mut self, lesson: &Lesson, settings: Vec<InitialSetting>) {
         // Some settings are valid only together, so they are tried one by one only if they fail together.
-        if !journal.is_valid(lesson) {
-            journal.settings.clear();
-            for setting in kept {
-                journal.settings.push(setting);
-                if !journal.is_valid(lesson) {
-                    journal.settings.pop();
-                }
+        self.settings = settings;
+        if self.is_valid(lesson) {
+            return;
+        }
+
+        for setting in std::mem::take(&mut self.settings) {
+            self.settings.push(setting);
+            if !self.is_valid(lesson) {
+                self.settings.pop();
             }
         }
-        Ok(journal)
     }
 
     pub fn without_timed(&self) -> Journal {
@@ -113,7 +121,7 @@ impl Journal {
         Journal { knobs, variant: self.variant, settings, programs, timed: Vec::new() }
     }
 
-    /// The text is compiled when the journal is replayed.
+    /// The journal with a program's new text, which is compiled when the journal is replayed.
     pub fn with_program(&self, client: String, text: String) -> Journal {
         let mut journal = self.without_timed();
         journal.programs.retain(|(other, _)| *other != client);
@@ -121,7 +129,7 @@ impl Journal {
         journal
     }
 
-    /// The setting is checked when the journal is replayed.
+    /// The journal with another setting, which is checked when the journal is replayed.
     pub fn with_setting(&self, target: Target, key: String, value: String) -> Journal {
         let mut journal = self.without_timed();
         journal
@@ -133,36 +141,45 @@ impl Journal {
 
     /// Adds as many of a link's first actions as give a valid configuration, and returns their number.
     pub fn with_link(&self, lesson: &Lesson, actions: &[String]) -> (Journal, usize) {
-        let mut journal = self.clone();
-        let mut valid = (self.clone(), 0);
-        // Knobs and settings come first. Each is checked by building the experiment, so there are few.
+        let mut candidate = self.clone();
+        // The last journal that was valid, and how many of the actions it has.
+        let mut valid = self.clone();
+        let mut applied = 0;
         let mut from_start = 0;
+
         for (index, text) in actions.iter().enumerate() {
-            let Some(entry) = Entry::parse(text, &journal.variant(lesson).experiment) else { break };
-            match entry.action {
-                _ if entry.action.is_from_start() && from_start == ACTIONS_MAX => break,
-                UserAction::Program { client, text } => journal = journal.with_program(client, text),
-                UserAction::Knob { name, value } => match journal.with_knob(lesson, name, value) {
-                    Ok(changed) => journal = changed,
-                    Err(_) => break,
-                },
-                UserAction::Setting { target, key, value } => journal = journal.with_setting(target, key, value),
-                _ if valid.1 < index || valid.0.timed.len() == JOURNAL_MAX || entry.position.us > ACTION_US_MAX => {
-                    break;
+            let Some(entry) = Entry::parse(text, &candidate.variant(lesson).experiment) else { break };
+            // Knobs and settings come first. Each is checked by building the experiment, so their number is limited.
+            if entry.action.is_from_start() && from_start == ACTIONS_MAX {
+                break;
+            }
+
+            candidate = match entry.action {
+                UserAction::Program { client, text } => candidate.with_program(client, text),
+                UserAction::Setting { target, key, value } => candidate.with_setting(target, key, value),
+                UserAction::Knob { name, value } => {
+                    let Ok(changed) = candidate.with_knob(lesson, name, value) else { break };
+                    changed
                 }
                 _ => {
-                    valid.0.timed.push(Placement::Named(entry));
-                    valid.1 += 1;
+                    let follows_invalid = applied < index;
+                    if follows_invalid || valid.timed.len() == JOURNAL_MAX || entry.position.us > ACTION_US_MAX {
+                        break;
+                    }
+                    valid.timed.push(Placement::Named(entry));
+                    applied += 1;
                     continue;
                 }
-            }
+            };
             from_start += 1;
-            // A later setting may resolve a conflict.
-            if journal.is_valid(lesson) {
-                valid = (journal.clone(), index + 1);
+
+            // An invalid candidate is kept, because a later setting may resolve its conflict.
+            if candidate.is_valid(lesson) {
+                valid = candidate.clone();
+                applied = index + 1;
             }
         }
-        valid
+        (valid, applied)
     }
 
     fn is_valid(&self, lesson: &Lesson) -> bool {
@@ -174,10 +191,12 @@ impl Journal {
     pub fn experiment(&self, lesson: &Lesson) -> Result<Experiment, InvalidConfig> {
         let mut experiment = self.variant(lesson).experiment.clone();
         for (client, text) in &self.programs {
-            let first = |errors: Vec<CompileError>| errors.into_iter().next().map(|error| error.message);
-            let replaced = experiment.replace_java(client, text).map_err(first);
-            replaced.map_err(|why| InvalidConfig::new(client, why.unwrap_or_else(|| message!("file-invalid"))))?;
+            if let Err(errors) = experiment.replace_java(client, text) {
+                let first = errors.into_iter().next().map(|error| error.message);
+                return Err(InvalidConfig::new(client, first.unwrap_or_else(|| message!("file-invalid"))));
+            }
         }
+
         for InitialSetting { target, key, value } in &self.settings {
             if matches!(target, Target::Brokers | Target::Node { .. }) {
                 check_partition_count(key, value)
@@ -193,6 +212,7 @@ impl Journal {
                 config.insert(key.clone(), value.clone());
             }
         }
+
         for setting in &self.settings {
             if let Target::Topic { name } = &setting.target {
                 check_topic(&experiment, name)?;
@@ -208,12 +228,8 @@ pub(super) fn config<'a>(experiment: &'a Experiment, target: &Target) -> Option<
         Target::Client { name } => &experiment.client(name)?.config,
         Target::Topic { name } => &experiment.topics.iter().find(|topic| topic.name == *name)?.config,
         Target::Brokers => {
-            &experiment
-                .cluster
-                .nodes
-                .iter()
-                .find(|node| node.roles.contains(&Role::Broker))?
-                .config
+            let mut nodes = experiment.cluster.nodes.iter();
+            &nodes.find(|node| node.roles.contains(&Role::Broker))?.config
         }
         Target::Node { id } => &experiment.cluster.nodes.iter().find(|node| node.id == *id)?.config,
     })
@@ -226,19 +242,13 @@ fn configs_mut<'a>(
     Ok(match target {
         Target::Client { name } => {
             let client = experiment.clients.iter_mut().find(|client| client.name == *name);
-            vec![
-                &mut client
-                    .ok_or_else(|| InvalidConfig::new(name, message!("control-unknown-client")))?
-                    .config,
-            ]
+            let client = client.ok_or_else(|| InvalidConfig::new(name, message!("control-unknown-client")))?;
+            vec![&mut client.config]
         }
         Target::Topic { name } => {
             let topic = experiment.topics.iter_mut().find(|topic| topic.name == *name);
-            vec![
-                &mut topic
-                    .ok_or_else(|| InvalidConfig::new(name, message!("setting-unknown-topic")))?
-                    .config,
-            ]
+            let topic = topic.ok_or_else(|| InvalidConfig::new(name, message!("setting-unknown-topic")))?;
+            vec![&mut topic.config]
         }
         Target::Brokers => experiment
             .cluster
@@ -256,8 +266,8 @@ fn configs_mut<'a>(
 
 /// Checks a topic's keys as the controller will during the warm-up.
 fn check_topic(experiment: &Experiment, name: &str) -> Result<(), InvalidConfig> {
-    let topic = experiment.topics.iter().find(|topic| topic.name == name);
-    let (Some(topic), Some(node)) = (topic, experiment.cluster.nodes.first()) else { return Ok(()) };
+    let Some(topic) = experiment.topics.iter().find(|topic| topic.name == name) else { return Ok(()) };
+    let Some(node) = experiment.cluster.nodes.first() else { return Ok(()) };
     let server = experiment.simulated_server(node)?;
     check_topic_configs(&topic.config, BrokerConfigs { node: None, cluster: None, server: server.config() })
         .map_err(|error| InvalidConfig::new(name, error.to_message()))

@@ -19,37 +19,37 @@ use crate::view::scene::ClientRole;
 #[non_exhaustive]
 pub struct LessonInfo {
     pub name: String,
-    /// Differs from `name` if a knob has chosen another experiment's scenario.
+    /// The experiment's name. It differs from `name` if a knob has chosen another experiment's scenario.
     pub experiment: String,
     pub title: Text,
     pub about: Text,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub full_size: Option<String>,
-    /// In decimal, because a JavaScript number cannot hold every seed.
+    /// The seed as decimal text, because a JavaScript number cannot hold every seed.
     pub seed: String,
     pub knobs: Vec<KnobInfo>,
     pub view: Tab,
     pub cells: CellText,
     details: Vec<Detail>,
-    /// 0 unless the run is scripted.
+    /// The number of narrated steps, which is 0 unless the run is scripted.
     pub step_count: usize,
-    /// False once the journal has anything but knobs.
+    /// Whether the journal has nothing but knobs.
     pub scripted: bool,
     /// The file's `[opening]`, if it has a time or asks for facts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub opening: Option<OpeningInfo>,
-    /// It opens in the playground.
+    /// Whether the lesson is an exercise, which opens in the playground.
     is_exercise: bool,
     pub has_output: bool,
     pub has_chart: bool,
     pub run_modes: Vec<String>,
     pub clients: Vec<ClientInfo>,
     pub topics: Vec<TopicInfo>,
-    /// Of the first broker.
+    /// The settings of the first broker.
     pub broker_config: Vec<(String, String)>,
     /// The console commands that the file suggests.
     pub commands: Vec<String>,
-    /// Each as `file:line:column: message`.
+    /// The file's warnings, each as `file:line:column: message`.
     #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub warnings: Vec<String>,
     #[serde(rename = "warnings")]
@@ -108,7 +108,7 @@ pub struct ClientInfo {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     is_java: bool,
-    /// With the reader's changes, but without those of `restart` statements.
+    /// The client's settings, with the reader's changes but without those of `restart` statements.
     pub config: Vec<(String, String)>,
 }
 
@@ -127,7 +127,7 @@ pub struct TopicInfo {
 #[non_exhaustive]
 pub struct CodeView {
     pub client: String,
-    /// In the experiment grammar, indented. Empty for a client without a program.
+    /// The program's indented lines, in the experiment grammar. A client without a program has none.
     pub program: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub java: Option<JavaView>,
@@ -139,7 +139,7 @@ pub struct CodeView {
 #[non_exhaustive]
 pub struct JavaView {
     pub lines: Vec<String>,
-    /// For each line of the program, an index into `lines`.
+    /// The index into `lines` for each line of the program.
     pub line_of: Vec<usize>,
     pub class_name: String,
     /// A program that compiles.
@@ -151,20 +151,21 @@ fn pairs(config: &BTreeMap<String, String>) -> Vec<(String, String)> {
 }
 
 impl Session {
-    /// Available before the run is ready.
+    /// Describes the lesson. This works before the run is ready.
     pub fn lesson(&self) -> LessonInfo {
         let lesson = &self.lesson;
         let journal = self.journal();
         let experiment = self.replay.experiment();
         let presentation = &self.variant().presentation;
         let opening = &experiment.opening;
+
         let knobs = lesson.knobs.iter().map(|knob| KnobInfo {
             name: knob.name.clone(),
             label: knob.label.clone(),
             values: knob
                 .values
                 .iter()
-                .map(|of| KnobValueInfo { value: of.value.clone(), label: of.label.clone() })
+                .map(|choice| KnobValueInfo { value: choice.value.clone(), label: choice.label.clone() })
                 .collect(),
             default: knob.default.clone(),
             suggested: knob.suggested.clone(),
@@ -172,6 +173,7 @@ impl Session {
         });
         let clients = experiment.clients.iter().filter(|client| client.name != ADMIN);
         let topics = experiment.topics.iter();
+
         LessonInfo {
             name: lesson.name.clone(),
             experiment: experiment.name.clone(),
@@ -207,7 +209,7 @@ impl Session {
 
     fn is_drawn(&self, client: &Client) -> bool {
         let is_live = self.run().is_ok_and(Run::is_live);
-        self.variant().presentation.clients.contains(&client.name) || is_live && client.kind != ClientKind::Admin
+        self.variant().presentation.clients.contains(&client.name) || (is_live && client.kind != ClientKind::Admin)
     }
 
     fn client_info(&self, client: &Client) -> ClientInfo {
@@ -220,6 +222,7 @@ impl Session {
                 config.insert(key.clone(), value.clone());
             }
         }
+
         ClientInfo {
             name: client.name.clone(),
             label: self.variant().presentation.label(&client.name).cloned(),
@@ -231,12 +234,13 @@ impl Session {
         }
     }
 
-    /// A client's program, with the settings that apply from the start. Available before the run is ready.
+    /// A client's program, with the settings that apply from the start. This works before the run is ready.
     pub fn code(&self, client: &str) -> Result<CodeView, SessionError> {
         let experiment = self.replay.experiment();
-        experiment
-            .client(client)
-            .ok_or_else(|| SessionError::UnknownClient(client.to_owned()))?;
+        if experiment.client(client).is_none() {
+            return Err(SessionError::UnknownClient(client.to_owned()));
+        }
+
         Ok(CodeView {
             client: client.to_owned(),
             program: experiment
@@ -255,12 +259,11 @@ impl Session {
 
 /// Whether a program, a callback or an interceptor has a `print` statement.
 fn prints(program: &Program) -> bool {
+    let mut statements = program.steps.iter().map(|step| &step.what);
     let mut callbacks = program.steps.iter().flat_map(|step| &step.callbacks);
     let mut hooks = program.interceptors.iter().flat_map(|interceptor| &interceptor.hooks);
-    program
-        .steps
-        .iter()
-        .any(|step| matches!(step.what, StatementKind::Print(_) | StatementKind::PrintConfig { .. }))
+
+    statements.any(|what| matches!(what, StatementKind::Print(_) | StatementKind::PrintConfig { .. }))
         || callbacks.any(|callback| matches!(callback.action, Action::Print(_)))
         || hooks.any(|hook| matches!(hook.does, Does::Print(_)))
 }

@@ -69,26 +69,26 @@ use crate::view::sequence::{SequenceView, sequence};
 
 pub struct Session {
     lesson: Lesson,
-    /// Replaces the experiment's own.
+    /// A seed that replaces the experiment's seed.
     seed: Option<u64>,
-    /// Oldest first. The first has the initial knobs and no settings.
+    /// The branches, oldest first. The first has the initial knobs and no settings.
     branches: Vec<Branch>,
-    /// Index into `branches`.
+    /// The index of the current branch.
     current: usize,
     /// The id of the branch that was current before the last action.
     previous: Option<u32>,
     next_id: u32,
-    /// Of the current branch.
+    /// The replay of the current branch.
     replay: Replay,
     /// A version 1 link that is being opened.
     translation: Option<Translation>,
     /// The link's actions, from the first that is not known to apply.
     unapplied: Vec<String>,
-    /// Why the first of them does not, and the English text of that.
+    /// Why the first of `unapplied` does not apply, as a message and as English text.
     link_error: Option<(Message, String)>,
     /// Whether every run of the session is live.
     is_live: bool,
-    /// Set if it replays a host.
+    /// The host's journal, if the session replays one.
     recorded: Option<recorded::Recorded>,
 }
 
@@ -102,7 +102,7 @@ pub struct Progress {
     /// Whether the run has been computed to its end. For a live run: to its horizon, or until it `stopped`.
     pub done: bool,
     pub computed_us: i64,
-    /// Once ready: the actions of the opened link that could not be applied.
+    /// The actions of the opened link that could not be applied. They are listed once the run is ready.
     pub unapplied: Vec<String>,
     /// Why a live run cannot continue: it needs too much memory. An action lets it try again.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -126,7 +126,8 @@ pub struct Position {
 }
 
 impl Session {
-    /// Nothing is simulated yet. `seed` replaces the experiment's own, and a knob that is not named has its default.
+    /// Creates a session without simulating anything yet. `seed` replaces the experiment's seed, and a knob that is not
+    /// named has its default.
     pub(crate) fn create(
         lesson: Lesson,
         seed: Option<u64>,
@@ -167,10 +168,12 @@ impl Session {
                 return Err(error);
             }
         }
+
         self.check_replay()?;
         if let Some(run) = self.replay.run_mut() {
             run.builder.extend_frames_in_flight();
         }
+
         let run = self.run().ok();
         let limit = run.and_then(Run::limit);
         Ok(Progress {
@@ -179,7 +182,7 @@ impl Session {
             computed_us: run.map_or(0, Run::end),
             stopped: limit.map(Message::to_string),
             stop_message: limit.cloned(),
-            unapplied: run.map_or_else(Vec::new, |_| self.unapplied.clone()),
+            unapplied: if run.is_some() { self.unapplied.clone() } else { Vec::new() },
         })
     }
 
@@ -193,9 +196,10 @@ impl Session {
 
     fn is_done(&self) -> bool {
         let awaits_journal = self.recorded.as_ref().is_some_and(|recorded| !recorded.has_status);
-        awaits_journal || self.translation.is_none() && self.replay.is_done()
+        awaits_journal || (self.translation.is_none() && self.replay.is_done())
     }
 
+    /// Does one unit of work: an event of a link's translation, or an event or action of the replay.
     fn advance(&mut self) -> Result<(), Localized<SessionError>> {
         if let Some(translation) = &mut self.translation {
             let Some(placements) = translation.advance() else { return Ok(()) };
@@ -204,14 +208,17 @@ impl Session {
             self.unapplied = texts;
             return Ok(());
         }
+
         if self.is_live {
             self.replay.make_live();
         }
+
         let was_ready = self.replay.run().is_some();
         self.replay.advance()?;
         if !was_ready && let Some(run) = self.replay.run() {
             self.settle_journal(run.entries())?;
         }
+
         let branch = &mut self.branches[self.current];
         if branch.outcome.is_none() {
             branch.outcome = self
@@ -230,17 +237,17 @@ impl Session {
     }
 
     pub(crate) fn run(&self) -> Result<&Run, SessionError> {
-        self.replay
-            .run()
-            .filter(|_| self.translation.is_none())
-            .ok_or(SessionError::NotReady)
+        match self.replay.run() {
+            Some(run) if self.translation.is_none() => Ok(run),
+            _ => Err(SessionError::NotReady),
+        }
     }
 
     fn run_mut(&mut self) -> Result<&mut Run, SessionError> {
-        self.replay
-            .run_mut()
-            .filter(|_| self.translation.is_none())
-            .ok_or(SessionError::NotReady)
+        match self.replay.run_mut() {
+            Some(run) if self.translation.is_none() => Ok(run),
+            _ => Err(SessionError::NotReady),
+        }
     }
 
     pub fn position(&self) -> Result<Position, SessionError> {
@@ -312,7 +319,7 @@ impl Session {
     }
 }
 
-/// For tests.
+/// Accessors that only tests use.
 #[doc(hidden)]
 impl Session {
     /// The rows of all computed events.
@@ -325,7 +332,7 @@ impl Session {
         Ok(self.run()?.lab())
     }
 
-    /// `None` if it has not been computed, or has been discarded.
+    /// An event of the run, unless it has not been computed or has been discarded.
     pub fn event(&self, ordinal: u64) -> Option<&Event> {
         self.run().ok()?.event(ordinal)
     }

@@ -13,20 +13,21 @@ use crate::scrollback::ScrolledLines;
 #[serde(rename_all = "camelCase")]
 pub struct ProgramOutcome {
     state: JavaState,
-    /// It has stopped at something that the interpreter lacks.
+    /// Whether the program has stopped at something that the interpreter lacks.
     is_unsupported: bool,
-    /// How many sends it has begun, and how many have succeeded.
+    /// How many sends the program has begun.
     sends: u64,
+    /// How many of the sends have succeeded.
     sent: u64,
-    /// `None` before its first poll has returned.
+    /// How many records the program has received, or `None` before its first poll has returned.
     #[serde(skip_serializing_if = "Option::is_none")]
     received: Option<u64>,
-    /// Of standard output.
+    /// The size of the program's standard output.
     printed_bytes: usize,
     has_consumer: bool,
-    /// Of its consumers.
+    /// The groups of the program's consumers.
     groups: Vec<String>,
-    /// Those that it has printed, or that have ended a task. It may have handled them.
+    /// The exceptions that the program has printed, or that have ended a task. It may have handled them.
     exceptions: Vec<String>,
     /// What has gone wrong, whatever its exit status.
     problems: Vec<Message>,
@@ -40,13 +41,14 @@ impl Session {
         Ok(self.run()?.lab().line_outcome(terminal))
     }
 
-    /// `None` if there is no such program at the position.
+    /// The outcome of the program with this name, if there is one at the position.
     pub fn program_outcome(&self, name: &str) -> Result<Option<ProgramOutcome>, SessionError> {
         let lab = self.run()?.lab();
         let clients = &lab.experiment().clients;
         let Some(index) = clients.iter().position(|client| client.name == name) else { return Ok(None) };
         let Some(java) = lab.programs().inspect(index, false) else { return Ok(None) };
         let activity = java.activity;
+
         let group_of = |client: usize| lab.config_of(clients.get(client)?).remove("group.id");
         let state = JavaState::of(&lab.programs().lifecycle(index));
         Ok(Some(ProgramOutcome {

@@ -15,27 +15,31 @@ use crate::node::Duration;
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct RealProgress {
-    /// The position. `None` during the warm-up.
+    /// The position, or `None` during the warm-up.
     us: Option<i64>,
-    /// Each with its node.
+    /// What the host must do, each effect with its node.
     effects: Vec<(i32, RealEffect)>,
-    /// For how long nothing happens without an input.
+    /// The time during which nothing happens without an input.
     idle_us: Option<u64>,
 }
 
 #[doc(hidden)]
 impl Session {
-    /// Why its nodes cannot be native processes.
+    /// Why the session's nodes cannot be native processes.
     pub fn real_obstacle(&self) -> Option<Message> {
         let has_actions = self.translation.is_some() || !self.journal().timed.is_empty();
-        has_actions
-            .then(|| message!("real-link-actions"))
-            .or_else(|| real_obstacle(self.replay.experiment()))
+        if has_actions {
+            return Some(message!("real-link-actions"));
+        }
+        real_obstacle(self.replay.experiment())
     }
 
     /// Starts over, with native nodes. Returns the addresses for which the host needs a port.
     pub fn use_real_nodes(&mut self, epoch_ms: i64, files: ReadChangedFiles) -> Result<Vec<String>, Message> {
-        self.real_obstacle().map_or(Ok(()), Err)?;
+        if let Some(obstacle) = self.real_obstacle() {
+            return Err(obstacle);
+        }
+
         let warm_up = |experiment| {
             Lab::with_real_nodes(experiment, self.seed, epoch_ms, files.clone())
                 .map(WarmUp::of)
@@ -48,31 +52,31 @@ impl Session {
 
     /// Lets this much time pass. The inputs, each with its node, arrive at its end.
     pub fn advance_real(&mut self, span_us: u64, inputs: Vec<(i32, RealInput)>) -> Result<RealProgress, Message> {
-        // Events at the position itself would change its past.
+        // At least 1 µs passes, because events at the position itself would change its past.
         let span = Duration::from_us(span_us.max(1));
         let us = self.run().map_or(0, |run| run.at().saturating_add_unsigned(span.0));
         let (lab, reached) = self.replay.frontier_mut();
         let until = reached + span;
+
         for (node, input) in inputs {
             lab.give_real_input(until, node, input);
         }
         if self.replay.warm_up_until(until) {
             self.run_until(us);
-            self.simulate(&mut || false)
-                .map_err(|error| error.message)?
-                .stop_message
-                .map_or(Ok(()), Err)?;
+            let progress = self.simulate(&mut || false).map_err(|error| error.message)?;
+            if let Some(why) = progress.stop_message {
+                return Err(why);
+            }
             self.seek(us).map_err(|error| error.to_message())?;
         }
+
         let us = self.run().ok().map(|run| run.at());
         let (lab, reached) = self.replay.frontier_mut();
-        Ok(RealProgress {
-            us,
-            effects: lab
-                .take_real_effects()
-                .ok_or_else(|| SessionError::NotReady.to_message())?,
-            idle_us: lab.world().next_at().map(|at| at.since(reached).0),
-        })
+        let effects = lab
+            .take_real_effects()
+            .ok_or_else(|| SessionError::NotReady.to_message())?;
+        let idle_us = lab.world().next_at().map(|at| at.since(reached).0);
+        Ok(RealProgress { us, effects, idle_us })
     }
 
     pub fn is_real_group_rebalancing(&self, group: &str) -> Result<bool, SessionError> {

@@ -35,7 +35,7 @@ pub struct RecordingInfo {
     stop_message: Option<Message>,
     pub faults: Vec<FaultStatus>,
     pub findings: Vec<Finding>,
-    /// Oldest first.
+    /// The injections and cancellations of request faults, oldest first.
     fault_actions: Vec<FaultAction>,
 }
 
@@ -56,7 +56,7 @@ pub(super) struct Recorded {
     received: FrameSplitter,
     pub info: RecordingInfo,
     pub controls: Vec<(Instant, Control)>,
-    /// The host writes the first status after its warm-up.
+    /// Whether a status has arrived. The host writes the first one after its warm-up.
     pub has_status: bool,
 }
 
@@ -70,6 +70,7 @@ impl Recorded {
         Ok(Replay::of_host(lab.hosted(Some((self.journal.clone(), self.header_bytes)))))
     }
 
+    /// Moves the complete entries from `received` into the journal. Returns `None` if an entry is invalid.
     fn read_entries(&mut self) -> Option<()> {
         while let Some(bytes) = self.received.next_frame().ok()? {
             let Entry { at, kind, .. } = postcard::from_bytes(&bytes).ok()?;
@@ -94,6 +95,7 @@ impl Recorded {
         self.has_status = true;
         info.stop_message = stopped.map(|limit| limit.to_message());
         info.stopped = info.stop_message.as_ref().map(Message::to_string);
+
         if let Some(faults) = faults {
             for fault in &faults {
                 let known = info.faults.iter().find(|known| known.id == fault.id);
@@ -107,6 +109,7 @@ impl Recorded {
             }
             info.faults = faults;
         }
+
         info.findings.truncate(finding_count);
         for (index, finding) in findings {
             match info.findings.get_mut(index) {
@@ -118,7 +121,7 @@ impl Recorded {
 }
 
 impl Session {
-    /// `bytes` are the start of a journal, at least its header.
+    /// Starts to replay a host's journal. `bytes` are its start, with at least the header.
     pub(crate) fn open_recording(bytes: &[u8]) -> Result<Session, Localized<SessionError>> {
         let mut received = FrameSplitter::new(i32::MAX);
         received.push(Bytes::copy_from_slice(bytes));
@@ -126,6 +129,7 @@ impl Session {
         let Ok((VERSION, setup)) = postcard::from_bytes::<(&str, Setup)>(&header) else {
             return Err(other_build().into());
         };
+
         let mut session = Session::create(lesson(&setup)?, None, &BTreeMap::new())?;
         let journal = SharedJournal::default();
         journal.lock().append(&header);
@@ -133,6 +137,7 @@ impl Session {
         let info = RecordingInfo { bytes: bytes.len(), ..Default::default() };
         let recorded =
             Recorded { setup, journal, header_bytes, received, info, controls: Vec::new(), has_status: false };
+
         session.replay = recorded.replay()?;
         session.is_live = true;
         session.recorded = Some(recorded);
@@ -152,15 +157,10 @@ impl Session {
         Ok(&self.recorded.as_ref().ok_or_else(no_recording)?.info)
     }
 
-    /// Some of the journal's bytes, from this one. Empty at the end.
+    /// Some of the journal's bytes, starting at byte `from`. There are none at the journal's end.
     pub fn recording_bytes(&self, from: usize) -> Result<Bytes, SessionError> {
-        Ok(self
-            .recorded
-            .as_ref()
-            .ok_or_else(no_recording)?
-            .journal
-            .lock()
-            .read(from))
+        let recorded = self.recorded.as_ref().ok_or_else(no_recording)?;
+        Ok(recorded.journal.lock().read(from))
     }
 
     /// How far to compute to reach `us`. If the run has discarded that instant, the replay starts again.
@@ -177,9 +177,10 @@ impl Session {
     }
 
     pub(super) fn check_not_recorded(&self) -> Result<(), SessionError> {
-        self.recorded
-            .as_ref()
-            .map_or(Ok(()), |_| Err(error(message!("session-recording-read-only"))))
+        if self.recorded.is_some() {
+            return Err(error(message!("session-recording-read-only")));
+        }
+        Ok(())
     }
 }
 

@@ -17,14 +17,14 @@ use crate::view::scene::Outcome;
 const VERSION_1_RUN_US_MAX: i64 = 600_000_000;
 
 pub(super) struct Replay {
-    /// With the journal's settings.
+    /// The experiment with the journal's settings.
     experiment: Arc<Experiment>,
     stage: Stage,
     /// The actions still to take, the next one last.
     remaining: Vec<Placement>,
     /// Whether every action has been taken and the position is set.
     is_ready: bool,
-    /// Only for a scripted run.
+    /// The narrator, which only a scripted run has.
     narrator: Option<Narrator>,
     /// How far to compute after the last action, if the run is live.
     horizon_us: Option<i64>,
@@ -40,12 +40,27 @@ fn needs_live_run(placement: &Placement) -> bool {
     matches!(placement, Placement::Named(Entry { action: UserAction::Control(_), .. }))
 }
 
+/// The position after all events of an instant.
+fn end_of_instant(us: i64) -> TimePosition {
+    TimePosition { us, events: usize::MAX }
+}
+
+/// How far a live run may be computed before it takes this action.
+fn horizon_for(placement: &Placement, run: &Run) -> TimePosition {
+    let Placement::Named(Entry { position, action }) = placement else { return end_of_instant(VERSION_1_RUN_US_MAX) };
+    let affects_frame = matches!(action, UserAction::FrameFault { .. } | UserAction::FrameError { .. });
+    if affects_frame && let Some(drift_us) = run.frame_drift_us() {
+        return end_of_instant(position.us + drift_us);
+    }
+    *position
+}
+
 impl Replay {
     pub fn new(lesson: &Lesson, journal: &Journal, seed: Option<u64>) -> Result<Replay, RunError> {
         Replay::after(lesson, journal, &|experiment| WarmUp::new(experiment, seed))
     }
 
-    /// With the caller's own lab.
+    /// Replays a journal after a warm-up that the caller creates, for example with native nodes.
     pub fn after(
         lesson: &Lesson,
         journal: &Journal,
@@ -53,6 +68,7 @@ impl Replay {
     ) -> Result<Replay, RunError> {
         let mut experiment = journal.experiment(lesson).map_err(RunError::Config)?;
         let presentation = &journal.variant(lesson).presentation;
+
         // The story covers only topics in focus. An empty list means all.
         if !experiment.focus.topics.is_empty() {
             let of_steps = presentation.steps.iter().flat_map(|step| &step.topics);
@@ -61,6 +77,7 @@ impl Replay {
                 .topics
                 .extend(presentation.topics.iter().chain(of_steps).cloned());
         }
+
         let experiment = Arc::new(experiment);
         let warm_up = warm_up(experiment.clone())?.with_console_files(&presentation.console.files);
         Ok(Replay {
@@ -73,7 +90,7 @@ impl Replay {
         })
     }
 
-    /// The lab takes its inputs from a host's journal.
+    /// The replay of a lab that takes its inputs from a host's journal.
     pub fn of_host(lab: Lab) -> Replay {
         Replay {
             experiment: lab.experiment().clone(),
@@ -85,11 +102,12 @@ impl Replay {
         }
     }
 
-    /// Once the run is ready, with what the reader has added up to the position.
+    /// The experiment. Once a live run is ready, it includes what the reader has added up to the position.
     pub fn experiment(&self) -> &Experiment {
-        self.run()
-            .filter(|run| run.is_live())
-            .map_or(&self.experiment, |run| run.lab().experiment())
+        match self.run() {
+            Some(run) if run.is_live() => run.lab().experiment(),
+            _ => &self.experiment,
+        }
     }
 
     /// Makes the run live, if it is not yet. It is computed up to its last action.
@@ -107,18 +125,14 @@ impl Replay {
 
     /// A live run stops at each action's position, so that it never has to go back.
     fn update_horizon(&mut self) {
-        let (Stage::Running(run), Some(us)) = (&mut self.stage, self.horizon_us) else { return };
-        run.set_horizon(match self.remaining.last() {
-            Some(Placement::Named(Entry {
-                position,
-                action: UserAction::FrameFault { .. } | UserAction::FrameError { .. },
-            })) => run
-                .frame_drift_us()
-                .map_or(*position, |drift| TimePosition { us: position.us + drift, events: usize::MAX }),
-            Some(Placement::Named(entry)) => entry.position,
-            Some(Placement::AtOrdinal(..)) => TimePosition { us: VERSION_1_RUN_US_MAX, events: usize::MAX },
-            None => TimePosition { us, events: usize::MAX },
-        });
+        let Stage::Running(run) = &mut self.stage else { return };
+        let Some(us) = self.horizon_us else { return };
+
+        let horizon = match self.remaining.last() {
+            Some(next) => horizon_for(next, run),
+            None => end_of_instant(us),
+        };
+        run.set_horizon(horizon);
     }
 
     /// The newest state, and the instant up to which it has been computed. A change to it cannot be replayed.
@@ -147,14 +161,16 @@ impl Replay {
                 return Ok(());
             }
         };
+
         let is_due = |next: &mut Placement| match next {
             Placement::Named(_) if run.is_live() => run.is_computed(),
             _ => run.has_reached(next),
         };
         if let Some(next) = self.remaining.pop_if(is_due) {
-            let is_reached =
-                !matches!(&next, Placement::Named(entry) if run.is_live() && run.end() < entry.position.us);
-            match is_reached.then(|| run.locate(&next)).flatten() {
+            let is_out_of_reach =
+                matches!(&next, Placement::Named(entry) if run.is_live() && run.end() < entry.position.us);
+            let located = if is_out_of_reach { None } else { run.locate(&next) };
+            match located {
                 Some(intervention) => run.act(intervention),
                 // Later actions depend on this one.
                 None => self.remaining.clear(),
@@ -163,6 +179,7 @@ impl Replay {
             self.update_horizon();
             return Ok(());
         }
+
         let has_advanced = run.advance();
         if !run.is_story_current() {
             return Ok(());
@@ -172,6 +189,7 @@ impl Replay {
             Some(narrator) if run.has_ended() => narrator.finish(&run.frontier_snapshot()),
             _ => {}
         }
+
         if !self.is_ready && self.remaining.is_empty() && (run.is_live() || !run.awaits_action()) {
             self.is_ready = true;
             if let Some(event) = run.action_event() {
@@ -187,6 +205,7 @@ impl Replay {
         if matches!(intervention, Intervention::Control(_)) {
             self.make_live();
         }
+
         let Stage::Running(run) = &mut self.stage else { return Vec::new() };
         run.act(intervention);
         self.is_ready = run.is_live();
@@ -202,13 +221,14 @@ impl Replay {
         if !run.remove_action(index)? {
             return Ok(None);
         }
+
         let us = run.at();
         let entries = run.entries();
         self.horizon_us = Some(us);
         Ok(Some(entries))
     }
 
-    /// `None` until it is ready.
+    /// The run, once it is ready.
     pub fn run(&self) -> Option<&Run> {
         match &self.stage {
             Stage::Running(run) if self.is_ready => Some(run),
@@ -242,19 +262,15 @@ impl Replay {
         self.narrator.as_ref().map_or(&[], Narrator::problems)
     }
 
-    /// At the last narration step, or else at the end. `None` until the run has got there.
+    /// The outcome at the last narration step, or else at the end. It is `None` until the run has got there.
     pub fn outcome(&self, presentation: &Presentation) -> Option<Outcome> {
-        let narrated = self
-            .narrator
-            .as_ref()
-            .and_then(|narrator| narrator.outcome().cloned());
-        narrated.or_else(|| {
-            Some(
-                self.run()
-                    .filter(|run| run.has_ended())?
-                    .frontier_snapshot()
-                    .outcome(presentation),
-            )
-        })
+        if let Some(narrator) = &self.narrator
+            && let Some(outcome) = narrator.outcome()
+        {
+            return Some(outcome.clone());
+        }
+
+        let run = self.run()?;
+        run.has_ended().then(|| run.frontier_snapshot().outcome(presentation))
     }
 }

@@ -3,7 +3,6 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::history::run::Sample;
 use crate::ordered::BTreeMap;
 
 const POINTS_MAX: usize = 2_000;
@@ -11,7 +10,7 @@ const POINTS_MAX: usize = 2_000;
 /// A rate is averaged over the time since the previous point, but at least over this long.
 const RATE_SPAN_US_MIN: i64 = 1_000_000;
 
-/// Every list is parallel to `us`.
+/// Values over time. Every list has one value for each instant in `us`.
 #[derive(Debug, Clone, PartialEq, Default, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
@@ -22,7 +21,7 @@ pub struct Series {
     pub produced: Vec<f64>,
     /// Records per second that polls return.
     pub consumed: Vec<f64>,
-    /// Sorted by group.
+    /// The lag of each group, sorted by group.
     pub lag: Vec<GroupLag>,
 }
 
@@ -32,7 +31,7 @@ pub struct Series {
 #[non_exhaustive]
 pub struct GroupLag {
     pub group: String,
-    /// In records, as in `kafka-consumer-groups`. 0 where the group has no committed offset.
+    /// The lag in records, as in `kafka-consumer-groups`. It is 0 where the group has no committed offset.
     pub values: Vec<i64>,
 }
 
@@ -46,27 +45,29 @@ impl Session {
         let instants = (0..points)
             .rev()
             .map(|before_last| to_us.saturating_sub(before_last * step));
+
         let mut series = Series::default();
         let mut lag: BTreeMap<&str, Vec<i64>> = BTreeMap::new();
         for us in instants.filter(|us| (0..=run.end()).contains(us)) {
-            let (Some(now), Some(before)) = (run.sample(us), run.sample(us - step.max(RATE_SPAN_US_MIN))) else {
-                break;
-            };
+            let Some(now) = run.sample(us) else { break };
+            let Some(before) = run.sample(us - step.max(RATE_SPAN_US_MIN)) else { break };
             if now.us > us {
                 continue;
             }
-            let rate = |count: fn(&Sample) -> u64| {
-                count(now).saturating_sub(count(before)) as f64 * 1e6 / (now.us - before.us).max(1) as f64
-            };
+
+            let span_us = (now.us - before.us).max(1);
+            let per_second = |count: u64, earlier: u64| count.saturating_sub(earlier) as f64 * 1e6 / span_us as f64;
             for (group, value) in &now.lag {
+                // A group has a lag of 0 at the points at which it was missing.
                 let values = lag.entry(group).or_default();
                 values.resize(series.us.len(), 0);
                 values.push(*value);
             }
             series.us.push(us);
-            series.produced.push(rate(|sample| sample.produced));
-            series.consumed.push(rate(|sample| sample.consumed));
+            series.produced.push(per_second(now.produced, before.produced));
+            series.consumed.push(per_second(now.consumed, before.consumed));
         }
+
         for (group, mut values) in lag {
             values.resize(series.us.len(), 0);
             series.lag.push(GroupLag { group: group.to_owned(), values });

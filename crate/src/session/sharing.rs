@@ -33,6 +33,7 @@ impl Session {
             .journal
             .without_timed()
             .with_link(&self.lesson, actions);
+        // Timed actions stay in `unapplied` until the replay has taken them.
         let applied = count - journal.timed.len();
         self.show(journal)?;
         self.unapplied = actions[applied..].to_vec();
@@ -42,53 +43,57 @@ impl Session {
 
     /// Why the first of [`super::Progress::unapplied`] could not be applied, once the run is ready.
     pub fn link_error(&self) -> Option<&str> {
-        self.link_error_message()
-            .and(self.link_error.as_ref())
-            .map(|(_, english)| english.as_str())
+        let (_, english) = self.current_link_error()?;
+        Some(english)
     }
 
     pub(crate) fn link_error_message(&self) -> Option<&Message> {
-        self.link_error
-            .as_ref()
-            .filter(|_| !self.unapplied.is_empty())
-            .map(|(message, _)| message)
+        let (message, _) = self.current_link_error()?;
+        Some(message)
+    }
+
+    /// The link's error, as long as some of its actions are unapplied.
+    fn current_link_error(&self) -> Option<&(Message, String)> {
+        if self.unapplied.is_empty() { None } else { self.link_error.as_ref() }
     }
 
     /// Why a link's action does not apply where its replay has stopped.
     pub(super) fn rejection_reason(&self, text: &str) -> Message {
-        let journal = self.journal();
-        let Some(Entry { position, action }) = Entry::parse(text, &self.variant().experiment) else {
+        let Some(entry) = Entry::parse(text, &self.variant().experiment) else {
             return message!("link-unknown-action");
         };
-        let checked = check_limits(journal.timed.len(), position.us)
-            .map_err(Localized::<SessionError>::from)
-            .and_then(|()| {
-                match action {
-                    UserAction::Knob { name, value } => drop(journal.with_knob(&self.lesson, name, value)?),
-                    UserAction::Setting { target, key, value } => {
-                        let experiment = journal.with_setting(target, key, value).experiment(&self.lesson);
-                        experiment
-                            .and_then(|experiment| experiment.validate_configs())
-                            .map_err(RunError::Config)?;
-                    }
-                    UserAction::Program { client, text } => {
-                        journal
-                            .with_program(client, text)
-                            .experiment(&self.lesson)
-                            .map_err(RunError::Config)?;
-                    }
-                    UserAction::Control(control) => self.run()?.lab().check_control(&control)?,
-                    _ => {}
-                }
-                Ok(())
-            });
-        checked
-            .err()
-            .map_or_else(|| message!("link-no-counterpart"), |error| error.message)
+        match self.check_entry(entry) {
+            Err(error) => error.message,
+            Ok(()) => message!("link-no-counterpart"),
+        }
     }
 
-    /// As [`Session::open_link`], for a link of release 0.1.0. `hash` is the link's experiment hash, and `table` the
-    /// experiment's translation table, or empty if it has none.
+    /// Checks whether an action could be added to the current branch.
+    fn check_entry(&self, Entry { position, action }: Entry) -> Result<(), Localized<SessionError>> {
+        let journal = self.journal();
+        check_limits(journal.timed.len(), position.us)?;
+
+        match action {
+            UserAction::Knob { name, value } => {
+                journal.with_knob(&self.lesson, name, value)?;
+            }
+            UserAction::Setting { target, key, value } => {
+                let changed = journal.with_setting(target, key, value);
+                let experiment = changed.experiment(&self.lesson).map_err(RunError::Config)?;
+                experiment.validate_configs().map_err(RunError::Config)?;
+            }
+            UserAction::Program { client, text } => {
+                let changed = journal.with_program(client, text);
+                changed.experiment(&self.lesson).map_err(RunError::Config)?;
+            }
+            UserAction::Control(control) => self.run()?.lab().check_control(&control)?,
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Opens a link of release 0.1.0, as [`Session::open_link`] opens a newer one. `hash` is the link's experiment hash,
+    /// and `table` is the experiment's translation table, or empty if it has none.
     pub fn open_version_1_link(&mut self, table: &str, hash: &str, actions: &[String]) {
         let experiment = &self.branches[0].journal.variant(&self.lesson).experiment;
         let seed = self.seed.unwrap_or(experiment.seed);

@@ -4,6 +4,7 @@ use serde::Serialize;
 
 use super::{Session, SessionError};
 use crate::experiment::{Role, Text};
+use crate::history::run::Run;
 use crate::history::story::Lane;
 use crate::lab::Lab;
 use crate::message::Message;
@@ -44,16 +45,16 @@ pub struct LaneInfo {
     pub label: Option<Text>,
     pub kind: LaneKind,
     pub drawn: bool,
-    /// It stands for the real clients with one `client.id`.
+    /// Whether the lane stands for the real clients with one `client.id`.
     pub real: bool,
-    /// It runs the console's tools.
+    /// Whether the lane runs the console's tools.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
     is_terminal: bool,
-    /// When it was added to the cluster; 0 if it is part of the experiment.
+    /// When the process was added to the cluster, or 0 if it is part of the experiment.
     pub added_us: i64,
-    /// Its first and last activity: with background traffic, and without.
+    /// The times of the lane's first and last activity: with background traffic, and without.
     pub spans: [Option<(i64, i64)>; 2],
 }
 
@@ -74,7 +75,7 @@ pub enum LaneKind {
 #[non_exhaustive]
 pub struct OutageInfo {
     pub lane: usize,
-    /// When it was paused. Equal to `dead_us` if it was killed at once.
+    /// When the process was paused. It equals `dead_us` if the process was killed at once.
     pub dying_us: i64,
     pub dead_us: i64,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -93,32 +94,32 @@ fn lane_kind(lane: &Lane, lab: &Lab) -> LaneKind {
 }
 
 impl Session {
+    fn is_lane_drawn(&self, run: &Run, index: usize, lane: &Lane) -> bool {
+        // The host's own clients only set up and inspect the cluster, unless they produce.
+        if run.frontier().host_client(lane.process).is_some() {
+            return run.story().records.iter().any(|record| record.lane == index);
+        }
+
+        let Some(client) = lane.client else { return true };
+        let name = run.frontier().programs().declared_name(client);
+        run.is_live() || self.variant().presentation.clients.contains(name)
+    }
+
     pub fn timeline(&self) -> Result<TimelineInfo, SessionError> {
         let run = self.run()?;
         let story = run.story();
         let spans = story.spans();
         let lanes = story.lanes.iter().enumerate().map(|(index, lane)| LaneInfo {
             name: lane.name.clone(),
-            label: lane
-                .client
-                .and(self.variant().presentation.label(&lane.name))
-                .cloned(),
+            label: if lane.client.is_some() { self.variant().presentation.label(&lane.name).cloned() } else { None },
             kind: lane_kind(lane, run.frontier()),
             real: run.frontier().frame_observer(lane.process).is_some(),
             is_terminal: run.frontier().terminal_processes().contains(&lane.process),
             added_us: story.lane_added(index),
-            drawn: match run.frontier().host_client(lane.process) {
-                // The host's own clients only set up and inspect the cluster, unless they produce.
-                Some(_) => story.records.iter().any(|record| record.lane == index),
-                None => {
-                    let name = lane
-                        .client
-                        .map(|client| run.frontier().programs().declared_name(client));
-                    run.is_live() || name.is_none_or(|name| self.variant().presentation.clients.contains(name))
-                }
-            },
+            drawn: self.is_lane_drawn(run, index, lane),
             spans: spans[index],
         });
+
         let outages = story
             .outages
             .iter()
@@ -130,6 +131,7 @@ impl Session {
             start_us: outage.start,
             serving_us: outage.serving,
         });
+
         Ok(TimelineInfo {
             rewind_from_us: run.start(),
             end_us: run.end(),

@@ -17,12 +17,8 @@ impl Session {
     /// Why the first of `Progress.unapplied` could not be applied.
     #[wasm_bindgen(js_name = linkError)]
     pub fn link_error(&self) -> Result<Option<Ts<ReturnedMessage>>> {
-        self.0
-            .link_error_message()
-            .cloned()
-            .map(ReturnedMessage)
-            .map(to_js)
-            .transpose()
+        let Some(message) = self.0.link_error_message() else { return Ok(None) };
+        Ok(Some(to_js(ReturnedMessage(message.clone()))?))
     }
 
     pub fn journal(&self) -> Result<Vec<Ts<JournalEntry>>> {

@@ -19,12 +19,12 @@ impl Session {
         to_js(self.0.record_table(&query.to_rust()?)?)
     }
 
-    /// Undefined unless the leader's log has it.
+    /// The record at this offset, or `undefined` unless the leader's log has it.
     #[wasm_bindgen(js_name = recordRow)]
     pub fn record_row(&self, topic: String, partition: i32, offset: f64) -> Result<Option<Ts<RecordRow>>> {
-        self.0
-            .record_row(&TopicPartition { topic, partition }, offset as i64)?
-            .map(to_js)
-            .transpose()
+        let row = self
+            .0
+            .record_row(&TopicPartition { topic, partition }, offset as i64)?;
+        row.map(to_js).transpose()
     }
 }

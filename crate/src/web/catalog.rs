@@ -49,11 +49,13 @@ pub fn compile_catalog(sources: Ts<CatalogSources>) -> Result<Vec<Ts<CompiledExp
     let catalog = Catalog { experiments: &experiments };
     let mut lessons = catalog.lessons()?;
     let mut twins = twins(&lessons)?;
+
     for (name, path, text) in &files {
         lessons.retain(|other| other.name != *name);
         twins.remove(name);
         lessons.push(reader::read_lesson(name, path, text, Some(catalog))?);
     }
+
     let mut compiled = Vec::new();
     for lesson in &lessons {
         let offered_by = twins.get(&lesson.name);
@@ -83,19 +85,19 @@ pub fn compile_catalog(sources: Ts<CatalogSources>) -> Result<Vec<Ts<CompiledExp
     list_to_js(compiled)
 }
 
-/// By the name of each twin, the lesson that offers it, with the knob value that selects it as the default.
+/// Finds the twins: the experiments that another lesson offers as the value of a knob. Each twin's name maps to that
+/// lesson, with the knob value that selects the twin as its default.
 fn twins(lessons: &[Lesson]) -> Result<BTreeMap<String, Lesson>> {
     let mut twins = BTreeMap::<String, Lesson>::new();
     for lesson in lessons {
         for (index, knob) in lesson.knobs.iter().enumerate() {
             for value in knob.values.iter().map(|known| &known.value) {
-                let twin = &lesson
-                    .variant(&BTreeMap::from([(knob.name.clone(), value.clone())]))?
-                    .experiment
-                    .name;
+                let choice = BTreeMap::from([(knob.name.clone(), value.clone())]);
+                let twin = &lesson.variant(&choice)?.experiment.name;
                 if *twin == lesson.name {
                     continue;
                 }
+
                 let mut opened = lesson.clone();
                 opened.knobs[index].default = value.clone();
                 let first = &twins.entry(twin.clone()).or_insert(opened).name;
@@ -106,6 +108,7 @@ fn twins(lessons: &[Lesson]) -> Result<BTreeMap<String, Lesson>> {
             }
         }
     }
+
     for lesson in lessons.iter().filter(|lesson| lesson.is_narrated()) {
         if let Some(Lesson { name, .. }) = twins.get(&lesson.name) {
             let message = format!("{} is a twin in {name}, so its steps are never shown: move them there", lesson.name);
@@ -150,6 +153,7 @@ impl FinishedRun {
             kept: kept.map(|(name, asks)| (name.as_str(), *asks)).collect(),
             ..Names::default()
         };
+
         let (expression, _) = expression::parse_fact(text, &names)
             .map_err(|error| Message::verbatim(text).with_detail(&error.message))?;
         to_js(Measured(match expression.value(self.0.programs().measures()) {

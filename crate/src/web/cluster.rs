@@ -18,7 +18,6 @@ use crate::gateway::{AddressOptions, ClientAddresses};
 use crate::history::state::{self, GroupView};
 use crate::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
 use crate::message::Message;
-use crate::metadata::MetadataImage;
 use crate::node::{Address, CallId, Duration, Instant};
 use crate::ordered::BTreeMap;
 use crate::sim::ProcessId;
@@ -51,7 +50,7 @@ pub struct PartitionMetadata {
 #[derive(Serialize, Tsify)]
 pub struct OffsetRange {
     start: f64,
-    /// Exclusive.
+    /// The offset after the last one of the range.
     end: f64,
 }
 
@@ -77,12 +76,12 @@ fn to_ms(us: u64) -> f64 {
     us as f64 / 1000.0
 }
 
-/// Every node has the same configuration, so the error names none.
+/// An invalid configuration as a `TypeError`. Every node has the same configuration, so the error names no node.
 fn bad_config(error: BadConfig) -> JsValue {
     js_sys::TypeError::new(&format!("config: {}", error.why)).into()
 }
 
-/// See [`Cluster`] for the methods.
+/// A [`Cluster`] for JavaScript. That type describes the methods.
 #[wasm_bindgen]
 pub struct EmbeddedCluster(Cluster);
 
@@ -121,13 +120,8 @@ impl EmbeddedCluster {
 
     pub fn run(&mut self, limit_ms: f64, steps_max: u32) -> Result<Vec<Ts<ClusterEvent>>> {
         wasm_memory::grow_ahead();
-        list_to_js(
-            self.0
-                .run(Instant(to_us(limit_ms)), steps_max)
-                .into_iter()
-                .map(ClusterEvent::from)
-                .collect(),
-        )
+        let events = self.0.run(Instant(to_us(limit_ms)), steps_max);
+        list_to_js(events.into_iter().map(ClusterEvent::from).collect())
     }
 
     #[wasm_bindgen(js_name = addClient)]
@@ -138,10 +132,8 @@ impl EmbeddedCluster {
             EmbeddedClientKind::Producer => ClientKind::Producer,
             EmbeddedClientKind::Consumer => ClientKind::Consumer,
         };
-        self.0
-            .add_client(kind, config)
-            .map(|process| process.0)
-            .map_err(bad_config)
+        let process = self.0.add_client(kind, config).map_err(bad_config)?;
+        Ok(process.0)
     }
 
     #[wasm_bindgen(js_name = removeClient)]
@@ -150,8 +142,8 @@ impl EmbeddedCluster {
     }
 
     pub fn call(&mut self, client: u32, call: f64, request: Ts<ClientRequest>) -> Result {
-        self.0
-            .call(ProcessId(client), CallId(call as u64), request.to_rust()?.into());
+        let command = request.to_rust()?.into();
+        self.0.call(ProcessId(client), CallId(call as u64), command);
         Ok(())
     }
 
@@ -181,7 +173,7 @@ impl EmbeddedCluster {
         list_to_js(self.0.faults())
     }
 
-    /// Each as JSON.
+    /// The logged requests that match, each as JSON.
     pub fn requests(&self, filter: Ts<Selector>) -> Result<Vec<String>> {
         let filter: RequestFilter = match filter.to_rust()? {
             Selector::Text(text) => text.parse()?,
@@ -192,10 +184,9 @@ impl EmbeddedCluster {
 
     #[wasm_bindgen(js_name = requestCounts)]
     pub fn request_counts(&self) -> Result<Vec<Ts<RequestCount>>> {
+        let counts = self.0.request_counts().iter();
         list_to_js(
-            self.0
-                .request_counts()
-                .iter()
+            counts
                 .map(|&(api, count)| RequestCount { api: api.name(), count })
                 .collect(),
         )
@@ -220,26 +211,17 @@ impl EmbeddedCluster {
         Ok(())
     }
 
-    /// Since the traffic was reset.
+    /// The events of records since the traffic was reset.
     #[wasm_bindgen(js_name = recordEvents)]
     pub fn record_events(&mut self) -> Result<Vec<Ts<RecordEvent>>> {
-        list_to_js(
-            self.0
-                .findings_mut()?
-                .record_events
-                .as_ref()
-                .map_or(Vec::new(), |events| events.all.clone()),
-        )
+        let events = self.0.findings_mut()?.record_events.as_ref();
+        list_to_js(events.map_or(Vec::new(), |events| events.all.clone()))
     }
 
     /// How many responses have delivered records since the traffic was reset.
     pub fn deliveries(&mut self) -> Result<u32> {
-        Ok(self
-            .0
-            .findings_mut()?
-            .record_events
-            .as_ref()
-            .map_or(0, |events| events.deliveries))
+        let events = self.0.findings_mut()?.record_events.as_ref();
+        Ok(events.map_or(0, |events| events.deliveries))
     }
 
     /// The present on a report's timeline.
@@ -262,27 +244,24 @@ impl EmbeddedCluster {
 
     #[wasm_bindgen(js_name = topicNames)]
     pub fn topic_names(&self) -> Vec<String> {
-        self.0
-            .metadata()
-            .into_iter()
-            .flat_map(MetadataImage::topics_by_name)
-            .map(|topic| topic.name.clone())
-            .collect()
+        let Some(metadata) = self.0.metadata() else { return Vec::new() };
+        let mut names = Vec::new();
+        for topic in metadata.topics_by_name() {
+            names.push(topic.name.clone());
+        }
+        names
     }
 
-    /// Empty if the topic does not exist.
+    /// A topic's partitions. There are none if the topic does not exist.
     pub fn partitions(&self, topic: &str) -> Result<Vec<Ts<PartitionMetadata>>> {
-        let topic = self.0.metadata().and_then(|image| image.topic(topic));
-        let partitions = topic
-            .into_iter()
-            .flat_map(|topic| &topic.partitions)
-            .map(|(index, state)| PartitionMetadata {
-                partition: *index,
-                leader: (state.leader >= 0).then_some(state.leader),
-                leader_epoch: state.leader_epoch,
-                replicas: state.replicas.clone(),
-                isr: state.isr.clone(),
-            });
+        let Some(topic) = self.0.metadata().and_then(|image| image.topic(topic)) else { return Ok(Vec::new()) };
+        let partitions = topic.partitions.iter().map(|(index, state)| PartitionMetadata {
+            partition: *index,
+            leader: (state.leader >= 0).then_some(state.leader),
+            leader_epoch: state.leader_epoch,
+            replicas: state.replicas.clone(),
+            isr: state.isr.clone(),
+        });
         list_to_js(partitions.collect())
     }
 
@@ -310,15 +289,15 @@ impl EmbeddedCluster {
         to_ms(self.0.session_timeout().0)
     }
 
-    /// Returns the advertised addresses. They and the bound `ports` are ordered by broker id.
+    /// Advertises the brokers, given their bound `ports`, and returns their addresses. Both are ordered by broker id.
     pub fn advertise(&mut self, clients: Ts<ClientAddresses>, ports: &[u16]) -> Result<Vec<String>> {
         let clients = clients.to_rust()?;
-        let bound = (1..)
-            .zip(ports)
-            .map(|(id, port)| (id, Address { host: clients.bound_host.clone(), port: *port }));
-        let addresses: BTreeMap<_, _> = bound
-            .map(|(id, address)| (id, clients.advertised(id, address)))
-            .collect();
+        let mut addresses = BTreeMap::new();
+        for (id, &port) in (1..).zip(ports) {
+            let bound = Address { host: clients.bound_host.clone(), port };
+            addresses.insert(id, clients.advertised(id, bound));
+        }
+
         let texts = addresses.values().map(ToString::to_string).collect();
         self.0.advertise(addresses);
         Ok(texts)
@@ -355,7 +334,7 @@ impl EmbeddedCluster {
     }
 }
 
-/// Errors have the last three arguments as the options' names.
+/// Checks the address options. `port`, `bind` and `advertise` are the names by which errors call those options.
 #[wasm_bindgen(js_name = checkAddresses)]
 pub fn check_addresses(
     options: Ts<AddressOptions>,
@@ -364,10 +343,6 @@ pub fn check_addresses(
     bind: &str,
     advertise: &str,
 ) -> Result<Ts<ClientAddresses>> {
-    to_js(
-        options
-            .to_rust()?
-            .check(brokers, [port, bind, advertise])
-            .map_err(|why| Message::verbatim(&why))?,
-    )
+    let addresses = options.to_rust()?.check(brokers, [port, bind, advertise]);
+    to_js(addresses.map_err(|why| Message::verbatim(&why))?)
 }

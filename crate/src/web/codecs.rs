@@ -11,15 +11,20 @@ mod codec;
 
 pub use self::codec::{Codec, Refused};
 
+/// The exports of the codec wasm.
+struct Functions {
+    compress: Function,
+    decompress: Function,
+}
+
 thread_local! {
-    /// Compress and decompress.
-    static FUNCTIONS: RefCell<Option<(Function, Function)>> = const { RefCell::new(None) };
+static FUNCTIONS: RefCell<Option<Functions>> = const { RefCell::new(None) };
 }
 
 /// Takes the `compress` and `decompress` exports of the codec wasm.
 #[wasm_bindgen(js_name = setCodecs)]
 pub fn set_codecs(compress: Function, decompress: Function) {
-    FUNCTIONS.set(Some((compress, decompress)));
+    FUNCTIONS.set(Some(Functions { compress, decompress }));
 }
 
 /// Whether a setting or a link's action names a codec, so that the codecs must be loaded before it is applied.
@@ -28,38 +33,33 @@ pub fn text_names_codec(text: &str) -> bool {
     crate::experiment::may_name_codec(text)
 }
 
-/// Calls the selected function. The error is the value that it throws.
-fn call(
-    select: impl Fn(&(Function, Function)) -> &Function,
-    codec: Codec,
-    bytes: &[u8],
-    number: f64,
-) -> Result<Vec<u8>, JsValue> {
+/// Calls the selected function. `number` is the level or the size limit. The error is the value that it throws.
+fn call(select: impl Fn(&Functions) -> &Function, codec: Codec, bytes: &[u8], number: f64) -> Result<Vec<u8>, JsValue> {
     FUNCTIONS.with_borrow(|functions| {
         // Returning an error here would look like a corrupt batch, and the run would show records as lost.
-        let function = select(
-            functions
-                .as_ref()
-                .expect("the codec wasm is loaded before a run that uses a codec"),
-        );
+        let functions = functions
+            .as_ref()
+            .expect("the codec wasm is loaded before a run that uses a codec");
+
         let codec = JsValue::from(codec as u8);
         let bytes = JsValue::from(Uint8Array::from(bytes));
-        function
+        select(functions)
             .call3(&JsValue::NULL, &codec, &bytes, &number.into())
             .map(|output| Uint8Array::new(&output).to_vec())
     })
 }
 
-/// As the native `codecs::compress`.
+/// Compresses, in place of the native `codecs::compress`.
 pub fn compress(codec: Codec, level: i32, bytes: &[u8]) -> Vec<u8> {
     // Only a lack of memory makes it fail, which ends a native process too.
-    call(|(compress, _)| compress, codec, bytes, level.into()).unwrap_or_else(|thrown| wasm_bindgen::throw_val(thrown))
+    call(|functions| &functions.compress, codec, bytes, level.into())
+        .unwrap_or_else(|thrown| wasm_bindgen::throw_val(thrown))
 }
 
-/// As the native `codecs::decompress`.
+/// Decompresses, in place of the native `codecs::decompress`.
 pub fn decompress(codec: Codec, bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
-    call(|(_, decompress)| decompress, codec, bytes, limit as f64).map_err(|thrown| {
-        // Anything else is a failure of the codec wasm, and says nothing about the batch.
+    call(|functions| &functions.decompress, codec, bytes, limit as f64).map_err(|thrown| {
+        // A refusal is thrown as a number. Anything else is a failure of the codec wasm, and says nothing about the batch.
         let number = thrown.as_f64().unwrap_or_else(|| wasm_bindgen::throw_val(thrown));
         let known = [Refused::Truncated, Refused::TooLarge]
             .into_iter()

@@ -34,7 +34,7 @@ pub struct CommandOutput {
     status: u32,
 }
 
-/// The arguments are the options of `steplog run`.
+/// Runs `steplog run` on a compiled lesson. The other arguments are that command's options.
 #[wasm_bindgen(js_name = runCommand)]
 #[allow(clippy::too_many_arguments, reason = "an object of options would need a deserializer")]
 pub fn run_command(
@@ -51,6 +51,7 @@ pub fn run_command(
     let duration = |us: f64| Duration::from_us(us as u64);
     let options =
         RunOptions { seed, until: until_us.map(duration), time_limit: duration(time_limit_us), full, json, language };
+
     let lesson = Lesson::from_bytes(compiled)?;
     output_to_js(match chosen_variant(&lesson, &knobs.to_rust()?, language) {
         Ok(variant) => report::simulate(variant, &options),
@@ -62,7 +63,7 @@ pub fn run_command(
 #[derive(Deserialize, Tsify)]
 #[serde(rename_all = "camelCase")]
 pub struct JavaCommand {
-    /// The path and text of each.
+    /// The path and the text of each file.
     files: Vec<(String, String)>,
     brokers: usize,
     topics: Vec<String>,
@@ -88,7 +89,7 @@ fn joined(errors: Vec<ReadError>) -> Message {
     Message::joined(errors.iter().map(Argument::to_message).collect(), "\n")
 }
 
-/// The path and text of each.
+/// The path and the text of each Java file.
 #[derive(Deserialize, Tsify)]
 pub struct ListingFiles(Vec<(String, String)>);
 
@@ -116,7 +117,7 @@ pub fn check_java_arguments(paths: Vec<String>, others: Vec<String>) -> Result {
     Ok(check_arguments(&paths, &others.iter().map(String::as_str).collect::<Vec<_>>())?)
 }
 
-/// `print` gets the programs' output as they print it.
+/// Runs `steplog run` on Java files. `print` gets the programs' output as they print it.
 #[wasm_bindgen(js_name = runJavaCommand)]
 pub fn run_java_command(
     command: Ts<JavaCommand>,
@@ -125,23 +126,26 @@ pub fn run_java_command(
     #[wasm_bindgen(unchecked_param_type = "(text: string, isError: boolean) => void")] print: &Function,
 ) -> Result<Ts<CommandOutput>> {
     let language = language(lang);
-    let mut print =
-        |stream, text: &str| _ = print.call2(&JsValue::NULL, &text.into(), &(stream == Stream::Error).into());
-    match command
-        .to_rust()?
-        .prepare(seed, language)
-        .inspect(|run| print(Stream::Error, &run.notes))
-        .map(|run| run.simulate(&mut print))
-    {
-        Err(why) => output_to_js(Output::error(ExitStatus::Invalid, &why.text(language))),
-        Ok(Err(why)) => output_to_js(Output::error(ExitStatus::Failed, &why.to_message().text(language))),
-        Ok(Ok(Conclusion { stderr, status })) => {
+    let mut print = |stream, text: &str| {
+        let is_error = stream == Stream::Error;
+        let _ = print.call2(&JsValue::NULL, &text.into(), &is_error.into());
+    };
+
+    let run = match command.to_rust()?.prepare(seed, language) {
+        Ok(run) => run,
+        Err(why) => return output_to_js(Output::error(ExitStatus::Invalid, &why.text(language))),
+    };
+    print(Stream::Error, &run.notes);
+
+    match run.simulate(&mut print) {
+        Ok(Conclusion { stderr, status }) => {
             to_js(CommandOutput { stdout: String::new(), stderr, status: status.into() })
         }
+        Err(why) => output_to_js(Output::error(ExitStatus::Failed, &why.to_message().text(language))),
     }
 }
 
-/// `name` is for the headings. `lang` is `en` or `zh`. With `all`, `knobs` has no effect.
+/// Runs `steplog explain`. `name` is for the headings. `lang` is `en` or `zh`. With `all`, `knobs` has no effect.
 #[wasm_bindgen(js_name = explainCommand)]
 pub fn explain_command(
     compiled: &[u8],
@@ -152,9 +156,10 @@ pub fn explain_command(
 ) -> Result<Ts<CommandOutput>> {
     let language = language(lang);
     let lesson = Lesson::from_bytes(compiled)?;
-    let variants = match all {
-        true => Ok(lesson.variants.as_slice()),
-        false => chosen_variant(&lesson, &knobs.to_rust()?, language).map(std::slice::from_ref),
+    let variants = if all {
+        Ok(lesson.variants.as_slice())
+    } else {
+        chosen_variant(&lesson, &knobs.to_rust()?, language).map(std::slice::from_ref)
     };
     output_to_js(match variants {
         Ok(variants) => explain(name, variants, language),
@@ -166,7 +171,7 @@ pub fn explain_command(
 #[derive(Deserialize, Tsify)]
 pub struct GradedFiles(Vec<(String, Vec<Submission>)>);
 
-/// Without files or folders, it prints the starter or the solution.
+/// Runs `steplog grade`. Without files or folders, it prints the starter or the solution.
 #[wasm_bindgen(js_name = gradeCommand)]
 pub fn grade_command(
     compiled: &[u8],
@@ -178,18 +183,15 @@ pub fn grade_command(
 ) -> Result<Ts<CommandOutput>> {
     let lesson = Lesson::from_bytes(compiled)?;
     let language = language(lang);
-    let grade = chosen_variant(&lesson, &knobs.to_rust()?, language).map(|variant| Grade {
-        lesson: &lesson,
-        variant,
-        json,
-        language,
-    });
+    let knobs = knobs.to_rust()?;
     let GradedFiles(arguments) = files.to_rust()?;
-    output_to_js(match grade {
-        Err(error) => error,
-        Ok(grade) if arguments.is_empty() => grade.listing(is_solution),
-        Ok(grade) => grade.check(arguments),
-    })
+    let variant = match chosen_variant(&lesson, &knobs, language) {
+        Ok(variant) => variant,
+        Err(error) => return output_to_js(error),
+    };
+
+    let grade = Grade { lesson: &lesson, variant, json, language };
+    output_to_js(if arguments.is_empty() { grade.listing(is_solution) } else { grade.check(arguments) })
 }
 
 /// The name and text of each built-in experiment.
@@ -209,7 +211,7 @@ pub fn summarize(sources: Ts<BuiltInSources>) -> Result<Vec<u8>> {
     Ok(postcard::to_allocvec(&summaries).map_err(Message::verbatim)?)
 }
 
-/// `words_file` is the text of book/search.toml. If `query` is a path, `compiled` is that file's lesson.
+/// Runs `steplog list`. `words_file` is the text of book/search.toml. If `query` is a path, `compiled` is its lesson.
 /// `prepare_compiler` is called only before a built-in experiment is compiled.
 #[wasm_bindgen(js_name = listCommand)]
 pub fn list_command(
@@ -228,25 +230,26 @@ pub fn list_command(
             .map_err(Message::verbatim)?;
         Ts::new_unchecked(sources).to_rust().map_err(Message::verbatim)
     });
+
     let compile = &|name: &str| {
         let BuiltInSources(experiments) = sources.as_ref().map_err(Message::clone)?;
         Catalog { experiments }.lesson(name)
     };
+
     let summaries = postcard::from_bytes(summaries).map_err(Message::verbatim)?;
     let listing = Listing { summaries, compile, words_file, language: language(lang) };
-    let built_in = listing
-        .summaries
-        .iter()
-        .any(|known| known.name == query)
-        .then(|| compile(query))
-        .transpose()?;
-    output_to_js(match built_in.or(compiled.as_deref().map(Lesson::from_bytes).transpose()?) {
+    let is_built_in = listing.summaries.iter().any(|known| known.name == query);
+    let built_in = if is_built_in { Some(compile(query)?) } else { None };
+    let from_file = compiled.as_deref().map(Lesson::from_bytes).transpose()?;
+
+    output_to_js(match built_in.or(from_file) {
         Some(lesson) => listing.one(default_entry(&lesson)?),
         None => listing.matches(query, is_terminal),
     })
 }
 
-/// `create` writes a new file. It returns the text of one that exists, and throws an `Error` if it fails.
+/// Runs `steplog new`. `create` writes a new file. It returns the text of one that exists, and throws an `Error` if it
+/// fails.
 #[wasm_bindgen(js_name = newCommand)]
 pub fn new_command(
     sources: Ts<BuiltInSources>,
@@ -262,6 +265,7 @@ pub fn new_command(
     let from = from.as_deref();
     let language = language(lang);
     let lesson = NewLesson { name, from, language, template, schema, catalog, program: "npx steplog" };
+
     output_to_js(lesson.write(&|path, text| {
         let existing = create.call2(&JsValue::NULL, &JsValue::from(path), &JsValue::from(text));
         existing.map(|text| text.as_string()).map_err(thrown_message)

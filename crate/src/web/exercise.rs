@@ -14,17 +14,17 @@ use crate::session::ExerciseView;
 /// The names of the APIs at which this kind of fault is injected.
 #[wasm_bindgen(js_name = faultApis)]
 pub fn fault_apis(kind: &str) -> Vec<String> {
-    fault_named(kind)
-        .iter()
-        .flat_map(|fault| fault.apis())
-        .map(|api| api.name().to_owned())
-        .collect()
+    let Some(fault) = fault_named(kind) else { return Vec::new() };
+    let mut names = Vec::new();
+    for api in fault.apis() {
+        names.push(api.name().to_owned());
+    }
+    names
 }
 
 fn fault_named(name: &str) -> Option<ExerciseFault> {
-    ExerciseFault::ALL
-        .into_iter()
-        .find_map(|(known, fault)| (known == name).then_some(fault))
+    let (_, fault) = ExerciseFault::ALL.into_iter().find(|(known, _)| *known == name)?;
+    Some(fault)
 }
 
 /// The order in which to try `count` points.
@@ -40,9 +40,9 @@ pub struct Checker(checker::Checker);
 pub struct CheckProgress {
     /// How many runs have passed.
     runs: usize,
-    /// How many there may be.
+    /// How many runs there may be in all.
     total: usize,
-    /// The kinds of fault that it has passed so far.
+    /// The kinds of fault that the program has passed so far.
     survived: Vec<ExerciseFault>,
     #[serde(skip_serializing_if = "Option::is_none")]
     verdict: Option<Verdict>,
@@ -50,7 +50,7 @@ pub struct CheckProgress {
 
 #[wasm_bindgen]
 impl Checker {
-    /// Call it before `work`. An unknown kind is ignored.
+    /// Makes the checker try these kinds of fault first. Call it before `work`. An unknown kind is ignored.
     #[wasm_bindgen(js_name = tryFirst)]
     pub fn try_first(&mut self, kinds: Vec<String>) {
         self.0.first_faults = kinds.iter().filter_map(|kind| fault_named(kind)).collect();
@@ -89,14 +89,15 @@ impl Session {
             .collect()
     }
 
-    /// Throws if the text does not compile.
+    /// A checker for this text of the program. Throws if the text does not compile.
     pub fn checker(&self, text: &str) -> Result<Checker> {
-        Ok(Checker(self.0.checker(text).map_err(|error| match error {
+        let checker = self.0.checker(text).map_err(|error| match error {
             CheckError::NoExercise => message!("check-no-exercise", name = self.0.lesson().name),
             CheckError::Compile(errors) => {
                 Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n")
             }
             CheckError::Run(error) => error.to_message(),
-        })?))
+        })?;
+        Ok(Checker(checker))
     }
 }

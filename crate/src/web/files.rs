@@ -21,7 +21,7 @@ impl Directory {
         Directory::default()
     }
 
-    /// `bytes` are the first of the file's `size`. The codecs must be loaded before its batches are read.
+    /// Adds a file of this `size` that begins with `bytes`. The codecs must be loaded before its batches are read.
     pub fn add(&mut self, name: &str, bytes: Vec<u8>, size: f64) {
         self.0.add(name, bytes.into(), size as u64);
     }
@@ -37,11 +37,8 @@ impl Directory {
     /// The page of `length` batches that holds `position`. With `Infinity`, the last batches.
     pub fn page(&self, name: &str, position: f64, length: usize) -> Result<Ts<SegmentPage>> {
         let length = NonZeroUsize::new(length).unwrap_or(NonZeroUsize::MIN);
-        to_js(
-            self.0
-                .page(name, position as usize, length)
-                .ok_or_else(|| no_file(name))?,
-        )
+        let page = self.0.page(name, position as usize, length);
+        to_js(page.ok_or_else(|| no_file(name))?)
     }
 
     pub fn part(&self, name: &str, position: f64) -> Result<Ts<FilePart>> {
@@ -77,12 +74,7 @@ impl Session {
     /// The directory before and after its last compaction, or an empty list.
     #[wasm_bindgen(js_name = lastCompaction)]
     pub fn last_compaction(&mut self, node: i32, name: &str) -> Result<Vec<Directory>> {
-        Ok(self
-            .0
-            .last_compaction(node, name)?
-            .into_iter()
-            .flatten()
-            .map(Directory)
-            .collect())
+        let Some([before, after]) = self.0.last_compaction(node, name)? else { return Ok(Vec::new()) };
+        Ok(vec![Directory(before), Directory(after)])
     }
 }

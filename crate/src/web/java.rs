@@ -5,22 +5,23 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, to_js};
-use crate::experiment::Lesson;
 use crate::experiment::java::{ClientListing, jvm_files};
+use crate::experiment::{Knob, Lesson};
 use crate::java::Source;
 use crate::ordered::BTreeMap;
 use crate::session::{FoundStop, JavaProcess, StopQuery};
 use crate::view::java_editor::{JavaCheck, JavaCompletions};
 
-/// The first is the program, and the others have classes that it may use.
+/// Java sources. The first is the program, and the others have classes that it may use.
 #[derive(Serialize, Deserialize, Tsify)]
 pub struct JavaSources(Vec<Source>);
 
-/// Keys and values.
+/// The keys and values of a client that a program has created.
 #[derive(Serialize, Tsify)]
 pub struct CreatedConfig(Vec<(String, String)>);
 
-/// `earlier` is how many of the other sources precede the program in a text. Without it, only the customary names are supplied.
+/// Checks a program. `earlier` is how many of the other sources precede it in a text. Without that number, only the
+/// customary names are supplied.
 #[wasm_bindgen(js_name = checkJava)]
 pub fn check_java(sources: Ts<JavaSources>, earlier: Option<usize>) -> Result<Ts<JavaCheck>> {
     to_js(JavaCheck::in_text(sources.to_rust()?.0, earlier))
@@ -32,7 +33,7 @@ pub fn jvm_files_of(sources: Ts<JavaSources>, topics: Vec<String>) -> Result<Ts<
     to_js(JavaSources(jvm_files(&sources.to_rust()?.0, &BTreeMap::new(), topics.into_iter().collect())))
 }
 
-/// `offset` counts UTF-16 code units in the program's text.
+/// The completions at `offset`, which counts UTF-16 code units in the program's text.
 #[wasm_bindgen(js_name = completeJava)]
 pub fn complete_java(sources: Ts<JavaSources>, offset: usize) -> Result<Ts<JavaCompletions>> {
     to_js(JavaCompletions::at(sources.to_rust()?.0, offset))
@@ -53,22 +54,30 @@ pub fn with_listings(compiled: &[u8], listings: Ts<ClientListings>) -> Result<Ve
 #[wasm_bindgen(js_name = programKnobs)]
 pub fn program_knobs(compiled: &[u8], clients: Vec<String>) -> Result<Vec<String>> {
     let lesson = Lesson::from_bytes(compiled)?;
-    let programs = |knob: &String, value: &String| {
-        let variant = lesson
-            .variant(&BTreeMap::from([(knob.clone(), value.clone())]))
-            .ok()?;
-        Some(Vec::from_iter(
-            clients
-                .iter()
-                .map(|client| Some(&variant.experiment.program_of(client)?.lines)),
-        ))
-    };
-    let knobs = lesson.knobs.iter().filter(|knob| {
+    let changes_a_program = |knob: &&Knob| {
+        let default = program_lines(&lesson, knob, &knob.default, &clients);
         knob.values
             .iter()
-            .any(|other| programs(&knob.name, &other.value) != programs(&knob.name, &knob.default))
-    });
+            .any(|other| program_lines(&lesson, knob, &other.value, &clients) != default)
+    };
+
+    let knobs = lesson.knobs.iter().filter(changes_a_program);
     Ok(knobs.map(|knob| knob.name.clone()).collect())
+}
+
+/// The lines of each client's program when a knob has this value. It is `None` if the lesson has no such variant.
+fn program_lines<'a>(
+    lesson: &'a Lesson,
+    knob: &Knob,
+    value: &str,
+    clients: &[String],
+) -> Option<Vec<Option<&'a [String]>>> {
+    let choice = BTreeMap::from([(knob.name.clone(), value.to_owned())]);
+    let experiment = &lesson.variant(&choice).ok()?.experiment;
+    let programs = clients
+        .iter()
+        .map(|client| experiment.program_of(client).map(|program| &program.lines[..]));
+    Some(programs.collect())
 }
 
 /// Whether the class library must be loaded before this lesson is run.
@@ -89,16 +98,17 @@ impl Session {
 
     #[wasm_bindgen(js_name = createdConfig)]
     pub fn created_config(&self, client: &str) -> Result<Option<Ts<CreatedConfig>>> {
-        self.0
-            .created_config(client)
-            .map(CreatedConfig)
-            .map(to_js)
-            .transpose()
+        let config = self.0.created_config(client).map(CreatedConfig);
+        config.map(to_js).transpose()
     }
 
     #[wasm_bindgen(js_name = jvmFiles)]
     pub fn jvm_files(&self, name: &str, text: Option<String>) -> Result<Ts<JavaSources>> {
-        to_js(JavaSources(text.map_or_else(|| self.0.jvm_files(name), |text| self.0.edited_jvm_files(name, &text))))
+        let files = match text {
+            Some(text) => self.0.edited_jvm_files(name, &text),
+            None => self.0.jvm_files(name),
+        };
+        to_js(JavaSources(files))
     }
 
     #[wasm_bindgen(js_name = findStop)]

@@ -26,7 +26,7 @@ pub fn prepare_java_library() -> super::Result<bool> {
     Ok(crate::experiment::java::prepare_library()?)
 }
 
-/// As the native `java_library::files`. They are parsed once, so it hands them over.
+/// Takes the files, in place of the native `java_library::files`. They are parsed only once, so no copy is kept.
 pub(crate) fn files() -> Option<Vec<(String, String)>> {
     FILES.take()
 }

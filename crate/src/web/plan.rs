@@ -13,7 +13,7 @@ pub struct DryRun(console::DryRun);
 
 #[wasm_bindgen]
 impl DryRun {
-    /// `server.properties` is that of the compiled experiment's first broker.
+    /// Opens a console without a cluster. Its `server.properties` is that of the compiled experiment's first broker.
     #[wasm_bindgen(constructor)]
     pub fn new(compiled: &[u8]) -> Result<DryRun> {
         let lesson = Lesson::from_bytes(compiled)?;

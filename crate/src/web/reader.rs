@@ -13,22 +13,16 @@ use crate::message::{Argument, Message};
 /// line `file:line:column: message`. The `listed` clients get their programs from `withListings`.
 #[wasm_bindgen]
 pub fn compile(name: &str, file: &str, text: &str, listed: Option<Vec<String>>) -> Result<Vec<u8>> {
-    let lesson = reader::check_lesson(name, file, text, None, &listed.unwrap_or_default());
-    Ok(lesson
-        .map_err(|errors| Message::joined(errors.iter().map(Argument::to_message).collect(), "\n"))?
-        .to_bytes())
+    let checked = reader::check_lesson(name, file, text, None, &listed.unwrap_or_default());
+    let lesson = checked.map_err(|errors| Message::joined(errors.iter().map(Argument::to_message).collect(), "\n"))?;
+    Ok(lesson.to_bytes())
 }
 
 /// The warnings about the file of a compiled lesson, in the form of its errors.
 #[wasm_bindgen]
 pub fn warnings(compiled: &[u8]) -> Result<Vec<Ts<ReturnedMessage>>> {
-    list_to_js(
-        Lesson::from_bytes(compiled)?
-            .warning_messages()
-            .into_iter()
-            .map(ReturnedMessage)
-            .collect(),
-    )
+    let warnings = Lesson::from_bytes(compiled)?.warning_messages();
+    list_to_js(warnings.into_iter().map(ReturnedMessage).collect())
 }
 
 /// All errors in the text of an `experiment.toml`, in its order. If `compile` accepts it, its warnings.

@@ -28,9 +28,8 @@ impl Session {
         #[wasm_bindgen(unchecked_param_type = "() => ChangedFile[]")] changed_files: js_sys::Function,
     ) -> Result<Vec<String>> {
         let read = move || serde_wasm_bindgen::from_value(changed_files.call0(&JsValue::UNDEFINED).ok()?).ok();
-        Ok(self
-            .0
-            .use_real_nodes(epoch_ms as i64, Arc::new(move || read().unwrap_or_default()))?)
+        let read_or_empty = Arc::new(move || read().unwrap_or_default());
+        Ok(self.0.use_real_nodes(epoch_ms as i64, read_or_empty)?)
     }
 
     #[wasm_bindgen(js_name = advanceReal)]

@@ -8,7 +8,7 @@ use crate::session::{self, RecordingInfo};
 
 #[wasm_bindgen]
 impl Session {
-    /// `bytes` are the start of the journal.
+    /// Starts to replay a host's journal, of which `bytes` are the start.
     #[wasm_bindgen(js_name = ofRecording)]
     pub fn of_recording(bytes: &[u8]) -> Result<Session> {
         Ok(Session(session::Session::open_recording(bytes).map_err(|error| error.message)?))
@@ -23,7 +23,7 @@ impl Session {
         to_js(self.0.recording()?.clone())
     }
 
-    /// Some of the journal's bytes, from this one. Empty at the end.
+    /// Some of the journal's bytes, starting at byte `from`. There are none at the journal's end.
     #[wasm_bindgen(js_name = recordingBytes)]
     pub fn recording_bytes(&self, from: usize) -> Result<Vec<u8>> {
         Ok(self.0.recording_bytes(from)?.into())

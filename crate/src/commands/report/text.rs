@@ -59,16 +59,15 @@ fn heading(run: &Run<'_>) -> String {
 fn details(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
     let Run { variant, report, measures, .. } = run;
     let experiment = &variant.experiment;
-    let shortened = |lines: &[String]| lines.iter().map(|line| printable(line, full)).collect();
     let unshortened = |text: &str| text.lines().map(|line| printable(line, true)).collect();
 
     let mut sections: Vec<(&str, Vec<String>)> = vec![
         ("fact descriptions", fact_descriptions(experiment, full)),
         ("differences", differences(run, full)),
-        ("program output", shortened(&measures.printed)),
+        ("program output", measures.printed.iter().map(|line| printable(line, full)).collect()),
         ("failed sends", exceptions(measures, full)),
         ("fetched batches", fetched_batches(experiment, measures)),
-        ("counters", shortened(&conclusion.counters)),
+        ("counters", conclusion.counters.iter().map(|line| printable(line, full)).collect()),
     ];
     if let Some(last_step) = &conclusion.last_step {
         sections.push(("last step", unshortened(last_step)));
@@ -98,7 +97,7 @@ fn fact_descriptions(experiment: &Experiment, full: bool) -> Vec<String> {
         .collect()
 }
 
-/// For each list or condition that does not hold, a line that says where it fails.
+/// The lines that say where each failed list or condition differs from the expected one.
 fn differences(run: &Run<'_>, full: bool) -> Vec<String> {
     let difference = |(fact, judged): (&Fact, &Judged)| {
         first_difference(judged).or_else(|| failed_comparison(&fact.is, judged, run.measures, full))

@@ -162,7 +162,7 @@ pub(super) struct Retries {
     recent: VecDeque<(SentRecord, Origin)>,
     /// How many records have entered `recent`.
     remembered_count: u64,
-    /// For each content in `recent`, the value of `remembered_count` after its newest record.
+    /// The value of `remembered_count` after the newest record of each content in `recent`.
     newest_by_content: BTreeMap<Content, u64>,
     /// The origin of the last record that left `recent`, and that of the last one before it on another connection.
     forgotten: [Option<Origin>; 2],

@@ -17,7 +17,7 @@
 //! | `console/TERMINAL/LINE`, `signal/TERMINAL/SIGNAL` | |
 //! | `shell/TERMINAL/LINE` | a line with `docker kill` or `docker start`, which take no time in `console` |
 //! | `run-java/NAME/FILE_NAME/TEXT/SETUP…` | the last three for each file |
-//! | `run-listing/NAME/COUNT/SUPPLIED…/COUNT/ARGUMENT…/FILE_NAME/TEXT/SETUP…` | the same, with the first file's supplied declarations and arguments |
+//! | `run-listing/NAME/COUNT/SUPPLIED…/COUNT/ARGUMENT…/FILE_NAME/TEXT/SETUP…` | `run-java`, with the first file's supplied declarations and arguments |
 //! | `add-instance/NAME/OF` | |
 //! | `lose-response/ID` | |
 //! | `java/NAME/FAULT` | |
@@ -32,96 +32,125 @@ use crate::experiment::{
 use crate::java::Source;
 use crate::ordered::BTreeMap;
 
-pub(super) fn write(control: &Control) -> String {
-    let mut arguments: Vec<String> = Vec::new();
-    let mut add = |more: &[&dyn Display], config: &BTreeMap<String, String>| {
-        arguments.extend(more.iter().map(ToString::to_string));
-        arguments.extend(config.iter().map(|(key, value)| format!("{key}={value}")));
-    };
-    let none = &BTreeMap::new();
-    match control {
-        Control::AddBroker => add(&[&"add-broker"], none),
-        Control::CreateTopic { name, partitions, replication_factor, config } => {
-            add(&[&"create-topic", name, partitions, replication_factor], config);
-        }
-        Control::AddPartitions { topic, total } => add(&[&"add-partitions", topic, total], none),
-        Control::AddProducer { name, config } => add(&[&"add-producer", name], config),
-        Control::AddConsumer { name, topics, group, config } => {
-            add(&[&"add-consumer", name, group, &topics.join(",")], config);
-        }
-        Control::AddShareConsumer { name, topics, group, acknowledgement, processing_ms, config } => {
-            add(
-                &[&"add-share-consumer", name, group, &topics.join(","), &acknowledgement.name(), processing_ms],
-                config,
-            );
-        }
-        Control::Acknowledge { client, acknowledgement } => {
-            add(&[&"acknowledge", client, &acknowledgement.name()], none)
-        }
-        Control::Client { name, command } => add(&[&"client", name, &command.name()], none),
-        Control::Send { client, topic, key, value, partition } => {
-            let fields =
-                [("key", key.clone()), ("value", value.clone()), ("partition", partition.map(|p| p.to_string()))];
-            let fields = fields
-                .into_iter()
-                .filter_map(|(name, text)| Some((name.to_owned(), text?)));
-            add(&[&"send", client, topic], &fields.collect());
-        }
-        Control::Stream { client, topic, per_second, keys } => add(&[&"stream", client, topic, per_second, keys], none),
-        Control::ProcessingTime { client, ms } => add(&[&"processing-time", client, ms], none),
-        Control::Transaction { client, command } => add(&[&"transaction", client, &command.name()], none),
-        Control::Node { node, command } => add(&[&"node", node, &command.name()], none),
-        Control::Configure { target, key, value } => {
-            let setting = &BTreeMap::from([(key.clone(), value.clone())]);
-            match target {
-                Target::Client { name } => add(&[&"configure", &"client", name], setting),
-                Target::Topic { name } => add(&[&"configure", &"topic", name], setting),
-                Target::Node { id } => add(&[&"configure", &"node", id], setting),
-                Target::Brokers => add(&[&"configure", &"brokers"], setting),
-            }
-        }
-        Control::Console { terminal, line } if may_have_delays(line) => add(&[&"shell", terminal, line], none),
-        Control::Console { terminal, line } | Control::ConsoleWithoutDelays { terminal, line } => {
-            add(&[&"console", terminal, line], none)
-        }
-        Control::Signal { terminal, signal } => add(&[&"signal", terminal, &signal.name()], none),
-        Control::AddInstance { name, of } => add(&[&"add-instance", name, of], none),
-        Control::Java { name, fault } => add(&[&"java", name, &fault.name()], none),
-        Control::LoseResponse { node } => add(&[&"lose-response", node], none),
-        Control::StopScenario => add(&[&"stop-scenario"], none),
-        Control::RunJava { name, files } => {
-            match files
-                .first()
-                .filter(|own| !own.supplied.is_empty() || !own.arguments.is_empty())
-            {
-                Some(own) => {
-                    add(&[&"run-listing", name], none);
-                    for list in [&own.supplied, &own.arguments] {
-                        add(&[&list.len()], none);
-                        list.iter().for_each(|item| add(&[item], none));
-                    }
-                }
-                None => add(&[&"run-java", name], none),
-            }
-            files
-                .iter()
-                .for_each(|file| add(&[&file.name, &file.text, &file.setup], none));
+/// The parts of a control's text, before they are escaped.
+#[derive(Default)]
+struct Parts(Vec<String>);
+
+impl Parts {
+    fn add(&mut self, parts: &[&dyn Display]) {
+        self.0.extend(parts.iter().map(ToString::to_string));
+    }
+
+    fn add_pair(&mut self, key: &str, value: &dyn Display) {
+        self.0.push(format!("{key}={value}"));
+    }
+
+    fn add_config(&mut self, config: &BTreeMap<String, String>) {
+        for (key, value) in config {
+            self.add_pair(key, value);
         }
     }
-    let escaped: Vec<String> = arguments
+
+    /// Adds a list's length, and then its items.
+    fn add_counted(&mut self, items: &[String]) {
+        self.add(&[&items.len()]);
+        self.0.extend_from_slice(items);
+    }
+
+    fn add_java(&mut self, name: &str, files: &[Source]) {
+        match files.first() {
+            Some(first) if !first.supplied.is_empty() || !first.arguments.is_empty() => {
+                self.add(&[&"run-listing", &name]);
+                self.add_counted(&first.supplied);
+                self.add_counted(&first.arguments);
+            }
+            _ => self.add(&[&"run-java", &name]),
+        }
+
+        for file in files {
+            self.add(&[&file.name, &file.text, &file.setup]);
+        }
+    }
+}
+
+pub(super) fn write(control: &Control) -> String {
+    let mut parts = Parts::default();
+    match control {
+        Control::AddBroker => parts.add(&[&"add-broker"]),
+        Control::CreateTopic { name, partitions, replication_factor, config } => {
+            parts.add(&[&"create-topic", name, partitions, replication_factor]);
+            parts.add_config(config);
+        }
+        Control::AddPartitions { topic, total } => parts.add(&[&"add-partitions", topic, total]),
+        Control::AddProducer { name, config } => {
+            parts.add(&[&"add-producer", name]);
+            parts.add_config(config);
+        }
+        Control::AddConsumer { name, topics, group, config } => {
+            parts.add(&[&"add-consumer", name, group, &topics.join(",")]);
+            parts.add_config(config);
+        }
+        Control::AddShareConsumer { name, topics, group, acknowledgement, processing_ms, config } => {
+            parts.add(&[&"add-share-consumer", name, group, &topics.join(","), &acknowledgement.name(), processing_ms]);
+            parts.add_config(config);
+        }
+        Control::Acknowledge { client, acknowledgement } => {
+            parts.add(&[&"acknowledge", client, &acknowledgement.name()])
+        }
+        Control::Client { name, command } => parts.add(&[&"client", name, &command.name()]),
+        Control::Send { client, topic, key, value, partition } => {
+            parts.add(&[&"send", client, topic]);
+            if let Some(key) = key {
+                parts.add_pair("key", key);
+            }
+            if let Some(partition) = partition {
+                parts.add_pair("partition", partition);
+            }
+            if let Some(value) = value {
+                parts.add_pair("value", value);
+            }
+        }
+        Control::Stream { client, topic, per_second, keys } => parts.add(&[&"stream", client, topic, per_second, keys]),
+        Control::ProcessingTime { client, ms } => parts.add(&[&"processing-time", client, ms]),
+        Control::Transaction { client, command } => parts.add(&[&"transaction", client, &command.name()]),
+        Control::Node { node, command } => parts.add(&[&"node", node, &command.name()]),
+        Control::Configure { target, key, value } => {
+            match target {
+                Target::Client { name } => parts.add(&[&"configure", &"client", name]),
+                Target::Topic { name } => parts.add(&[&"configure", &"topic", name]),
+                Target::Node { id } => parts.add(&[&"configure", &"node", id]),
+                Target::Brokers => parts.add(&[&"configure", &"brokers"]),
+            }
+            parts.add_pair(key, value);
+        }
+        Control::Console { terminal, line } if may_have_delays(line) => parts.add(&[&"shell", terminal, line]),
+        Control::Console { terminal, line } | Control::ConsoleWithoutDelays { terminal, line } => {
+            parts.add(&[&"console", terminal, line])
+        }
+        Control::Signal { terminal, signal } => parts.add(&[&"signal", terminal, &signal.name()]),
+        Control::AddInstance { name, of } => parts.add(&[&"add-instance", name, of]),
+        Control::Java { name, fault } => parts.add(&[&"java", name, &fault.name()]),
+        Control::LoseResponse { node } => parts.add(&[&"lose-response", node]),
+        Control::StopScenario => parts.add(&[&"stop-scenario"]),
+        Control::RunJava { name, files } => parts.add_java(name, files),
+    }
+
+    let escaped: Vec<String> = parts
+        .0
         .iter()
         .map(|text| text.replace('~', "~0").replace('/', "~1"))
         .collect();
     escaped.join("/")
 }
 
-/// `None` if the text is malformed.
+/// Reads a control, or returns `None` if the text is malformed.
 pub(super) fn parse(text: &str) -> Option<Control> {
     let arguments: Vec<String> = text
         .split('/')
         .map(|text| text.replace("~1", "/").replace("~0", "~"))
         .collect();
     let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
+
     let config = |pairs: &[&str]| {
         pairs
             .iter()
@@ -130,6 +159,7 @@ pub(super) fn parse(text: &str) -> Option<Control> {
     };
     let configure =
         |target, pair| super::assignment(pair).map(|(key, value)| Control::Configure { target, key, value });
+
     Some(match *arguments.as_slice() {
         ["add-broker"] => Control::AddBroker,
         ["add-instance", name, of] => Control::AddInstance { name: name.into(), of: of.into() },
@@ -166,13 +196,14 @@ pub(super) fn parse(text: &str) -> Option<Control> {
             let mut fields = config(pairs)?;
             let key = fields.remove("key");
             let value = fields.remove("value");
-            let partition = fields
-                .remove("partition")
-                .map(|number| number.parse())
-                .transpose()
-                .ok()?;
-            let send = Control::Send { client: client.into(), topic: topic.into(), key, value, partition };
-            fields.is_empty().then_some(send)?
+            let partition = match fields.remove("partition") {
+                Some(number) => Some(number.parse().ok()?),
+                None => None,
+            };
+            if !fields.is_empty() {
+                return None;
+            }
+            Control::Send { client: client.into(), topic: topic.into(), key, value, partition }
         }
         ["stream", client, topic, per_second, keys] => Control::Stream {
             client: client.into(),
@@ -203,29 +234,28 @@ pub(super) fn parse(text: &str) -> Option<Control> {
             let (supplied, parts) = counted(parts)?;
             let (arguments, parts) = counted(parts)?;
             let mut files = sources(parts)?;
-            let own = files.first_mut()?;
-            own.supplied = supplied;
-            own.arguments = arguments;
+            let first = files.first_mut()?;
+            first.supplied = supplied;
+            first.arguments = arguments;
             Control::RunJava { name: name.into(), files }
         }
         _ => return None,
     })
 }
 
+/// Whether the line may kill or start a container, which takes time.
 fn may_have_delays(line: &str) -> bool {
-    [["docker", "podman"], ["kill", "start"]]
-        .iter()
-        .all(|words| words.iter().any(|word| line.contains(word)))
+    let names_engine = line.contains("docker") || line.contains("podman");
+    names_engine && (line.contains("kill") || line.contains("start"))
 }
 
+/// The files, each from three parts: its name, its text and its set-up.
 fn sources(parts: &[&str]) -> Option<Vec<Source>> {
     let (files, []) = parts.as_chunks() else { return None };
-    Some(
-        files
-            .iter()
-            .map(|&[name, text, setup]| Source::new(name.into(), text, setup))
-            .collect(),
-    )
+    let sources = files
+        .iter()
+        .map(|&[name, text, setup]| Source::new(name.into(), text, setup));
+    Some(sources.collect())
 }
 
 /// A list that begins with its length, and the parts after it.

@@ -54,13 +54,15 @@ impl fmt::Display for Entry {
 }
 
 impl Entry {
-    /// `None` if the text is malformed, or names a client or topic that the experiment does not have.
+    /// Reads an action of a link. It is `None` if the text is malformed, or names a client or topic that the experiment
+    /// does not have.
     pub(crate) fn parse(text: &str, experiment: &Experiment) -> Option<Entry> {
         let (kind, rest) = text.split_once('.')?;
         let setting = |target, text| {
             let (key, value) = assignment(text)?;
             Some(Entry::from_start(UserAction::Setting { target, key, value }))
         };
+
         match kind {
             "knob" => assignment(rest).map(|(name, value)| Entry::from_start(UserAction::Knob { name, value })),
             "rerun" => Some(Entry::from_start(UserAction::client_setting(client_setting(rest, experiment)?))),
@@ -70,8 +72,10 @@ impl Entry {
             }
             "java" => {
                 let Setting { client, key, value: text } = client_setting(rest, experiment)?;
-                key.is_empty()
-                    .then(|| Entry::from_start(UserAction::Program { client, text }))
+                if !key.is_empty() {
+                    return None;
+                }
+                Some(Entry::from_start(UserAction::Program { client, text }))
             }
             "error" => {
                 let (code, rest) = rest.split_once('.')?;

@@ -19,7 +19,7 @@ struct Table {
     hash: String,
     seed: u64,
     first_ordinal: u64,
-    /// Of each event from `first_ordinal` on, in microseconds since t = 0.
+    /// The time of each event from `first_ordinal` on, in microseconds since t = 0.
     instants: Vec<i64>,
     frames: Vec<(WriteId, String)>,
 }
@@ -31,6 +31,7 @@ impl Table {
         let hash = header.next()?;
         let seed = header.next()?.parse().ok()?;
         let first_ordinal = header.next()?.parse().ok()?;
+
         let mut table = Table { hash: hash.to_owned(), seed, first_ordinal, instants: Vec::new(), frames: Vec::new() };
         let mut us = 0_i64;
         for (ordinal, line) in (first_ordinal..u64::MAX).zip(lines) {
@@ -49,9 +50,8 @@ impl Table {
 
     /// The position after `ordinal` events.
     fn position(&self, ordinal: u64) -> Option<TimePosition> {
-        let happened = self
-            .instants
-            .get(..usize::try_from(ordinal.checked_sub(self.first_ordinal)?).ok()?)?;
+        let count = usize::try_from(ordinal.checked_sub(self.first_ordinal)?).ok()?;
+        let happened = self.instants.get(..count)?;
         let us = *happened.last()?;
         Some(TimePosition { us, events: happened.iter().rev().take_while(|at| **at == us).count() })
     }
@@ -63,10 +63,15 @@ impl Table {
             .all(|(write, name)| run.frame_name(*write).as_ref() == Some(name))
     }
 
+    fn frame_name(&self, write: WriteId) -> Option<String> {
+        let (_, name) = self.frames.iter().find(|(known, _)| *known == write)?;
+        Some(name.clone())
+    }
+
+    /// Replaces the ordinals of a placement with a time and a frame's name.
     fn translate(&self, placement: &Placement) -> Option<Placement> {
         let Placement::AtOrdinal(ordinal, intervention) = placement else { return None };
-        let action =
-            intervention.user_action(|write| Some(self.frames.iter().find(|(of, _)| *of == write)?.1.clone()))?;
+        let action = intervention.user_action(|write| self.frame_name(write))?;
         Some(Placement::Named(Entry { position: self.position(*ordinal)?, action }))
     }
 }
@@ -79,43 +84,50 @@ fn parse_action(text: &str, experiment: &Experiment) -> Option<Placement> {
         let setting = client_setting(setting, experiment)?;
         return Some(Placement::AtOrdinal(ordinal.parse().ok()?, Intervention::Reconfigure(setting)));
     }
+
     let numbers: Vec<u64> = rest
         .split('.')
         .map(|number| number.parse().ok())
         .collect::<Option<_>>()?;
     let [span_us, ordinal, write, effect] = numbers[..] else { return None };
     let write = WriteId { ordinal: write, effect: effect.try_into().ok()? };
-    Some(Placement::AtOrdinal(ordinal, Intervention::FrameFault(write, FrameFaultKind::named(kind)?.action(span_us)?)))
+    let action = FrameFaultKind::named(kind)?.action(span_us)?;
+    Some(Placement::AtOrdinal(ordinal, Intervention::FrameFault(write, action)))
 }
 
 /// Turns a version 1 link into placements, one event of the verifying run at a time.
 pub(crate) struct Translation {
     /// The link's actions by ordinal.
     placements: Vec<Placement>,
-    /// The link's.
+    /// The link's seed.
     seed: u64,
-    /// `None` if there is nothing to verify.
+    /// The table, and the warm-up of the run that is compared with it. It is `None` if there is nothing to verify.
     verification: Option<(Table, WarmUp)>,
+    /// The run that is compared with the table, once it has warmed up.
     run: Option<Run>,
 }
 
 impl Translation {
-    /// `hash` and `seed` are the link's. The hash must be the table's, or that of the experiment as it is today.
+    /// Starts to translate a link with this `hash` and `seed`. No action applies unless the hash is the table's, or that
+    /// of the experiment as it is today.
     pub fn new(table: &str, hash: &str, actions: &[String], experiment: &Experiment, seed: u64) -> Translation {
         let table = Table::parse(table).filter(|table| table.hash == hash);
         let verification = table.and_then(|table| {
             let warm_up = WarmUp::new(experiment.clone().into(), Some(table.seed)).ok()?;
             Some((table, warm_up))
         });
+
         let mut todays_hash = TraceHash::default();
         todays_hash.bytes(&experiment.to_bytes());
         let is_known = verification.is_some() || u64::from_str_radix(hash, 16) == Ok(todays_hash.value());
+
         let actions = actions.iter().take(if is_known { JOURNAL_MAX } else { 0 });
         let placements = actions.map_while(|text| parse_action(text, experiment)).collect();
         Translation { placements, seed, verification, run: None }
     }
 
-    /// Returns the placements of the link's first actions once they are known, and must not be called again.
+    /// Computes one event. Once the placements of the link's first actions are known, it returns them, and must not be
+    /// called again.
     pub fn advance(&mut self) -> Option<Vec<Placement>> {
         let Some((table, warm_up)) = &mut self.verification else { return Some(std::mem::take(&mut self.placements)) };
         let Some(run) = &mut self.run else {
@@ -123,6 +135,7 @@ impl Translation {
             self.run = run;
             return None;
         };
+
         let last_frame = table.frames.last().map_or(0, |(write, _)| write.ordinal);
         if run.story().next_ordinal() <= last_frame && run.advance() {
             return None;
@@ -130,7 +143,12 @@ impl Translation {
         if table.matches(run) {
             return Some(std::mem::take(&mut self.placements));
         }
-        let first = self.placements.first().filter(|_| self.seed == table.seed);
-        Some(first.and_then(|first| table.translate(first)).into_iter().collect())
+
+        // The run differs from the release's, so only the first action can be translated, and only with the table's seed.
+        if self.seed != table.seed {
+            return Some(Vec::new());
+        }
+        let first = self.placements.first().and_then(|first| table.translate(first));
+        Some(Vec::from_iter(first))
     }
 }

@@ -8,10 +8,10 @@ use crate::history::story::MarkRow;
 use crate::node::Note;
 use crate::ordered::BTreeMap;
 
-/// Ascending by importance.
+/// How much a change matters to the reader, from least to most.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Importance {
-    /// It explains a later change, or is easy to miss.
+    /// The change explains a later one, or is easy to miss.
     Detail,
     /// A record or a group makes progress.
     Progress,
@@ -45,7 +45,7 @@ pub(super) struct Change {
     pub importance: Importance,
 }
 
-/// In the order of the events.
+/// The changes of a step, in the order of its events. An event with several keeps the most important.
 pub(super) fn of(events: &StepEvents<'_>, arrivals: &[Arrival]) -> Vec<Change> {
     let mut changes = BTreeMap::<u64, Change>::new();
     let mut add = |event: u64, kind, importance| {
@@ -53,60 +53,50 @@ pub(super) fn of(events: &StepEvents<'_>, arrivals: &[Arrival]) -> Vec<Change> {
             changes.insert(event, Change { event, us: events.run.at_event(event), kind, importance });
         }
     };
+
     for mark in events.marks(events.ordinals.clone()) {
         if let Some(importance) = importance(mark) {
             add(mark.event, ChangeKind::Mark(mark.what.kind()), importance);
         }
     }
+
     for Arrival { event, message, importance, sent, .. } in arrivals {
         // The departure continues the call, so one scene shows the records in flight.
-        if !message.is_response
-            && !message.records.is_empty()
-            && message.acknowledgement.is_none()
-            && events.ordinals.contains(sent)
-        {
+        let sends_records = !message.is_response && !message.records.is_empty() && message.acknowledgement.is_none();
+        if sends_records && events.ordinals.contains(sent) {
             add(*sent, ChangeKind::Mark(MarkKind::SendCalled), Importance::Progress);
         }
         add(*event, ChangeKind::Message { api: message.api, is_response: message.is_response }, *importance);
     }
-    for decision in events
-        .story
-        .decisions
-        .iter()
-        .filter(|decision| events.ordinals.contains(&decision.event))
-    {
-        if events
-            .story
-            .partitions
-            .get(decision.partition)
-            .is_some_and(|shown| events.draws(&shown.topic))
+
+    for decision in &events.story.decisions {
+        if events.ordinals.contains(&decision.event)
+            && let Some(partition) = events.story.partitions.get(decision.partition)
+            && events.draws(&partition.topic)
         {
             add(decision.event, ChangeKind::Leadership, Importance::Disruption);
         }
     }
-    for event in events
-        .ordinals
-        .clone()
-        .filter_map(|ordinal| events.run.event(ordinal))
-    {
-        let cleans = |note: &Note| match note {
-            Note::SegmentsDeleted { partition, .. } | Note::LogCleaned { partition, .. } => {
-                events.draws(&partition.topic)
-            }
-            _ => false,
-        };
+
+    let cleans = |note: &Note| match note {
+        Note::SegmentsDeleted { partition, .. } | Note::LogCleaned { partition, .. } => events.draws(&partition.topic),
+        _ => false,
+    };
+    let elects = |note: &Note| matches!(note, Note::QuorumLeader { .. });
+    for ordinal in events.ordinals.clone() {
+        let Some(event) = events.run.event(ordinal) else { continue };
         if event.notes().any(cleans) {
             add(event.id.ordinal, ChangeKind::Cleanup, Importance::Result);
         }
-        let elects = |note: &Note| matches!(note, Note::QuorumLeader { .. });
         if events.presentation.shows(Detail::Quorum) && event.notes().any(elects) {
             add(event.id.ordinal, ChangeKind::Election, Importance::Result);
         }
     }
+
     changes.into_values().collect()
 }
 
-/// `None` if the scene does not show it.
+/// The importance of a mark, or `None` if the scene does not show it.
 fn importance(mark: &MarkRow) -> Option<Importance> {
     use MarkKind as Kind;
     Some(match mark.what.kind() {

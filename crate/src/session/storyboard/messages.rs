@@ -18,7 +18,7 @@ use crate::view::scene::RecordView;
 use crate::wire::messages::end_txn::EndTxnRequest;
 use crate::wire::{ApiKey, ErrorCode, RequestFrame, tree};
 
-/// A message lists its first records, and counts the others.
+/// How many records a message lists. It only counts the others.
 const RECORDS_MAX: usize = 3;
 
 /// A frame that takes this long was held, or its receiver was paused.
@@ -30,30 +30,30 @@ const DELAY_US_MIN: i64 = 1_000_000;
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct ShotMessage {
-    /// A client's name or a node id; likewise `to`.
+    /// The sender's card: a client's name or a node id. `to` names the receiver's in the same way.
     pub from: String,
     pub to: String,
     pub api: &'static str,
     pub is_response: bool,
-    /// Those that it carries or acknowledges.
+    /// The records that the message carries or acknowledges.
     pub records: Vec<RecordView>,
     pub more_records: usize,
-    /// How a share consumer's request acknowledges them.
+    /// How a share consumer's request acknowledges the records.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub acknowledgement: Option<String>,
-    /// Of an EndTxn request: whether it commits, and its producer epoch.
+    /// Whether an EndTxn request commits, and its producer epoch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) ending: Option<(bool, i16)>,
-    /// How long ago it was sent, if it arrives late.
+    /// How long ago the message was sent, if it arrives late.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) delay_us: Option<i64>,
     /// The first error code of a response.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<&'static str>,
     pub is_lost: bool,
-    /// It has reached the socket of a paused broker.
+    /// Whether the message has reached the socket of a paused broker.
     pub is_unread: bool,
-    /// Its API is outside the lesson's focus, and it has neither records nor an error.
+    /// Whether the message's API is outside the lesson's focus, and it has neither records nor an error.
     pub(crate) is_background: bool,
 }
 
@@ -61,14 +61,19 @@ impl ShotMessage {
     fn has_route_of(&self, other: &ShotMessage) -> bool {
         self.from == other.from
             && self.to == other.to
-            && (&self.acknowledgement, self.ending) == (&other.acknowledgement, other.ending)
+            && self.acknowledgement == other.acknowledgement
+            && self.ending == other.ending
     }
 
     fn add_record(&mut self, record: RecordView) {
         if self.records.contains(&record) {
             return;
         }
-        if self.records.len() < RECORDS_MAX { self.records.push(record) } else { self.more_records += 1 }
+        if self.records.len() < RECORDS_MAX {
+            self.records.push(record);
+        } else {
+            self.more_records += 1;
+        }
     }
 }
 
@@ -78,9 +83,9 @@ pub(super) struct Arrival {
     pub message: ShotMessage,
     pub importance: Importance,
     kind: MessageKind,
-    /// The event that sent it.
+    /// The event that sent the message.
     pub sent: u64,
-    /// Of a successful response: the event in which the leader appended its first record.
+    /// The event in which the leader appended the first record of a successful response.
     appended: Option<u64>,
 }
 
@@ -108,7 +113,7 @@ impl Round {
     }
 }
 
-/// In the order of the events.
+/// The messages of a step, in the order of the events in which they arrive.
 pub(super) fn arrivals(events: &StepEvents<'_>) -> Vec<Arrival> {
     let mut arrivals: Vec<Arrival> = events
         .story
@@ -120,143 +125,215 @@ pub(super) fn arrivals(events: &StepEvents<'_>) -> Vec<Arrival> {
     arrivals
 }
 
+/// A frame that arrives or is lost during a step.
+struct ArrivingFrame<'a> {
+    events: &'a StepEvents<'a>,
+    frame: &'a FrameRow,
+    /// The event in which that happens.
+    event: u64,
+    api: ApiKey,
+    is_response: bool,
+    is_lost: bool,
+    /// Whether it only reaches the socket of a paused broker.
+    is_unread: bool,
+}
+
+impl<'a> ArrivingFrame<'a> {
+    fn new(events: &'a StepEvents<'a>, frame: &'a FrameRow) -> Option<ArrivingFrame<'a>> {
+        let ends_in_step = frame.ended.is_some_and(|event| events.ordinals.contains(&event));
+        let is_lost = ends_in_step && frame.outcome != DELIVERED;
+        let buffered = if is_lost { None } else { buffered_while_paused(events, frame) };
+        let event = buffered.or(frame.ended)?;
+        if !events.ordinals.contains(&event) || frame.write().is_none() {
+            return None;
+        }
+
+        Some(ArrivingFrame {
+            events,
+            frame,
+            event,
+            api: ApiKey(frame.api_key),
+            is_response: frame.kind == FrameKind::Response,
+            is_lost,
+            is_unread: buffered.is_some(),
+        })
+    }
+
+    fn marks(&self) -> impl Iterator<Item = &MarkRow> {
+        self.events.marks(self.event..self.event + 1)
+    }
+
+    fn has_mark(&self, kind: MarkKind) -> bool {
+        self.marks().any(|mark| mark.what.kind() == kind)
+    }
+
+    /// Whether the frame's arrival changes something that is drawn.
+    fn has_effect(&self) -> bool {
+        self.marks().any(|mark| !mark.background)
+    }
+
+    fn is_in_focus(&self) -> bool {
+        let focus = &self.events.run.frontier().experiment().focus;
+        focus.apis.iter().any(|name| name == self.api.name())
+    }
+
+    fn is_periodic(&self) -> bool {
+        matches!(
+            self.api,
+            ApiKey::FETCH
+                | ApiKey::HEARTBEAT
+                | ApiKey::CONSUMER_GROUP_HEARTBEAT
+                | ApiKey::SHARE_FETCH
+                | ApiKey::SHARE_GROUP_HEARTBEAT
+        )
+    }
+
+    /// The importance of a frame that neither fetches nor acknowledges records, or `None` if it is not drawn.
+    fn importance_without_records(&self) -> Option<Importance> {
+        let events = self.events;
+        if self.is_lost {
+            return (self.is_in_focus() && !self.is_periodic()).then_some(Importance::Disruption);
+        }
+
+        match self.api {
+            ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE if self.is_response => {
+                error_of(events, self.frame).map(|_| Importance::Disruption)
+            }
+            ApiKey::SHARE_FETCH => None,
+            ApiKey::VOTE if events.presentation.shows(Detail::Quorum) => Some(Importance::Progress),
+            ApiKey::FETCH if !self.is_response => {
+                // A fetch of an internal topic can complete a coordinator's write, and thereby an append.
+                let appends = [MarkKind::Appended, MarkKind::CommitMarker, MarkKind::AbortMarker];
+                let has_append = appends.into_iter().any(|kind| self.has_mark(kind));
+                (self.has_mark(MarkKind::HighWatermark) && !has_append).then_some(Importance::Progress)
+            }
+            // Brokers also fetch metadata and internal topics from each other.
+            ApiKey::FETCH if !events.is_client(self.frame.to) => {
+                self.has_mark(MarkKind::Truncated).then_some(Importance::Detail)
+            }
+            // Whether such a request is background traffic depends on its response, which may come after the step.
+            _ if !self.is_response && self.is_periodic() => self.has_effect().then_some(Importance::Detail),
+            _ => (self.has_effect() || !self.frame.background).then_some(Importance::Detail),
+        }
+    }
+
+    /// The frame as a message between these cards, still without its records and its error.
+    fn message(&self, from: &str, to: &str) -> ShotMessage {
+        let ends_transaction = self.api == ApiKey::END_TXN && !self.is_response;
+        let delay_us = self.events.run.at_event(self.event) - self.frame.sent;
+        let is_late = !self.is_lost && delay_us >= DELAY_US_MIN;
+
+        ShotMessage {
+            from: from.to_owned(),
+            to: to.to_owned(),
+            api: self.api.name(),
+            is_response: self.is_response,
+            records: Vec::new(),
+            more_records: 0,
+            acknowledgement: None,
+            ending: if ends_transaction { ending_of(self.events, self.frame) } else { None },
+            delay_us: is_late.then_some(delay_us),
+            error: None,
+            is_lost: self.is_lost,
+            is_unread: self.is_unread,
+            is_background: false,
+        }
+    }
+}
+
+/// The frame's arrival, if it happens in the step and is drawn.
 fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
-    let is_lost = frame.ended.is_some_and(|event| events.ordinals.contains(&event)) && frame.outcome != DELIVERED;
-    let buffered = if is_lost { None } else { buffered_while_paused(events, frame) };
-    let event = buffered
-        .or(frame.ended)
-        .filter(|event| events.ordinals.contains(event) && frame.write().is_some())?;
+    let arriving = ArrivingFrame::new(events, frame)?;
+    let ArrivingFrame { event, api, is_response, is_lost, .. } = arriving;
     let from = events.card(frame.from)?;
     let to = events.card(frame.to)?;
-    let api = ApiKey(frame.api_key);
-    let is_response = frame.kind == FrameKind::Response;
-    let marks = || events.marks(event..event + 1);
-    let has_effect = marks().any(|mark| !mark.background);
-    let is_periodic = [
-        ApiKey::FETCH,
-        ApiKey::HEARTBEAT,
-        ApiKey::CONSUMER_GROUP_HEARTBEAT,
-        ApiKey::SHARE_FETCH,
-        ApiKey::SHARE_GROUP_HEARTBEAT,
-    ]
-    .contains(&api);
-    let in_focus = events
-        .run
-        .frontier()
-        .experiment()
-        .focus
-        .apis
-        .iter()
-        .any(|name| name == api.name());
+
     let fetched = if api == ApiKey::FETCH && is_response { fetched(events, event) } else { None };
     let shared = events.run.share_records(frame);
-    let importance = match (api, is_response) {
-        _ if shared.is_some() => Some(if is_lost { Importance::Disruption } else { Importance::Progress }),
-        _ if is_lost => (in_focus && !is_periodic).then_some(Importance::Disruption),
-        (ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE, true) => {
-            error_of(events, frame).map(|_| Importance::Disruption)
-        }
-        (ApiKey::SHARE_FETCH, false) => None,
-        (ApiKey::VOTE, _) if events.presentation.shows(Detail::Quorum) => Some(Importance::Progress),
-        (ApiKey::FETCH, false) => {
-            // A fetch of an internal topic can complete a coordinator's write, and thereby an append.
-            let is_append = |mark: &MarkRow| {
-                matches!(mark.what.kind(), MarkKind::Appended | MarkKind::CommitMarker | MarkKind::AbortMarker)
-            };
-            let moves_watermark =
-                marks().any(|mark| mark.what.kind() == MarkKind::HighWatermark) && !marks().any(is_append);
-            moves_watermark.then_some(Importance::Progress)
-        }
-        (ApiKey::FETCH, true) if fetched.is_some() => Some(Importance::Progress),
-        // Brokers also fetch metadata and internal topics from each other.
-        (ApiKey::FETCH, true) if !events.is_client(frame.to) => marks()
-            .any(|mark| mark.what.kind() == MarkKind::Truncated)
-            .then_some(Importance::Detail),
-        // Whether such a request is background traffic depends on its response, which may come after the step.
-        (_, false) if is_periodic => has_effect.then_some(Importance::Detail),
-        _ => (has_effect || !frame.background).then_some(Importance::Detail),
-    }?;
+    let mut importance = if shared.is_some() && is_lost {
+        Importance::Disruption
+    } else if shared.is_some() || (fetched.is_some() && !is_lost) {
+        Importance::Progress
+    } else {
+        arriving.importance_without_records()?
+    };
 
-    let error = if is_response && !is_lost { error_of(events, frame) } else { None };
+    let is_received_response = is_response && !is_lost;
+    let error = if is_received_response { error_of(events, frame) } else { None };
     // Every new member, and the first client of a coordinator, gets one of these and repeats its request.
     if matches!(error, Some(ErrorCode::MEMBER_ID_REQUIRED | ErrorCode::COORDINATOR_LOAD_IN_PROGRESS)) {
         return None;
     }
     let error = error.map(ErrorCode::name);
-    let from = from.to_owned();
-    let to = to.to_owned();
-    let records = Vec::new();
-    let mut message = ShotMessage {
-        from,
-        to,
-        api: api.name(),
-        is_response,
-        records,
-        more_records: 0,
-        acknowledgement: shared.as_ref().and_then(ShareRecords::acknowledgement),
-        ending: (api == ApiKey::END_TXN && !is_response)
-            .then(|| ending_of(events, frame))
-            .flatten(),
-        delay_us: Some(events.run.at_event(event) - frame.sent).filter(|us| !is_lost && *us >= DELAY_US_MIN),
-        error,
-        is_lost,
-        is_unread: buffered.is_some(),
-        is_background: false,
+
+    let acknowledgement = shared.as_ref().and_then(ShareRecords::acknowledgement);
+    let mut message = ShotMessage { error, acknowledgement, ..arriving.message(from, to) };
+    let ids = match (fetched, shared) {
+        (Some(fetched), _) => fetched,
+        (None, Some(shared)) => events.run.sends_of(&shared),
+        (None, None) => produced(events, frame),
     };
     let history = events.run.frontier_snapshot().history;
-    let sends = fetched
-        .or_else(|| Some(events.run.sends_of(&shared?)))
-        .unwrap_or_else(|| produced(events, frame));
-    let sends = || sends.iter().filter_map(|id| history.sends.get(*id));
-    let last_append = |send: &Send| {
-        send.appends
-            .iter()
-            .map(|append| append.event)
-            .rfind(|event| *event <= frame.event)
-    };
-    let appended = sends()
-        .filter_map(last_append)
-        .min()
-        .filter(|_| is_response && !is_lost && error.is_none());
+    let sends = || ids.iter().filter_map(|id| history.sends.get(*id));
     for send in sends() {
-        message.add_record(RecordView {
-            record: Some(send.id),
-            key: send.key.as_deref().map(display_text),
-            value: send.value.as_deref().map(value_text),
-            partition: send.partition.clone(),
-            ..RecordView::default()
-        });
+        message.add_record(record_view(send));
     }
-    message.is_background = !in_focus && !is_lost && error.is_none() && message.records.is_empty();
-    let importance = match error {
-        Some(_) => Importance::Disruption,
-        None if message.records.is_empty() && !has_effect => importance,
-        None => importance.max(Importance::Progress),
-    };
+    message.is_background = !arriving.is_in_focus() && !is_lost && error.is_none() && message.records.is_empty();
+
+    if error.is_some() {
+        importance = Importance::Disruption;
+    } else if !message.records.is_empty() || arriving.has_effect() {
+        importance = importance.max(Importance::Progress);
+    }
+
+    let is_success = is_received_response && error.is_none();
+    let appended = if is_success { sends().filter_map(|send| last_append(send, frame.event)).min() } else { None };
     let is_between_brokers = !events.is_client(frame.from) && !events.is_client(frame.to);
     let kind = MessageKind { api, is_response, error, is_lost, is_between_brokers };
     Some(Arrival { event, message, importance, kind, sent: frame.event, appended })
 }
 
+fn record_view(send: &Send) -> RecordView {
+    RecordView {
+        record: Some(send.id),
+        key: send.key.as_deref().map(display_text),
+        value: send.value.as_deref().map(value_text),
+        partition: send.partition.clone(),
+        ..RecordView::default()
+    }
+}
+
+/// The last event up to `until` that appended the send's record.
+fn last_append(send: &Send, until: u64) -> Option<u64> {
+    send.appends
+        .iter()
+        .map(|append| append.event)
+        .rfind(|event| *event <= until)
+}
+
 /// The event in which a Produce request reaches a paused broker, which reads it only when it resumes.
 fn buffered_while_paused(events: &StepEvents<'_>, frame: &FrameRow) -> Option<u64> {
-    let write = frame
-        .write()
-        .filter(|_| frame.kind == FrameKind::Request && ApiKey(frame.api_key) == ApiKey::PRODUCE)?;
+    if frame.kind != FrameKind::Request || ApiKey(frame.api_key) != ApiKey::PRODUCE {
+        return None;
+    }
+    let write = frame.write()?;
     let until = frame.ended.unwrap_or(u64::MAX).min(events.ordinals.end);
     if until < events.ordinals.start {
         return None;
     }
+
     let is_buffered = |ordinal: &u64| {
         let what = events.run.event(*ordinal).map(|event| &event.what);
         matches!(what, Some(EventKind::Buffered { write: buffered, .. }) if *buffered == write)
     };
     let event = (frame.event..until).find(is_buffered)?;
-    let mut own = events
+
+    // A pause leaves the mark `Dying`, and lasts until the broker resumes or starts again.
+    let mut of_broker = events
         .marks(0..event)
         .filter(|mark| mark.lane == frame.to)
         .map(|mark| mark.what.kind());
-    let last = own.rfind(|kind| matches!(kind, MarkKind::Dying | MarkKind::Continued | MarkKind::Started))?;
+    let last = of_broker.rfind(|kind| matches!(kind, MarkKind::Dying | MarkKind::Continued | MarkKind::Started))?;
     (last == MarkKind::Dying).then_some(event)
 }
 
@@ -269,21 +346,24 @@ fn fetched(events: &StepEvents<'_>, event: u64) -> Option<Vec<usize>> {
                 positions.extend((*base_offset..=*last_offset).map(|offset| (partition, *leader_epoch, offset)));
             }
             EffectKind::Reply(_, Reply::Polled { records, .. }) => {
-                positions.extend(
-                    records
-                        .iter()
-                        .map(|record| (&record.partition, record.leader_epoch, record.offset)),
-                );
+                for record in records.iter() {
+                    positions.push((&record.partition, record.leader_epoch, record.offset));
+                }
             }
             _ => {}
         }
     }
+
     positions.retain(|(partition, ..)| events.draws(&partition.topic));
+    if positions.is_empty() {
+        return None;
+    }
+
     let history = events.run.frontier_snapshot().history;
     let sends = positions
         .iter()
         .filter_map(|(partition, epoch, offset)| history.send_at(partition, *epoch, *offset));
-    (!positions.is_empty()).then(|| sends.collect())
+    Some(sends.collect())
 }
 
 /// The sends in a Produce request, or in the request that a response belongs to.
@@ -301,37 +381,40 @@ fn produced(events: &StepEvents<'_>, frame: &FrameRow) -> Vec<usize> {
         .unwrap_or_default()
 }
 
+/// Whether an EndTxn request commits, and its producer epoch.
 fn ending_of(events: &StepEvents<'_>, request: &FrameRow) -> Option<(bool, i16)> {
     let body: EndTxnRequest = RequestFrame::new(events.run.payload(request)?).ok()?.read()?;
     Some((body.committed, body.producer_epoch))
 }
 
 fn error_of(events: &StepEvents<'_>, response: &FrameRow) -> Option<ErrorCode> {
-    tree::response(&events.run.payload(response)?, ApiKey(response.api_key), response.api_version)
-        .0
-        .errors()
-        .next()
+    let payload = events.run.payload(response)?;
+    let (fields, _) = tree::response(&payload, ApiKey(response.api_key), response.api_version);
+    fields.errors().next()
 }
 
 /// The messages of these events. Each round is placed where its first message arrives.
 pub(super) fn rounds(arrivals: &[Arrival], ordinals: Range<u64>) -> Vec<Round> {
     let mut rounds: Vec<Round> = Vec::new();
-    for Arrival { message, importance, kind, appended, .. } in arrivals.iter().filter(|of| ordinals.contains(&of.event))
-    {
-        // The scene that it would be drawn on does not have its records yet.
-        if *appended >= Some(ordinals.start) {
+    for Arrival { event, message, importance, kind, appended, .. } in arrivals {
+        if !ordinals.contains(event) {
             continue;
         }
+        // A response is drawn on the scene before these events, which must already have its records.
+        if appended.is_some_and(|appended| appended >= ordinals.start) {
+            continue;
+        }
+
         let Some(round) = rounds.iter_mut().find(|round| round.kind == *kind) else {
             rounds.push(Round { kind: *kind, importance: *importance, messages: vec![message.clone()] });
             continue;
         };
+
         match round.messages.iter_mut().find(|other| other.has_route_of(message)) {
             Some(same) => {
-                message
-                    .records
-                    .iter()
-                    .for_each(|record| same.add_record(record.clone()));
+                for record in &message.records {
+                    same.add_record(record.clone());
+                }
                 same.more_records += message.more_records;
             }
             None => round.messages.push(message.clone()),

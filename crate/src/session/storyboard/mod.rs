@@ -12,11 +12,12 @@ use std::ops::Range;
 use serde::Serialize;
 
 use self::messages::{Round, ShotMessage};
+use self::selection::Repeats;
 use self::waits::{Wait, WaitKind};
 use crate::experiment::{Presentation, Role};
 use crate::history::run::Run;
 use crate::history::state::node_of;
-use crate::history::story::{MarkRow, Story};
+use crate::history::story::{Decision, MarkRow, Story};
 use crate::sim::ReplayDiverged;
 use crate::view::narration::StepView;
 use crate::view::scene::{Scene, SceneOptions};
@@ -25,7 +26,7 @@ use crate::view::scene::{Scene, SceneOptions};
 const COLUMNS_MAX: usize = 24;
 const CHIPS_MAX: usize = 12;
 
-/// In one step. More cannot be followed in five seconds.
+/// The most rounds of messages in one step. A reader cannot follow more in five seconds.
 const ROUNDS_MAX: usize = 7;
 
 /// A state of the run, and what is shown on the way there from the previous shot.
@@ -36,10 +37,10 @@ pub struct Shot {
     /// The last event that has happened.
     pub event: u64,
     pub us: i64,
-    /// Shown first, on the previous scene.
+    /// A wait that is shown first, on the previous scene.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wait: Option<Wait>,
-    /// What has arrived or was lost since the previous shot. Those of one round travel together.
+    /// The messages that have arrived or were lost since the previous shot. Those of one round travel together.
     pub rounds: Vec<Vec<ShotMessage>>,
     pub scene: Scene,
 }
@@ -56,7 +57,7 @@ struct StepEvents<'a> {
     run: &'a Run,
     story: &'a Story,
     presentation: &'a Presentation,
-    /// If empty, all are drawn.
+    /// The topics that are drawn. If there are none, all user topics are.
     topics: &'a [String],
     ordinals: Range<u64>,
 }
@@ -72,6 +73,7 @@ impl StepEvents<'_> {
             let node = lab.experiment().cluster.nodes.iter().find(|node| node.id == id)?;
             return node.roles.contains(&Role::Broker).then_some(&lane.name);
         };
+
         let owner = &lab.experiment().clients.get(lab.programs().owner_of(client))?.name;
         [&lane.name, owner]
             .into_iter()
@@ -90,19 +92,19 @@ impl StepEvents<'_> {
     /// The marks of these events that are about a card, and not about a topic that is not drawn.
     fn marks(&self, ordinals: Range<u64>) -> impl DoubleEndedIterator<Item = &MarkRow> {
         let index = |ordinal| self.story.mark_rows.partition_point(|mark| mark.event < ordinal);
-        self.story.mark_rows[index(ordinals.start)..index(ordinals.end)]
-            .iter()
-            .filter(|mark| {
-                self.story
-                    .partition_of(mark)
-                    .is_none_or(|shown| self.draws(&shown.topic))
-                    && self.card(mark.lane).is_some()
-            })
+        let marks = &self.story.mark_rows[index(ordinals.start)..index(ordinals.end)];
+        marks.iter().filter(|mark| {
+            let is_topic_drawn = self
+                .story
+                .partition_of(mark)
+                .is_none_or(|shown| self.draws(&shown.topic));
+            is_topic_drawn && self.card(mark.lane).is_some()
+        })
     }
 }
 
-/// The first shot is the state at `previous`, or at t = 0, and the last is the state at `step`. The run's position moves
-/// to the last.
+/// The shots that lead to a step. The first is the state at `previous`, or at t = 0, and the last is the state at
+/// `step`. The run's position moves to the last.
 pub(super) fn shots(
     run: &mut Run,
     presentation: &Presentation,
@@ -113,32 +115,10 @@ pub(super) fn shots(
     let last_decisions = waits::committed_decisions(run);
     run.seek_event(previous.map_or(0, |previous| previous.event))?;
     let first = run.last_event();
-    let first_us = run.at();
+
     let topics = if step.topics.is_empty() { &presentation.topics } else { &step.topics };
     let events = StepEvents { run, story: run.story(), presentation, topics, ordinals: first + 1..step.event + 1 };
-    let arrivals = messages::arrivals(&events);
-    let changes = changes::of(&events, &arrivals);
-    let waits = waits::of(&events, &changes, &last_decisions, first_us);
-    let transitions = |with_repeats| {
-        let cuts = selection::cuts(&changes, &waits, step.event, with_repeats).into_iter();
-        let mut from = first;
-        let transition = |event: u64| {
-            let span_us = run.at_event(from).max(first_us) + 1..=run.at_event(event);
-            let wait = waits.iter().find(|wait| span_us.contains(&wait.until_us)).cloned();
-            let rounds = messages::rounds(&arrivals, std::mem::replace(&mut from, event) + 1..event + 1);
-            Transition { event, wait, rounds }
-        };
-        cuts.filter(|event| *event > first)
-            .map(transition)
-            .collect::<Vec<_>>()
-    };
-    let mut plan = transitions(true);
-    if round_count(&plan) > ROUNDS_MAX {
-        plan = transitions(false);
-    }
-    while round_count(&plan) > ROUNDS_MAX {
-        remove_least_round(&mut plan);
-    }
+    let mut plan = plan_transitions(&events, &last_decisions, first, step.event);
     plan.insert(0, Transition { event: first, wait: None, rounds: Vec::new() });
 
     let options =
@@ -148,10 +128,12 @@ pub(super) fn shots(
         let rounds = rounds.into_iter().map(|round| round.messages).collect();
         run.seek_event(event)?;
         let shot = Shot { event, us: run.at(), wait, rounds, scene: run.snapshot().scene(presentation, &options) };
+
         // Time that passes without a result is shown only if nothing else happens in the step.
         let is_wait_shown = |wait: &Wait| wait.setting.is_some() || shots.len() == 1;
         let has_transition = shot.wait.as_ref().is_some_and(is_wait_shown) || !shot.rounds.is_empty();
         match shots.last_mut() {
+            // A shot that would show nothing new replaces the one before it.
             Some(last) if !has_transition && visible(&last.scene) == visible(&shot.scene) => {
                 last.event = shot.event;
                 last.us = shot.us;
@@ -160,25 +142,61 @@ pub(super) fn shots(
             _ => shots.push(shot),
         }
     }
+
     place_session_waits(&mut shots);
     Ok(shots)
 }
 
-/// A scene shows a fencing once it is committed, even if no broker is up to apply it. Moves the wait before that scene.
-fn place_session_waits(shots: &mut [Shot]) {
-    let leaders = |shot: &Shot| {
-        shot.scene
-            .partitions
-            .iter()
-            .map(|of| (of.leader, of.isr.clone()))
-            .collect::<Vec<_>>()
+/// Divides the events after `first`, up to `last`, into transitions with few enough rounds of messages. The run's
+/// position must be at `first`.
+fn plan_transitions(events: &StepEvents<'_>, last_decisions: &[Decision], first: u64, last: u64) -> Vec<Transition> {
+    let run = events.run;
+    let first_us = run.at();
+    let arrivals = messages::arrivals(events);
+    let changes = changes::of(events, &arrivals);
+    let waits = waits::of(events, &changes, last_decisions, first_us);
+
+    let transitions = |repeats| {
+        let mut transitions = Vec::new();
+        let mut from = first;
+        for event in selection::cuts(&changes, &waits, last, repeats) {
+            if event <= first {
+                continue;
+            }
+            let span_us = run.at_event(from).max(first_us) + 1..=run.at_event(event);
+            let wait = waits.iter().find(|wait| span_us.contains(&wait.until_us)).cloned();
+            transitions.push(Transition { event, wait, rounds: messages::rounds(&arrivals, from + 1..event + 1) });
+            from = event;
+        }
+        transitions
     };
+
+    let mut plan = transitions(Repeats::Shown);
+    if round_count(&plan) > ROUNDS_MAX {
+        plan = transitions(Repeats::Merged);
+    }
+    while round_count(&plan) > ROUNDS_MAX {
+        remove_least_round(&mut plan);
+    }
+    plan
+}
+
+/// Moves each wait for a broker's heartbeat before the scene that shows the fencing. That scene can come earlier,
+/// because it shows a fencing once it is committed, even if no broker is up to apply it.
+fn place_session_waits(shots: &mut [Shot]) {
+    let leaders = |shot: &Shot| -> Vec<_> {
+        let partitions = shot.scene.partitions.iter();
+        partitions
+            .map(|partition| (partition.leader, partition.isr.clone()))
+            .collect()
+    };
+
     for index in 1..shots.len() {
-        if shots[index]
+        let awaits_heartbeat = shots[index]
             .wait
             .as_ref()
-            .is_some_and(|wait| wait.kind == WaitKind::BrokerHeartbeat)
-            && let Some(shown) = (1..=index).rfind(|at| leaders(&shots[*at]) != leaders(&shots[at - 1]))
+            .is_some_and(|wait| wait.kind == WaitKind::BrokerHeartbeat);
+        if awaits_heartbeat && let Some(shown) = (1..=index).rfind(|at| leaders(&shots[*at]) != leaders(&shots[at - 1]))
         {
             shots[shown].wait = shots[index].wait.take();
         }
@@ -189,10 +207,14 @@ fn place_session_waits(shots: &mut [Shot]) {
 fn visible(scene: &Scene) -> Scene {
     let mut scene = Scene { lag_charts: Vec::new(), ..scene.clone() };
     for client in &mut scene.clients {
-        // The cluster view quotes the program of a consumer that processes records.
         client.blocked = false;
-        client.line = client.line.filter(|_| client.processed.is_some());
-        client.gauges.iter_mut().for_each(|gauge| gauge.ms = None);
+        // The cluster view quotes the program only of a consumer that processes records.
+        if client.processed.is_none() {
+            client.line = None;
+        }
+        for gauge in &mut client.gauges {
+            gauge.ms = None;
+        }
     }
     scene
 }
@@ -201,20 +223,22 @@ fn round_count(plan: &[Transition]) -> usize {
     plan.iter().map(|transition| transition.rounds.len()).sum()
 }
 
-/// Removes a repeat of an earlier round if there is one. Of equally important rounds, it removes the last.
+/// Removes the least important round, preferring one that repeats an earlier round. Among equals it removes the last.
 fn remove_least_round(plan: &mut [Transition]) {
-    let rounds: Vec<(usize, usize, &Round)> = (plan.iter().enumerate())
-        .flat_map(|(shot, of)| {
-            of.rounds
-                .iter()
-                .enumerate()
-                .map(move |(index, round)| (shot, index, round))
-        })
-        .collect();
-    let least = rounds.iter().enumerate().rev().min_by_key(|(position, (.., round))| {
-        (!rounds[..*position].iter().any(|(.., earlier)| round.repeats(earlier)), round.importance)
-    });
-    if let Some((_, &(shot, index, _))) = least {
+    let mut earlier: Vec<&Round> = Vec::new();
+    let mut least = None;
+    for (shot, transition) in plan.iter().enumerate() {
+        for (index, round) in transition.rounds.iter().enumerate() {
+            let is_new = !earlier.iter().any(|other| round.repeats(other));
+            let rank = (is_new, round.importance);
+            if least.is_none_or(|(least_rank, _, _)| rank <= least_rank) {
+                least = Some((rank, shot, index));
+            }
+            earlier.push(round);
+        }
+    }
+
+    if let Some((_, shot, index)) = least {
         plan[shot].rounds.remove(index);
     }
 }

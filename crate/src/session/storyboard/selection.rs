@@ -5,7 +5,7 @@ use super::waits::Wait;
 use crate::history::kinds::MarkKind;
 use crate::sorting::SharedSort;
 
-/// Besides the step's own scene. More do not fit into five seconds.
+/// The most scenes of a step, besides its own last one. More do not fit into five seconds.
 const CUTS_MAX: usize = 8;
 
 /// Repeats get a scene only while a step has fewer than this.
@@ -14,7 +14,14 @@ const CUTS_WITH_REPEATS_MAX: usize = 6;
 /// Repeats that follow each other within this time happen together.
 const SIMULTANEOUS_US: i64 = 5_000;
 
-/// Ascending.
+/// Whether a change that repeats an earlier one can get a scene of its own.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Repeats {
+    Shown,
+    Merged,
+}
+
+/// How much a change deserves a scene, from least to most.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Priority {
     Repeat,
@@ -24,52 +31,69 @@ enum Priority {
     Essential,
 }
 
-/// The events after which a scene is shown, ascending. The last is `last_event`.
-pub(super) fn cuts(changes: &[Change], waits: &[Wait], last_event: u64, with_repeats: bool) -> Vec<u64> {
+/// A change that may get a scene.
+struct Candidate {
+    event: u64,
+    priority: Priority,
+}
+
+/// The events after which a scene is shown, in ascending order. The last is `last_event`.
+pub(super) fn cuts(changes: &[Change], waits: &[Wait], last_event: u64, repeats: Repeats) -> Vec<u64> {
+    let candidates = candidates(changes, waits, last_event);
+    let mut cuts = Vec::new();
+    for priority in [Priority::Essential, Priority::First, Priority::RepeatedResult, Priority::Repeat] {
+        let limit = match priority {
+            Priority::Essential | Priority::First => CUTS_MAX,
+            _ if repeats == Repeats::Shown => CUTS_WITH_REPEATS_MAX,
+            _ => 0,
+        };
+        let matching = candidates.iter().filter(|candidate| candidate.priority == priority);
+        let events: Vec<u64> = matching.map(|candidate| candidate.event).collect();
+
+        // If not all of them fit, divide them into `count` equal parts, and take the middle of each.
+        let count = limit.saturating_sub(cuts.len()).min(events.len());
+        cuts.extend((0..count).map(|part| events[(2 * part + 1) * events.len() / (2 * count)]));
+    }
+
+    cuts.push(last_event);
+    cuts.shared_sort();
+    cuts
+}
+
+/// The changes before `last_event`, with their priorities.
+fn candidates(changes: &[Change], waits: &[Wait], last_event: u64) -> Vec<Candidate> {
     let mut seen: Vec<ChangeKind> = Vec::new();
     let mut candidates = Vec::new();
-    for (index, change) in changes
-        .iter()
-        .enumerate()
-        .filter(|(_, change)| change.event < last_event)
-    {
+    for (index, change) in changes.iter().enumerate() {
+        if change.event >= last_event {
+            continue;
+        }
+
+        // A series of changes of one kind is represented by its last.
         let next = changes.get(index + 1);
         let is_repeated = next.is_some_and(|next| next.kind == change.kind);
+        if is_repeated && next.is_some_and(|next| next.us - change.us < SIMULTANEOUS_US) {
+            continue;
+        }
         let is_first = !is_repeated && !seen.contains(&change.kind);
-        seen.extend(is_first.then_some(change.kind));
+        if is_first {
+            seen.push(change.kind);
+        }
+
         let precedes_fault = next.is_some_and(|next| matches!(next.kind, ChangeKind::Mark(kind) if is_fault(kind)));
         let until_next = change.us..next.map_or(i64::MAX, |next| next.us);
         let precedes_wait = waits.iter().any(|wait| until_next.contains(&wait.from_us));
+        // Messages travel on the scene before them, where their sender must be up.
+        let is_start = change.kind == ChangeKind::Mark(MarkKind::Started);
+
         let priority = match change.importance {
-            _ if is_repeated && next.is_some_and(|next| next.us - change.us < SIMULTANEOUS_US) => continue,
-            _ if precedes_fault || precedes_wait => Priority::Essential,
-            // Messages travel on the scene before them, where their sender must be up.
-            _ if change.kind == ChangeKind::Mark(MarkKind::Started) => Priority::Essential,
+            _ if precedes_fault || precedes_wait || is_start => Priority::Essential,
             Importance::Disruption if is_first || change.kind == ChangeKind::Leadership => Priority::Essential,
             Importance::Progress | Importance::Result if is_first => Priority::First,
             Importance::Result | Importance::Disruption if !is_repeated => Priority::RepeatedResult,
             _ => Priority::Repeat,
         };
-        candidates.push((priority, change.event));
+        candidates.push(Candidate { event: change.event, priority });
     }
-
-    let mut cuts = Vec::new();
-    for priority in [Priority::Essential, Priority::First, Priority::RepeatedResult, Priority::Repeat] {
-        let limit = match priority {
-            Priority::Essential | Priority::First => CUTS_MAX,
-            _ if with_repeats => CUTS_WITH_REPEATS_MAX,
-            _ => 0,
-        };
-        let events: Vec<u64> = candidates
-            .iter()
-            .filter(|(of, _)| *of == priority)
-            .map(|(_, event)| *event)
-            .collect();
-        let count = limit.saturating_sub(cuts.len()).min(events.len());
-        // Evenly spaced.
-        cuts.extend((0..count).map(|index| events[(2 * index + 1) * events.len() / (2 * count)]));
-    }
-    cuts.push(last_event);
-    cuts.shared_sort();
-    cuts
+    candidates
 }

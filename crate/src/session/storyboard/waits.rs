@@ -1,7 +1,5 @@
 //! The spans of a step in which a timeout runs. Each is recognized by the event that ends it.
 
-use std::ops::Range;
-
 use serde::Serialize;
 
 use super::StepEvents;
@@ -20,13 +18,13 @@ use crate::sim::EventKind;
 use crate::sorting::SharedSort;
 use crate::wire::{ApiKey, ErrorCode};
 
-/// A shorter wait is not shown.
+/// The shortest wait that is shown.
 const WAIT_US_MIN: i64 = 20_000;
 
-/// Likewise for idle time that no timeout explains, such as a program's `wait`.
+/// The shortest idle time that is shown. No timeout explains it, as with a program's `wait`.
 const IDLE_US_MIN: i64 = 1_000_000;
 
-/// Per step. The longest are kept.
+/// The most waits of one step. The longest are kept.
 const WAITS_MAX: usize = 2;
 
 /// A decision that brokers apply this soon after a step's start was committed in the step before.
@@ -78,26 +76,41 @@ pub enum WaitKind {
 #[non_exhaustive]
 pub struct Wait {
     pub kind: WaitKind,
-    /// The client, broker id, transactional id or topic that it is about. Empty if there is none.
+    /// The client, broker id, transactional id or topic that the wait is about. It is empty if there is none.
     pub subject: String,
-    /// The key that bounds it, and its value in ms.
+    /// The key that bounds the wait, and its value in ms.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub setting: Option<(&'static str, i64)>,
     pub from_us: i64,
     pub until_us: i64,
 }
 
-/// A key and its value in ms.
+impl Wait {
+    /// How long both waits run at the same time. It is negative if they do not overlap.
+    fn overlap_us(&self, other: &Wait) -> i64 {
+        self.until_us.min(other.until_us) - self.from_us.max(other.from_us)
+    }
+
+    /// The wait, but beginning no earlier than `fault`.
+    fn since_fault(self, fault: Option<&MarkRow>) -> Wait {
+        Wait { from_us: self.from_us.max(fault.map_or(0, |fault| fault.at)), ..self }
+    }
+}
+
+/// The setting that bounds a wait.
 #[derive(Clone, Copy)]
-struct Limit(&'static str, i64);
+struct Limit {
+    key: &'static str,
+    ms: i64,
+}
 
 impl Limit {
     fn us(self) -> i64 {
-        self.1.saturating_mul(1_000)
+        self.ms.saturating_mul(1_000)
     }
 
     fn wait(self, kind: WaitKind, subject: &str, from_us: i64, until_us: i64) -> Wait {
-        Wait { kind, subject: subject.to_owned(), setting: Some((self.0, self.1)), from_us, until_us }
+        Wait { kind, subject: subject.to_owned(), setting: Some((self.key, self.ms)), from_us, until_us }
     }
 
     /// A wait that has lasted until the limit.
@@ -117,6 +130,7 @@ pub(super) fn committed_decisions(run: &Run) -> Vec<Decision> {
         let leader = leader.unwrap_or(-1);
         Some(Decision { event, at: run.at(), partition, leader, leader_epoch, in_sync_replicas: isr })
     };
+
     snapshot
         .story
         .partitions
@@ -128,145 +142,172 @@ pub(super) fn committed_decisions(run: &Run) -> Vec<Decision> {
 
 /// The waits that end in the step, which begins at `first_us`. The longest with a setting is first.
 pub(super) fn of(events: &StepEvents<'_>, changes: &[Change], last_decisions: &[Decision], first_us: i64) -> Vec<Wait> {
-    let ordinals = &events.ordinals;
-    let decisions = events
-        .story
-        .decisions
-        .iter()
-        .filter(|decision| ordinals.contains(&decision.event));
-    let decisions = decisions
-        .chain(last_decisions)
-        .filter(|decision| decision.at - first_us > PROPAGATION_US_MAX);
-    let frames = events
-        .story
-        .frames
-        .iter()
-        .filter(|frame| frame.ended.is_some_and(|event| ordinals.contains(&event)));
-    let found = (decisions.filter_map(|decision| events.wait_for_decision(decision)))
-        .chain(
-            events
-                .marks(ordinals.clone())
-                .filter_map(|mark| events.wait_for_mark(mark)),
-        )
-        .chain(frames.filter_map(|frame| events.wait_for_frame(frame)))
-        .chain(
-            ordinals
-                .clone()
-                .filter_map(|ordinal| events.wait_for_proposal(ordinal, last_decisions)),
-        )
-        .chain(
-            ordinals
-                .clone()
-                .filter_map(|ordinal| events.wait_for_retention(ordinal)),
-        );
     let shown_us = |wait: &Wait| wait.until_us - wait.from_us.max(first_us);
-    let mut found: Vec<Wait> = found.filter(|wait| shown_us(wait) >= WAIT_US_MIN).collect();
-    found.shared_sort_by_key(|wait| std::cmp::Reverse(shown_us(wait)));
+    let mut candidates = timeouts(events, last_decisions, first_us);
+    candidates.retain(|wait| shown_us(wait) >= WAIT_US_MIN);
+    candidates.shared_sort_by_key(|wait| std::cmp::Reverse(shown_us(wait)));
 
-    let last_us = events.run.at_event(ordinals.end.saturating_sub(1));
-    let instants = || changes.iter().map(|change| change.us);
-    let gaps = [first_us]
-        .into_iter()
-        .chain(instants())
-        .zip(instants().chain([last_us]));
-    let idle = gaps.map(|(from_us, until_us)| Wait {
-        kind: WaitKind::Idle,
-        subject: String::new(),
-        setting: None,
-        from_us,
-        until_us,
-    });
-    let idle = idle.max_by_key(shown_us).filter(|wait| shown_us(wait) >= IDLE_US_MIN);
+    // Idle time comes last, so it is shown only if no timeout explains it.
+    let longest_gap = gaps(events, changes, first_us).into_iter().max_by_key(shown_us);
+    candidates.extend(longest_gap.filter(|wait| shown_us(wait) >= IDLE_US_MIN));
 
     let mut waits: Vec<Wait> = Vec::new();
-    for wait in found.into_iter().chain(idle) {
-        let is_covered = |other: &Wait| {
-            other.kind == wait.kind || 2 * overlap_us(other, &(wait.from_us..wait.until_us)) > shown_us(&wait)
-        };
-        if waits.len() < WAITS_MAX && !waits.iter().any(is_covered) {
+    for wait in candidates {
+        let covers_wait = |other: &Wait| other.kind == wait.kind || 2 * other.overlap_us(&wait) > shown_us(&wait);
+        if waits.len() < WAITS_MAX && !waits.iter().any(covers_wait) {
             waits.push(wait);
         }
     }
     waits
 }
 
-fn overlap_us(wait: &Wait, span: &Range<i64>) -> i64 {
-    wait.until_us.min(span.end) - wait.from_us.max(span.start)
+/// Every wait with a setting that ends in the step.
+fn timeouts(events: &StepEvents<'_>, last_decisions: &[Decision], first_us: i64) -> Vec<Wait> {
+    let ordinals = &events.ordinals;
+    let mut waits = Vec::new();
+
+    let decisions = events
+        .story
+        .decisions
+        .iter()
+        .filter(|decision| ordinals.contains(&decision.event));
+    for decision in decisions.chain(last_decisions) {
+        if decision.at - first_us > PROPAGATION_US_MAX {
+            waits.extend(events.wait_for_decision(decision));
+        }
+    }
+    for mark in events.marks(ordinals.clone()) {
+        waits.extend(events.wait_for_mark(mark));
+    }
+    for frame in events.story.frames.iter() {
+        if frame.ended.is_some_and(|event| ordinals.contains(&event)) {
+            waits.extend(events.wait_for_frame(frame));
+        }
+    }
+    for ordinal in ordinals.clone() {
+        waits.extend(events.wait_for_proposal(ordinal, last_decisions));
+    }
+    for ordinal in ordinals.clone() {
+        waits.extend(events.wait_for_retention(ordinal));
+    }
+    waits
+}
+
+/// The idle time before each change of the step, and after the last one.
+fn gaps(events: &StepEvents<'_>, changes: &[Change], first_us: i64) -> Vec<Wait> {
+    let last_us = events.run.at_event(events.ordinals.end.saturating_sub(1));
+    let mut gaps = Vec::new();
+    let mut from_us = first_us;
+    for until_us in changes.iter().map(|change| change.us).chain([last_us]) {
+        gaps.push(Wait { kind: WaitKind::Idle, subject: String::new(), setting: None, from_us, until_us });
+        from_us = until_us;
+    }
+    gaps
+}
+
+/// The first broker that `after` removes from the ISR, or deposes as leader without a successor.
+fn removed_broker(before: &Decision, after: &Decision) -> Option<i32> {
+    let mut members = [before.leader]
+        .into_iter()
+        .chain(before.in_sync_replicas.iter().copied());
+    members.find(|node| {
+        let has_left_isr = !after.in_sync_replicas.contains(node);
+        let was_last_leader = *node == before.leader && after.leader < 0;
+        *node >= 0 && (has_left_isr || was_last_leader)
+    })
 }
 
 impl StepEvents<'_> {
-    /// A broker loses its leadership or is removed from the ISR.
-    fn wait_for_decision(&self, decision: &Decision) -> Option<Wait> {
-        let mut earlier = self
-            .story
+    /// A partition's last decision before an event.
+    fn decision_before(&self, partition: usize, event: u64) -> Option<&Decision> {
+        self.story
             .decisions
             .iter()
-            .rev()
-            .filter(|other| other.event < decision.event);
-        let before = earlier.find(|other| other.partition == decision.partition)?;
-        let mut members = [before.leader]
-            .into_iter()
-            .chain(before.in_sync_replicas.iter().copied());
-        let removed = members.find(|node| {
-            *node >= 0 && (!decision.in_sync_replicas.contains(node) || *node == before.leader && decision.leader < 0)
-        })?;
+            .rfind(|decision| decision.partition == partition && decision.event < event)
+    }
+
+    /// The wait that ends when a broker loses its leadership or is removed from the ISR.
+    fn wait_for_decision(&self, decision: &Decision) -> Option<Wait> {
+        let before = self.decision_before(decision.partition, decision.event)?;
+        let removed = removed_broker(before, decision)?;
         let name = removed.to_string();
         let fault = self
             .lane_named(&name)
             .and_then(|lane| self.last_fault(lane, decision.event));
-        let recent = (0..decision.event).rev().map_while(|ordinal| {
-            self.run
-                .event(ordinal)
-                .filter(|_| decision.at - self.run.at_event(ordinal) <= ALTER_PARTITION_US_MAX)
-        });
-        let requests_removal = |note: &Note| match note {
-            Note::IsrChangeAsked { in_sync_replicas, .. } => !in_sync_replicas.contains(&removed),
-            _ => false,
-        };
-        if recent.flat_map(|event| event.notes()).any(requests_removal) {
+
+        if self.has_leader_requested_removal(removed, decision) {
             let limit = self.node_limit(Role::Broker, "replica.lag.time.max.ms")?;
-            let wait = limit.expired(WaitKind::Follower, &name, decision.at);
-            return Some(Wait { from_us: wait.from_us.max(fault.map_or(0, |fault| fault.at)), ..wait });
+            return Some(
+                limit
+                    .expired(WaitKind::Follower, &name, decision.at)
+                    .since_fault(fault),
+            );
         }
-        let fault =
-            fault.filter(|fault| !matches!(fault.what.kind(), MarkKind::ShuttingDown | MarkKind::LogDirFailed))?;
+
+        // Otherwise the broker's session has expired, unless it has told the controller of its fault.
+        let fault = fault?;
+        if matches!(fault.what.kind(), MarkKind::ShuttingDown | MarkKind::LogDirFailed) {
+            return None;
+        }
         let limit = self.node_limit(Role::Controller, "broker.session.timeout.ms")?;
         let from_us = fault.at.max(decision.at.saturating_sub(limit.us()));
         Some(limit.wait(WaitKind::BrokerHeartbeat, &name, from_us, decision.at))
     }
 
-    /// A leader requests a smaller ISR, and the step ends before the controller has decided.
+    /// Whether a leader has requested an ISR without this broker shortly before the decision.
+    fn has_leader_requested_removal(&self, broker: i32, decision: &Decision) -> bool {
+        let requests_removal = |note: &Note| match note {
+            Note::IsrChangeAsked { in_sync_replicas, .. } => !in_sync_replicas.contains(&broker),
+            _ => false,
+        };
+
+        for ordinal in (0..decision.event).rev() {
+            let Some(event) = self.run.event(ordinal) else { break };
+            if decision.at - self.run.at_event(ordinal) > ALTER_PARTITION_US_MAX {
+                break;
+            }
+            if event.notes().any(requests_removal) {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// The wait that ends when a leader requests a smaller ISR, if the step ends before the controller has decided.
     fn wait_for_proposal(&self, ordinal: u64, last_decisions: &[Decision]) -> Option<Wait> {
-        let removed = self.run.event(ordinal)?.notes().find_map(|note| {
-            let Note::IsrChangeAsked { partition, in_sync_replicas } = note else { return None };
-            let is_same = |of: &ShownPartition| (&of.topic, of.partition) == (&partition.topic, partition.partition);
-            let index = self.story.partitions.iter().position(is_same)?;
-            let before = self
-                .story
-                .decisions
-                .iter()
-                .rfind(|of| of.partition == index && of.event < ordinal)?;
-            let is_undecided = self
-                .story
-                .decisions
-                .iter()
-                .all(|of| !(ordinal..self.ordinals.end).contains(&of.event))
-                && last_decisions
-                    .iter()
-                    .any(|of| of.partition == index && of.in_sync_replicas == before.in_sync_replicas);
-            before
-                .in_sync_replicas
-                .iter()
-                .find(|node| is_undecided && !in_sync_replicas.contains(node))
-        })?;
+        let mut notes = self.run.event(ordinal)?.notes();
+        let removed = notes.find_map(|note| self.undecided_removal(note, ordinal, last_decisions))?;
         let limit = self.node_limit(Role::Broker, "replica.lag.time.max.ms")?;
         Some(limit.expired(WaitKind::Follower, &removed.to_string(), self.run.at_event(ordinal)))
     }
 
+    /// The follower that a note of this event proposes to remove, if the ISR stays the same until the step ends.
+    fn undecided_removal(&self, note: &Note, ordinal: u64, last_decisions: &[Decision]) -> Option<i32> {
+        let Note::IsrChangeAsked { partition, in_sync_replicas: proposed } = note else { return None };
+        let is_same = |shown: &ShownPartition| shown.topic == partition.topic && shown.partition == partition.partition;
+        let index = self.story.partitions.iter().position(is_same)?;
+        let isr = &self.decision_before(index, ordinal)?.in_sync_replicas;
+
+        let rest_of_step = ordinal..self.ordinals.end;
+        let is_decided = self
+            .story
+            .decisions
+            .iter()
+            .any(|decision| rest_of_step.contains(&decision.event));
+        let ends_unchanged = last_decisions
+            .iter()
+            .any(|last| last.partition == index && last.in_sync_replicas == *isr);
+        if is_decided || !ends_unchanged {
+            return None;
+        }
+
+        isr.iter().copied().find(|node| !proposed.contains(node))
+    }
+
     fn wait_for_mark(&self, mark: &MarkRow) -> Option<Wait> {
-        let own = self.card(mark.lane)?;
-        let expired = |kind, key| Some(self.client_limit(mark.lane, key)?.expired(kind, own, mark.at));
-        let earlier = || self.marks(0..mark.event).rev();
+        let card = self.card(mark.lane)?;
+        let expired = |kind, key| Some(self.client_limit(mark.lane, key)?.expired(kind, card, mark.at));
+
         match &mark.what {
             MarkEvent::BatchExpired { .. } => expired(WaitKind::Delivery, "delivery.timeout.ms"),
             MarkEvent::BatchRetried { error, .. } if ErrorCode(error.0) == ErrorCode::REQUEST_TIMED_OUT => {
@@ -274,72 +315,88 @@ impl StepEvents<'_> {
             }
             MarkEvent::Failed { record_id, .. } => {
                 let waiting = MarkEvent::WaitingForMetadata { record_id: Some(*record_id) };
-                let blocked = earlier().find(|other| other.what == waiting)?;
+                let blocked = self.marks(0..mark.event).rfind(|earlier| earlier.what == waiting)?;
                 let limit = self.client_limit(mark.lane, "max.block.ms")?;
-                ((mark.at - blocked.at).abs_diff(limit.us()) <= WAIT_US_MIN.unsigned_abs())
-                    .then(|| limit.expired(WaitKind::Metadata, own, mark.at))
+                let has_timed_out = (mark.at - blocked.at).abs_diff(limit.us()) <= WAIT_US_MIN.unsigned_abs();
+                has_timed_out.then(|| limit.expired(WaitKind::Metadata, card, mark.at))
             }
             MarkEvent::Fault { kind: MarkKind::Continued, .. } if !self.is_client(mark.lane) => {
                 self.wait_for_resumed_follower(mark)
             }
-            MarkEvent::SessionTimedOut { member: name } => {
-                let member = self.lane_named(name)?;
-                let limit = match self.client_value(member, "group.protocol").as_deref() {
-                    _ if self.client(member)?.kind == ClientKind::ShareConsumer => {
-                        self.node_limit(Role::Broker, "group.share.session.timeout.ms")?
-                    }
-                    Some("consumer") => self.node_limit(Role::Broker, "group.consumer.session.timeout.ms")?,
-                    _ => self.client_limit(member, "session.timeout.ms")?,
-                };
-                let wait = limit.expired(WaitKind::MemberHeartbeat, name, mark.at);
-                Some(Wait {
-                    from_us: wait
-                        .from_us
-                        .max(self.last_fault(member, mark.event).map_or(0, |fault| fault.at)),
-                    ..wait
-                })
-            }
-            MarkEvent::MemberLeft { member: name } | MarkEvent::RebalanceTimedOut { member: name } => {
-                let member = self.lane_named(name)?;
-                let calls = self.story.calls.get(&self.story.lanes.get(member)?.client?)?;
-                let (called, _) = calls.iter().rfind(|(called, _)| *called < mark.event)?;
-                let wait = self
-                    .client_limit(member, "max.poll.interval.ms")?
-                    .expired(WaitKind::Poll, name, mark.at);
-                (self.run.at_event(*called) <= wait.from_us + WAIT_US_MIN).then_some(wait)
+            MarkEvent::SessionTimedOut { member } => self.wait_for_session(mark, member),
+            MarkEvent::MemberLeft { member } | MarkEvent::RebalanceTimedOut { member } => {
+                self.wait_for_poll(mark, member)
             }
             MarkEvent::GroupState { state: GroupState::CompletingRebalance, generation: 1, .. } => {
-                let began = earlier().find(|other| matches!(other.what, MarkEvent::GroupState { .. }))?;
-                let limit = self.node_limit(Role::Broker, "group.initial.rebalance.delay.ms")?;
-                (limit.1 > 0 && mark.at - began.at >= limit.us())
-                    .then(|| limit.wait(WaitKind::MoreMembers, "", began.at, mark.at))
+                self.wait_for_members(mark)
             }
             MarkEvent::LockExpired(delivery) => self.wait_for_lock(mark, &delivery.member),
             MarkEvent::TransactionTimedOut { transactional_id, ms } => {
-                Some(Limit("transaction.timeout.ms", *ms).expired(WaitKind::Transaction, transactional_id, mark.at))
+                let limit = Limit { key: "transaction.timeout.ms", ms: *ms };
+                Some(limit.expired(WaitKind::Transaction, transactional_id, mark.at))
             }
             _ => None,
         }
     }
 
-    /// From the acquisition of the records, or the last renewal of their lock.
-    fn wait_for_lock(&self, mark: &MarkRow, holder: &str) -> Option<Wait> {
-        let transitions = |mark: &MarkRow| self.run.event(mark.event).into_iter().flat_map(transitions);
-        let expired = transitions(mark).find(|transition| transition.cause == TransitionCause::LockExpired)?;
-        let (from_us, lock) = self.marks(0..mark.event).rev().find_map(|earlier| {
-            let mut same =
-                transitions(earlier).filter(|of| covers(of, &expired.group, &expired.partition, expired.first_offset));
-            Some((earlier.at, same.find_map(|transition| transition.lock)?))
-        })?;
-        Some(Limit("share.record.lock.duration.ms", lock.as_ms() as i64).wait(
-            WaitKind::AcquisitionLock,
-            holder,
-            from_us,
-            mark.at,
-        ))
+    /// The wait that ends when a member's session times out.
+    fn wait_for_session(&self, mark: &MarkRow, name: &str) -> Option<Wait> {
+        let member = self.lane_named(name)?;
+        let limit = if self.client(member)?.kind == ClientKind::ShareConsumer {
+            self.node_limit(Role::Broker, "group.share.session.timeout.ms")?
+        } else if self.client_value(member, "group.protocol").as_deref() == Some("consumer") {
+            self.node_limit(Role::Broker, "group.consumer.session.timeout.ms")?
+        } else {
+            self.client_limit(member, "session.timeout.ms")?
+        };
+
+        let wait = limit.expired(WaitKind::MemberHeartbeat, name, mark.at);
+        Some(wait.since_fault(self.last_fault(member, mark.event)))
     }
 
-    /// A follower resumes while it is still in the ISR, and a record that the leader has appended is not acknowledged.
+    /// The wait that ends when a member is removed, if it has made no call for `max.poll.interval.ms`.
+    fn wait_for_poll(&self, mark: &MarkRow, name: &str) -> Option<Wait> {
+        let member = self.lane_named(name)?;
+        let calls = self.story.calls.get(&self.story.lanes.get(member)?.client?)?;
+        let (last_call, _) = calls.iter().rfind(|(called, _)| *called < mark.event)?;
+
+        let wait = self
+            .client_limit(member, "max.poll.interval.ms")?
+            .expired(WaitKind::Poll, name, mark.at);
+        let has_timed_out = self.run.at_event(*last_call) <= wait.from_us + WAIT_US_MIN;
+        has_timed_out.then_some(wait)
+    }
+
+    /// The wait that ends with a group's first generation, if the coordinator has delayed that.
+    fn wait_for_members(&self, mark: &MarkRow) -> Option<Wait> {
+        let began = self
+            .marks(0..mark.event)
+            .rfind(|earlier| matches!(earlier.what, MarkEvent::GroupState { .. }))?;
+        let limit = self.node_limit(Role::Broker, "group.initial.rebalance.delay.ms")?;
+        let was_delayed = limit.ms > 0 && mark.at - began.at >= limit.us();
+        was_delayed.then(|| limit.wait(WaitKind::MoreMembers, "", began.at, mark.at))
+    }
+
+    /// The wait that ends when a lock expires. It begins with the acquisition of the records, or the last renewal.
+    fn wait_for_lock(&self, mark: &MarkRow, holder: &str) -> Option<Wait> {
+        let transitions_at = |mark: &MarkRow| self.run.event(mark.event).into_iter().flat_map(transitions);
+        let expired = transitions_at(mark).find(|transition| transition.cause == TransitionCause::LockExpired)?;
+
+        for earlier in self.marks(0..mark.event).rev() {
+            for transition in transitions_at(earlier) {
+                if covers(&transition, &expired.group, &expired.partition, expired.first_offset)
+                    && let Some(lock) = transition.lock
+                {
+                    let limit = Limit { key: "share.record.lock.duration.ms", ms: lock.as_ms() as i64 };
+                    return Some(limit.wait(WaitKind::AcquisitionLock, holder, earlier.at, mark.at));
+                }
+            }
+        }
+        None
+    }
+
+    /// The wait that ends when a follower resumes while it is still in the ISR, if a record that the leader has appended
+    /// is not acknowledged yet.
     fn wait_for_resumed_follower(&self, mark: &MarkRow) -> Option<Wait> {
         let node = node_of(self.run.frontier(), self.story.lanes.get(mark.lane)?.process)?;
         let decision = self
@@ -350,6 +407,7 @@ impl StepEvents<'_> {
         if decision.leader == node || !decision.in_sync_replicas.contains(&node) {
             return None;
         }
+
         let mut waiting = self.story.records.iter().filter(|record| {
             let completed = record
                 .ok
@@ -358,6 +416,7 @@ impl StepEvents<'_> {
             record.partition == Some(decision.partition) && completed.is_none_or(|event| event > mark.event)
         });
         let appended = waiting.find_map(|record| record.landing(mark.event))?;
+
         let limit = self.node_limit(Role::Broker, "replica.lag.time.max.ms")?;
         Some(limit.wait(WaitKind::Follower, &node.to_string(), self.run.at_event(appended.event), mark.at))
     }
@@ -368,58 +427,84 @@ impl StepEvents<'_> {
         if !self.is_client(client) {
             return self.wait_for_follower_fetch(frame);
         }
-        let name = self.card(client).filter(|_| frame.outcome == DELIVERED)?;
-        match (ApiKey(frame.api_key), is_request) {
-            (ApiKey::PRODUCE, true) => {
-                let first = self.story.record(usize::try_from(frame.records.0).ok()?)?;
-                let limit = self.client_limit(client, "linger.ms")?;
-                let from_us = self.run.at_event(first.sent);
-                let has_lingered = limit.us() >= WAIT_US_MIN && (frame.sent - from_us - limit.us()).abs() < WAIT_US_MIN;
-                has_lingered.then(|| limit.wait(WaitKind::Linger, name, from_us, frame.sent))
-            }
-            (ApiKey::FETCH, false) if self.configures(client, &["fetch.max.wait.ms", "fetch.min.bytes"]) => {
-                let request = self.story.request_of(frame)?;
-                Some(self.client_limit(client, "fetch.max.wait.ms")?.wait(
-                    WaitKind::LongPoll,
-                    name,
-                    request.end,
-                    frame.sent,
-                ))
-            }
-            (ApiKey::HEARTBEAT, false) if !frame.background => {
-                let began = self
-                    .marks(0..frame.event)
-                    .rfind(|mark| mark.what.kind() == MarkKind::GroupState)?;
-                let limit = self.client_limit(client, "heartbeat.interval.ms")?;
-                (frame.sent - began.at <= limit.us() + WAIT_US_MIN)
-                    .then(|| limit.wait(WaitKind::NextHeartbeat, name, began.at, frame.sent))
-            }
-            (ApiKey::OFFSET_COMMIT, true) if self.client_value(client, "enable.auto.commit")? == "true" => {
-                let EventKind::Handled { input, .. } = &self.run.event(frame.event)?.what else { return None };
-                let is_automatic = matches!(input, Input::Tick | Input::Command(_, Command::Poll { .. }));
-                let arrival = frame.ended?;
-                let is_new = self.marks(arrival..arrival + 1).any(|mark| !mark.background);
-                let limit = self
-                    .client_limit(client, "auto.commit.interval.ms")
-                    .filter(|_| is_automatic && is_new)?;
-                Some(limit.expired(WaitKind::AutoCommit, name, frame.sent))
-            }
+        if frame.outcome != DELIVERED {
+            return None;
+        }
+
+        let name = self.card(client)?;
+        match ApiKey(frame.api_key) {
+            ApiKey::PRODUCE if is_request => self.wait_for_linger(frame, name),
+            ApiKey::OFFSET_COMMIT if is_request => self.wait_for_auto_commit(frame, name),
+            ApiKey::FETCH if !is_request => self.wait_for_long_poll(frame, name),
+            ApiKey::HEARTBEAT if !is_request && !frame.background => self.wait_for_next_heartbeat(frame, name),
             _ => None,
         }
     }
 
-    /// A response that the leader has held, and that moves the follower's high watermark.
+    /// The wait before a Produce request, if it was sent `linger.ms` after its first record.
+    fn wait_for_linger(&self, request: &FrameRow, name: &str) -> Option<Wait> {
+        let first = self.story.record(usize::try_from(request.records.0).ok()?)?;
+        let limit = self.client_limit(request.from, "linger.ms")?;
+        let from_us = self.run.at_event(first.sent);
+        let has_lingered = limit.us() >= WAIT_US_MIN && (request.sent - from_us - limit.us()).abs() < WAIT_US_MIN;
+        has_lingered.then(|| limit.wait(WaitKind::Linger, name, from_us, request.sent))
+    }
+
+    /// The wait before an automatic commit that changes an offset.
+    fn wait_for_auto_commit(&self, request: &FrameRow, name: &str) -> Option<Wait> {
+        if self.client_value(request.from, "enable.auto.commit")? != "true" {
+            return None;
+        }
+
+        let EventKind::Handled { input, .. } = &self.run.event(request.event)?.what else { return None };
+        let is_automatic = matches!(input, Input::Tick | Input::Command(_, Command::Poll { .. }));
+        let arrival = request.ended?;
+        let is_new = self.marks(arrival..arrival + 1).any(|mark| !mark.background);
+        if !is_automatic || !is_new {
+            return None;
+        }
+
+        let limit = self.client_limit(request.from, "auto.commit.interval.ms")?;
+        Some(limit.expired(WaitKind::AutoCommit, name, request.sent))
+    }
+
+    /// The time for which the broker has held a consumer's fetch. It is shown only if the experiment configures it.
+    fn wait_for_long_poll(&self, response: &FrameRow, name: &str) -> Option<Wait> {
+        if !self.configures(response.to, &["fetch.max.wait.ms", "fetch.min.bytes"]) {
+            return None;
+        }
+
+        let request = self.story.request_of(response)?;
+        let limit = self.client_limit(response.to, "fetch.max.wait.ms")?;
+        Some(limit.wait(WaitKind::LongPoll, name, request.end, response.sent))
+    }
+
+    /// The wait from a change of the group's state to the heartbeat response that tells a member of it.
+    fn wait_for_next_heartbeat(&self, response: &FrameRow, name: &str) -> Option<Wait> {
+        let began = self
+            .marks(0..response.event)
+            .rfind(|mark| mark.what.kind() == MarkKind::GroupState)?;
+        let limit = self.client_limit(response.to, "heartbeat.interval.ms")?;
+        let is_next = response.sent - began.at <= limit.us() + WAIT_US_MIN;
+        is_next.then(|| limit.wait(WaitKind::NextHeartbeat, name, began.at, response.sent))
+    }
+
+    /// The time for which the leader has held a response that moves the follower's high watermark.
     fn wait_for_follower_fetch(&self, frame: &FrameRow) -> Option<Wait> {
-        let is_shown = self.presentation.shows(Detail::FetchWait) && frame.kind == FrameKind::Response;
-        let arrival = frame
-            .delivered_in()
-            .filter(|_| is_shown && ApiKey(frame.api_key) == ApiKey::FETCH)?;
-        self.run
-            .event(arrival)?
-            .notes()
-            .find(|note| matches!(note, Note::HighWatermark { partition, .. } if self.draws(&partition.topic)))?;
+        let is_fetch_response = frame.kind == FrameKind::Response && ApiKey(frame.api_key) == ApiKey::FETCH;
+        if !is_fetch_response || !self.presentation.shows(Detail::FetchWait) {
+            return None;
+        }
+
+        let moves_watermark =
+            |note: &Note| matches!(note, Note::HighWatermark { partition, .. } if self.draws(&partition.topic));
+        if !self.run.event(frame.delivered_in()?)?.notes().any(moves_watermark) {
+            return None;
+        }
+
         let limit = self.node_limit(Role::Broker, "replica.fetch.wait.max.ms")?;
-        Some(limit.wait(WaitKind::LongPoll, self.card(frame.to)?, self.story.request_of(frame)?.end, frame.sent))
+        let request = self.story.request_of(frame)?;
+        Some(limit.wait(WaitKind::LongPoll, self.card(frame.to)?, request.end, frame.sent))
     }
 
     fn wait_for_retention(&self, ordinal: u64) -> Option<Wait> {
@@ -427,9 +512,10 @@ impl StepEvents<'_> {
             Note::SegmentsDeleted { partition, reason: DeletionReason::RetentionTime, .. } => Some(&partition.topic),
             _ => None,
         })?;
+
         let topics = &self.run.frontier().experiment().topics;
         let topic = topics.iter().find(|topic| topic.name == *name && self.draws(name))?;
-        let limit = Limit("retention.ms", topic.config.get("retention.ms")?.parse().ok()?);
+        let limit = Limit { key: "retention.ms", ms: topic.config.get("retention.ms")?.parse().ok()? };
         Some(limit.expired(WaitKind::Retention, name, self.run.at_event(ordinal)))
     }
 
@@ -462,7 +548,7 @@ impl StepEvents<'_> {
             .is_some_and(|client| keys.iter().any(|key| client.config.contains_key(*key)))
     }
 
-    /// As at the start of the step.
+    /// The value that a client's key has at the start of the step.
     fn client_value(&self, lane: usize, key: &str) -> Option<String> {
         let lab = self.run.lab();
         let client = lab.experiment().clients.get(self.story.lanes.get(lane)?.client?)?;
@@ -475,25 +561,19 @@ impl StepEvents<'_> {
     }
 
     fn client_limit(&self, lane: usize, key: &'static str) -> Option<Limit> {
-        Some(Limit(key, self.client_value(lane, key)?.trim().parse().ok()?))
+        Some(Limit { key, ms: self.client_value(lane, key)?.trim().parse().ok()? })
     }
 
-    /// Of the first node with this role.
+    /// A setting of the first node with this role.
     fn node_limit(&self, role: Role, key: &'static str) -> Option<Limit> {
-        let node = self
-            .run
-            .frontier()
-            .experiment()
-            .cluster
-            .nodes
-            .iter()
-            .find(|node| node.roles.contains(&role))?;
+        let nodes = &self.run.frontier().experiment().cluster.nodes;
+        let node = nodes.iter().find(|node| node.roles.contains(&role))?;
         let value = node
             .config
             .get(key)
             .cloned()
             .or_else(|| default(SettingKind::Broker, key))?;
-        Some(Limit(key, value.trim().parse().ok()?))
+        Some(Limit { key, ms: value.trim().parse().ok()? })
     }
 }
 

@@ -243,28 +243,19 @@ impl From<Reply> for ClientReply {
             }
             Reply::Offsets(mut offsets) => {
                 offsets.shared_sort();
-                let offsets = offsets
-                    .into_iter()
-                    .map(|(TopicPartition { topic, partition }, offset)| PartitionOffset {
-                        topic,
-                        partition,
-                        offset: offset as f64,
-                    });
-                ClientReply::Offsets { offsets: offsets.collect() }
+                let to_offset = |(TopicPartition { topic, partition }, offset): (TopicPartition, i64)| {
+                    PartitionOffset { topic, partition, offset: offset as f64 }
+                };
+                ClientReply::Offsets { offsets: offsets.into_iter().map(to_offset).collect() }
             }
             Reply::Offset(offset) => ClientReply::Offset { offset: offset as f64 },
             Reply::Group(group) => {
-                let offsets =
-                    group
-                        .share_offsets
-                        .into_iter()
-                        .map(|(TopicPartition { topic, partition }, offset, lag)| ShareOffset {
-                            topic,
-                            partition,
-                            offset: offset as f64,
-                            lag: (lag >= 0).then_some(lag as f64),
-                        });
-                ClientReply::ShareOffsets { offsets: offsets.collect() }
+                let mut offsets = Vec::new();
+                for (TopicPartition { topic, partition }, offset, lag) in group.share_offsets {
+                    let lag = (lag >= 0).then_some(lag as f64);
+                    offsets.push(ShareOffset { topic, partition, offset: offset as f64, lag });
+                }
+                ClientReply::ShareOffsets { offsets }
             }
             _ => ClientReply::Done,
         }
