@@ -61,7 +61,7 @@ pub struct Knobs(#[tsify(type = "Record<string, string>")] BTreeMap<String, Stri
 pub struct Bytes {
     #[tsify(type = "Uint8Array")]
     bytes: bytes::Bytes,
-    /// In the order of the bytes. A parent comes before its children.
+    /// The fields in the order of their bytes. A parent comes before its children.
     fields: Vec<Field>,
 }
 

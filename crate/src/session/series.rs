@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
+use crate::history::run::Sample;
 use crate::ordered::BTreeMap;
 
 const POINTS_MAX: usize = 2_000;
@@ -35,6 +36,12 @@ pub struct GroupLag {
     pub values: Vec<i64>,
 }
 
+/// The rate at which a count has grown between two samples.
+fn per_second(before: &Sample, now: &Sample, count: fn(&Sample) -> u64) -> f64 {
+    let span_us = (now.us - before.us).max(1);
+    count(now).saturating_sub(count(before)) as f64 * 1e6 / span_us as f64
+}
+
 impl Session {
     /// `points` evenly spaced values from `from_us` to `to_us`, without those before t = 0 or not computed yet. Values are
     /// sampled twice a second, and kept for the last hour.
@@ -55,8 +62,6 @@ impl Session {
                 continue;
             }
 
-            let span_us = (now.us - before.us).max(1);
-            let per_second = |count: u64, earlier: u64| count.saturating_sub(earlier) as f64 * 1e6 / span_us as f64;
             for (group, value) in &now.lag {
                 // A group has a lag of 0 at the points at which it was missing.
                 let values = lag.entry(group).or_default();
@@ -64,8 +69,12 @@ impl Session {
                 values.push(*value);
             }
             series.us.push(us);
-            series.produced.push(per_second(now.produced, before.produced));
-            series.consumed.push(per_second(now.consumed, before.consumed));
+            series
+                .produced
+                .push(per_second(before, now, |sample| sample.produced));
+            series
+                .consumed
+                .push(per_second(before, now, |sample| sample.consumed));
         }
 
         for (group, mut values) in lag {

@@ -47,6 +47,7 @@ impl Session {
         Some(english)
     }
 
+    #[cfg(target_arch = "wasm32")]
     pub(crate) fn link_error_message(&self) -> Option<&Message> {
         let (message, _) = self.current_link_error()?;
         Some(message)

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use self::conclusion::Conclusion;
 use self::findings::{Ending, Run};
+use self::text::Length;
 use super::output::{ExitStatus, Output, escape_controls};
 use crate::experiment::{Experiment, Report, RunMode, Variant};
 use crate::history::unplayable::RunError;
@@ -108,6 +109,7 @@ pub(crate) fn render(variant: &Variant, options: &RunOptions, results: RunResult
     let RunResults { report, measures, failure_messages, ended, unfinished, remarks } = results;
     let run = Run::new(variant, report, measures, failure_messages, options.ending(ended), unfinished);
 
+    let length = if options.full { Length::Full } else { Length::Bounded };
     let stdout = if options.json {
         json::json(&run)
     } else {
@@ -116,7 +118,7 @@ pub(crate) fn render(variant: &Variant, options: &RunOptions, results: RunResult
             RunMode::Page | RunMode::Run => Conclusion::simulated(variant, options.seed),
             RunMode::Real | RunMode::Bootstrap => Conclusion::measured(variant, measures),
         };
-        escape_controls(&text::text(&run, &conclusion, options.full))
+        escape_controls(&text::text(&run, &conclusion, length))
     };
 
     let line = |message: &Message| format!("steplog: {}", message.text(options.language));
@@ -126,7 +128,7 @@ pub(crate) fn render(variant: &Variant, options: &RunOptions, results: RunResult
         .map(|warning| line(&message!("report-warning", warning)))
         .collect();
     let sections = [remarks.to_vec(), warnings, run.errors.iter().map(line).collect()];
-    let sections = sections.map(|lines| text::lines(lines, options.full, options.language));
+    let sections = sections.map(|lines| text::lines(lines, length, options.language));
     let stderr = escape_controls(&sections.concat());
 
     Output { stdout, stderr, status: if run.report.ok { ExitStatus::Success } else { ExitStatus::Failed } }

@@ -1,4 +1,4 @@
-//! The report for a terminal. Unless it is `full`, every part has a bounded length.
+//! The report for a terminal. Unless `--full` is given, every part has a bounded length.
 
 use super::findings::{Ending, Run, seconds};
 use super::{Conclusion, trace_hash};
@@ -18,13 +18,20 @@ const LINES_MAX: usize = 20;
 const ITEMS_MAX: usize = 12;
 const CHARACTERS_MAX: usize = 200;
 
+/// Whether long values, lines and lists are shortened.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Length {
+    Bounded,
+    Full,
+}
+
 /// The whole report: a heading, the table of facts, the sections with details, and a summary.
-pub fn text(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
+pub fn text(run: &Run<'_>, conclusion: &Conclusion, length: Length) -> String {
     let mut text = heading(run);
     if !run.report.facts.is_empty() {
-        text += &format!("\n{}", facts(run, full));
+        text += &format!("\n{}", facts(run, length));
     }
-    text += &details(run, conclusion, full);
+    text += &details(run, conclusion, length);
     text + &summary(run)
 }
 
@@ -56,18 +63,25 @@ fn heading(run: &Run<'_>) -> String {
 }
 
 /// The sections below the table of facts. An empty section is omitted.
-fn details(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
+fn details(run: &Run<'_>, conclusion: &Conclusion, length: Length) -> String {
     let Run { variant, report, measures, .. } = run;
     let experiment = &variant.experiment;
-    let unshortened = |text: &str| text.lines().map(|line| printable(line, true)).collect();
+    let unshortened = |text: &str| text.lines().map(|line| printable(line, Length::Full)).collect();
 
     let mut sections: Vec<(&str, Vec<String>)> = vec![
-        ("fact descriptions", fact_descriptions(experiment, full)),
-        ("differences", differences(run, full)),
-        ("program output", measures.printed.iter().map(|line| printable(line, full)).collect()),
-        ("failed sends", exceptions(measures, full)),
+        ("fact descriptions", fact_descriptions(experiment, length)),
+        ("differences", differences(run, length)),
+        ("program output", measures.printed.iter().map(|line| printable(line, length)).collect()),
+        ("failed sends", exceptions(measures, length)),
         ("fetched batches", fetched_batches(experiment, measures)),
-        ("counters", conclusion.counters.iter().map(|line| printable(line, full)).collect()),
+        (
+            "counters",
+            conclusion
+                .counters
+                .iter()
+                .map(|line| printable(line, length))
+                .collect(),
+        ),
     ];
     if let Some(last_step) = &conclusion.last_step {
         sections.push(("last step", unshortened(last_step)));
@@ -83,24 +97,24 @@ fn details(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
             continue;
         }
         text += &format!("\n{heading}\n");
-        for line in lines(section, full, Language::English).lines() {
+        for line in lines(section, length, Language::English).lines() {
             text += &format!("  {line}\n");
         }
     }
     text
 }
 
-fn fact_descriptions(experiment: &Experiment, full: bool) -> Vec<String> {
+fn fact_descriptions(experiment: &Experiment, length: Length) -> Vec<String> {
     let described = experiment.facts.iter().filter(|fact| fact.text.en != fact.name);
     described
-        .map(|fact| printable(&format!("{}: {}", fact.name, fact.text.en), full))
+        .map(|fact| printable(&format!("{}: {}", fact.name, fact.text.en), length))
         .collect()
 }
 
 /// The lines that say where each failed list or condition differs from the expected one.
-fn differences(run: &Run<'_>, full: bool) -> Vec<String> {
+fn differences(run: &Run<'_>, length: Length) -> Vec<String> {
     let difference = |(fact, judged): (&Fact, &Judged)| {
-        first_difference(judged).or_else(|| failed_comparison(&fact.is, judged, run.measures, full))
+        first_difference(judged).or_else(|| failed_comparison(&fact.is, judged, run.measures, length))
     };
     let facts = run.variant.experiment.facts.iter().zip(&run.report.facts);
     facts.filter_map(difference).collect()
@@ -114,9 +128,9 @@ fn fetched_batches(experiment: &Experiment, measures: &Measures) -> Vec<String> 
     dump.lines().map(str::to_string).collect()
 }
 
-/// Joins the lines, each with a line break. Unless `full` is set, a note replaces the middle of a long list.
-pub fn lines(mut lines: Vec<String>, full: bool, language: Language) -> String {
-    if !full && lines.len() > LINES_MAX + 1 {
+/// Joins the lines, each with a line break. With a bounded length, a note replaces the middle of a long list.
+pub fn lines(mut lines: Vec<String>, length: Length, language: Language) -> String {
+    if length == Length::Bounded && lines.len() > LINES_MAX + 1 {
         let hidden = LINES_MAX - 2..lines.len() - 2;
         let note = message!("report-more-lines", count = hidden.len()).text(language);
         lines.splice(hidden, [note]);
@@ -124,7 +138,7 @@ pub fn lines(mut lines: Vec<String>, full: bool, language: Language) -> String {
     lines.iter().map(|line| format!("{line}\n")).collect()
 }
 
-fn facts(run: &Run<'_>, full: bool) -> String {
+fn facts(run: &Run<'_>, length: Length) -> String {
     let facts = &run.report.facts;
     // The last column is shown only if some fact has a published figure.
     let headings = ["fact", "kind", "value", "expected", "holds", "published"];
@@ -134,8 +148,8 @@ fn facts(run: &Run<'_>, full: bool) -> String {
 
     let mut is_shortened = false;
     let mut show = |value: &Value| {
-        let shown = literal(value, full);
-        is_shortened |= shown != literal(value, true);
+        let shown = literal(value, length);
+        is_shortened |= shown != literal(value, Length::Full);
         shown
     };
 
@@ -165,8 +179,14 @@ fn facts(run: &Run<'_>, full: bool) -> String {
             _ => String::new(),
         };
 
-        let row =
-            [printable(&fact.name, full), fact.kind.name().to_string(), value, expected, holds.to_string(), published];
+        let row = [
+            printable(&fact.name, length),
+            fact.kind.name().to_string(),
+            value,
+            expected,
+            holds.to_string(),
+            published,
+        ];
         table.add_row(&row[..columns]);
     }
 
@@ -174,30 +194,30 @@ fn facts(run: &Run<'_>, full: bool) -> String {
 }
 
 /// A value as it is written in an experiment file.
-fn literal(value: &Value, full: bool) -> String {
-    let quoted = |text: &String| format!("\"{}\"", printable(&text.replace('\\', "\\\\").replace('"', "\\\""), full));
+fn literal(value: &Value, length: Length) -> String {
+    let quoted = |text: &String| format!("\"{}\"", printable(&text.replace('\\', "\\\\").replace('"', "\\\""), length));
     match value {
         Value::Int(_) | Value::Bool(_) => value.to_string(),
         Value::Text(text) => quoted(text),
-        Value::List(numbers) => list(numbers, i64::to_string, full),
-        Value::Texts(texts) => list(texts, quoted, full),
+        Value::List(numbers) => list(numbers, i64::to_string, length),
+        Value::Texts(texts) => list(texts, quoted, length),
     }
 }
 
-fn list<T>(items: &[T], show: impl Fn(&T) -> String, full: bool) -> String {
+fn list<T>(items: &[T], show: impl Fn(&T) -> String, length: Length) -> String {
     let join = |items: &[T]| items.iter().map(&show).collect::<Vec<_>>().join(", ");
     match items.len() {
-        count if full || count <= ITEMS_MAX => format!("[{}]", join(items)),
+        count if length == Length::Full || count <= ITEMS_MAX => format!("[{}]", join(items)),
         count => format!("[{}, …, {}] ({count} items)", join(&items[..3]), join(&items[count - 2..])),
     }
 }
 
-/// The text as one line, of bounded length unless `full` is set.
-fn printable(text: &str, full: bool) -> String {
+/// The text as one line. With a bounded length, a long one ends in `…`.
+fn printable(text: &str, length: Length) -> String {
     let mut characters = text.chars();
     let line: String = characters
         .by_ref()
-        .take(if full { usize::MAX } else { CHARACTERS_MAX })
+        .take(if length == Length::Full { usize::MAX } else { CHARACTERS_MAX })
         .collect();
     escape_controls(&line).replace('\n', "\\n") + if characters.next().is_some() { "…" } else { "" }
 }
@@ -221,13 +241,13 @@ fn first_difference(fact: &Judged) -> Option<String> {
     let item = |items: &[Value]| {
         items
             .get(index)
-            .map_or_else(|| "nothing".to_string(), |item| literal(item, false))
+            .map_or_else(|| "nothing".to_string(), |item| literal(item, Length::Bounded))
     };
     Some(format!("{}: at index {index}, found {}, expected {}", fact.name, item(&found), item(&expected)))
 }
 
 /// The values that a condition compares, in its first part that is false.
-fn failed_comparison(condition: &Expr, fact: &Judged, measures: &Measures, full: bool) -> Option<String> {
+fn failed_comparison(condition: &Expr, fact: &Judged, measures: &Measures, length: Length) -> Option<String> {
     if fact.holds != Some(false) || !matches!(fact.value, Some(Value::Bool(false))) {
         return None;
     }
@@ -236,9 +256,9 @@ fn failed_comparison(condition: &Expr, fact: &Judged, measures: &Measures, full:
     let (index, failed) = parts.iter().enumerate().find(|(_, part)| !part.holds(measures))?;
     let Expr::Binary(_, left, right) = failed else { return None };
     let part = if parts.len() > 1 { format!("in part {}, ", index + 1) } else { String::new() };
-    let left = literal(&left.value(measures)?, full);
-    let right = literal(&right.value(measures)?, full);
-    Some(format!("{}: {part}left is {left}, right is {right}", printable(&fact.name, full)))
+    let left = literal(&left.value(measures)?, length);
+    let right = literal(&right.value(measures)?, length);
+    Some(format!("{}: {part}left is {left}, right is {right}", printable(&fact.name, length)))
 }
 
 /// Whether a fact reads this topic's batches.
@@ -250,7 +270,7 @@ fn has_batch_fact(experiment: &Experiment, topic: &str) -> bool {
 }
 
 /// Each distinct exception with the ids of its sends, in the order of the first of them.
-fn exceptions(measures: &Measures, full: bool) -> Vec<String> {
+fn exceptions(measures: &Measures, length: Length) -> Vec<String> {
     let mut found: Vec<(String, Vec<i64>)> = Vec::new();
     let mut indexes: BTreeMap<String, usize> = BTreeMap::new();
     for id in (0..).take(measures.sends.len()) {
@@ -263,7 +283,7 @@ fn exceptions(measures: &Measures, full: bool) -> Vec<String> {
     }
 
     let line = |(exception, ids): &(String, Vec<i64>)| {
-        format!("{}: {}", list(ids, i64::to_string, full), printable(exception, full))
+        format!("{}: {}", list(ids, i64::to_string, length), printable(exception, length))
     };
     found.iter().map(line).collect()
 }

@@ -167,7 +167,7 @@ impl Export<'_> {
 }
 
 /// The group and the value of `--add-config`, if the command sets keys of a group.
-fn group_config_changes<'a>(kind: ToolKind, arguments: &'a Arguments) -> Option<(&'a str, &'a str)> {
+fn group_config_changes(kind: ToolKind, arguments: &Arguments) -> Option<(&str, &str)> {
     if kind != ToolKind::Configs {
         return None;
     }

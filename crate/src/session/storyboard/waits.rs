@@ -384,7 +384,7 @@ impl StepEvents<'_> {
 
         for earlier in self.marks(0..mark.event).rev() {
             for transition in transitions_at(earlier) {
-                if covers(&transition, &expired.group, &expired.partition, expired.first_offset)
+                if covers(transition, &expired.group, &expired.partition, expired.first_offset)
                     && let Some(lock) = transition.lock
                 {
                     let limit = Limit { key: "share.record.lock.duration.ms", ms: lock.as_ms() as i64 };
