@@ -5,16 +5,22 @@ import { hasKafkaCommand } from "../run/kafka-command.js";
 import { ALL_BLOCKS } from "./attributes.js";
 import { isPlainKafkaJava } from "./plain-java.js";
 
+/** The languages that authors write on a block of commands. */
 const SHELL =
   /^(sh|bash|zsh|shell(-?session|script)?|console|terminal|cmd|bat|batch|dos|powershell|text|txt|plain(text)?|none|default)$/;
-/** On a container whose name the console takes for a node's. */
+/** A command such as `docker stop kafka-2`, on a container whose name the console takes for a node's. */
 const NODE_COMMAND =
   /\b(docker|podman)([ -]compose)?\s+(kill|stop|start|restart|pause|unpause)\s+(\S*(kafka|broker)|(k|node)-?\d\b)/;
 /** A variable with a broker's address, or a file for a tool. Later blocks need them. */
 const PREPARATION = /^(\$ )?(export \w+=["']?[\w.-]+:\d?909\d|cat (?=.*<<).*\.(json|properties)\b)/m;
+/** A line such as `$ export NAME=value`. It captures the variable's name. */
 export const ASSIGNMENT = /^(?:\S*[$#>] )?[ \t]*(?:export )?([A-Za-z_]\w*) ?=/gm;
+/** A line such as `echo … > topics.json`. It captures the file's name. */
 const WRITTEN_FILE =
   /^(?:\S*[$#>] )?[ \t]*(?:cat|echo|printf|seq|tee)\b.*?(?:>|\btee(?: -a)? ) ?\S*?([\w-]+\.\w+)(?=\s|$)/gm;
+/** A word of a command that may name a variable or a file. */
+const VARIABLE_OR_FILE = /\$\w+|[\w-]+(\.\w+)?/g;
+const TYPE_DECLARATION = /\b(class|interface|enum|record) \p{Lu}/u;
 /** What JSX and Python-Markdown write for the attribute without a value. */
 const NO_VALUE = ["true", ALL_BLOCKS];
 
@@ -26,9 +32,9 @@ export interface Tag {
 
 /** Any code block. */
 export interface Fence {
-  /** The author's. */
+  /** The author's text. */
   text: string;
-  /** The reader's. */
+  /** The reader's text, if they have edited the block. */
   edited?: string | undefined;
   language: string | undefined;
   /** Its `<pre>`, and then the elements around that. */
@@ -74,14 +80,19 @@ const commandOf = ({ tags }: Fence): Tag | undefined => tags.find(({ localName }
 function kafkaCommands(fences: Fence[]): Set<Fence> {
   const found = new Set<Fence>();
   const readLater = new Set<string>();
-  for (const fence of fences.filter(({ language = "sh" }) => SHELL.test(language)).reverse()) {
+
+  // From the last block to the first, so that each block knows what the later ones read.
+  const shellFences = fences.filter(({ language = "sh" }) => SHELL.test(language));
+  for (const fence of shellFences.reverse()) {
     const { text } = fence;
     const variables = Array.from(text.matchAll(ASSIGNMENT), ([, name]) => `$${name}`);
     const files = Array.from(text.matchAll(WRITTEN_FILE), ([, name = ""]) => name);
     const isForKafka = hasKafkaCommand(text) || NODE_COMMAND.test(text) || PREPARATION.test(text);
-    if (!isForKafka && ![...variables, ...files].some((name) => readLater.has(name))) continue;
+    const isNeededLater = [...variables, ...files].some((name) => readLater.has(name));
+    if (!isForKafka && !isNeededLater) continue;
+
     found.add(fence);
-    for (const [word] of text.replaceAll("${", "$").matchAll(/\$\w+|[\w-]+(\.\w+)?/g)) readLater.add(word);
+    for (const [word] of text.replaceAll("${", "$").matchAll(VARIABLE_OR_FILE)) readLater.add(word);
   }
   return found;
 }
@@ -94,55 +105,119 @@ function reasonToSkip(fence: Fence, scope: string, forKafka: Set<Fence>): Chapte
   return forKafka.has(fence) ? undefined : "shell";
 }
 
-/** A part that is no code block begins a section. `pageScope` is the value of `data-step-commands` for the whole page. */
-export function readChapter(parts: (Fence | Tag)[], pageScope = "off"): Chapter {
-  const fences = parts.filter((part) => "tags" in part);
-  const forKafka = kafkaCommands(fences);
-  const chapter: Chapter = { fences, blocks: [], java: [], skipped: [], unused: [] };
-  const javaSetup = new Array<Fence>();
-  const shellSetup = new Array<Fence>();
-  const commands = new Set<Tag>();
-  let [section, last]: [Tag?, Block?] = [];
-  const add = (fence: Fence): Block | undefined => {
+/** `scope` is the value of `data-step-commands` that applies to the block. */
+function labNameOf(command: Tag | undefined, scope: string): string {
+  if (command) return command.getAttribute("for") ?? "";
+  return NO_VALUE.includes(scope) ? "" : scope;
+}
+
+function markedFailure(fence: Fence): Block["mustFail"] {
+  const value = attribute(fence, "data-step-fails");
+  if (value === undefined) return undefined;
+  return value === "compile" ? "compile" : "run";
+}
+
+/** Builds a chapter from its parts, which it must get in the order of the text. */
+class ChapterBuilder {
+  readonly #chapter: Chapter;
+  readonly #pageScope: string;
+  readonly #forKafka: Set<Fence>;
+  /** The set-ups that wait for the next listing, and for the next block. */
+  readonly #javaSetup: Fence[] = [];
+  readonly #shellSetup: Fence[] = [];
+  /** The `<step-command>` elements that have their block already. */
+  readonly #usedCommands = new Set<Tag>();
+  #section: Tag | undefined;
+  /** The block to which marked output would belong. */
+  #lastBlock: Block | undefined;
+
+  constructor(fences: Fence[], pageScope: string) {
+    this.#chapter = { fences, blocks: [], java: [], skipped: [], unused: [] };
+    this.#pageScope = pageScope;
+    this.#forKafka = kafkaCommands(fences);
+  }
+
+  add(part: Fence | Tag): void {
+    if (!("tags" in part)) this.#section = part;
+    else if (part.tags.some(({ localName }) => localName === "step-lab")) this.#addLabContent(part);
+    else if (attribute(part, "data-step-output") !== undefined) this.#addOutput(part);
+    else if (part.text.trim() === "") this.#chapter.skipped.push({ fence: part, reason: "empty" });
+    else if (attribute(part, "data-step-setup") !== undefined) this.#addSetup(part);
+    else this.#lastBlock = this.#addBlock(part);
+  }
+
+  finish(): Chapter {
+    // A set-up that declares a class is in use, because any listing can use that class.
+    const unusedJava = this.#javaSetup.filter(({ text }) => !TYPE_DECLARATION.test(text));
+    for (const fence of [...unusedJava, ...this.#shellSetup]) this.#chapter.unused.push({ fence, reason: "setup" });
+    return this.#chapter;
+  }
+
+  /** A code block inside a lab is the lab's file, or what the lab shows while it loads. */
+  #addLabContent(fence: Fence): void {
+    const looksRunnable = fence.language !== "toml" && !reasonToSkip(fence, "", this.#forKafka);
+    if (looksRunnable) this.#chapter.skipped.push({ fence, reason: "lab" });
+  }
+
+  #addOutput(fence: Fence): void {
+    const block = this.#lastBlock;
+    if (!block || block.expected) {
+      this.#chapter.unused.push({ fence, reason: "output" });
+      return;
+    }
+
+    block.expected = fence;
+    block.isOptional = false;
+  }
+
+  #addSetup(fence: Fence): void {
+    if (fence.language === "java") {
+      this.#javaSetup.push(fence);
+      this.#chapter.java.push({ fence, setup: undefined });
+    } else {
+      this.#shellSetup.push(fence);
+    }
+  }
+
+  /** Returns undefined if the code block gets no Run. */
+  #addBlock(fence: Fence): Block | undefined {
+    const chapter = this.#chapter;
+    // The other listings can use the classes of one that is skipped.
+    if (fence.language === "java") chapter.java.push({ fence, setup: this.#javaSetup.splice(0) });
+
     const command = commandOf(fence);
-    const scope = attribute(fence, ALL_BLOCKS) ?? pageScope;
-    const reason = command ? undefined : reasonToSkip(fence, scope, forKafka);
-    if (fence.language === "java") chapter.java.push({ fence, setup: javaSetup.splice(0) });
-    if (reason) return void chapter.skipped.push({ fence, reason });
-    if (command && commands.has(command)) return void chapter.unused.push({ fence, reason: "second" });
-    if (command) commands.add(command);
-    const failure = attribute(fence, "data-step-fails");
+    const scope = attribute(fence, ALL_BLOCKS) ?? this.#pageScope;
+    const reason = command ? undefined : reasonToSkip(fence, scope, this.#forKafka);
+    if (reason) {
+      chapter.skipped.push({ fence, reason });
+      return undefined;
+    }
+    if (command && this.#usedCommands.has(command)) {
+      chapter.unused.push({ fence, reason: "second" });
+      return undefined;
+    }
+    if (command) this.#usedCommands.add(command);
+
+    // The block is the same object as its fence, since the chapter's lists are searched by identity.
+    const mustFail = markedFailure(fence);
     const block = Object.assign<Fence, Omit<Block, keyof Fence>>(fence, {
-      lab: command ? (command.getAttribute("for") ?? "") : NO_VALUE.includes(scope) ? "" : scope,
-      section,
+      lab: labNameOf(command, scope),
+      section: this.#section,
       client: command?.getAttribute("as") ?? "",
-      shellSetup: shellSetup.splice(0),
-      mustFail: failure === undefined || failure === "compile" ? failure : "run",
+      shellSetup: this.#shellSetup.splice(0),
+      mustFail,
       stops: attribute(fence, "data-step-stops") !== undefined,
-      isOptional: !command && failure === undefined,
+      isOptional: !command && mustFail === undefined,
     });
     chapter.blocks.push(block);
     return block;
-  };
-  for (const part of parts) {
-    if (!("tags" in part)) section = part;
-    else if (part.tags.some(({ localName }) => localName === "step-lab")) {
-      // It is the lab's file, or what the lab shows while it loads.
-      if (part.language !== "toml" && !reasonToSkip(part, "", forKafka))
-        chapter.skipped.push({ fence: part, reason: "lab" });
-    } else if (attribute(part, "data-step-output") !== undefined) {
-      if (last && !last.expected) Object.assign(last, { expected: part, isOptional: false });
-      else chapter.unused.push({ fence: part, reason: "output" });
-    } else if (part.text.trim() === "") chapter.skipped.push({ fence: part, reason: "empty" });
-    else if (attribute(part, "data-step-setup") === undefined) last = add(part);
-    else if (part.language !== "java") shellSetup.push(part);
-    else {
-      javaSetup.push(part);
-      chapter.java.push({ fence: part, setup: undefined });
-    }
   }
-  // Any listing can use a class.
-  const unusedJava = javaSetup.filter(({ text }) => !/\b(class|interface|enum|record) \p{Lu}/u.test(text));
-  chapter.unused.push(...[...unusedJava, ...shellSetup].map((fence) => ({ fence, reason: "setup" }) as const));
-  return chapter;
+}
+
+/** A part that is no code block begins a section. `pageScope` is the value of `data-step-commands` for the whole page. */
+export function readChapter(parts: (Fence | Tag)[], pageScope = "off"): Chapter {
+  const fences = parts.filter((part) => "tags" in part);
+  const builder = new ChapterBuilder(fences, pageScope);
+  for (const part of parts) builder.add(part);
+  return builder.finish();
 }

@@ -20,6 +20,8 @@ import type { Stop } from "./outcome.js";
 import { ProgramJob } from "./program-job.js";
 import { ShellJob } from "./shell-job.js";
 
+/** While time is skipped, each step is this share of the time that has passed, within the limits below. */
+const STEP_SHARE = 1 / 16;
 const STEP_US_MIN = 20_000;
 const STEP_US_MAX = 2_000_000;
 
@@ -33,9 +35,9 @@ export class ChapterCluster {
   readonly history: Tag[] = [];
   /** Whether a playground had actions before its first block, such as those of its saved work. */
   readonly hasEarlierActions: boolean;
-  /** The oldest first. */
+  /** The jobs, from the oldest to the latest. */
   #jobs: Job[] = [];
-  /** Those that are in the middle of an action. */
+  /** The jobs that are in the middle of an action. */
   readonly #acting = new Set<Job>();
   /** The terminals that have only the output of blocks, so that clearing them removes nothing of the reader's. */
   readonly #usedTerminals = new Set<number>();
@@ -64,7 +66,7 @@ export class ChapterCluster {
     return this.run.nowUs < this.presentUs;
   }
 
-  /** Call it before a move back. */
+  /** Call this before the run moves back in time. */
   rememberPresent(): void {
     this.#present = { us: this.presentUs, actionCount: this.run.actionCount };
   }
@@ -73,41 +75,53 @@ export class ChapterCluster {
     if (this.isRewound) await this.run.seek(this.presentUs);
   }
 
-  /** Discards what has happened since a listing started. Resolves to the jobs that go with it. */
+  /** Discards what has happened since a listing started. Resolves to the discarded jobs, of which `job` is the first. */
   async rewindBefore(job: ProgramJob): Promise<Job[]> {
     const { run } = this;
     if (!this.#jobs.includes(job) || job.beginUs < run.state.timeline.rewindFromUs) return [];
+
     const discarded = this.#jobs.splice(this.#jobs.indexOf(job));
     this.#present = undefined;
+
     run.pause();
     await run.seek(job.beginUs);
-    for (let count = run.journal.filter(({ us }) => us <= job.beginUs).length; count > job.earlierActions; count--)
-      await run.undo();
-    // A command that the reader has stopped since stays stopped.
-    for (const terminal of this.#usedTerminals)
-      if (
-        run.session.terminal(terminal).running &&
-        !this.running.some((it) => it instanceof ShellJob && it.terminal === terminal)
-      )
-        await run.apply({ kind: "signal", terminal, signal: "interrupt" });
+    const actionsSoFar = run.journal.filter(({ us }) => us <= job.beginUs).length;
+    for (let count = actionsSoFar; count > job.earlierActions; count--) await run.undo();
+
+    await this.#interruptRevivedCommands();
     return discarded;
   }
 
-  /** A listing follows the position. Commands have been entered, and stay in the present. */
+  /** A rewind revives the commands that the reader has stopped since. They must stay stopped. */
+  async #interruptRevivedCommands(): Promise<void> {
+    const { run } = this;
+    for (const terminal of this.#usedTerminals) {
+      if (!run.session.terminal(terminal).running) continue;
+
+      const hasJob = this.running.some((job) => job instanceof ShellJob && job.terminal === terminal);
+      if (!hasJob) await run.apply({ kind: "signal", terminal, signal: "interrupt" });
+    }
+  }
+
+  /** Updates the jobs. A listing follows the run into the past, but entered commands stay in the present. */
   observe(): void {
     for (const job of this.#jobs) if (job instanceof ProgramJob || !this.isRewound) job.observe();
   }
 
-  /** Takes the actions that are due. Call it whenever time has passed. */
+  /** Takes the actions that are due, and resolves to whether there were any. Call it whenever time has passed. */
   async proceed(): Promise<boolean> {
     let hasActed = false;
     for (const job of this.running) {
       if (this.#acting.has(job) || this.isRewound) continue;
       job.observe();
       if (!(job instanceof ShellJob)) continue;
+
       this.#acting.add(job);
       try {
-        for (; job.isRunning && this.run.isReadable && (await job.proceed()); job.observe()) hasActed = true;
+        while (job.isRunning && this.run.isReadable && (await job.proceed())) {
+          hasActed = true;
+          job.observe();
+        }
       } catch (error) {
         job.obstacle = textsOf(error);
         hasActed = true;
@@ -126,6 +140,7 @@ export class ChapterCluster {
     const job: ShellJob = new ShellJob(run, block, terminal, (line) =>
       this.#emptyGroups(block, (group) => run.session.needsIdleGroup(terminal, line, group)),
     );
+
     this.#jobs.push(job);
     await this.proceed();
     return job;
@@ -143,6 +158,7 @@ export class ChapterCluster {
       await this.#makeRoomForProgram();
       await run.apply(startAction(name, check.sources, run.session.javaProcess(name, false)), false);
     }
+
     const job = new ProgramJob(run, block, name, check);
     job.obstacle = block.client ? undefined : run.journal.at(-1)?.error;
     this.#jobs.push(job);
@@ -150,16 +166,19 @@ export class ChapterCluster {
     return job;
   }
 
+  /** Stops the jobs that must not run beside this block, among them its own previous run. */
   async #prepareFor(block: Runnable): Promise<void> {
     await this.run.skipUnseen(0);
     this.observe();
     await this.#letIdleBlocksCatchUp();
+
     for (const job of this.running) {
       job.rememberOutput();
       if (job.block.tags[0] === block.tags[0]) await this.#close(job, { reason: "reader" });
       else if (job.stopsBeforeNext) await this.#close(job, { reason: "text" });
       else if (job.exceededLimit) await this.#close(job, job.exceededLimit);
     }
+
     this.#jobs = this.#jobs.filter((job) => job.block.tags[0] !== block.tags[0]);
     if (this.run.isClosed) throw new LocalizedError((language) => proseMessages[language].startedOver);
   }
@@ -176,21 +195,37 @@ export class ChapterCluster {
     await this.#skipUntil(() => this.running.every(({ quietS }) => quietS >= BACKGROUND_QUIET_S), BACKGROUND_QUIET_S);
   }
 
+  /** Finds a terminal for a block of commands, and clears it. If none is free, a running block must end. */
   async #emptyTerminal(): Promise<number> {
-    const { session } = this.run;
-    const taken = this.running.filter((job) => job instanceof ShellJob);
-    const free = TERMINALS.filter((id) => taken.every(({ terminal }) => terminal !== id))
-      .map((id) => ({ id, ...session.terminal(id) }))
-      .filter(({ state, editing }) => state === "ready" && !editing);
-    const chosen = free.find(({ id, lines }) => this.#usedTerminals.has(id) || lines.length === 0) ?? free.at(-1);
-    // A producer that only waits for more input goes first.
-    const oldest = taken.find(({ awaitsReader }) => awaitsReader) ?? taken[0];
-    const terminal = chosen?.id ?? oldest?.terminal;
-    if (terminal === undefined) throw new LocalizedError((language) => proseMessages[language].noTerminal);
-    if (!chosen && oldest) await this.#close(oldest, { reason: "room" });
-    if (chosen?.lines.length !== 0) await this.run.apply({ kind: "console", terminal, line: "clear" });
+    const free = this.#freeTerminal();
+    const terminal = free?.id ?? (await this.#vacateTerminal());
+    if (!free?.isEmpty) await this.run.apply({ kind: "console", terminal, line: "clear" });
+
     this.#usedTerminals.add(terminal);
     return terminal;
+  }
+
+  /** Prefers a terminal in which the reader has typed nothing. */
+  #freeTerminal(): { id: number; isEmpty: boolean } | undefined {
+    const shellJobs = this.running.filter((job) => job instanceof ShellJob);
+    const free = [];
+    for (const id of TERMINALS) {
+      if (shellJobs.some(({ terminal }) => terminal === id)) continue;
+
+      const { state, editing, lines } = this.run.session.terminal(id);
+      if (state === "ready" && !editing) free.push({ id, isEmpty: lines.length === 0 });
+    }
+    return free.find(({ id, isEmpty }) => this.#usedTerminals.has(id) || isEmpty) ?? free.at(-1);
+  }
+
+  /** Ends a producer that only waits for more input, or else the oldest block of commands. Resolves to its terminal. */
+  async #vacateTerminal(): Promise<number> {
+    const shellJobs = this.running.filter((job) => job instanceof ShellJob);
+    const job = shellJobs.find(({ awaitsReader }) => awaitsReader) ?? shellJobs[0];
+    if (!job) throw new LocalizedError((language) => proseMessages[language].noTerminal);
+
+    await this.#close(job, { reason: "room" });
+    return job.terminal;
   }
 
   async #makeRoomForProgram(): Promise<void> {
@@ -201,21 +236,31 @@ export class ChapterCluster {
     }
   }
 
-  /** A block that is marked to fail may be there to show what happens while the group has members. */
-  async #emptyGroups(block: Runnable, isNeeded: (group: string, member: Job) => boolean): Promise<void> {
-    const others = this.#jobs.filter((job) => job.block !== block && !job.block.client && (job.isRunning || job.stop));
-    const members = block.mustFail
-      ? []
-      : others.flatMap((job) => [...job.groups].flatMap((group) => (isNeeded(group, job) ? { job, group } : [])));
+  /** Ends the other blocks' consumers in each group that `block` needs to be empty. */
+  async #emptyGroups(block: Runnable, mustBeEmpty: (group: string, member: Job) => boolean): Promise<void> {
+    const members: { job: Job; group: string }[] = [];
+    // A block that is marked to fail may be there to show what happens while the group has members.
+    if (!block.mustFail) {
+      const others = this.#jobs.filter(
+        (job) => job.block !== block && !job.block.client && (job.isRunning || job.stop),
+      );
+      for (const job of others) {
+        for (const group of job.groups) if (mustBeEmpty(group, job)) members.push({ job, group });
+      }
+    }
+
     for (const { job, group } of members) await this.#close(job, { reason: "group", group });
+
     // A consumer that Ctrl-C ends without closing it is a member until its session expires.
     await this.#skipUntil(() => members.every(({ group }) => !this.run.session.hasMembers(group)), CONSUMER_QUIET_S);
   }
 
-  /** Ctrl-C, and a second one if that does not end it. */
+  /** Ends a job with Ctrl-C, and with a second one if the first does not end it. */
   async #close(job: Job, stop: Stop): Promise<void> {
     if (job.isRunning) job.rememberOutput();
-    for (let attempt = Number(job.isStopping); attempt < 2 && job.isRunning; attempt++) {
+
+    const interruptsLeft = job.isStopping ? 1 : 2;
+    for (let attempt = 0; attempt < interruptsLeft && job.isRunning; attempt++) {
       if (job.isStopping) await this.#skipUntil(() => !job.isRunning, ENDLESS_S);
       if (job.isRunning) await job.interrupt(stop);
     }
@@ -228,18 +273,19 @@ export class ChapterCluster {
   async #skipUntil(isDone: (seconds: number) => boolean, secondsMax = Infinity): Promise<void> {
     const { run } = this;
     const { playing, nowUs: fromUs } = run;
-    for (await this.proceed(); !run.isClosed && !run.problem; await this.proceed()) {
+
+    await this.proceed();
+    while (!run.isClosed && !run.problem) {
       const seconds = (run.nowUs - fromUs) / 1e6;
       if (seconds >= secondsMax || (run.isReadable && isDone(seconds))) break;
+
       run.pause();
       const { running } = this;
       for (const job of running) if (job.exceededLimit) await job.interrupt(job.exceededLimit);
-      const sinceUs = run.nowUs - Math.max(fromUs, ...running.map(({ startUs }) => startUs));
-      // A listing that floods the cluster must be stopped near its limit.
-      const maySend = running.some((job) => job instanceof ProgramJob && job.check.maySendForEver);
-      const stepUs = Math.max(STEP_US_MIN, Math.round(sinceUs / 16));
-      await run.skipUnseen(maySend ? STEP_US_MIN : Math.min(stepUs, STEP_US_MAX));
+      await run.skipUnseen(nextStepUs(running, fromUs, run.nowUs));
+      await this.proceed();
     }
+
     if (run.nowUs === fromUs) return;
     await run.skip(0);
     if (playing && !run.problem) run.play();
@@ -247,23 +293,36 @@ export class ChapterCluster {
 
   /** Waits as a patient reader does before the next block: until this one has ended, is at rest, or is endless. */
   async settle(job: Job): Promise<void> {
-    const isStuck = (): boolean => (job.block.client ? job.ageS >= SCENARIO_S : !job.consumer && job.quietS >= STUCK_S);
-    const runsOn = (): boolean => !job.waitsForTime && !job.isStopping && job.runsOn;
-    await this.#skipUntil(() => !job.isRunning || job.awaitsReader || isStuck() || runsOn() || job.ageS > SCENARIO_S);
+    const isStuck = (): boolean => {
+      if (job.block.client) return job.ageS >= SCENARIO_S;
+      return !job.consumer && job.quietS >= STUCK_S;
+    };
+    await this.#skipUntil(() => {
+      if (!job.isRunning || job.awaitsReader || isStuck()) return true;
+      const runsOn = !job.waitsForTime && !job.isStopping && job.runsOn;
+      return runsOn || job.ageS > SCENARIO_S;
+    });
+
     if (job instanceof ShellJob && job.awaitsReader) {
       await job.endInput();
       await this.#skipUntil(() => !job.isRunning || isStuck());
     }
-    const isDown = this.run.controls.nodes.every(({ broker, commands }) => !broker || commands.includes("start"));
+
+    const areBrokersDown = this.run.controls.nodes.every(
+      ({ broker, commands }) => !broker || commands.includes("start"),
+    );
     if (job.isRunning && isStuck()) {
       job.stall = job.block.client ? "labStuck" : "stuck";
       await this.#close(job, { reason: "end" });
-    } else if (job.isRunning && job.consumer && isDown) this.#withoutBroker.add(job);
+    } else if (job.isRunning && job.consumer && areBrokersDown) {
+      this.#withoutBroker.add(job);
+    }
+
     job.markSettled();
     await this.#settleOthers(job);
   }
 
-  /** The running consumers get what the block has sent. */
+  /** Lets the running consumers receive what the latest block has sent. */
   #settleOthers(latest: Job): Promise<void> {
     const others = this.running.filter((job) => job !== latest && job.consumer);
     const lacking = others.filter(({ lacksOutput }) => lacksOutput);
@@ -273,19 +332,36 @@ export class ChapterCluster {
       if (lacking.includes(job)) return Math.min(seconds, job.quietS) >= quietS;
       return seconds >= deliveryS && job.quietS >= BACKGROUND_QUIET_S;
     };
+
     return this.#skipUntil((seconds) => others.every((job) => !job.isRunning || isAtRest(job, seconds)));
   }
 
   /** Ends a block after which no other will run. */
   async finish(job: Job): Promise<void> {
     const { lastS } = job.waits;
-    // It may have a timeout, and further commands.
+    // A consumer that waits for a number of records may have a timeout, and further commands may follow it.
     await this.#skipUntil(() => !job.isRunning || job.consumer !== "finite", lastS);
-    if (job.isRunning && job.consumer === "finite") job.stall = "starved";
-    else if (job instanceof ShellJob && job.isRunning) await this.settle(job);
-    // A listing may sleep for longer than a consumer takes to count as at rest.
-    else await this.#skipUntil(() => !job.isRunning || !(job.block.mustFail || job.lacksOutput), lastS - job.quietS);
+
+    if (job.isRunning && job.consumer === "finite") {
+      job.stall = "starved";
+    } else if (job instanceof ShellJob && job.isRunning) {
+      await this.settle(job);
+    } else {
+      // A listing may sleep for longer than a consumer takes to count as at rest.
+      const hasMoreToShow = (): boolean => job.isRunning && (job.block.mustFail !== undefined || job.lacksOutput);
+      await this.#skipUntil(() => !hasMoreToShow(), lastS - job.quietS);
+    }
+
     if (this.#withoutBroker.has(job) && !job.hasReceived) job.stall = "noBroker";
     await this.#close(job, { reason: job.consumer ? "end" : "endless" });
   }
+}
+
+/** How far to skip next, in a wait that began at `fromUs`. Steps are short just after a job has started. */
+function nextStepUs(running: Job[], fromUs: number, nowUs: number): number {
+  // A listing that floods the cluster must be stopped near its limit.
+  if (running.some((job) => job instanceof ProgramJob && job.check.maySendForEver)) return STEP_US_MIN;
+
+  const elapsedUs = nowUs - Math.max(fromUs, ...running.map(({ startUs }) => startUs));
+  return Math.min(Math.max(STEP_US_MIN, Math.round(elapsedUs * STEP_SHARE)), STEP_US_MAX);
 }

@@ -7,6 +7,7 @@ export const WILDCARD = "...";
 /** A terminal shows Ctrl-C, and no tool prints it. */
 export const INTERRUPT = /^[ \t]*\^C/m;
 
+/** The heading of a table's column, such as `CURRENT-OFFSET`. */
 const HEADING = /^[A-Z#(][A-Z_()-]*$/;
 /** One of the fields, separated by tabs, with which kafka-topics describes a partition. */
 const LABEL = /^[A-Z][A-Za-z ]*:/;
@@ -14,81 +15,112 @@ const LABEL = /^[A-Z][A-Za-z ]*:/;
 /** The width of spaces does not count, since tools align their tables. */
 export const normalized = (line: string): string => line.replace(INTERRUPT, "").trim().replace(/\s+/g, " ");
 
-/** Its lines, without blank ones. */
-export const patternsOf = (expected: string): string[] =>
-  expected.split("\n").flatMap((line) => normalized(line) || []);
+/** The lines of the marked output, normalized and without blank ones. */
+export const patternsOf = (expected: string): string[] => expected.split("\n").map(normalized).filter(Boolean);
 
-/** Undefined if the text shows no Ctrl-C. */
+/** The marked output up to its Ctrl-C. Undefined if it shows no Ctrl-C. */
 export const beforeInterrupt = (expected: string): string | undefined =>
   INTERRUPT.test(expected) ? expected.split(INTERRUPT)[0] : undefined;
 
-/** Where the next pattern can begin, if this one begins at one of `starts`. Both are ascending. */
+/** The numbers from `first` to `last`, inclusive. */
+const range = (first: number, last: number): number[] =>
+  Array.from({ length: last + 1 - first }, (_, offset) => first + offset);
+
+/**
+ * Matches one pattern, which may begin at any of the line indexes in `starts`. Returns the indexes at which the next
+ * pattern can then begin. Both lists are ascending. A wildcard stands for any text, even for several lines.
+ */
 function endsOf(pattern: string, lines: string[], starts: number[]): number[] {
-  const from = (first: number): number[] => Array.from({ length: lines.length + 1 - first }, (_, at) => first + at);
-  if (pattern === WILDCARD) return starts.slice(0, 1).flatMap(from);
-  const [first = "", ...pieces] = pattern.split(WILDCARD);
-  const last = pieces.pop();
-  if (last === undefined) return starts.flatMap((start) => (lines[start] === pattern ? start + 1 : []));
-  let row = starts.find((start) => lines[start]?.startsWith(first)) ?? lines.length;
-  let rest = lines[row]?.slice(first.length);
+  if (pattern === WILDCARD) return starts[0] === undefined ? [] : range(starts[0], lines.length);
+
+  const [prefix = "", ...pieces] = pattern.split(WILDCARD);
+  const suffix = pieces.pop();
+  if (suffix === undefined) return starts.filter((start) => lines[start] === pattern).map((start) => start + 1);
+
+  // The earliest match of each piece leaves the most text for the pieces after it.
+  let row = starts.find((start) => lines[start]?.startsWith(prefix)) ?? lines.length;
+  let rest = lines[row]?.slice(prefix.length);
   for (const piece of pieces) {
-    while (rest !== undefined && !rest.includes(piece)) rest = lines[++row];
+    while (rest !== undefined && !rest.includes(piece)) {
+      row++;
+      rest = lines[row];
+    }
     rest = rest?.slice(rest.indexOf(piece) + piece.length);
   }
-  return from(row).flatMap((end) => ((end === row ? rest : lines[end])?.endsWith(last) ? end + 1 : []));
+
+  const ends = [];
+  for (const end of range(row, lines.length)) {
+    const text = end === row ? rest : lines[end];
+    if (text?.endsWith(suffix)) ends.push(end + 1);
+  }
+  return ends;
 }
 
-/** The text may leave out any line of standard error. */
+/** Adds the indexes that can be reached from `starts` by skipping lines of standard error. */
+function withErrorsSkipped(starts: number[], printed: PrintedLine[]): number[] {
+  const reachable = new Set<number>();
+  for (const start of starts) {
+    for (let index = start; !reachable.has(index); index++) {
+      reachable.add(index);
+      if (!printed[index]?.isError) break;
+    }
+  }
+  return [...reachable];
+}
+
+/** Whether `expected` matches all that was printed. It may leave out any line of standard error. */
 export function matches(printed: PrintedLine[], expected: string): boolean {
   const shown = printed.filter(({ text }) => normalized(text) !== "");
   const lines = shown.map(({ text }) => normalized(text));
-  const afterErrors = (starts: number[]): number[] => {
-    const all = new Set<number>();
-    for (let start of starts) while (!all.has(start) && all.add(start) && shown[start]?.isError) start++;
-    return [...all];
-  };
-  const advance = (starts: number[], pattern: string): number[] => afterErrors(endsOf(pattern, lines, starts));
-  return patternsOf(expected)
-    .reduce(advance, afterErrors([0]))
-    .includes(lines.length);
+
+  let starts = withErrorsSkipped([0], shown);
+  for (const pattern of patternsOf(expected)) starts = withErrorsSkipped(endsOf(pattern, lines, starts), shown);
+  return starts.includes(lines.length);
 }
 
-/** Without those columns of its tables whose heading or label the text leaves out. */
+const areHeadings = (words: string[]): boolean => words.every((word) => HEADING.test(word));
+
+/** Returns the printed lines without those columns of their tables whose heading or label `expected` leaves out. */
 export function withQuotedColumns(printed: PrintedLine[], expected: string): PrintedLine[] {
   const quotedHeadings = patternsOf(expected)
     .map((line) => line.split(" "))
-    .filter((words) => words.length > 1 && words.every((word) => HEADING.test(word)));
+    .filter((words) => words.length > 1 && areHeadings(words));
   const isQuoted = (field: string): boolean => expected.includes(LABEL.exec(field)?.[0] ?? "");
+
+  /** The indexes of the columns to keep in the current table. */
   let columns: number[] | undefined;
   return printed.map(({ text, isError }) => {
     const fields = text.trim().split("\t");
-    if (fields.every((field) => LABEL.test(field)) && fields.filter(isQuoted).length > 1)
+    const hasLabels = fields.every((field) => LABEL.test(field));
+    if (hasLabels && fields.filter(isQuoted).length > 1)
       return { text: text.split("\t").filter(isQuoted).join("\t"), isError };
+
     const cells = text.match(/\S+\s*/g) ?? [];
     const words = cells.map((cell) => cell.trim());
-    // A blank line ends a table.
-    if (words.every((word) => HEADING.test(word)))
-      columns = quotedHeadings
-        .find((headings) => headings.every((word) => words.includes(word)))
-        ?.map((word) => words.indexOf(word));
+    // A line of headings begins a table. A blank line passes this test too, and so ends the table.
+    if (areHeadings(words)) {
+      const quoted = quotedHeadings.find((headings) => headings.every((heading) => words.includes(heading)));
+      columns = quoted?.map((heading) => words.indexOf(heading));
+    }
     if (!columns || isError) return { text, isError };
-    return {
-      text: cells
-        .filter((_, index) => columns?.includes(index))
-        .join("")
-        .trimEnd(),
-      isError,
-    };
+
+    const kept = cells.filter((_, index) => columns?.includes(index));
+    return { text: kept.join("").trimEnd(), isError };
   });
 }
 
 export const isExpected = (printed: PrintedLine[], expected: string): boolean =>
   matches(printed, expected) || matches(withQuotedColumns(printed, expected), expected);
 
-/** Whether the text is the output, and has the first line with this error in it. */
+/** Whether `expected` matches the output, and includes the first printed line that has this error. */
 export function showsError(printed: PrintedLine[], expected: string, error: string): boolean {
-  const index = printed.findIndex(({ text }) => text.includes(error));
-  const required = printed.map((line, at) => (at === index ? { ...line, isError: false } : line));
-  // An exception that a future keeps is printed, if at all, in the program's own words.
-  return isExpected(index < 0 ? printed.map(({ text }) => ({ text, isError: false })) : required, expected);
+  const errorIndex = printed.findIndex(({ text }) => text.includes(error));
+
+  // A line that does not count as standard error cannot be left out. If no line has the error, all are required:
+  // an exception that a future keeps is printed, if at all, in the program's own words.
+  const lines = printed.map((line, index) => {
+    const isRequired = errorIndex < 0 || index === errorIndex;
+    return isRequired ? { ...line, isError: false } : line;
+  });
+  return isExpected(lines, expected);
 }

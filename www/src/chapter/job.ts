@@ -15,8 +15,10 @@ export interface ChapterRun extends LiveRun {
   waitsFor?(job: Job): Waits;
 }
 
+/** The lines that have scrolled away, a note on any that were dropped, and then the lines that are still shown. */
 export function withScrollback({ lines, omitted }: ScrolledLines, shown: PrintedLine[]): PrintedLine[] {
-  return lines.concat(omitted > 0 ? { text: verdictMessages.en.omitted(omitted), isError: false } : [], shown);
+  if (omitted === 0) return lines.concat(shown);
+  return lines.concat({ text: verdictMessages.en.omitted(omitted), isError: false }, shown);
 }
 
 export abstract class Job {
@@ -25,6 +27,7 @@ export abstract class Job {
   stop: Stop | undefined;
   stall: Outcome["stall"];
   obstacle: Outcome["obstacle"];
+  /** When the block was started. */
   readonly beginUs: number;
   /** When its program or its latest command started. */
   startUs: number;
@@ -32,20 +35,23 @@ export abstract class Job {
   workS = 0;
   /** When it last printed, sent or received something. */
   progressUs: number;
-  /** Those of its consumers, also after they have ended. */
+  /** The groups of its consumers, also after those have ended. */
   readonly groups = new Set<string>();
   /** What it had done when a patient reader went on to the next block. */
   settled: { longestPauseS: number; isEndless: boolean; hasReceived: boolean } | undefined;
-  /** Of those after which it has resumed or ended by itself. */
+  /** The longest pause after which it has resumed or ended by itself. */
   #longestPauseS = 0;
+  /** What `read` has last returned, as one string. */
   #progress = "";
-  /** By its progress at the time. */
+  /** What it had printed at earlier moments, by its `#progress` at the time. */
   readonly #earlierOutputs = new Map<string, PrintedLine[]>();
 
   constructor(run: LiveRun, block: Runnable) {
     this.run = run;
     this.block = block;
-    this.beginUs = this.startUs = this.progressUs = run.nowUs;
+    this.beginUs = run.nowUs;
+    this.startUs = run.nowUs;
+    this.progressUs = run.nowUs;
   }
 
   protected abstract get hasEnded(): boolean;
@@ -64,7 +70,7 @@ export abstract class Job {
   /** Reads the engine's state, and returns values that change when it does any work. */
   protected abstract read(): unknown[];
 
-  /** Ctrl-C. A second one kills. */
+  /** Sends it Ctrl-C. A second call kills it. */
   abstract interrupt(stop: Stop): Promise<void>;
 
   get isRunning(): boolean {
@@ -82,7 +88,7 @@ export abstract class Job {
     return this.block.stops === true || (shown !== undefined && isExpected(this.printed, shown));
   }
 
-  /** Why it may not go on, unless a reader is watching it. */
+  /** The limit that it has exceeded. It is then stopped, unless a reader is watching it. */
   get exceededLimit(): Stop | undefined {
     return undefined;
   }
@@ -123,16 +129,17 @@ export abstract class Job {
     return [...this.#earlierOutputs.values(), this.printed];
   }
 
-  /** Its output is compared only once it has ended. */
+  /** What has happened to it. This includes its outputs only once it has ended. */
   get outcome(): Outcome {
     const { stop, stall, obstacle } = this;
     const outputs = this.block.expected && !this.isRunning ? this.#outputs : [];
     return { ...this.ownOutcome, stop, stall, obstacle, outputs };
   }
 
-  /** Call after each move of the run. */
+  /** Updates the job from the engine. Call this after each move of the run. */
   observe(): void {
     if (!this.run.isReadable) return;
+
     const progress = this.read().join();
     if (progress !== this.#progress) {
       this.#notePause();
@@ -140,6 +147,7 @@ export abstract class Job {
       this.progressUs = this.run.nowUs;
     }
     this.#progress = progress;
+
     if (this.isRunning) this.obstacle = this.run.problem;
   }
 

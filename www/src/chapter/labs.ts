@@ -20,22 +20,22 @@ function experimentOf(lab: Lab): string {
 /** Unlike `decodeURI`, this accepts a lone percent sign. */
 const decoded = (name: string): string => new URLSearchParams(`name=${name}`).get("name") ?? name;
 
-/** `name` is the id of a lab, or else its experiment or file. Without one, it means all. */
+/** Finds the labs whose id, or else whose experiment or file, is `name`. An empty name means all. Throws if none is. */
 export function labsNamed<L extends Lab>(labs: L[], name: string, text: ProseMessages): [L, ...L[]] {
-  const named = labs.filter(({ id }) => !name || id === name);
-  const [first, ...others] =
-    named.length > 0 ? named : labs.filter((lab) => [name, encodeURI(name)].includes(experimentOf(lab)));
+  let found = labs.filter(({ id }) => !name || id === name);
+  if (found.length === 0) found = labs.filter((lab) => [name, encodeURI(name)].includes(experimentOf(lab)));
+
+  const [first, ...others] = found;
   if (first) return [first, ...others];
-  throw new Error(
-    text.noLab(name, labs.map((lab) => lab.id || lab.experiment || decoded(experimentOf(lab))).filter(Boolean)),
-  );
+
+  const knownNames = labs.map((lab) => lab.id || lab.experiment || decoded(experimentOf(lab)));
+  throw new Error(text.noLab(name, knownNames.filter(Boolean)));
 }
 
-/** For a block that names none. Undefined if its plan decides its cluster. */
+/** The lab of a block that names none. Undefined if the block's plan decides its cluster. */
 export function defaultLab<L extends Lab>(labs: L[], { section }: Block): L | undefined {
-  return labs.find((lab) =>
-    section ? lab === section : lab.mode === "playground" && lab.getAttribute(NEW_CLUSTER) === null,
-  );
+  if (section) return labs.find((lab) => lab === section);
+  return labs.find((lab) => lab.mode === "playground" && lab.getAttribute(NEW_CLUSTER) === null);
 }
 
 export function blocksOn(lab: Tag | undefined, { blocks }: Chapter, labOf: (block: Block) => Tag | undefined): Block[] {

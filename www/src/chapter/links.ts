@@ -18,7 +18,7 @@ export interface LinkTarget {
 /** Removing an attribute sets null. Frameworks also set undefined and numbers. */
 type Attribute = (name: "knobs" | "step" | "view" | "highlight") => string | null | undefined;
 
-/** Undefined if it only brings a playground into view. */
+/** Reads the attributes of a link. Returns undefined if the link only brings a playground into view. */
 export function linkTarget(attribute: Attribute, lab: Lab, language: Language): LinkTarget | undefined {
   const text = labMessages[language];
   const written = attribute("knobs");
@@ -26,6 +26,7 @@ export function linkTarget(attribute: Attribute, lab: Lab, language: Language): 
   const step = parseStep(String(attribute("step") ?? ""), text);
   const names = (attribute("highlight") ?? "").split(/[,，、]/).flatMap((name) => name.trim() || []);
   const view = parseView(attribute("view") ?? "", text) ?? (names.length > 0 ? "cluster" : undefined);
+
   if (lab.mode !== "playground") return { knobs, step, view, names };
   if (knobs || step !== undefined || view) throw new Error(proseMessages[language].linkToPlayground);
   return undefined;

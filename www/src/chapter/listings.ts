@@ -12,6 +12,7 @@ const TYPE_NAME = /^[ \t]*(?:\w+ +){0,3}(?:class|interface|enum|record)\s+([\p{L
 
 /** The class that a fragment is put in. */
 const FRAGMENT = "Listing";
+const PROGRAM_NAME_LENGTH_MAX = 50;
 
 export interface Compiler {
   checkJava(sources: Source[], earlier: number): JavaCheck;
@@ -20,16 +21,23 @@ export interface Compiler {
 const className = (text: string): string | undefined => TYPE_NAME.exec(text)?.[1];
 const mainClass = (text: string): string | undefined => (/\bvoid\s+main\b/.test(text) ? className(text) : undefined);
 
-/** After its client, or its class if it has a `main`. It is unique in the chapter. `word` names any other. */
+/**
+ * Names a listing's program after its client, or after its class if it has a `main`, or else after `word`.
+ * The listing's number makes the name unique in the chapter.
+ */
 export function programName({ java }: Chapter, block: Block, word: string): string {
-  const listings = java.flatMap(({ fence, setup }) => (setup ? fence : []));
+  if (block.client) return block.client;
+
+  const listings = java.filter(({ setup }) => setup !== undefined).map(({ fence }) => fence);
   const names = listings.map(({ text }) => mainClass(text));
   const index = listings.indexOf(block);
-  const name = names[index]?.slice(0, 50);
-  return block.client || (name !== undefined && names.indexOf(name) === index ? name : `${name ?? word} ${index + 1}`);
+  const name = names[index]?.slice(0, PROGRAM_NAME_LENGTH_MAX);
+
+  const isFirstOfItsName = name !== undefined && names.indexOf(name) === index;
+  return isFirstOfItsName ? name : `${name ?? word} ${index + 1}`;
 }
 
-/** The nearest earlier block comes first among the others, since a text may revise a class. */
+/** Compiles a listing together with the chapter's other Java. `read` chooses the reader's text or the author's. */
 export function compileBlock(
   compiler: Compiler,
   { java }: Chapter,
@@ -44,6 +52,8 @@ export function compileBlock(
     const name = `${(isOwn ? mainClass(text) : className(text)) ?? FRAGMENT}.java`;
     return { name, text, setup: setup.map(read).join("\n"), arguments: isOwn ? args : [] };
   });
+
+  // The listing comes first, and then the nearest earlier block, since a text may revise a class.
   return compiler.checkJava([...sources.slice(0, index + 1).reverse(), ...sources.slice(index + 1)], index);
 }
 
@@ -51,10 +61,12 @@ export function compileBlock(
 export function clientListings(compiler: Compiler, chapter: Chapter, blocks: Block[], args?: string[]): Listing[] {
   const isFirst = (block: Block, index: number): boolean =>
     block.client !== "" && blocks.findIndex(({ client }) => client === block.client) === index;
+
   return blocks.filter(isFirst).map((block, index) => {
     const { client, language, shellSetup } = block;
     if (language !== "java" || shellSetup.length > 0)
       throw new LocalizedError((language) => proseMessages[language].clientNeedsJava(client));
+
     const check = compileBlock(compiler, chapter, block, index === 0 ? args : []);
     const [error] = check.errors;
     if (!error) return { client, files: check.sources, standalone: standaloneFiles(client, check) };

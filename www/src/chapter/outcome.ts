@@ -29,7 +29,7 @@ export type Stop =
   | { reason: "sends"; limit: number };
 
 export interface Outcome {
-  /** Of a listing. */
+  /** The result of compiling the block, if it is a listing. */
   check?: JavaCheck | undefined;
   commands?: CommandOutcome[];
   /** The commands that its plan has left out, and the placeholders that it has replaced with the cluster's address. */
@@ -38,7 +38,7 @@ export interface Outcome {
   /** Its producer has got sample lines. */
   hasSamples?: boolean;
   program?: ProgramOutcome | undefined;
-  /** Of its lab, when a scenario with the listing has ended. */
+  /** The checks of its lab, when a scenario with the listing has ended. */
   checks?: Checks | undefined;
   /** How many records its consumers have got, if it has any. */
   received?: number | undefined;

@@ -15,11 +15,11 @@ export class ProgramJob extends Job {
   /** How many entries of the journal precede its start. */
   readonly earlierActions: number;
   readonly awaitsReader = false;
-  /** Of its lab, at the scenario's end. Later blocks may continue the run. */
+  /** The checks of its lab, at the scenario's end. Later blocks may continue the run. */
   checks: Checks | undefined;
   #endUs = 0;
   #program: ProgramOutcome | undefined;
-  /** Those before Ctrl-C, which may come at any line of an endless loop. */
+  /** The program's problems before Ctrl-C, which may come at any line of an endless loop. */
   #problems: Message[] = [];
   #printed: PrintedLine[] | undefined;
   /** How many of the run's actions it has seen. */
@@ -63,20 +63,25 @@ export class ProgramJob extends Job {
   protected get ownOutcome(): Outcome {
     const { check, checks } = this;
     const program = this.#program && { ...this.#program, problems: this.#problems };
-    // It may still be in its first poll.
-    const waits = this.isRunning || this.stop !== undefined;
-    return { check, checks, program, received: this.consumer && (program?.received ?? (waits ? 0 : undefined)) };
+
+    // A consumer that has no count yet may still be in its first poll.
+    const wasWaiting = this.isRunning || this.stop !== undefined;
+    const received = program?.received ?? (wasWaiting ? 0 : undefined);
+    return { check, checks, program, received: this.consumer ? received : undefined };
   }
 
   protected read(): unknown[] {
     const { session } = this.run;
     const wasAlive = isAlive(this.#program);
-    const program = (this.#program = session.programOutcome(this.name));
+    const program = session.programOutcome(this.name);
+    this.#program = program;
+
     this.#followReader();
     if (wasAlive || isAlive(program)) this.#printed = undefined;
     if (!this.stop) this.#problems = program?.problems ?? [];
     program?.groups.forEach((group) => this.groups.add(group));
     if (this.isScenario) this.#readScenario();
+
     return [program?.state.kind, program?.sends, program?.sent, program?.received, program?.printedBytes];
   }
 
@@ -84,6 +89,7 @@ export class ProgramJob extends Job {
     const { session, nowUs } = this.run;
     if (nowUs < this.#endUs) this.checks = undefined;
     if (this.checks || !session.haveProgramsEnded()) return;
+
     this.checks = session.checks();
     this.#endUs = nowUs;
     this.rememberOutput();
@@ -94,17 +100,25 @@ export class ProgramJob extends Job {
     const { actionCount, journal } = this.run;
     if (actionCount === this.#actionCount) return;
     this.#actionCount = actionCount;
+
     const action = journal.at(-1)?.action;
-    if (action?.kind !== "client" || !`${action.name}/`.startsWith(`${this.name}/`)) return;
-    this.stop = action.command === "restart" ? undefined : (this.stop ?? { reason: "reader" });
+    if (action?.kind !== "client") return;
+    const isForThisProgram = action.name === this.name || action.name.startsWith(`${this.name}/`);
+    if (!isForThisProgram) return;
+
+    if (action.command === "restart") this.stop = undefined;
+    else this.stop ??= { reason: "reader" };
   }
 
-  /** What it only passes on does not count. */
   override get exceededLimit(): Stop | undefined {
+    if (this.stop) return undefined;
+
     const limit = this.check.maySendForEver && !this.isScenario ? ENDLESS_LOOP_SENDS_MAX : SENDS_MAX;
     const { sends = 0, sent = 0, received = 0 } = this.#program ?? {};
-    const isPast = (sends - received > limit || sends > SENDS_MAX) && (sent > 0 || sends > UNACKNOWLEDGED_SENDS_MAX);
-    return isPast && !this.stop ? { reason: "sends", limit } : undefined;
+    // Records that the program only passes on do not count.
+    const hasSentTooMany = sends - received > limit || sends > SENDS_MAX;
+    const awaitsFirstAcknowledgement = sent === 0 && sends <= UNACKNOWLEDGED_SENDS_MAX;
+    return hasSentTooMany && !awaitsFirstAcknowledgement ? { reason: "sends", limit } : undefined;
   }
 
   async interrupt(stop: Stop): Promise<void> {

@@ -20,7 +20,7 @@ import { planOf, type Assumed, type BlockPlan, type PlanHost } from "./plan/plan
 import { ProgramJob } from "./program-job.js";
 import { verdictOf } from "./verdict.js";
 
-/** Of commands that are not in the text. */
+/** Stands for the `<pre>` of the plan's commands, which are not in the text. */
 const NO_TAG: Tag = { localName: "pre", getAttribute: () => null };
 
 /** A lab as a block finds it. */
@@ -35,20 +35,20 @@ export type Opened =
 /** Where a chapter's labs come from: a page, or files. */
 export interface Host<L extends Lab> extends PlanHost {
   labOf(block: Block): L | undefined;
-  /** Without a lab, it has these brokers and no topics. */
+  /** Opens a block's cluster. Without a lab, the cluster has these brokers and no topics. */
   open(lab: L | undefined, brokers: number[]): Promise<Opened>;
   openScenario(lab: L, listings: Listing[], knobs: Record<string, string> | undefined): Promise<Opened>;
-  /** For a host whose clusters do not run in virtual time. */
+  /** Starts the run, in a host whose clusters do not run in virtual time. */
   startRun?(session: Session): Promise<LiveRun>;
 }
 
 /** The reader's choices for one Run. */
 export interface Choices {
-  /** For a listing that has been compiled, perhaps with arguments or a demonstration. */
+  /** The compiled listing, perhaps with arguments or a demonstration. Undefined for commands. */
   check?: JavaCheck;
   args?: string[];
   knobs?: Record<string, string> | undefined;
-  /** Time stops before it starts. It gets the cluster as its last Run has found it. */
+  /** Time stops before the block starts. The block gets the cluster as its last Run has found it. */
   isStepped?: boolean;
 }
 
@@ -78,12 +78,13 @@ export const outcomeOf = ({ job, outcome = {} }: Result): Outcome => job?.outcom
 
 export class Runner<L extends Lab> {
   readonly #host: Host<L>;
-  /** Each with its lab, or else its section. The latest comes last. */
+  /** The clusters, each with its lab or else its section. The latest comes last. */
   readonly #clusters = new Map<ChapterCluster, Tag | undefined>();
-  /** By the block's `<pre>`. */
+  /** The latest run of each block, by the block's `<pre>`. */
   readonly #runs = new Map<Tag, BlockRun>();
   /** The plan's commands that have run, each with its time. */
   readonly #prepared = new WeakMap<ChapterCluster, Map<string, number>>();
+  /** The end of the queue of starts. */
   #starting: Promise<unknown> = Promise.resolve();
 
   constructor(host: Host<L>) {
@@ -98,40 +99,49 @@ export class Runner<L extends Lab> {
     return this.#runs.get(pre);
   }
 
-  /** What the blocks of one cluster have in common. */
+  /** The lab or section that the blocks of one cluster have in common. */
   ownerOf(block: Block): Tag | undefined {
     return this.#host.labOf(block) ?? block.section;
   }
 
-  /** Resolves once it is running. Blocks start one at a time, in the order of the calls. */
+  /** Starts a block, and resolves once it is running. Blocks start one at a time, in the order of the calls. */
   start(chapter: Chapter, block: Block, language: Language, choices: Choices = {}): Promise<BlockRun> {
-    const started = this.#starting.then(async () => {
-      const { check, isStepped } = choices;
-      if (isStepped) await this.#rewindBefore(block);
-      const { cluster, plan, wasInOrder } = await this.#prepare(chapter, block, choices);
-      if (isStepped) cluster.run.pause();
-      const job = await (check
-        ? cluster.startProgram(block, programName(chapter, block, javaMessages[language].listing), check)
-        : cluster.startCommands(Object.assign(block, { plan })));
-      const run = { cluster, job, plan, wasInOrder };
-      this.#runs.set(block.tags[0], run);
-      return run;
-    });
+    const started = this.#starting.then(() => this.#startNow(chapter, block, language, choices));
     this.#starting = started.catch(() => undefined).then(() => this.#closeUnused());
     return started;
   }
 
+  async #startNow(chapter: Chapter, block: Block, language: Language, choices: Choices): Promise<BlockRun> {
+    const { check, isStepped } = choices;
+    if (isStepped) await this.#rewindBefore(block);
+    const { cluster, plan, wasInOrder } = await this.#prepare(chapter, block, choices);
+    if (isStepped) cluster.run.pause();
+
+    const job = check
+      ? await cluster.startProgram(block, programName(chapter, block, javaMessages[language].listing), check)
+      : await cluster.startCommands(Object.assign(block, { plan }));
+
+    const run = { cluster, job, plan, wasInOrder };
+    this.#runs.set(block.tags[0], run);
+    return run;
+  }
+
+  /** Takes a listing's cluster back to where the listing's last Run began, and forgets all that has run since. */
   async #rewindBefore({ tags: [pre], client }: Block): Promise<void> {
     const { cluster, job } = this.#runs.get(pre) ?? {};
+    if (!cluster || !(job instanceof ProgramJob) || cluster.run.isClosed) return;
     // A scenario and a copy of a lesson are new for each Run.
-    if (!cluster || !(job instanceof ProgramJob) || client || cluster.kind === "copy" || cluster.run.isClosed) return;
+    if (client || cluster.kind === "copy") return;
+
     const discarded = await cluster.rewindBefore(job);
     if (discarded.length === 0) return;
     for (const { block } of discarded.slice(1)) this.#runs.delete(block.tags[0]);
-    // Its own set-ups follow it in the history, and have run before it.
+
+    // The listing's own set-ups follow it in the history, but have run before it. So they stay.
     const [, ...since] = cluster.history.splice(cluster.history.lastIndexOf(pre));
-    const next = since.findIndex((tag) => discarded.some(({ block }) => block.tags[0] === tag));
-    cluster.history.push(...(next < 0 ? since : since.slice(0, next)));
+    const firstDiscarded = since.findIndex((tag) => discarded.some(({ block }) => block.tags[0] === tag));
+    cluster.history.push(...(firstDiscarded < 0 ? since : since.slice(0, firstDiscarded)));
+
     const done = this.#prepared.get(cluster);
     for (const [command, us] of done ?? []) if (us > job.beginUs) done?.delete(command);
   }
@@ -139,33 +149,38 @@ export class Runner<L extends Lab> {
   /** Runs blocks in order, without a reader and as fast as it can. Consumers are left running. */
   async runAll(chapter: Chapter, blocks: Block[], language: Language): Promise<Result[]> {
     const results: Result[] = [];
-    for (const block of blocks)
-      results.push(
-        await this.#runOne(chapter, block, language).catch((error) => ({
-          block,
-          outcome: { obstacle: textsOf(error) },
-        })),
-      );
+    for (const block of blocks) {
+      try {
+        results.push(await this.#runOne(chapter, block, language));
+      } catch (error) {
+        results.push({ block, outcome: { obstacle: textsOf(error) } });
+      }
+    }
     return results;
   }
 
   async #runOne(chapter: Chapter, block: Block, language: Language): Promise<Result> {
-    const ofCluster = planOf(this.#host, chapter, block);
-    const unsupported = textOf(block) === block.text ? await ofCluster.limitOf(block) : undefined;
+    const clusterPlan = planOf(this.#host, chapter, block);
+    const isEdited = textOf(block) !== block.text;
+    const unsupported = isEdited ? undefined : await clusterPlan.limitOf(block);
     if (unsupported) return { block, outcome: { unsupported } };
+
     const check = block.language === "java" ? compileBlock(await this.#host.loadCompiler(), chapter, block) : undefined;
     if (check && (check.errors.length > 0 || !check.canRun)) {
-      // Its lab and its set-up must still be right.
+      // The listing does not start, but its lab and its set-up must still be right.
       if (!block.client || check.errors.length === 0) await this.#prepare(chapter, block, {});
       return { block, outcome: { check } };
     }
+
     const { cluster, job, plan } = await this.start(chapter, block, language, check && { check });
-    const beside = cluster.running.flatMap((other) => (other === job ? [] : other.block));
+    const beside = cluster.running.filter((other) => other !== job).map((other) => other.block);
     await cluster.settle(job);
-    const isBare = !ofCluster.isPrepared && !this.#host.labOf(block);
-    const isFirst = [...this.#runs.values()].every((run) => run.cluster !== cluster || run.job === job);
-    const prepared = isFirst ? plan : { own: plan.own };
-    return { block, job, beside, prepared, unprepared: isBare ? await ofCluster.assumedBy(block) : undefined };
+
+    const isFirstOnCluster = [...this.#runs.values()].every((run) => run.cluster !== cluster || run.job === job);
+    const prepared = isFirstOnCluster ? plan : { own: plan.own };
+    const isUnprepared = !clusterPlan.isPrepared && !this.#host.labOf(block);
+    const unprepared = isUnprepared ? await clusterPlan.assumedBy(block) : undefined;
+    return { block, job, beside, prepared, unprepared };
   }
 
   /** Ends the blocks that still run, as a reader who has come to the chapter's end. */
@@ -177,26 +192,23 @@ export class Runner<L extends Lab> {
     }
   }
 
-  /** The blocks before it on its cluster, from the last start of a scenario. */
+  /** The blocks before this one on its cluster, from the last one that starts a scenario. */
   earlier(chapter: Chapter, block: Block): Block[] {
     const all = this.#blocksBeside(chapter, block);
     const before = all.slice(0, all.indexOf(block));
-    return before.slice(
-      Math.max(
-        0,
-        before.findLastIndex(({ client }) => client),
-      ),
-    );
+    const scenarioStart = before.findLastIndex(({ client }) => client !== "");
+    return scenarioStart < 0 ? before : before.slice(scenarioStart);
   }
 
   #blocksBeside(chapter: Chapter, block: Block): Block[] {
     return blocksOn(this.ownerOf(block), chapter, (other) => this.ownerOf(other));
   }
 
-  /** Forgets these clusters and the runs of their blocks. A playground on the screen stays as it is. */
+  /** Forgets the clusters that `isMeant` selects, and the runs of their blocks. A playground on the screen stays open. */
   discard(isMeant: (cluster: ChapterCluster, owner: Tag | undefined) => boolean = () => true): void {
     for (const [cluster, owner] of this.#clusters) {
       if (!isMeant(cluster, owner)) continue;
+
       this.#clusters.delete(cluster);
       for (const [pre, run] of this.#runs) if (run.cluster === cluster) this.#runs.delete(pre);
       if (cluster.kind !== "shown") cluster.run.close();
@@ -208,32 +220,43 @@ export class Runner<L extends Lab> {
     this.discard((cluster) => !used.has(cluster) && (cluster.kind === "copy" || cluster.kind === "scenario"));
   }
 
+  /** Opens a block's cluster, and runs the plan's commands and the hidden set-ups that must precede the block. */
   async #prepare(chapter: Chapter, block: Block, choices: Choices): Promise<Omit<BlockRun, "job">> {
-    const ofCluster = planOf(this.#host, chapter, block);
-    const plan = await ofCluster.of(block);
+    const clusterPlan = planOf(this.#host, chapter, block);
+    const plan = await clusterPlan.of(block);
     const cluster = await this.#clusterFor(chapter, block, plan.brokers, choices);
     await cluster.returnToPresent();
     await this.#runSteps(cluster, plan);
+
     const earlier = this.earlier(chapter, block);
     // A scenario and a copy of a lesson are new for each Run.
     const isAlone = block.client !== "" || (cluster.kind === "copy" && !earlier[0]?.client);
     const due = isAlone ? [block] : [...earlier, block];
-    const { history } = cluster;
+
     // Another try at the block that has just failed keeps the order.
-    const previous = history.at(-1) === block.tags[0] ? this.#runs.get(block.tags[0]) : undefined;
-    if (!previous || verdictOf({}, previous.job.outcome, "en").problems.length === 0) history.push(block.tags[0]);
+    const { history } = cluster;
+    if (!this.#hasJustFailed(cluster, block)) history.push(block.tags[0]);
     const started = history.filter((pre) => chapter.blocks.some(({ tags }) => tags[0] === pre));
-    for (const setup of due.flatMap(({ shellSetup }) => shellSetup))
+
+    for (const setup of due.flatMap(({ shellSetup }) => shellSetup)) {
       if (!history.includes(setup.tags[0])) await runSetup(cluster, setup);
-    const hasStarted = ({ tags }: Block): boolean => started.includes(tags[0]);
-    let wasInOrder = started.every((pre, index) => pre === due.filter(hasStarted)[index]?.tags[0]);
-    for (const one of due) wasInOrder &&= hasStarted(one) || !(await ofCluster.starts(one));
+    }
+
+    const wasInOrder = await isInOrder(started, due, (other) => clusterPlan.starts(other));
     return { cluster, plan, wasInOrder };
   }
 
+  #hasJustFailed(cluster: ChapterCluster, { tags: [pre] }: Block): boolean {
+    const previous = this.#runs.get(pre);
+    if (!previous || cluster.history.at(-1) !== pre) return false;
+    return verdictOf({}, previous.job.outcome, "en").problems.length > 0;
+  }
+
+  /** Runs those commands of the plan that are still due on this cluster. */
   async #runSteps(cluster: ChapterCluster, assumed: Assumed): Promise<void> {
     const done = this.#prepared.get(cluster) ?? new Map<string, number>();
     this.#prepared.set(cluster, done);
+
     const due = commandsOf(assumed, done);
     if (due.length > 0) await runSetup(cluster, { text: due.join("\n"), language: "sh", tags: [NO_TAG] });
     for (const command of due) done.set(command, cluster.run.nowUs);
@@ -248,21 +271,28 @@ export class Runner<L extends Lab> {
     const host = this.#host;
     const lab = host.labOf(block);
     const owner = lab ?? block.section;
-    let opened: Opened;
+
     if (block.client) {
       if (!lab) throw new LocalizedError((language) => proseMessages[language].clientNeedsLab(block.client));
+
       const blocks = [block, ...this.#blocksBeside(chapter, block)];
-      opened = await host.openScenario(lab, clientListings(await host.loadCompiler(), chapter, blocks, args), knobs);
-    } else {
-      const isCurrent = ({ kind, run }: ChapterCluster): boolean => kind !== "copy" && !run.isClosed;
-      const current = this.clusters.findLast((cluster) => this.#clusters.get(cluster) === owner && isCurrent(cluster));
-      if (current) return current;
-      opened = await host.open(lab, brokers);
+      const listings = clientListings(await host.loadCompiler(), chapter, blocks, args);
+      return this.#addCluster(await host.openScenario(lab, listings, knobs), owner);
     }
+
+    const isReusable = ({ kind, run }: ChapterCluster): boolean => kind !== "copy" && !run.isClosed;
+    const current = this.clusters.findLast((cluster) => this.#clusters.get(cluster) === owner && isReusable(cluster));
+    return current ?? this.#addCluster(await host.open(lab, brokers), owner);
+  }
+
+  async #addCluster(opened: Opened, owner: Tag | undefined): Promise<ChapterCluster> {
     const run =
-      opened.kind === "shown" ? opened.run : ((await host.startRun?.(opened.session)) ?? new LiveRun(opened.session));
+      opened.kind === "shown"
+        ? opened.run
+        : ((await this.#host.startRun?.(opened.session)) ?? new LiveRun(opened.session));
     const cluster = new ChapterCluster(run, opened.kind);
     this.#clusters.set(cluster, owner);
+
     await goToStart(cluster.run, opened).catch((error: unknown) => {
       this.discard((other) => other === cluster);
       throw error;
@@ -271,6 +301,17 @@ export class Runner<L extends Lab> {
   }
 }
 
+/** Whether the `started` blocks are just the `due` ones, in their order. A block that starts nothing may be missing. */
+async function isInOrder(started: Tag[], due: Block[], starts: (block: Block) => Promise<boolean>): Promise<boolean> {
+  const hasStarted = ({ tags }: Block): boolean => started.includes(tags[0]);
+  const expectedOrder = due.filter(hasStarted);
+  if (started.some((pre, index) => pre !== expectedOrder[index]?.tags[0])) return false;
+
+  for (const block of due) if (!hasStarted(block) && (await starts(block))) return false;
+  return true;
+}
+
+/** Moves a new run to the moment at which its first block starts. */
 async function goToStart(run: LiveRun, opened: Opened): Promise<void> {
   if (opened.kind === "scenario") await run.seek(0);
   else if (opened.kind === "copy") {
@@ -284,22 +325,25 @@ async function goToStart(run: LiveRun, opened: Opened): Promise<void> {
   }
 }
 
-/** And a second further, in which their last records arrive. */
+/** Runs a lab's programs to their end, and then for another second, in which their last records arrive. */
 async function runPrograms(run: LiveRun): Promise<void> {
-  for (let second = 1, hasEnded = false; !hasEnded && second <= SCENARIO_S; second++) {
-    hasEnded = run.controls.programsEnded || run.problem !== undefined;
+  for (let second = 1; second <= SCENARIO_S; second++) {
+    const hadEnded = run.controls.programsEnded || run.problem !== undefined;
     await run.seek(second * 1e6);
+    if (hadEnded) return;
   }
 }
 
-/** Rejects if it fails. No reader copies it, so it may rely on the console's repairs. */
+/** Runs a set-up to its end, and rejects if it fails. No reader copies it, so it may rely on the console's repairs. */
 async function runSetup(cluster: ChapterCluster, setup: Fence): Promise<void> {
   const job = await cluster.startCommands(setup);
   await cluster.settle(job);
   await cluster.finish(job);
+
   const problems = (language: Language): string[] =>
     verdictOf({}, job.outcome, language).problems.map(({ text }) => text);
   if (problems("en").length > 0)
     throw new LocalizedError((language) => [proseMessages[language].setupFailed, ...problems(language)].join("\n"));
+
   cluster.history.push(setup.tags[0]);
 }

@@ -16,22 +16,23 @@ const QUOTED_LINES_MAX = 4;
 /** The queue knows only this job's terminal. */
 const OWN = 0;
 
-const printedOf = (lines: TerminalLine[]): PrintedLine[] =>
-  lines.flatMap(({ kind, text, isEcho }) =>
-    (kind === "stdout" && !isEcho) || kind === "stderr" ? { text, isError: kind === "stderr" } : [],
-  );
+/** What the commands have printed, without the echo of the reader's input and the console's own lines. */
+function printedOf(lines: TerminalLine[]): PrintedLine[] {
+  const printed = lines.filter(({ kind, isEcho }) => kind === "stderr" || (kind === "stdout" && !isEcho));
+  return printed.map(({ kind, text }) => ({ text, isError: kind === "stderr" }));
+}
 
 export class ShellJob extends Job {
   readonly terminal: number;
-  /** What its producer is offered, until it has had any line. */
+  /** The sample lines that its producer is offered. Empty once the producer has had any line. */
   samples: string[];
   protected hasEnded = false;
   readonly #beforeLine: (line: string) => Promise<void>;
-  /** Undefined if the reader has edited the block. */
+  /** The commands as the plan has completed them. Undefined if the reader has edited the block. */
   readonly #planned: Commands | undefined;
   readonly #queue = new LineQueue();
   readonly #commands: CommandOutcome[] = [];
-  /** Of each command that has been entered. */
+  /** The place in the block, and the text, of each command that has been entered. */
   readonly #lines: Pick<CommandOutcome, "line" | "text" | "isForKafka" | "records">[] = [];
   /** How much of the block's text has been entered. */
   #entered = 0;
@@ -57,7 +58,7 @@ export class ShellJob extends Job {
     this.#queue.add(OWN, this.#view, this.#planned?.lines ?? textOf(block), "block");
   }
 
-  /** It keeps its lines when the terminal goes to another block. */
+  /** The terminal's content. The job keeps these lines when the terminal goes to another block. */
   get view(): TerminalView {
     if (this.#isViewStale && this.run.isReadable) {
       this.#view = this.run.session.terminal(this.terminal);
@@ -77,8 +78,11 @@ export class ShellJob extends Job {
 
   /** The console's corrections, each with the records of the command that it replaces. */
   get corrections(): Map<string, string> {
-    const corrected = this.#commands.filter(({ correction }) => correction);
-    return new Map(corrected.map(({ correction = "", records }) => [correction, [correction, ...records].join("\n")]));
+    const corrections = new Map<string, string>();
+    for (const { correction, records } of this.#commands) {
+      if (correction) corrections.set(correction, [correction, ...records].join("\n"));
+    }
+    return corrections;
   }
 
   get #current(): CommandOutcome | undefined {
@@ -108,9 +112,9 @@ export class ShellJob extends Job {
   /** A transcript ends with Ctrl-C too if its records come from a later block, so the consumer first waits for those. */
   override get stopsBeforeNext(): boolean {
     const consumer = this.#current?.consumer;
-    const showsKey = this.hasReceived && this.#queue.of(OWN).some(endsInput) && !this.lacksOutput;
-    const showsEnd = patternsOf(this.block.expected?.text ?? "").includes(consumer?.closingLine ?? "");
-    return super.stopsBeforeNext || (this.consumer === "endless" && (showsKey || showsEnd));
+    const showsCtrlC = this.hasReceived && this.#queue.of(OWN).some(endsInput) && !this.lacksOutput;
+    const showsClosingLine = patternsOf(this.block.expected?.text ?? "").includes(consumer?.closingLine ?? "");
+    return super.stopsBeforeNext || (this.consumer === "endless" && (showsCtrlC || showsClosingLine));
   }
 
   protected get ownOutcome(): Outcome {
@@ -133,12 +137,13 @@ export class ShellJob extends Job {
     return [this.#entered, this.#current?.sent, this.#current?.received];
   }
 
+  /** The hints and the last lines of the terminal's latest command. */
   #remarks(lines: TerminalLine[]): Pick<CommandOutcome, "hints" | "lastLines"> {
-    const own = lines.slice(lines.findLastIndex(({ kind }) => kind === "command") + 1);
-    const printed = printedOf(own).filter(({ text }) => text.trim() !== "");
+    const sinceCommand = lines.slice(lines.findLastIndex(({ kind }) => kind === "command") + 1);
+    const printed = printedOf(sinceCommand).filter(({ text }) => text.trim() !== "");
     const errors = printed.filter(({ isError }) => isError);
     return {
-      hints: own.flatMap(({ kind, message }) => (kind === "hint" && message) || []),
+      hints: sinceCommand.filter(({ kind }) => kind === "hint").flatMap(({ message }) => message ?? []),
       lastLines: (errors.length > 0 ? errors : printed).slice(-QUOTED_LINES_MAX).map(({ text }) => text),
     };
   }
@@ -150,36 +155,59 @@ export class ShellJob extends Job {
       if (isDue) await this.interrupt({ reason: "nextCommand" });
       return isDue;
     }
+
     const { view } = this;
     const action = this.#queue.next([view]);
-    if (action?.kind === "console") await this.#enter(action.line, view.state);
-    else if (action && view.state === "producing" && this.#current?.records.every(endsInput)) await this.endInput();
-    else if (action) await this.#signal("end-of-input");
-    else if (view.state === "continuing") await this.endInput();
-    else if (view.running || view.editing) return false;
-    else {
-      this.#readPrinted();
-      this.hasEnded = true;
+    if (action?.kind === "console") {
+      await this.#enter(action.line, view.state);
+      return true;
     }
+    if (action) {
+      // The queue ends a command's input. A producer that has had no records gets the sample lines first.
+      const lacksRecords = view.state === "producing" && this.#current?.records.every(endsInput);
+      if (lacksRecords) await this.endInput();
+      else await this.#signal("end-of-input");
+      return true;
+    }
+
+    // The queue has nothing for the terminal.
+    if (view.state === "continuing") {
+      await this.endInput();
+      return true;
+    }
+    if (view.running || view.editing) return false;
+
+    this.#readPrinted();
+    this.hasEnded = true;
     return true;
   }
 
-  async #enter(line: string, state: TerminalView["state"]): Promise<void> {
+  /** Finds a line in the block's text, after those that have been entered. Returns its number, from 1. */
+  #advanceTo(line: string): number {
     const text = textOf(this.block);
     const written = this.#planned?.lines.find((planned) => planned.line === line)?.written ?? line;
-    const found = text.indexOf(written, this.#entered);
-    const number = text.slice(0, Math.max(found, this.#entered)).split("\n").length;
-    if (found >= 0) this.#entered = found + written.length;
+    const offset = text.indexOf(written, this.#entered);
+    const lineNumber = text.slice(0, Math.max(offset, this.#entered)).split("\n").length;
+
+    if (offset >= 0) this.#entered = offset + written.length;
+    return lineNumber;
+  }
+
+  async #enter(line: string, state: TerminalView["state"]): Promise<void> {
+    const lineNumber = this.#advanceTo(line);
     if (state !== "producing") await this.#beforeLine(line);
+
     // From here on, the terminal's outcome is that of the new line.
     if (state === "ready")
       this.#lines.push({
-        line: number,
+        line: lineNumber,
         text: line,
         isForKafka: callsKafka(line),
         records: this.#queue.records(OWN),
       });
-    this.startUs = this.progressUs = this.run.nowUs;
+
+    this.startUs = this.run.nowUs;
+    this.progressUs = this.run.nowUs;
     this.workS = 0;
     this.#isInterrupted = false;
     await this.run.apply({ kind: "console", terminal: this.terminal, line });
@@ -189,7 +217,7 @@ export class ShellJob extends Job {
     return this.run.apply({ kind: "signal", terminal: this.terminal, signal });
   }
 
-  /** The reader's line for a producer, or the one that closes the editor. */
+  /** Queues the reader's line for a producer, or the line that closes the editor. */
   type(line: string): void {
     this.samples = [];
     this.#queue.add(OWN, this.view, line, "urgent");
@@ -202,12 +230,13 @@ export class ShellJob extends Job {
     await this.run.apply({ kind: "console", terminal: this.terminal, line });
   }
 
-  /** Nobody will type anything more. */
+  /** Ends the input of a command that waits for it, since nobody will type anything more. */
   async endInput(): Promise<void> {
     if (this.view.state === "producing") {
       if (this.samples.length > 0) await this.sendSamples();
       return this.#signal("end-of-input");
     }
+
     this.stall = "needsInput";
     await this.interrupt({ reason: "end" });
   }
@@ -215,10 +244,12 @@ export class ShellJob extends Job {
   async interrupt(stop: Stop): Promise<void> {
     if (stop.reason === "nextCommand") this.#queue.skipToCommand(OWN);
     else this.#queue.take(OWN);
+
     // Unlike a consumer that runs until Ctrl-C, this one has not done what its command says.
     if (this.consumer === "finite" && (stop.reason === "room" || stop.reason === "group")) this.stall = "starved";
     this.stop = stop;
     this.#isInterrupted = true;
+
     // Ctrl-D lets a producer send the lines that it still has.
     await this.#signal(this.view.state === "producing" && stop.reason !== "reader" ? "end-of-input" : "interrupt");
   }

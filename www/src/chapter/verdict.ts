@@ -11,6 +11,7 @@ import { isExpected, showsError } from "./expected-output.js";
 import { SCENARIO_S, STUCK_S } from "./limits.js";
 import type { CommandOutcome, Outcome, Stop } from "./outcome.js";
 import { ADDRESS } from "./plan/cluster-file.js";
+import type { LeftOut } from "./plan/commands.js";
 
 const CTRL_C_STATUS = 130;
 const LEFT_OUT_SHOWN = 3;
@@ -19,7 +20,7 @@ const POSIX_SHELLS = ["sh", "bash", "zsh", "shell"];
 
 export interface Problem {
   text: string;
-  /** In the block, from 1. */
+  /** The line in the block, from 1. */
   line?: number | undefined;
 }
 
@@ -41,19 +42,27 @@ export interface Verdict {
   notes: string[];
 }
 
+/** What the markup says about a block. */
 type Marked = Partial<Pick<Block, "language" | "mustFail" | "isOptional">> & {
   expected?: { text: string } | undefined;
 };
 
-/** Undefined if that needs no explanation. */
+/** Why a block has been stopped. Undefined if that needs no explanation. */
 export function stopText(stop: Stop | undefined, language: Language): string | undefined {
+  if (stop === undefined) return undefined;
+
   const text = verdictMessages[language].stopped;
-  if (stop === undefined || stop.reason === "reader" || stop.reason === "end") return undefined;
-  return stop.reason === "group"
-    ? text.group(stop.group)
-    : stop.reason === "sends"
-      ? text.sends(stop.limit)
-      : text[stop.reason];
+  switch (stop.reason) {
+    case "reader":
+    case "end":
+      return undefined;
+    case "group":
+      return text.group(stop.group);
+    case "sends":
+      return text.sends(stop.limit);
+    default:
+      return text[stop.reason];
+  }
 }
 
 /** Why a lab's run is not as its file says. */
@@ -67,9 +76,12 @@ export function labProblems({ facts, failures }: Checks, language: Language): st
   ];
 }
 
-/** Undefined in its set-up, which follows its own lines, and in another listing. */
+/** The line of a location in the listing itself. Undefined in its set-up, which follows its lines, and in other files. */
 function ownLine(at: Location | undefined, sources: Source[] = []): number | undefined {
-  return at?.source === 0 && at.line <= (sources[0]?.text.split("\n").length ?? 0) ? at.line : undefined;
+  if (at?.source !== 0) return undefined;
+
+  const lineCount = sources[0]?.text.split("\n").length ?? 0;
+  return at.line <= lineCount ? at.line : undefined;
 }
 
 function compileProblems({ errors, sources }: JavaCheck, language: Language): Problem[] {
@@ -83,6 +95,7 @@ function compileProblems({ errors, sources }: JavaCheck, language: Language): Pr
 export const quoting = (sentence: string, ...lines: string[]): string =>
   [sentence, ...lines].join("\n").replaceAll("\n", "\n  ");
 
+/** Whether the marked output shows an error, which is then no failure. */
 type IsShown = (error: string) => boolean;
 
 function commandProblems(command: CommandOutcome, isShown: IsShown, language: Language): Problem[] {
@@ -90,14 +103,21 @@ function commandProblems(command: CommandOutcome, isShown: IsShown, language: La
   const { line, lastLines, hints, correction } = command;
   const failure = command.failures.find(({ error }) => error === undefined || !isShown(error));
   if (!failure) return [];
-  const parts = [
+
+  const summary =
     failure.error === undefined
       ? quoting(text.commandFailed(failure.status), `$ ${failure.command}`, ...lastLines)
-      : quoting(text.unexpectedError, `$ ${failure.command}`, failure.error),
-    ...hints.map((hint) => hint[language]),
-    ...(correction ? [quoting(text.correction, correction)] : []),
-  ];
+      : quoting(text.unexpectedError, `$ ${failure.command}`, failure.error);
+  const parts = [summary, ...hints.map((hint) => hint[language])];
+  if (correction) parts.push(quoting(text.correction, correction));
   return [{ line, text: parts.join("\n") }];
+}
+
+/** Whether the console's repair of a command points to no mistake of the author. */
+function isHarmless(repair: CommandOutcome["repairs"][number], block: Marked): boolean {
+  if (repair === "windowsContinuation" || repair === "braces") return !POSIX_SHELLS.includes(block.language ?? "");
+  // The plan has left out each command that needs its placeholder's value. This one is a container's name or the like.
+  return repair === "placeholder" && block.isOptional === true;
 }
 
 function repairProblems(
@@ -105,13 +125,10 @@ function repairProblems(
   block: Marked,
   language: Language,
 ): RepairProblem[] {
-  const text = verdictMessages[language];
-  const isMeant = (kind: (typeof repairs)[number]): boolean =>
-    ((kind === "windowsContinuation" || kind === "braces") && !POSIX_SHELLS.includes(block.language ?? "")) ||
-    // The plan has left out each command that needs its value. This one is a container's name or the like.
-    (kind === "placeholder" && block.isOptional === true);
-  const counted = repairs.filter((kind) => !isMeant(kind));
+  const counted = repairs.filter((repair) => !isHarmless(repair, block));
   if (counted.length === 0) return [];
+
+  const text = verdictMessages[language];
   const sentence = text.notInBash(counted.map((kind) => text.repairs[kind]));
   return [{ line, repaired, text: repaired ? `${sentence} ${text.write}` : sentence }];
 }
@@ -119,16 +136,23 @@ function repairProblems(
 /** If its lab has facts, they decide whether a listing's failed sends and exceptions are its failure. */
 function programProblems({ check, program, checks, stop }: Outcome, isShown: IsShown, language: Language): Problem[] {
   const ofLab = checks ? labProblems(checks, language) : [];
-  if (!program || ofLab.length > 0 || checks?.facts.some(({ holds }) => holds)) return ofLab.map((text) => ({ text }));
+  if (ofLab.length > 0) return ofLab.map((text) => ({ text }));
+  if (!program || checks?.facts.some(({ holds }) => holds)) return [];
+
   const { state } = program;
-  const problems: Problem[] = program.problems.map((problem) => ({ text: problem[language] }));
-  if (state.kind === "stopped")
-    problems.unshift({ text: state.why[language], line: ownLine(state.at, check?.sources) });
+  const problems: Problem[] = [];
+  if (state.kind === "stopped") problems.push({ text: state.why[language], line: ownLine(state.at, check?.sources) });
   // A lab reports the exits that its file does not ask for.
-  if (state.kind === "exited" && !checks && state.code !== 0 && !(stop && state.code === CTRL_C_STATUS))
-    problems.unshift({ text: quoting(javaMessages[language].exited(state.code), ...program.exceptions.slice(-1)) });
-  const exception = problems.length === 0 ? program.exceptions.find((error) => !isShown(error)) : undefined;
-  return exception ? [{ text: quoting(verdictMessages[language].unexpectedError, exception) }] : problems;
+  if (state.kind === "exited" && !checks) {
+    const isNormal = state.code === 0 || (stop !== undefined && state.code === CTRL_C_STATUS);
+    if (!isNormal)
+      problems.push({ text: quoting(javaMessages[language].exited(state.code), ...program.exceptions.slice(-1)) });
+  }
+  problems.push(...program.problems.map((problem) => ({ text: problem[language] })));
+  if (problems.length > 0) return problems;
+
+  const exception = program.exceptions.find((error) => !isShown(error));
+  return exception ? [{ text: quoting(verdictMessages[language].unexpectedError, exception) }] : [];
 }
 
 function runProblems({ expected, mustFail }: Marked, outcome: Outcome, language: Language): Problem[] {
@@ -136,13 +160,17 @@ function runProblems({ expected, mustFail }: Marked, outcome: Outcome, language:
   const text = verdictMessages[language];
   const isShown: IsShown = (error) =>
     expected !== undefined && !mustFail && showsError(outputs.at(-1) ?? [], expected.text, error);
-  const stalls = { ...text, stuck: text.stuck(STUCK_S), labStuck: text.labStuck(SCENARIO_S) };
-  return [
+
+  const problems: Problem[] = [
     ...(check?.mistakes ?? []).map((mistake) => ({ text: mistake[language] })),
     ...commands.flatMap((command) => commandProblems(command, isShown, language)),
     ...programProblems(outcome, isShown, language),
-    ...(stall ? [{ text: stalls[stall], line: commands.at(-1)?.line }] : []),
   ];
+  if (stall) {
+    const stalls = { ...text, stuck: text.stuck(STUCK_S), labStuck: text.labStuck(SCENARIO_S) };
+    problems.push({ text: stalls[stall], line: commands.at(-1)?.line });
+  }
+  return problems;
 }
 
 function caveatsOf({ check, commands = [], received, stop, leftOut = [] }: Outcome): Caveat[] {
@@ -158,34 +186,49 @@ function caveatsOf({ check, commands = [], received, stop, leftOut = [] }: Outco
 /** How the commands that have run differ from those in the text. */
 export function changesOf({ leftOut = [], addresses = [] }: Outcome, language: Language): string[] {
   const text = planMessages[language];
-  const more = leftOut.length - LEFT_OUT_SHOWN;
-  return [
-    ...[...new Set(addresses)].map((address) => text.address(address, ADDRESS)),
-    ...leftOut.slice(0, LEFT_OUT_SHOWN).map(({ command, why }) => text.leftOut(command, why[language])),
-    ...(more > 0 ? [text.moreLeftOut(more)] : []),
-  ];
+  const changes = [...new Set(addresses)].map((address) => text.address(address, ADDRESS));
+  for (const { command, why } of leftOut.slice(0, LEFT_OUT_SHOWN)) changes.push(text.leftOut(command, why[language]));
+  if (leftOut.length > LEFT_OUT_SHOWN) changes.push(text.moreLeftOut(leftOut.length - LEFT_OUT_SHOWN));
+  return changes;
+}
+
+/** The compiler's notes, the settings that Kafka does not know, and the names for which steplog has supplied samples. */
+function compileNotes(check: JavaCheck, language: Language): string[] {
+  const notes = check.notes.map((note) => note[language]);
+  for (const setting of check.settings) {
+    if (!setting.isKnown) notes.push(`${setting.key}: ${setting.default[language]}`);
+  }
+
+  const samples = check.supplied.filter(({ isFromEarlier }) => !isFromEarlier).map(({ name }) => name);
+  if (samples.length > 0) notes.push(verdictMessages[language].supplied(samples));
+  return notes;
+}
+
+/** Whether a lab's run has had no failure, but none of its structural facts could be judged. */
+function isUnjudged({ facts, failures }: Checks): boolean {
+  const structural = facts.filter(({ kind }) => kind === "structural");
+  return failures.length === 0 && structural.length > 0 && structural.every(({ holds }) => holds === undefined);
 }
 
 function notesOf(outcome: Outcome, caveats: Caveat[], language: Language): string[] {
   const { check, commands = [], program, checks, stop, hasSamples } = outcome;
   const text = verdictMessages[language];
-  const samples = check?.supplied.flatMap(({ name, isFromEarlier }) => (isFromEarlier ? [] : name)) ?? [];
-  const unknownKeys = check?.settings.filter(({ isKnown }) => !isKnown) ?? [];
-  const hints = commands.flatMap(({ failures, hints }) => (failures.length > 0 ? [] : hints));
-  const facts = checks?.failures.length === 0 ? checks.facts.filter(({ kind }) => kind === "structural") : [];
-  const notes = [
-    ...changesOf(outcome, language),
-    hasSamples && planMessages[language].sentSamples,
-    ...(check?.notes ?? []).map((note) => note[language]),
-    ...unknownKeys.map((setting) => `${setting.key}: ${setting.default[language]}`),
-    samples.length > 0 && text.supplied(samples),
-    caveats.includes("onlyCompiled") && text.onlyCompiled,
-    caveats.includes("noData") && text.receivedNothing,
-    stopText(stop, language),
-    ...[...hints, ...(program?.notices ?? [])].map((note) => note[language]),
-    facts.length > 0 && facts.every(({ holds }) => holds === undefined) && text.notJudged,
-  ];
-  return [...new Set(notes.flatMap((note) => note || []))];
+
+  const notes = changesOf(outcome, language);
+  if (hasSamples) notes.push(planMessages[language].sentSamples);
+  if (check) notes.push(...compileNotes(check, language));
+  if (caveats.includes("onlyCompiled")) notes.push(text.onlyCompiled);
+  if (caveats.includes("noData")) notes.push(text.receivedNothing);
+
+  const whyStopped = stopText(stop, language);
+  if (whyStopped) notes.push(whyStopped);
+
+  // The hints of a command that has failed are part of its problem.
+  const hints = commands.filter(({ failures }) => failures.length === 0).flatMap(({ hints }) => hints);
+  for (const note of [...hints, ...(program?.notices ?? [])]) notes.push(note[language]);
+  if (checks && isUnjudged(checks)) notes.push(text.notJudged);
+
+  return [...new Set(notes.filter(Boolean))];
 }
 
 function skipped(...notes: string[]): Verdict {
@@ -196,40 +239,66 @@ function skipped(...notes: string[]): Verdict {
 function withoutLimits(outcome: Outcome): Outcome {
   const { commands = [], leftOut = [], program } = outcome;
   if (program?.isUnsupported && program.state.kind === "stopped") return { unsupported: program.state.why };
-  const met = commands.flatMap(({ failures }) =>
-    failures.flatMap(({ command, limit }) => (limit ? { command, why: limit } : [])),
-  );
-  const others = commands
-    .filter(({ failures }) => failures.length === 0 || failures.some(({ limit }) => !limit))
-    .map((command) => ({ ...command, failures: command.failures.filter(({ limit }) => !limit) }));
-  const hasResult = outcome.obstacle ?? others.some(({ isForKafka, failures }) => isForKafka || failures.length > 0);
-  if (met[0] && !hasResult) return { unsupported: met[0].why };
-  return { ...outcome, commands: others, leftOut: [...leftOut, ...met] };
+
+  const limited: LeftOut[] = [];
+  const remaining: CommandOutcome[] = [];
+  for (const command of commands) {
+    for (const failure of command.failures) {
+      if (failure.limit) limited.push({ command: failure.command, why: failure.limit });
+    }
+
+    const failures = command.failures.filter(({ limit }) => !limit);
+    const hasOnlyLimits = command.failures.length > 0 && failures.length === 0;
+    if (!hasOnlyLimits) remaining.push({ ...command, failures });
+  }
+
+  const hasResult = outcome.obstacle ?? remaining.some(({ isForKafka, failures }) => isForKafka || failures.length > 0);
+  if (limited[0] && !hasResult) return { unsupported: limited[0].why };
+  return { ...outcome, commands: remaining, leftOut: [...leftOut, ...limited] };
+}
+
+interface Failures {
+  problems: Problem[];
+  /** The failure that the block is marked with, which is no problem. */
+  marked?: Problem | undefined;
+}
+
+/** Finds what has gone wrong, and compares that with any failure that the block is marked with. */
+function failuresOf(block: Marked, outcome: Outcome, language: Language): Failures {
+  const { check, commands = [], obstacle } = outcome;
+  const errors = check ? compileProblems(check, language) : [];
+  if (obstacle) return { problems: [{ text: obstacle[language], line: commands.at(-1)?.line }, ...errors] };
+
+  const compiles = errors.length === 0;
+  const problems = compiles ? runProblems(block, outcome, language) : errors;
+  if (!block.mustFail) return { problems };
+
+  const text = verdictMessages[language];
+  if (problems.length === 0) return { problems: [{ text: text.didNotFail }] };
+  if (block.mustFail === (compiles ? "run" : "compile")) return { problems: [], marked: problems[0] };
+  return { problems: compiles ? problems : [...errors, { text: text.failsToCompile }] };
 }
 
 export function verdictOf(block: Marked, whole: Outcome, language: Language): Verdict {
   const outcome = block.isOptional ? withoutLimits(whole) : whole;
-  const { check, commands = [], outputs = [[]], obstacle, unsupported } = outcome;
+  const { commands = [], outputs = [[]], obstacle, unsupported } = outcome;
   if (unsupported) return skipped(unsupported[language]);
-  const { mustFail, expected } = block;
+
   const text = verdictMessages[language];
   const caveats = caveatsOf(outcome);
   const notes = notesOf(outcome, caveats, language);
-  const errors = check ? compileProblems(check, language) : [];
-  let problems = errors.length > 0 ? errors : runProblems(block, outcome, language);
-  if (obstacle) problems = [{ text: obstacle[language], line: commands.at(-1)?.line }, ...errors];
-  else if (mustFail && problems.length === 0) problems = [{ text: text.didNotFail }];
-  else if (mustFail === "run" && errors.length > 0) problems = [...errors, { text: text.failsToCompile }];
-  else if (mustFail === (errors.length > 0 ? "compile" : "run")) {
-    notes.push(...problems.slice(0, 1).map((problem) => text.failedAsMarked(problem.text)));
-    problems = [];
-  }
+  const { problems, marked } = failuresOf(block, outcome, language);
+  if (marked) notes.push(text.failedAsMarked(marked.text));
+
+  const { expected } = block;
   const repairs = commands.flatMap((command) => repairProblems(command, block, language));
   const hasOtherOutput =
     expected !== undefined && !obstacle && !outputs.some((printed) => isExpected(printed, expected.text));
   const status = problems.length > 0 || repairs.length > 0 || hasOtherOutput ? "failed" : "passed";
+
   // The page leaves out the marks, `isOptional` among them, while a block runs and its commands are still to come.
   const hasRunNothing = block.isOptional !== undefined && whole.commands?.every(({ hasRun }) => !hasRun);
   if (status === "passed" && hasRunNothing) return skipped(text.ranNothing, ...notes);
+
   return { status, problems, repairs, hasOtherOutput, caveats, notes };
 }

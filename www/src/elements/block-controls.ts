@@ -31,13 +31,14 @@ import { pageChapter, preOf } from "./page-chapter.js";
 import type { PageRunner, ShownRun } from "./page-runner.js";
 import type { StepCommand } from "./step-command.js";
 
-/** Without `display`, with which the host's tabs select a block. */
+/** The styles that hide a host's block. They leave `display` alone, with which the host's tabs select a block. */
 const HIDDEN = { position: "fixed", visibility: "hidden" };
 /** Room for a host's header. Its own scroll padding would be added to that. */
 const HEADER_PX = 68;
 
+/** The controls of all blocks in the page. */
 const connected = new Set<BlockControls>();
-/** Loaded with the engine. */
+/** The page's one runner, which loads with the engine. */
 let runner: PageRunner | undefined;
 
 export abstract class BlockControls extends LitElement {
@@ -45,12 +46,12 @@ export abstract class BlockControls extends LitElement {
   /** The picture, unless the lab beside the block has it. */
   @state() stage: HTMLElement | undefined;
   @state() protected failure = "";
-  /** Of a listing's last compilation. */
+  /** The result of a listing's last compilation. */
   @state() protected check: JavaCheck | undefined;
-  /** While it waits for the engine, the cluster or the editor. */
+  /** Whether it waits for the engine, the cluster or the editor. */
   @state() private starting = false;
   @state() private isEditorLoaded = false;
-  /** While the steps of Run for real are shown. */
+  /** What Run for real offers, while its steps are shown. */
   @state() private realRun: RealRun | undefined;
   /** Why the author's text has no Run. */
   @state() private limit: string | undefined;
@@ -58,12 +59,13 @@ export abstract class BlockControls extends LitElement {
   /** The reader has pressed Run before the limit was known. */
   #wasTried = false;
   #edit: BlockEdit | undefined;
-  /** Chosen in the picture of its scenario. */
+  /** The knobs that the reader has chosen in the picture of its scenario. */
   #knobs: Knobs | undefined;
-  /** Of a block that has ended. Comparing its output takes too long for each frame. */
+  /** The verdict of a block that has ended. Comparing its output takes too long for each frame. */
   readonly #verdict = new Memo<Verdict>();
   /** The host's block, while the editor or the stepped listing takes its place. */
   #hidden: HTMLElement | undefined;
+  /** The run of a text that the host has replaced since. It is not shown. */
   #staleJob: Job | undefined;
   #wasRunning = false;
   #cancelPrefetch: (() => void) | undefined;
@@ -77,43 +79,51 @@ export abstract class BlockControls extends LitElement {
 
   protected abstract buttons(): TemplateResult;
 
+  /** What is drawn below the buttons and the picture, such as the output. */
   protected abstract below(): unknown;
 
-  /** It takes the place of the block and of its editor. */
+  /** The listing with its current line, while it is stepped. It takes the place of the block and of its editor. */
   protected stepped(): TemplateResult | undefined {
     return undefined;
   }
 
-  /** What its first Run needs. */
+  /** Loads and prepares what the block's first Run needs. */
   protected async preload(): Promise<void> {
     const experiment = import("./block-lab.js").then(({ fetchExperimentOf }) => fetchExperimentOf(this.locate()[1]));
     const [runner] = await Promise.all([BlockControls.#loadRunner(), loadCodecs(), experiment]);
+
+    // The other blocks' limits are found too, before the reader comes to them.
     const [chapter, block] = this.locate();
-    // The others are decided before the reader comes to them.
     for (const controls of [this, ...connected]) await controls.#findLimit(chapter);
-    if (!this.limit && ![...connected].some(({ starting }) => starting))
-      await runner.prepare(chapter, block, languageOf(this));
+
+    const isAnyStarting = [...connected].some(({ starting }) => starting);
+    if (!this.limit && !isAnyStarting) await runner.prepare(chapter, block, languageOf(this));
   }
 
   static async #loadRunner(): Promise<PageRunner> {
     const { PageRunner } = await loadChunk(import("./page-runner.js"));
-    return (runner ??= new PageRunner((cluster) => connected.forEach((controls) => controls.#follow(cluster))));
+    runner ??= new PageRunner((cluster) => connected.forEach((controls) => controls.#follow(cluster)));
+    return runner;
   }
 
   async #findLimit(chapter: Chapter): Promise<void> {
     const edit = this.#edit;
     const block = chapter.blocks.find((block) => preOf(block) === edit?.block.pre);
     if (this.#isLimitKnown || !block?.isOptional) return;
+
     const [{ limitOf }] = await Promise.all([loadChunk(import("./block-plan.js")), loadEngine()]);
     const limit = await limitOf(chapter, block);
+    // Meanwhile the host may have replaced the block.
     if (edit !== this.#edit) return;
+
     this.limit = limit?.[languageOf(this)];
     this.#isLimitKnown = true;
   }
 
-  /** Call it before a Run. A reader who edits a skipped block may try anything. */
+  /** Call this before a Run. A reader who edits a skipped block may try anything. */
   protected async isSkipped(): Promise<boolean> {
     if (this.#edit?.isOpen) return false;
+
     this.#wasTried = true;
     if (!this.#isLimitKnown) await this.waitFor(this.#findLimit(this.locate()[0]));
     return this.limit !== undefined;
@@ -131,6 +141,7 @@ export abstract class BlockControls extends LitElement {
     connected.delete(this);
     this.#cancelPrefetch?.();
     this.#blockChanges.disconnect();
+
     if (this.isRunning) void this.attempt(() => this.run?.job.interrupt({ reason: "reader" }));
     if (runner?.stage.isOf(this)) void runner.stage.remove();
     this.#edit = undefined;
@@ -144,13 +155,14 @@ export abstract class BlockControls extends LitElement {
   /** A host may render the block again, or reuse its element for the listing of another page or tab. */
   #attachEdit(): void {
     if (!this.isConnected || this.#edit?.isStale === false) return;
+
     const { block, pre } = this.command;
-    // The run of the text that the element had before is not shown.
     if (this.#edit) this.#staleJob = this.run?.job ?? this.#staleJob;
     this.realRun = undefined;
     this.#edit = block && new BlockEdit(block);
     this.limit = block?.pre.getAttribute(SKIPPED) ?? undefined;
     this.#isLimitKnown = this.limit !== undefined;
+
     if (this.#edit?.isOpen) void this.attempt(() => this.#loadEditor());
     this.#blockChanges.observe(pre ?? this.command, { childList: true, characterData: true, subtree: true });
     this.requestUpdate();
@@ -160,7 +172,7 @@ export abstract class BlockControls extends LitElement {
     return proseMessages[languageOf(this)];
   }
 
-  /** With the reader's edit. */
+  /** The block's text, with the reader's edit. */
   protected get code(): string | undefined {
     return this.#edit?.text;
   }
@@ -197,6 +209,7 @@ export abstract class BlockControls extends LitElement {
     const editButton = this.button(text.edit, () => this.edit(), "link");
     if (this.limit && !isEditing)
       return skippedView(this.limit, html`${editButton} ${this.#editStatus()}`, this.#wasTried, languageOf(this));
+
     const stepped = this.stepped();
     const verdict = this.#currentVerdict();
     const failure = this.failure || run?.job.obstacle?.[languageOf(this)];
@@ -228,14 +241,16 @@ export abstract class BlockControls extends LitElement {
   }
 
   async #toggleRealRun(): Promise<void> {
-    const collect = async (): Promise<RealRun> => {
-      const [{ realRunOf }] = await Promise.all([loadChunk(import("./block-for-real.js")), loadEngine()]);
-      const { run } = this;
-      const args = this.check?.sources[0]?.arguments ?? [];
-      const last = { knobs: run && this.#knobs, args, topics: run?.paced.java.topics ?? [] };
-      return realRunOf(...this.locate(), last, languageOf(this));
-    };
-    this.realRun = this.realRun || (await this.isSkipped()) ? undefined : await this.waitFor(collect());
+    if (this.realRun || (await this.isSkipped())) this.realRun = undefined;
+    else this.realRun = await this.waitFor(this.#collectRealRun());
+  }
+
+  async #collectRealRun(): Promise<RealRun> {
+    const [{ realRunOf }] = await Promise.all([loadChunk(import("./block-for-real.js")), loadEngine()]);
+    const { run } = this;
+    const args = this.check?.sources[0]?.arguments ?? [];
+    const lastRun = { knobs: run && this.#knobs, args, topics: run?.paced.java.topics ?? [] };
+    return realRunOf(...this.locate(), lastRun, languageOf(this));
   }
 
   /** The steps of any block may have the text that has just changed. */
@@ -243,14 +258,18 @@ export abstract class BlockControls extends LitElement {
     for (const controls of connected) controls.realRun = undefined;
   }
 
-  /** The marks are about the author's text, and about a run that has ended. */
   #currentVerdict(): Verdict | undefined {
     const { check, run, isRunning } = this;
     const language = languageOf(this);
-    const judge = (block: Runnable, outcome: Outcome): Verdict =>
-      verdictOf(isRunning || textOf(block) !== block.text ? { language: block.language } : block, outcome, language);
+    const judge = (block: Runnable, outcome: Outcome): Verdict => {
+      // The marks are about the author's text, and about a run that has ended.
+      const ignoresMarks = isRunning || textOf(block) !== block.text;
+      return verdictOf(ignoresMarks ? { language: block.language } : block, outcome, language);
+    };
+
     if (check && !check.canRun) return this.#verdict.of([check, language], () => judge(this.locate()[1], { check }));
     if (!run) return undefined;
+
     const { job } = run;
     const current = (): Verdict => judge(job.block, job.outcome);
     return isRunning ? current() : this.#verdict.of([job, job.progressUs, language], current);
@@ -258,25 +277,34 @@ export abstract class BlockControls extends LitElement {
 
   #status(verdict: Verdict | undefined): unknown {
     if (this.starting) return "starting";
-    return this.isRunning ? "running" : this.failure ? "failed" : (verdict?.status ?? nothing);
+    if (this.isRunning) return "running";
+    if (this.failure) return "failed";
+    return verdict?.status ?? nothing;
+  }
+
+  /** Why an unexpected result may be due to the order in which the reader has run things. */
+  #orderRemark(run: ShownRun, { problems, hasOtherOutput, caveats }: Verdict): string | undefined {
+    const failsAnyway = isRefused(run.plan) && textOf(run.job.block) === run.job.block.text;
+    const isUnexpected = problems.length > 0 || hasOtherOutput || caveats.includes("noData");
+    if (failsAnyway || !isUnexpected) return undefined;
+
+    if (!run.wasInOrder) return this.text.outOfOrder;
+    return run.cluster.hasEarlierActions ? this.text.earlierActions : undefined;
   }
 
   #remarks(run: ShownRun, verdict: Verdict): TemplateResult {
-    const { text } = this;
-    const { problems, hasOtherOutput, caveats } = verdict;
-    const failsAnyway = isRefused(run.plan) && textOf(run.job.block) === run.job.block.text;
-    const isUnexpected = !failsAnyway && (problems.length > 0 || hasOtherOutput || caveats.includes("noData"));
-    const cause = run.wasInOrder ? run.cluster.hasEarlierActions && text.earlierActions : text.outOfOrder;
+    const cause = this.#orderRemark(run, verdict);
     return html`${remarksView(run, verdict, languageOf(this))}
-    ${isUnexpected && cause ? html`<p class="remark">${cause} ${this.button(text.runEarlier, this.#runEarlier)}</p>` : nothing}`;
+    ${cause ? html`<p class="remark">${cause} ${this.button(this.text.runEarlier, this.#runEarlier)}</p>` : nothing}`;
   }
 
   protected override updated(): void {
     const isReplaced = this.renderRoot.querySelector("step-java, step-block-editor") !== null;
     this.#hide(isReplaced ? (this.#edit?.block.frame as HTMLElement | undefined) : undefined);
-    const wasRunning = this.#wasRunning;
+
+    const hasJustEnded = this.#wasRunning && !this.isRunning;
     this.#wasRunning = this.isRunning;
-    if (wasRunning && !this.#wasRunning && runner?.stage.isOf(this) && !this.stepped()) this.#revealResult();
+    if (hasJustEnded && runner?.stage.isOf(this) && !this.stepped()) this.#revealResult();
   }
 
   #hide(frame: HTMLElement | undefined): void {
@@ -286,7 +314,7 @@ export abstract class BlockControls extends LitElement {
     this.#hidden = frame;
   }
 
-  /** Unless the reader has scrolled away from the block. */
+  /** Scrolls the result into view, unless the reader has scrolled away from the block. */
   #revealResult(): void {
     const buttons = this.renderRoot.querySelector(".buttons")?.getBoundingClientRect();
     if (buttons && buttons.bottom > 0 && buttons.top < innerHeight)
@@ -307,7 +335,10 @@ export abstract class BlockControls extends LitElement {
   }
 
   readonly #editorListener = {
-    run: (): void => void ((this.isRunning && !this.command.as) || this.attempt(() => this.start())),
+    run: (): void => {
+      // Only a lab's scenario can be started again while it runs.
+      if (!this.isRunning || this.command.as) void this.attempt(() => this.start());
+    },
     changed: (text: string): void => {
       if (this.#edit) this.#edit.text = text;
       this.#closeRealRuns();
@@ -327,8 +358,10 @@ export abstract class BlockControls extends LitElement {
       ${label}
     </button>`;
 
+  /** Carries out an action of the reader, and shows any error. It does nothing while the block is starting. */
   protected async attempt(act: () => unknown): Promise<void> {
     if (this.starting) return;
+
     this.failure = "";
     try {
       await act();
@@ -344,7 +377,7 @@ export abstract class BlockControls extends LitElement {
     return loading.finally(() => (this.starting = false));
   }
 
-  /** Meanwhile the buttons do nothing, and the engine's download is shown. */
+  /** Waits for something that needs the engine. Meanwhile the buttons do nothing, and the engine's download is shown. */
   protected waitFor<Result>(loading: Promise<Result>): Promise<Result> {
     return this.#withoutButtons(this.#engine.during(loading));
   }
@@ -355,8 +388,10 @@ export abstract class BlockControls extends LitElement {
     if (commands !== undefined) block.edited = commands;
     this.realRun = undefined;
     if (!this.run) this.#knobs = undefined;
+
     const padding = parseFloat(getComputedStyle(document.documentElement).scrollPaddingTop) || 0;
     this.style.setProperty("--header", `${HEADER_PX - padding}px`);
+
     // The engine's download takes longest, so it starts first. The runner reports a failure.
     loadEngine().catch(() => undefined);
     const start = async (): Promise<ShownRun> => {
@@ -366,11 +401,12 @@ export abstract class BlockControls extends LitElement {
       return run;
     };
     const run = await this.waitFor(start());
-    // It may have ended already.
+    // The block may have ended already, so that `updated` never sees it running.
     if (!choices.isStepped) void this.updateComplete.then(() => this.#revealResult());
     return run;
   }
 
+  /** Renders again if a change of this cluster may affect the block. Undefined stands for all clusters. */
   #follow(cluster: ChapterCluster | undefined): void {
     const mayChange = this.isRunning || this.#wasRunning || this.run?.job.block.language === "java";
     if (!cluster || (this.run?.cluster === cluster && mayChange)) this.requestUpdate();
@@ -382,9 +418,15 @@ export abstract class BlockControls extends LitElement {
       void this.attempt(() => this.start());
     };
     if (this.run) await runner?.stage.show(this, this.locate()[1], this.run, rerun);
-    // A picture that grows would push the output out of view.
+
     const { stage } = this;
-    if (stage) new ResizeObserver(() => stage === this.stage && !this.stepped() && this.#revealResult()).observe(stage);
+    if (!stage) return;
+
+    // A picture that grows would push the output out of view.
+    const resizes = new ResizeObserver(() => {
+      if (stage === this.stage && !this.stepped()) this.#revealResult();
+    });
+    resizes.observe(stage);
   }
 
   readonly #runEarlier = async (): Promise<void> => {
@@ -392,7 +434,7 @@ export abstract class BlockControls extends LitElement {
     await this.start();
   };
 
-  /** Meanwhile the page shows the author's text, so the edit must not run. */
+  /** While the editor loads, the page shows the author's text. So the buttons must not run the edit yet. */
   async #loadEditor(): Promise<void> {
     if (this.isEditorLoaded) return;
     await this.#withoutButtons(loadChunk(import("./block-editor.js")));
@@ -402,9 +444,11 @@ export abstract class BlockControls extends LitElement {
   protected async edit(replacement?: string): Promise<void> {
     const edit = this.#edit;
     if (!edit) throw new Error(this.text.noBlock);
+
     if (replacement === undefined) edit.open();
     else edit.text = replacement;
     this.#closeRealRuns();
+
     await this.#loadEditor();
     this.requestUpdate();
     await this.updateComplete;

@@ -18,7 +18,8 @@ export class BlockEdit {
     const prefix = `steplog:${location.pathname}:block:`;
     this.#saved = new SavedTexts(prefix + this.#original);
     if (this.#saved.isEmpty) this.#backUpEarlierEdits(prefix);
-    const saved = !this.#saved.isEmpty && this.#saved.get(this.#name);
+
+    const saved = this.#saved.isEmpty ? undefined : this.#saved.get(this.#name);
     if (saved) edits.set(block.code, saved);
     else edits.delete(block.code);
   }
@@ -82,7 +83,7 @@ export class BlockEdit {
     return !this.#saved.isEmpty && this.#saved.canRestore(this.#name);
   }
 
-  /** An edit that `reset` or another tab has replaced. */
+  /** Restores an edit that `reset` or another tab has replaced, and returns its text. */
   takeBackup(): string {
     return this.#saved.restore(this.#name);
   }

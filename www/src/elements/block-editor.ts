@@ -17,7 +17,7 @@ import { CodeEditor } from "../playground/code-editor.js";
 export class BlockEditor extends LitElement {
   @property({ attribute: false }) text = "";
   @property({ attribute: false }) isJava = false;
-  /** Of the last compilation. */
+  /** The result of the last compilation. */
   @property({ attribute: false }) check: JavaCheck | undefined;
   @property({ attribute: false }) listener!: { run(): void; changed(text: string): void };
   @property() language: Language = "en";
@@ -58,7 +58,7 @@ export class BlockEditor extends LitElement {
     void this.updateComplete.then(() => this.#editor?.goTo(this.#diagnostics()[0]?.from ?? 0));
   }
 
-  /** An edit makes them out of date. */
+  /** The errors of the last compilation, unless the text has been edited since. */
   #diagnostics(): Diagnostic[] {
     const editor = this.#editor;
     const { check, language } = this;
@@ -74,6 +74,7 @@ export class BlockEditor extends LitElement {
     const root = this.shadowRoot;
     const parent = this.shadowRoot?.querySelector("div");
     if (!root || !parent || !this.isConnected) return;
+
     const editor: CodeEditor = (this.#editor ??= new CodeEditor({
       root,
       parent,
@@ -82,8 +83,11 @@ export class BlockEditor extends LitElement {
       syntax: this.isJava ? java : shell,
       check: () => this.#diagnostics(),
       run: () => this.listener.run(),
-      changed: () => editor.text === this.text || this.listener.changed(editor.text),
+      changed: () => {
+        if (editor.text !== this.text) this.listener.changed(editor.text);
+      },
     }));
+
     editor.text = this.text;
     if (!changed.has("check")) return;
     editor.mark(this.#diagnostics());

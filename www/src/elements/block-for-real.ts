@@ -1,15 +1,16 @@
 // Collects what "Run for real" offers for a page's code block. It loads with the first click on that button.
 
 import type { Block, Chapter } from "../chapter/blocks.js";
-import { chapterFile } from "../chapter/for-real/chapter-file.js";
+import { chapterFile, type Attributes } from "../chapter/for-real/chapter-file.js";
 import { blockSteps, needsTopics, planOfLab } from "../chapter/for-real/kafka-steps.js";
 import { plannedBlocks } from "../chapter/for-real/planned-blocks.js";
 import { blocksOn } from "../chapter/labs.js";
+import type { TextFile } from "../chapter/listing-files.js";
 import { clientListings } from "../chapter/listings.js";
 import { isRefused } from "../chapter/plan/description.js";
 import { planOf } from "../chapter/plan/plan.js";
 import { Runner, outcomeOf } from "../chapter/runner.js";
-import { loadJava } from "../engine/index.js";
+import { loadJava, type LessonInfo } from "../engine/index.js";
 import type { Knobs } from "../lab/storyboards.js";
 import type { Language } from "../messages/language.js";
 import "../views/checks/real-steps.js";
@@ -25,20 +26,36 @@ interface LastRun {
 
 interface Simulated {
   topics: string[];
-  /** By the command that has failed. */
+  /** The console's corrections, by the command that has failed. */
   corrections?: Map<string, string>;
 }
 
 /** Runs the blocks on a cluster of their own, which the reader does not see. */
 async function simulate(chapter: Chapter, blocks: Block[], language: Language): Promise<Simulated> {
   const runner = new Runner(new PageLabs());
+
   const results = await runner.runAll(chapter, blocks, language);
-  const commands = results.flatMap((result) => (result.block.mustFail ? undefined : outcomeOf(result).commands) ?? []);
+
+  const corrections = new Map<string, string>();
+  for (const result of results) {
+    if (result.block.mustFail) continue;
+    for (const { text, correction } of outcomeOf(result).commands ?? []) {
+      if (correction) corrections.set(text, correction);
+    }
+  }
+
   const topics = runner.clusters.flatMap(({ run }) => run.session.controls().topics.map(({ name }) => name));
   runner.discard();
+  return { topics, corrections };
+}
+
+/** The attributes of the lab in the chapter's file. `file` has its experiment, unless that is built in. */
+function labAttributes(lab: Element, lesson: LessonInfo, file: TextFile | undefined): Attributes {
+  const copied = ["mode", "step", "hidden"].map((name) => [name, lab.getAttribute(name) ?? undefined]);
   return {
-    topics,
-    corrections: new Map(commands.flatMap(({ text, correction }) => (correction ? [[text, correction]] : []))),
+    ...Object.fromEntries(copied),
+    ...(file ? { src: file.name } : { experiment: lesson.name }),
+    knobs: lesson.knobs.map(({ name, value }) => `${name}=${value}`).join() || undefined,
   };
 }
 
@@ -46,18 +63,22 @@ export async function realRunOf(chapter: Chapter, block: Block, last: LastRun, l
   const compiler = await loadJava();
   const labs = new PageLabs();
   const lab = labs.labOf(block);
+
   const earlier = new Runner(labs).earlier(chapter, block);
   // A scenario and a copy of a lesson are new for each Run.
   const isAlone = block.client !== "" || (lab && lab.mode !== "playground" && !earlier[0]?.client);
   const due = isAlone ? [block] : [...earlier, block];
-  const plans = await Promise.all(due.map((one) => planOf(labs, chapter, one).of(one)));
-  // A playground on the screen must stay as it is.
+
+  // Corrections and the cluster's topics are known only after a run. A playground on the screen must stay as it is.
+  const plans = await Promise.all(due.map((other) => planOf(labs, chapter, other).of(other)));
+  const maySimulate = !lab || lab.hidden;
   const mustSimulate =
-    (!lab || lab.hidden) && (plans.some(isRefused) || due.some((one) => needsTopics(compiler, chapter, one)));
+    maySimulate && (plans.some(isRefused) || due.some((other) => needsTopics(compiler, chapter, other)));
   const { topics, corrections }: Simulated = mustSimulate
     ? await simulate(chapter, due, language)
     : { topics: [...last.topics] };
   const planned = await plannedBlocks(labs, chapter, due, corrections);
+
   if (!lab) {
     const { brokers } = await planOf(labs, chapter, block).of(block);
     return {
@@ -70,32 +91,29 @@ export async function realRunOf(chapter: Chapter, block: Block, last: LastRun, l
   const listings = clientListings(compiler, chapter, [...due, ...blocksOn(lab, chapter, labs.labOf)]);
   const opened = await labs.openScenario(lab, listings, last.knobs);
   if (opened.kind === "shown") throw new Error("a scenario has a session of its own");
+
   const { session } = opened;
   try {
     const lesson = session.lesson();
     const plan = await planOfLab(session);
     const files = (await labs.offers.get(session)?.files()) ?? [];
     if (block.client) return { subject: { lesson, files }, plan };
-    const own = files.find(({ name }) => name.endsWith(".toml"));
-    const attributes = {
-      ...Object.fromEntries(["mode", "step", "hidden"].map((name) => [name, lab.getAttribute(name) ?? undefined])),
-      ...(own ? { src: own.name } : { experiment: lesson.name }),
-      knobs: lesson.knobs.map(({ name, value }) => `${name}=${value}`).join() || undefined,
-    };
+
     // The lab's other clients need their listings too.
     const clients = blocksOn(lab, chapter, labs.labOf).filter(({ client }) => client && client !== due[0]?.client);
     const written = chapter.blocks.filter((other) => due.includes(other) || clients.includes(other));
+    const experiment = files.find(({ name }) => name.endsWith(".toml"));
+    const attributes = labAttributes(lab, lesson, experiment);
+    const file = chapterFile(
+      chapter,
+      await plannedBlocks(labs, chapter, written, corrections),
+      plan.brokers,
+      attributes,
+    );
+
     topics.push(...lesson.topics.map(({ name }) => name));
     return {
-      subject: {
-        chapter: chapterFile(
-          chapter,
-          await plannedBlocks(labs, chapter, written, corrections),
-          plan.brokers,
-          attributes,
-        ),
-        files: own ? [own] : [],
-      },
+      subject: { chapter: file, files: experiment ? [experiment] : [] },
       plan,
       blocks: blockSteps(compiler, chapter, planned, { ...last, topics }, language),
     };

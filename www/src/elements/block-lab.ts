@@ -12,14 +12,14 @@ import { findLab, labsAround } from "./find-lab.js";
 import { pageChapter, preOf } from "./page-chapter.js";
 import type { StepLab } from "./step-lab.js";
 
-/** Undefined if its plan decides its cluster. */
+/** The block's lab. Undefined if the block's plan decides its cluster. */
 export function labOf(block: Block): StepLab | undefined {
   const pre = preOf(block);
   if (block.lab) return findLab(pre, block.lab, proseMessages[languageOf(pre)]);
   return defaultLab(labsAround(pre), block);
 }
 
-/** Of its lab, if that is built in. */
+/** Fetches the experiment of the block's lab, if that is built in. */
 export async function fetchExperimentOf(block: Block): Promise<void> {
   const name = labOf(block)?.experiment ?? "";
   if (experimentNames.includes(name)) await compiledExperiment(name);

@@ -7,6 +7,6 @@ import { labOf } from "./block-lab.js";
 
 const host = { loadEngine, loadCompiler: loadJava, labOf };
 
-/** Why it has no Run. */
+/** Why a block has no Run. */
 export const limitOf = (chapter: Chapter, block: Block): Promise<Message | undefined> =>
   planOf(host, chapter, block).limitOf(block);

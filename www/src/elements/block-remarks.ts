@@ -25,13 +25,14 @@ function preparedView({ plan }: BlockRun, language: Language): unknown {
 export function remarksView(run: BlockRun, { repairs }: Verdict, language: Language): TemplateResult {
   const { block, stall, stop } = run.job;
   const why = stall === "needsInput" ? verdictMessages[language].needsInput : stopText(stop, language);
-  const changes = textOf(block) === block.text ? changesOf(run.plan.commands ?? {}, language) : [];
+  const remarks = textOf(block) === block.text ? changesOf(run.plan.commands ?? {}, language) : [];
+  if (why) remarks.push(why);
+
   return html`${repairs.map(({ text, repaired }) => html`<div class="remark repair">${text} ${code(repaired)}</div>`)}
-  ${[...changes, ...(why ? [why] : [])].map((text) => html`<p class="remark">${withInlineCode(text)}</p>`)}
-  ${preparedView(run, language)}`;
+  ${remarks.map((text) => html`<p class="remark">${withInlineCode(text)}</p>`)} ${preparedView(run, language)}`;
 }
 
-/** It takes the place of a block's buttons. */
+/** Says why a block is skipped, in the place of its buttons. */
 export function skippedView(reason: string, editButton: unknown, isOpen: boolean, language: Language): TemplateResult {
   return html`<details class="remark skipped" data-status="skipped" ?open=${isOpen}>
     <summary>${planMessages[language].notRun}</summary>

@@ -19,6 +19,7 @@ export class Facts {
   async figure(source: Source, name: string, language: Language): Promise<Record<Language, string>> {
     const run = this.#runs.get(source.key) ?? this.#run(source);
     this.#runs.set(source.key, run);
+
     const facts = await run;
     const fact = facts.find((fact) => fact.name === name);
     if (fact) return { en: figureText(fact, "en"), zh: figureText(fact, "zh") };

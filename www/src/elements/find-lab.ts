@@ -18,8 +18,8 @@ export function findLab(from: Element, name: string, text: ProseMessages): StepL
 export function labBeside(element: Element): StepLab | undefined {
   const own = element.getBoundingClientRect();
   return labsAround(element).find((lab) => {
-    const { left, right, width } = lab.getBoundingClientRect();
-    return width > 0 && (left >= own.right || right <= own.left) && distance(element, trackOf(lab) ?? lab) === 0;
+    const isInOtherColumn = width > 0 && (left >= own.right || right <= own.left);
+    return isInOtherColumn && distance(element, trackOf(lab) ?? lab) === 0;
   });
 }
 
@@ -29,6 +29,7 @@ function trackOf(element: Element): Element | null {
   return parent && getComputedStyle(element).position !== "sticky" ? trackOf(parent) : parent;
 }
 
+/** The vertical gap between two elements. A lab that is not shown is the farthest. */
 function distance(from: Element, lab: Element): number {
   const own = from.getBoundingClientRect();
   const { top, bottom, height } = lab.getBoundingClientRect();

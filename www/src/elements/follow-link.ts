@@ -21,11 +21,10 @@ const following = new WeakMap<StepLab, Promise<unknown>>();
 export function followLink(link: StepLink): Promise<void> {
   const lab = findLab(link, link.for, proseMessages[languageOf(link)]);
   void reveal(lab, prefersReducedMotion() ? "instant" : "smooth");
+
   const done = Promise.resolve(following.get(lab)).then(() => setState(lab, link));
-  following.set(
-    lab,
-    done.catch(() => undefined),
-  );
+  const ended = done.catch(() => undefined);
+  following.set(lab, ended);
   return done;
 }
 
@@ -34,6 +33,7 @@ async function setState(lab: StepLab, link: StepLink): Promise<void> {
   const target = linkTarget((name) => link[name], lab, language);
   const player = target && (await lab.showLesson());
   if (!target || !player) return;
+
   const { knobs, step, view, names } = target;
   checkKnobs(target, player.run.state.lesson, language);
   await player.playback.stop();
@@ -41,13 +41,17 @@ async function setState(lab: StepLab, link: StepLink): Promise<void> {
   // A knob starts a replay, and the names are those at a step's end.
   if (names.length > 0) await player.showStepResult();
   const { stepCount } = player.run.state.lesson;
+
   checkStepAndView(target, player.run.state.lesson, language);
   if (step !== undefined) await lab.handle({ do: "step", step: step === "last" ? Math.max(0, stepCount - 1) : step });
   if (step === "last" && stepCount === 0) await lab.handle({ do: "last" });
   if (view) await lab.handle({ do: "view", view });
+
   lab.requestUpdate();
   // A measurement may ask for another render.
-  while (!(await lab.updateComplete));
+  let isSettled = false;
+  while (!isSettled) isSettled = await lab.updateComplete;
+
   const missing = highlightNamed(lab.renderRoot, names, lab.sceneOf(player), player.run.state.lesson);
   if (missing.length > 0) throw new Error(proseMessages[language].notInPicture(missing));
 }
@@ -57,8 +61,9 @@ async function setKnobs(lab: StepLab, player: Player, named: Knobs): Promise<voi
   const { branches } = player.run.state;
   if (branches.some(({ current, actions }) => current && actions.length > 0))
     await lab.handle({ do: "switch", branch: unchangedBranch(player.run.state) });
-  for (const { name, value: chosen, default: usual } of player.run.state.lesson.knobs) {
-    const value = named[name] ?? usual;
+
+  for (const { name, value: chosen, default: defaultValue } of player.run.state.lesson.knobs) {
+    const value = named[name] ?? defaultValue;
     if (value === chosen) continue;
     await lab.handle({ do: "apply", action: { kind: "knob", name, value } });
     player.branchBeforeLink = branches.find(({ current }) => current)?.id;

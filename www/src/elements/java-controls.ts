@@ -8,7 +8,7 @@ import { compileBlock } from "../chapter/listings.js";
 import type { ProgramJob } from "../chapter/program-job.js";
 import { customElement } from "../dom/custom-element.js";
 import { withInlineCode } from "../dom/inline-code.js";
-import { loadJava, type CompileError, type JavaCheck, type Source } from "../engine/index.js";
+import { loadJava, type CompileError, type JavaCheck, type JavaProcess, type Source } from "../engine/index.js";
 import { positionText } from "../messages/java-position.js";
 import { javaMessages } from "../messages/java.js";
 import { PUNCTUATION, languageOf } from "../messages/language.js";
@@ -80,7 +80,7 @@ export class JavaControls extends BlockControls {
     this.files = undefined;
   }
 
-  /** Undefined if it is skipped or has errors. */
+  /** Compiles the listing. Resolves to undefined if it is skipped or has errors. */
   async #compile(): Promise<JavaCheck | undefined> {
     if (await this.isSkipped()) return undefined;
     this.check = compileBlock(await this.waitFor(loadJava()), ...this.locate(), this.#args);
@@ -95,12 +95,15 @@ export class JavaControls extends BlockControls {
 
   async #run(sources: Source[], steps = false): Promise<void> {
     if (!this.check) return;
+
     const isSame = hasFiles(this.#programs?.process(this.#name), sources);
     const { cluster, paced } = await this.startJob({
       check: { ...this.check, sources },
       args: this.#args,
       isStepped: steps,
     });
+
+    // Breakpoints stay only while the same text is stepped again.
     if (!steps || !isSame) cluster.run.breakpoints.delete(this.#name);
     if (steps || !paced.java.isHeld) await paced.java.begin(this.#name, steps);
   }
@@ -112,68 +115,91 @@ export class JavaControls extends BlockControls {
     if (wasStepped !== this.#wasStepped && this.shadowRoot?.activeElement) void this.#reveal();
   }
 
-  /** The two listings differ in height. */
+  /** Scrolls to the block when stepping begins or ends, since the stepped listing and the page's differ in height. */
   async #reveal(): Promise<void> {
     await this.renderRoot.querySelector<StepJava>("step-java")?.updateComplete;
-    const [part, block] = this.#isStepped ? ([".scene", "start"] as const) : ([".buttons", "nearest"] as const);
-    this.renderRoot.querySelector(part)?.scrollIntoView({ block, behavior: "instant" });
+    const part = this.renderRoot.querySelector(this.#isStepped ? ".scene" : ".buttons");
+    part?.scrollIntoView({ block: this.#isStepped ? "start" : "nearest", behavior: "instant" });
   }
 
   protected override stepped(): TemplateResult | undefined {
     const programs = this.#programs;
-    return programs && this.#isStepped
-      ? html`<step-java
-          in-text
-          .process=${programs.process(this.#name)}
-          .breakpoints=${programs.breakpoints(this.#name)}
-          .language=${languageOf(this)}
-        ></step-java>`
-      : undefined;
+    if (!programs || !this.#isStepped) return undefined;
+
+    return html`<step-java
+      in-text
+      .process=${programs.process(this.#name)}
+      .breakpoints=${programs.breakpoints(this.#name)}
+      .language=${languageOf(this)}
+    ></step-java>`;
+  }
+
+  async #toggleFiles(): Promise<void> {
+    if (this.files) {
+      this.files = undefined;
+      return;
+    }
+
+    const check = await this.#compile();
+    this.files = check && (await loadJava()).jvmFiles(check.sources, this.#programs?.topics ?? []);
   }
 
   protected override buttons(): TemplateResult {
     const language = languageOf(this);
     const start = (steps: boolean) => this.start(steps);
-    const toggleFiles = async (): Promise<void> => {
-      const check = this.files ? undefined : await this.#compile();
-      this.files = check && (await loadJava()).jvmFiles(check.sources, this.#programs?.topics ?? []);
-    };
-    return html`${this.#programs?.buttons(this.#name, start, this.button, language, false) ?? startButtons(start, this.button, language)}
-    ${this.#isStepped ? nothing : this.button(javaMessages[language].completeFile, toggleFiles, "link")}`;
+    const runButtons =
+      this.#programs?.buttons(this.#name, start, this.button, language, false) ??
+      startButtons(start, this.button, language);
+    return html`${runButtons}
+    ${this.#isStepped ? nothing : this.button(javaMessages[language].completeFile, () => this.#toggleFiles(), "link")}`;
   }
 
   protected override below(): TemplateResult {
     const language = languageOf(this);
     const { check, files } = this;
-    const programs = this.#programs;
-    const text = javaMessages[language];
-    const process = programs?.process(this.#name);
-    // The advice for a waiting consumer is to send records, which its lab does.
-    const awaitsLab = this.command.as && process?.waitingConsumers.length && process.earlierOutput.length === 0;
+    const hasErrors = check !== undefined && check.errors.length > 0;
+    const hasOnlyClasses = check !== undefined && !check.canRun && !hasErrors;
     const actions = {
       button: this.button,
       compile: () => this.#compile(),
       start: this.#run.bind(this),
       args: this.#args,
     };
-    const errors = check?.errors.map((error) => this.#error(error, check.sources)) ?? [];
-    return html`${
-      errors.length > 0
-        ? html`<ul role="alert">
-            ${errors}
-          </ul>`
-        : nothing
-    }
-    ${check && !check.canRun && errors.length === 0 ? html`<p class="interpreter" role="status">${text.classesOnly}</p>` : nothing}
+
+    return html`${hasErrors ? this.#errors(check) : nothing}
+    ${hasOnlyClasses ? html`<p class="interpreter" role="status">${javaMessages[language].classesOnly}</p>` : nothing}
     ${check && !this.#isStepped ? preparationView(check, actions, language) : nothing}
-    ${files ? completeFiles(files, language) : nothing}
-    ${
-      programs && process && (errors.length === 0 || isAlive(process))
-        ? html`${javaOutput(awaitsLab ? { ...process, idle: [] } : process, programs.isPlaying, language)}
-            ${this.command.as ? html`<step-scenario-result .checks=${this.#job?.checks} .isEdited=${this.isEdited} .isCurrent=${process.files[0]?.text === this.code} .language=${language}></step-scenario-result>` : nothing}
-            <p class="interpreter">${text.interpreter} ${this.isOnCopy ? this.text.onCopy : nothing}</p>`
-        : nothing
-    }`;
+    ${files ? completeFiles(files, language) : nothing} ${this.#output()}`;
+  }
+
+  #output(): unknown {
+    const programs = this.#programs;
+    const process = programs?.process(this.#name);
+    if (!programs || !process) return nothing;
+    // The errors of a later edit replace the output of a program that has ended.
+    if (this.check?.errors.length && !isAlive(process)) return nothing;
+
+    const language = languageOf(this);
+    // The advice for a waiting consumer is to send records, which its lab does.
+    const awaitsLab = this.command.as && process.waitingConsumers.length > 0 && process.earlierOutput.length === 0;
+    return html`${javaOutput(awaitsLab ? { ...process, idle: [] } : process, programs.isPlaying, language)}
+      ${this.command.as ? this.#scenarioResult(process) : nothing}
+      <p class="interpreter">${javaMessages[language].interpreter} ${this.isOnCopy ? this.text.onCopy : nothing}</p>`;
+  }
+
+  #scenarioResult({ files }: JavaProcess): TemplateResult {
+    return html`<step-scenario-result
+      .checks=${this.#job?.checks}
+      .isEdited=${this.isEdited}
+      .isCurrent=${files[0]?.text === this.code}
+      .language=${languageOf(this)}
+    ></step-scenario-result>`;
+  }
+
+  #errors({ errors, sources }: JavaCheck): TemplateResult {
+    return html`<ul role="alert">
+      ${errors.map((error) => this.#error(error, sources))}
+    </ul>`;
   }
 
   #error(error: CompileError, sources: Source[]): TemplateResult {
@@ -184,6 +210,7 @@ export class JavaControls extends BlockControls {
       await this.edit(corrected);
       return correction?.needsEdit ? this.#compile() : this.start();
     };
+
     // A correction would replace what the reader has typed since the compilation.
     const isCurrent = source === 0 && sources[0]?.text === this.code;
     // A page's listing rarely has line numbers.

@@ -9,11 +9,13 @@ import type { LabMessages } from "../messages/lab.js";
 export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
   const source = writtenSource(lab, text);
   if ("experiment" in source.written) return source;
+
   const ofPage = async (withEdits: boolean): Promise<Listing[]> => {
     await documentParsed();
     if (!document.querySelector("step-command[as]")) return [];
     return (await loadChunk(import("./block-lab.js"))).listingsOfLab(lab, withEdits);
   };
+
   return {
     ...source,
     key: lab.id + source.key,

@@ -12,7 +12,7 @@ const QUIET_S = 1.5;
 /** Longer than any timeout that it would wait for by default. */
 const QUIET_S_MAX = 310;
 const QUIET_SPEED = 20;
-/** A consumer that has no record after the first of these is waiting for a heartbeat of its group, which takes 5 s. */
+/** A consumer that has no record after `min` is waiting for a heartbeat of its group, which takes 5 s. */
 const JOINING_S = { min: 0.3, max: 6 };
 
 const isSkipped = ({ waitsForTime, quietS }: Job): boolean => waitsForTime && quietS > QUIET_S && quietS < QUIET_S_MAX;
@@ -22,7 +22,7 @@ export class PacedCluster implements Watcher {
   readonly java: JavaPrograms;
   readonly offers: ScenarioOffers | undefined;
   readonly #draw: () => void;
-  /** The reader's, while time runs faster. */
+  /** The speed that the reader has chosen, while time runs faster. */
   #speed: number | undefined;
 
   constructor(cluster: ChapterCluster, offers: ScenarioOffers | undefined, draw: () => void) {
@@ -40,14 +40,15 @@ export class PacedCluster implements Watcher {
   changed(): void {
     this.cluster.observe();
     this.#draw();
-    // Not within the run's own move.
+    // The jobs must not act within the run's own move.
     queueMicrotask(() => void this.#proceed());
   }
 
-  /** Not while the reader may be following something else, or is offered sample records. */
+  /** Whether time may run faster for a new consumer. It may not if the reader follows something else, or is offered samples. */
   #awaitsFirstRecord(): boolean {
     const job = this.cluster.running.at(-1);
     if (!job?.consumer || job.hasReceived || job.quietS < JOINING_S.min || job.ageS > JOINING_S.max) return false;
+
     const isStarved = job instanceof ProgramJob && Boolean(this.java.process(job.name)?.waitingConsumers.length);
     return !isStarved && !this.cluster.isFollowed;
   }
@@ -56,6 +57,7 @@ export class PacedCluster implements Watcher {
     const { cluster } = this;
     const { run } = cluster;
     if (await cluster.proceed()) this.#draw();
+
     if (cluster.running.some(isSkipped) || this.#awaitsFirstRecord()) {
       this.#speed ??= run.speed;
       run.speed = QUIET_SPEED;
@@ -63,7 +65,8 @@ export class PacedCluster implements Watcher {
       run.speed = this.#speed ?? run.speed;
       this.#speed = undefined;
     }
-    // A playground decides that for itself.
+
+    // Time stops when nothing is running. A playground on the screen decides that for itself.
     if (cluster.kind !== "shown" && !run.isWatched) run.pause();
   }
 }

@@ -16,10 +16,10 @@ const frames = new ResizeObserver(() => requestAnimationFrame(hideInactiveContro
 function hideInactiveControls(): void {
   const all = [...controls.values()];
   const inactive = new Set(all.filter(({ frame }) => getComputedStyle(frame).display === "none"));
-  for (const one of all) one.command.hidden = inactive.has(one);
+  for (const entry of all) entry.command.hidden = inactive.has(entry);
 }
 
-/** Call after each change of the page. */
+/** Gives new blocks their controls, and removes those of blocks that are gone. Call it after each change of the page. */
 export function addControls(): void {
   for (const [pre, { command, frame }] of controls)
     if (!pre.isConnected || !command.isConnected) {
@@ -27,14 +27,17 @@ export function addControls(): void {
       frames.unobserve(frame);
       controls.delete(pre);
     }
+
   for (const block of pageChapter().blocks) {
     const pre = preOf(block);
     if (controls.has(pre) || pre.closest("step-command")) continue;
+
     const { frame } = new CodeBlock(pre);
     const command = Object.assign(document.createElement("step-command") as StepCommand, { pre, for: block.lab });
     controls.set(pre, { command, frame });
     (frame.closest(CODE_GROUP) ?? frame).after(command);
     frames.observe(frame);
   }
+
   hideInactiveControls();
 }

@@ -17,20 +17,20 @@ import type { StepLab } from "./step-lab.js";
 
 /** What the page offers with a lab's scenario. */
 export interface ScenarioOffers {
-  /** They change a program that a listing has replaced, so they keep the author's values. */
+  /** The knobs that change a program which a listing has replaced. They keep the author's values. */
   fixedKnobs: string[];
-  /** For a real run. */
+  /** The files for a real run. */
   files(): Promise<TextFile[]>;
 }
 
 async function openSession(lab: StepLab, opening: Pick<Opening, "source"> & Partial<Opening>): Promise<Session> {
-  const own = { seed: lab.seed, knobs: lab.knobs, link: undefined };
-  const { session } = await openScenario({ ...own, ...opening }, languageOf(lab));
+  const defaults = { seed: lab.seed, knobs: lab.knobs, link: undefined };
+  const { session } = await openScenario({ ...defaults, ...opening }, languageOf(lab));
   await loadCodecs();
   return session;
 }
 
-/** Whether its blocks have a cluster of their own, which no element shows. */
+/** Whether a lab's blocks have a cluster of their own, which no element shows. */
 export const isUnseen = (lab: StepLab | undefined): boolean =>
   !lab || (Boolean(lab.hidden) && lab.mode === "playground");
 
@@ -42,13 +42,14 @@ export async function openUnseen(lab: StepLab | undefined, brokers: number[]): P
     const link = linkTo(source.name) ?? (lab.state ? parseLink(lab.state) : undefined);
     return { kind: "hidden", session: await openSession(lab, { source, link }), us: linkedUs(link) };
   }
+
   const [engine] = await Promise.all([loadEngine(), loadCodecs()]);
   const session = new engine.Session(emptyCluster(engine, brokers), undefined, {});
   session.runUntil(0);
   return { kind: "hidden", session };
 }
 
-/** All that such a cluster depends on. */
+/** All that an unseen cluster depends on, as one string. */
 const keyOf = (lab: StepLab | undefined, brokers: number[]): string =>
   JSON.stringify(
     lab ? [location.href, lab.outerHTML, lab.experiment, lab.src, lab.seed, lab.knobs, lab.state] : brokers,
@@ -66,6 +67,7 @@ export class PageLabs implements Host<StepLab> {
   async openAhead(lab: StepLab | undefined, brokers: number[]): Promise<void> {
     const key = keyOf(lab, brokers);
     if (!isUnseen(lab) || key === this.#spare?.key) return;
+
     void this.#spare?.opened.then((opened) => opened?.session.free());
     const start = async (): Promise<Hidden> => {
       const opened = await openUnseen(lab, brokers);
@@ -77,18 +79,23 @@ export class PageLabs implements Host<StepLab> {
   }
 
   async open(lab: StepLab | undefined, brokers: number[]): Promise<Opened> {
-    if (!lab && labsAround(document.body).some(({ hidden, mode, id }) => hidden && mode !== "playground" && !id))
+    const isUnreachable = ({ hidden, mode, id }: StepLab): boolean => Boolean(hidden) && mode !== "playground" && !id;
+
+    if (!lab && labsAround(document.body).some(isUnreachable))
       console.warn(
         'steplog: code blocks use a hidden <step-lab> only if it has mode="playground", or if they name it.',
       );
+
     if (!lab || isUnseen(lab)) {
       const spare = this.#spare?.key === keyOf(lab, brokers) ? this.#spare : undefined;
       if (spare) this.#spare = undefined;
       return (await spare?.opened) ?? openUnseen(lab, brokers);
     }
+
     const source = sourceOf(lab, labMessages[languageOf(lab)]);
     const shown = await lab.loadShown();
     if (shown instanceof HTMLElement) return { kind: "shown", run: await shown.whenOpen() };
+
     const { us, event } = shown.state.position;
     const link = parseLink(playgroundParameters(source.name, shown, {}));
     return { kind: "copy", session: await openSession(lab, { source, link }), us, event };
@@ -99,10 +106,11 @@ export class PageLabs implements Host<StepLab> {
     const clients = listings.map(({ client }) => client);
     const fixedKnobs =
       "experiment" in source.written ? (await loadEngine()).programKnobs(await source.load(), clients) : [];
-    const turned = Object.entries(chosen ?? {}).filter(([name]) => !fixedKnobs.includes(name));
+    const freeKnobs = Object.entries(chosen ?? {}).filter(([name]) => !fixedKnobs.includes(name));
+
     const session = await openSession(lab, {
       source: { ...source, load: () => source.load(listings) },
-      knobs: [lab.knobs, ...turned.map((pair) => pair.join("="))].join(),
+      knobs: [lab.knobs, ...freeKnobs.map((pair) => pair.join("="))].join(),
     });
     this.offers.set(session, { fixedKnobs, files: async () => source.files?.(listings) ?? [] });
     return { kind: "scenario", session };

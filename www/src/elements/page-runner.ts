@@ -20,7 +20,7 @@ export interface ShownRun extends BlockRun {
   paced: PacedCluster;
 }
 
-/** Output above the link that the reader has clicked is about to be cleared. */
+/** Keeps the link that the reader has clicked in its place, while the output above it is cleared. */
 function keepLinkInPlace(lab: StepLab): void {
   const link = document.querySelector("step-link:is(:hover, :focus-within)");
   if (!link || labBeside(link) !== lab) return;
@@ -37,7 +37,7 @@ export class PageRunner {
   readonly #moves = new WeakMap<Tag, number>();
   readonly #draw: (cluster?: ChapterCluster) => void;
   #path = location.pathname;
-  /** One at a time. A Run cancels them. */
+  /** The queue of rehearsals, which run one at a time. A Run cancels them. */
   readonly #rehearsals = { last: Promise.resolve(), cancel: new AbortController() };
 
   /** `draw` updates the controls of one cluster's blocks, or of all blocks. */
@@ -63,33 +63,39 @@ export class PageRunner {
     const prepare = async (): Promise<void> => {
       const { brokers } = await planOf(this.#labs, chapter, block).of(block);
       const { clusters } = this.#runner;
+
       if (cancel.signal.aborted || this.runOf(block.tags[0]) || clusters.some(({ run }) => run.playing)) return;
       if (clusters.length === 0 && !block.client) await this.#labs.openAhead(this.#labs.labOf(block), brokers);
       await rehearse(chapter, block, language, cancel.signal);
     };
-    return (this.#rehearsals.last = last.then(prepare).catch(() => undefined));
+    this.#rehearsals.last = last.then(prepare).catch(() => undefined);
+    return this.#rehearsals.last;
   }
 
-  /** Time then runs, or not, as the caller decides. */
+  /** Starts a block. Time then runs, or not, as the caller decides. */
   async start(chapter: Chapter, block: Block, language: Language, choices?: Choices): Promise<ShownRun> {
     this.#rehearsals.cancel.abort();
     this.#rehearsals.cancel = new AbortController();
     // A router may have changed the page since the last block ran.
     if (this.#path !== location.pathname) this.#runner.discard();
     this.#path = location.pathname;
+
     const lab = this.#labs.labOf(block);
     lab?.addEventListener("step-change", this.#lessonMoved);
     const moves = lab && this.#moves.get(lab);
     const hasMoved = (): boolean => lab !== undefined && this.#moves.get(lab) !== moves;
+
+    // If the lesson moves meanwhile, the block's copy of it is discarded, and the block must start again.
     const run = await this.#runner.start(chapter, block, language, choices).catch((error: unknown) => {
       if (!hasMoved()) throw error;
     });
     if (!run || hasMoved()) return this.start(chapter, block, language, choices);
+
     this.#draw();
     return { ...run, paced: this.#pace(run.cluster) };
   }
 
-  /** Results on its copies no longer match the lesson. */
+  /** Discards the copies of a lesson that has moved, since their results no longer match it. */
   readonly #lessonMoved = ({ currentTarget: lab, detail }: CustomEvent<{ mode: string }>): void => {
     if (!(lab instanceof StepLab) || detail.mode === "playground") return;
     this.#moves.set(lab, (this.#moves.get(lab) ?? 0) + 1);
@@ -98,31 +104,38 @@ export class PageRunner {
     this.#draw();
   };
 
-  /** Starts its cluster over, and runs the earlier blocks with the reader's edits. Rejects if one of them fails. */
+  /** Starts a block's cluster over, and runs the earlier blocks with the reader's edits. Rejects if one of them fails. */
   async runEarlier(chapter: Chapter, block: Block, language: Language): Promise<void> {
     const runner = this.#runner;
-    const own = runner.ownerOf(block);
-    await this.startOver((owner) => owner === own);
+    const blockOwner = runner.ownerOf(block);
+    await this.startOver((owner) => owner === blockOwner);
     const results = await runner.runAll(chapter, runner.earlier(chapter, block), language);
     this.#draw();
+
     // An edit may change a block's output, and its lab's facts.
     for (const result of results.filter(({ block, job }) => !block.client && !job?.isRunning)) {
       // The plan gives the later blocks what such a command would have left.
       const plan = runner.runOf(result.block.tags[0])?.plan;
       if (plan && isRefused(plan) && result.block.edited === undefined) continue;
+
       const { problems } = verdictOf(result.block, outcomeOf(result), language);
-      const heading = proseMessages[language].earlierFailed(textOf(result.block).trim().split("\n", 1).join());
-      if (problems.length > 0) throw new Error([heading, ...problems.map(({ text }) => text)].join("\n"));
+      if (problems.length === 0) continue;
+
+      const [firstLine = ""] = textOf(result.block).trim().split("\n");
+      const heading = proseMessages[language].earlierFailed(firstLine);
+      throw new Error([heading, ...problems.map(({ text }) => text)].join("\n"));
     }
   }
 
-  /** The clusters of these labs and sections. */
+  /** Starts over the clusters of those labs and sections that `isMeant` selects. */
   async startOver(isMeant: (owner: Tag | undefined) => boolean = () => true): Promise<void> {
     const onScreen = new Set<StepLab>();
     this.#runner.discard(({ kind, run }, owner) => {
-      if (isMeant(owner) && kind === "shown" && !run.isClosed && owner instanceof StepLab) onScreen.add(owner);
-      return isMeant(owner);
+      if (!isMeant(owner)) return false;
+      if (kind === "shown" && !run.isClosed && owner instanceof StepLab) onScreen.add(owner);
+      return true;
     });
+
     for (const lab of onScreen) {
       const shown = await lab.loadShown();
       if (shown instanceof HTMLElement) await shown.startOver();

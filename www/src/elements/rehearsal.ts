@@ -37,7 +37,7 @@ class UnseenLabs extends PageLabs {
   }
 }
 
-/** Most of a first render is parsing the styles and the templates. */
+/** Renders the picture once, unseen, since most of a first render is parsing the styles and the templates. */
 function drawOffPage(cluster: ChapterCluster, job: Job, language: Language): void {
   const ignore = (): void => undefined;
   const paced = new PacedCluster(cluster, undefined, ignore);
@@ -47,11 +47,12 @@ function drawOffPage(cluster: ChapterCluster, job: Job, language: Language): voi
   render(stage.render(), root);
 }
 
-/** It ends with the block's first output. It may reject, and the reader's Run then shows why. */
+/** Runs a block up to its first output. It may reject, and the reader's Run then shows why. */
 export async function rehearse(chapter: Chapter, block: Block, language: Language, cancel: AbortSignal): Promise<void> {
   const check = block.language === "java" ? compileBlock(await loadJava(), chapter, block) : undefined;
   await nextTask();
   if (cancel.aborted || (check && (check.errors.length > 0 || !check.canRun))) return;
+
   const ended = new AbortController();
   const runner = new Runner(new UnseenLabs(ended.signal));
   const end = (): void => {
@@ -60,6 +61,7 @@ export async function rehearse(chapter: Chapter, block: Block, language: Languag
   };
   const timer = setTimeout(end, WALL_MS_MAX);
   cancel.addEventListener("abort", end, { signal: ended.signal });
+
   try {
     const { cluster, job } = await runner.start(chapter, block, language, check && { check });
     const isAtWork = (): boolean => !ended.signal.aborted && job.isRunning && job.printed.length === 0;
@@ -67,6 +69,7 @@ export async function rehearse(chapter: Chapter, block: Block, language: Languag
       await cluster.run.skipUnseen(STEP_US);
       await cluster.proceed();
     }
+
     await cluster.run.skip(0);
     await nextTask();
     if (!ended.signal.aborted) drawOffPage(cluster, job, language);

@@ -14,15 +14,18 @@ const STILL_FRAMES = 4;
 const FRAMES_MAX = 120;
 const READER_INPUTS = ["wheel", "touchstart", "pointerdown", "keydown"];
 
+/** The lab that was last asked to be revealed. */
 let latest: Element | undefined;
 
 /** Scrolls to the lab if it is the first that the link in the page's URL names. */
 export async function revealIfLinked(lab: StepLab): Promise<void> {
   await documentParsed();
   if (!lab.isConnected || labsAround(lab).find(isLinked) !== lab) return;
+
   const watching = new AbortController();
   for (const type of READER_INPUTS)
     addEventListener(type, () => watching.abort(), { signal: watching.signal, capture: true, passive: true });
+
   await Promise.all([reveal(lab, "instant"), lab.loadNow()]);
   // Meanwhile a router may have scrolled to the top, and the content above may have grown.
   if (!watching.signal.aborted) await reveal(lab, "instant");
@@ -44,6 +47,7 @@ export async function reveal(lab: Element, behavior: ScrollBehavior): Promise<vo
   latest = lab;
   // In a frame, `scrollIntoView` would also scroll the parent page.
   if (top < 0 || bottom > innerHeight + 1) lab.scrollIntoView({ block: "nearest", behavior });
+
   // Some headers appear only once the page has scrolled.
   await scrollingEnded(lab);
   const header = headerBottom(lab);
@@ -55,11 +59,13 @@ export async function reveal(lab: Element, behavior: ScrollBehavior): Promise<vo
 }
 
 async function scrollingEnded(element: Element): Promise<void> {
-  for (let frame = 0, still = 0, top = NaN; still < STILL_FRAMES && frame < FRAMES_MAX; frame++) {
+  let previousTop = NaN;
+  let stillFrames = 0;
+  for (let frame = 0; frame < FRAMES_MAX && stillFrames < STILL_FRAMES; frame++) {
     await new Promise(requestAnimationFrame);
-    const now = element.getBoundingClientRect().top;
-    still = now === top ? still + 1 : 0;
-    top = now;
+    const { top } = element.getBoundingClientRect();
+    stillFrames = top === previousTop ? stillFrames + 1 : 0;
+    previousTop = top;
   }
 }
 
@@ -68,11 +74,15 @@ function headerBottom(lab: Element): number {
   const { left, width } = lab.getBoundingClientRect();
   const barBottom = (element: Element): number => {
     const bar = withAncestors(element).find((outer) => /fixed|sticky/.test(getComputedStyle(outer).position));
-    const { bottom } = bar && !bar.contains(lab) ? bar.getBoundingClientRect() : { bottom: 0 };
+    if (!bar || bar.contains(lab)) return 0;
+
     // A backdrop or a sidebar is no header.
+    const { bottom } = bar.getBoundingClientRect();
     return bottom < innerHeight / 2 ? bottom : 0;
   };
-  for (let edge = 0; ;) {
+
+  let edge = 0;
+  for (;;) {
     const next = Math.max(...document.elementsFromPoint(left + width / 2, edge + 1).map(barBottom));
     if (next <= edge) return edge;
     edge = next;

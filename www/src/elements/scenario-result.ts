@@ -13,7 +13,7 @@ import { factValue } from "../views/checks/fact-value.js";
 
 @customElement("step-scenario-result")
 export class ScenarioResult extends LitElement {
-  /** Once the scenario has ended. */
+  /** The lab's checks, once the scenario has ended. */
   @property({ attribute: false }) checks: Checks | undefined;
   /** Whether the listing still has the text that has run. */
   @property({ attribute: false }) isCurrent = true;
@@ -40,6 +40,7 @@ export class ScenarioResult extends LitElement {
   override render(): unknown {
     const { language } = this;
     if (!this.isCurrent) return nothing;
+
     const { facts = [], failures = [] } = this.checks ?? {};
     return html`<div role="status">
       ${failures.map((failure) => html`<p class="fails">${failure[language]}</p>`)}
@@ -49,15 +50,23 @@ export class ScenarioResult extends LitElement {
 
   #fact(fact: Checks["facts"][number]): TemplateResult {
     const { language } = this;
-    const { value = "–", expected } = fact;
-    const holds = this.isEdited ? undefined : fact.holds;
-    const text = checksMessages[language];
-    const verdict = holds
-      ? `✓ ${text.holds}`
-      : `✗ ${text.expected}${PUNCTUATION[language].colon}${factValue(expected, fact, language)}`;
-    return html`<p class=${holds === false ? "fails" : ""}>
+    const { value = "–" } = fact;
+    const fails = fact.holds === false && !this.isEdited;
+    return html`<p class=${fails ? "fails" : ""}>
       ${fact.text[language]}${PUNCTUATION[language].colon}<b>${factValue(value, fact, language)}</b>
-      ${holds !== undefined ? verdict : fact.holds === false ? proseMessages[language].beforeEdit(factValue(expected, fact, language)) : nothing}
+      ${this.#verdict(fact)}
     </p>`;
+  }
+
+  #verdict(fact: Checks["facts"][number]): unknown {
+    if (fact.holds === undefined) return nothing;
+
+    const { language } = this;
+    const text = checksMessages[language];
+    if (fact.holds) return this.isEdited ? nothing : `✓ ${text.holds}`;
+
+    const expected = factValue(fact.expected, fact, language);
+    if (this.isEdited) return proseMessages[language].beforeEdit(expected);
+    return `✗ ${text.expected}${PUNCTUATION[language].colon}${expected}`;
   }
 }

@@ -35,7 +35,9 @@ export class ShellControls extends BlockControls {
 
   protected override async start(commands?: string): Promise<void> {
     if (await this.isSkipped()) return;
-    (await this.startJob({}, commands)).paced.java.resume();
+
+    const { paced } = await this.startJob({}, commands);
+    paced.java.resume();
   }
 
   protected override buttons(): TemplateResult {
@@ -48,10 +50,12 @@ export class ShellControls extends BlockControls {
     return this.#job ? html`${this.#screen(this.#job)} ${this.#offer(this.#job)}` : nothing;
   }
 
+  /** A button that sends sample records to a waiting producer, or that runs several corrected commands at once. */
   #offer({ awaitsReader, view, samples, corrections, isRunning }: ShellJob): unknown {
     const text = planMessages[languageOf(this)];
     const offer = (label: string, act: () => unknown): TemplateResult =>
       html`<p class="remark">${this.button(label, act)}</p>`;
+
     if (awaitsReader && view.running && samples.length > 0) return offer(text.sendSamples, this.#sendSamples);
     if (isRunning || corrections.size < 2) return nothing;
     return offer(text.runCorrections(corrections.size), () => this.start([...corrections.values()].join("\n")));
@@ -60,41 +64,46 @@ export class ShellControls extends BlockControls {
   #screen({ view, isRunning: running, awaitsReader, block }: ShellJob): TemplateResult {
     const text = this.text;
     const language = languageOf(this);
+
     const { lines } = view;
     const editing = awaitsReader && view.editing;
     // The field stays while a line is being entered, and so keeps the focus.
     const prompt = running && view.state === "producing" && view.prompt;
     // The block above already shows its only command, unless a correction has run in its place.
     const printed = lines.filter(({ kind }) => kind !== "command");
-    const shown = lines.length - printed.length > 1 || textOf(block) !== this.code ? lines : printed;
+    const commandCount = lines.length - printed.length;
+    const shown = commandCount > 1 || textOf(block) !== this.code ? lines : printed;
+    const isBlank = shown.every((line) => line.text === "") && !prompt && !editing;
+
     return html`<div class="screen">
       <div class="lines" tabindex="0" role="log" aria-label=${text.output}>
         <div>${terminalLines(shown, language, this.#runOffer)}</div>
       </div>
       ${editing ? fileEditor(editing, language, this.#type) : nothing}
-      ${shown.every((line) => line.text === "") && !prompt && !editing ? html`<p>${running ? text.running : text.noOutput}</p>` : nothing}
-      ${this.isOnCopy && !running ? html`<p>${text.onCopy}</p>` : nothing}
-      ${
-        prompt
-          ? html`<form class="entry" @submit=${this.#enter}>
-              <span aria-hidden="true">${prompt}</span>
-              <input
-                aria-label=${text.input}
-                placeholder=${text.input}
-                autocomplete="off"
-                autocapitalize="off"
-                @keydown=${stopPropagation}
-              />
-            </form>`
-          : nothing
-      }
+      ${isBlank ? html`<p>${running ? text.running : text.noOutput}</p>` : nothing}
+      ${this.isOnCopy && !running ? html`<p>${text.onCopy}</p>` : nothing} ${prompt ? this.#entry(prompt) : nothing}
     </div>`;
+  }
+
+  /** The field for the reader's lines to a producer. */
+  #entry(prompt: string): TemplateResult {
+    const { text } = this;
+    return html`<form class="entry" @submit=${this.#enter}>
+      <span aria-hidden="true">${prompt}</span>
+      <input
+        aria-label=${text.input}
+        placeholder=${text.input}
+        autocomplete="off"
+        autocapitalize="off"
+        @keydown=${stopPropagation}
+      />
+    </form>`;
   }
 
   readonly #runOffer = (line: string): void =>
     void this.attempt(() => this.start(this.#job?.corrections.get(line) ?? line));
 
-  /** The reader may be looking at an earlier instant. */
+  /** Acts on the job in the present, since the reader may be looking at an earlier instant. */
   async #act(action: (job: ShellJob) => unknown): Promise<void> {
     await this.run?.cluster.returnToPresent();
     if (this.#job) await action(this.#job);

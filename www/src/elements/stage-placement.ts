@@ -12,11 +12,11 @@ import type { ShownRun } from "./page-runner.js";
 import { reveal } from "./reveal.js";
 import { Stage } from "./stage.js";
 
-/** Of the window's height. A reader whose block has scrolled above this line is reading the text after it. */
+/** A share of the window's height. A reader whose block has scrolled above this line is reading the text after it. */
 const READING_LINE = 1 / 3;
 const SCROLL_PX_MIN = 60;
 
-/** It renders its `stage`. */
+/** An element that renders the `stage` that it is given. */
 interface Holder extends ReactiveElement {
   stage: HTMLElement | undefined;
 }
@@ -32,21 +32,27 @@ export class StagePlacement {
     return this.#shown?.controls === controls && this.#shown.holder.stage !== undefined;
   }
 
-  /** `rerun` is for a knob of a lab's scenario. */
+  /** Shows the picture of a block's run. `rerun` is called when the reader changes a knob of a lab's scenario. */
   async show(controls: Controls, block: Block, { paced, job }: ShownRun, rerun: (knobs: Knobs) => void): Promise<void> {
     const lab = labBeside(controls.command);
     const { top } = controls.getBoundingClientRect();
     if (!this.isOf(controls)) await this.remove();
     // The last picture may have been above this block.
     scrollBy({ top: controls.getBoundingClientRect().top - top, behavior: "instant" });
+
     void this.remove();
+    // The playground beside the block shows this cluster already.
     if (paced.cluster.kind === "shown" && lab && lab === labOf(block)) return;
+
     const holder = lab ?? controls;
-    const close = (): void => void (holder.stage === stage && this.remove());
+    const close = (): void => {
+      if (holder.stage === stage) void this.remove();
+    };
     const listener = { close, rerun: block.client ? rerun : undefined };
     const stage = Object.assign(new Stage(), { paced, job, listener, language: languageOf(controls) });
     stage.toggleAttribute("covers", lab !== undefined);
     holder.stage = stage;
+
     const watching = new AbortController();
     this.#shown = { controls, holder, watching };
     if (lab) void reveal(lab, "instant").then(() => followReading(controls, preOf(block), lab, stage, watching.signal));

@@ -35,22 +35,23 @@ import type { PacedCluster } from "./paced-cluster.js";
 /** How long time runs after an action in the picture: enough for a broker to be fenced, and for a failover. */
 const AFTER_ACTION_US = 20e6;
 
-/** Of each list on a client's card. They show which topics the client uses. */
+/** How many records to read from each list on a client's card. They show which topics the client uses. */
 const RECORDS_FOR_TOPICS = 8;
 const SLIDER_STEPS = 200;
 const VIEWS = ["cluster", "sequence", "files"] as const;
 
 export interface StageListener {
   close(): void;
-  /** Only for a lab's scenario. */
+  /** Runs a lab's scenario again with other knobs. Undefined for any other block. */
   rerun: ((knobs: Knobs) => void) | undefined;
 }
 
-const isOf = ({ name }: ClientView, program: string): boolean => `${name}/`.startsWith(`${program}/`);
+const belongsTo = ({ name }: ClientView, program: string): boolean =>
+  name === program || name.startsWith(`${program}/`);
 
 function topicsOf(client: ClientView): string[] {
   const items = LIST_NAMES.flatMap((name) => client[name]?.items ?? []);
-  const partitions = items.flatMap((item) => ("record" in item && item.record.partition) || []);
+  const partitions = items.filter((item) => "record" in item).flatMap(({ record }) => record.partition ?? []);
   return [...client.assignment, ...partitions].map(({ topic }) => topic);
 }
 
@@ -67,7 +68,10 @@ export class Stage extends Viewer<LiveRun> {
   #runsUntilUs = -1;
   readonly #watcher: Watcher = {
     isRunning: () => (this.run?.state.position.us ?? 0) < this.#runsUntilUs,
-    changed: () => (this.run ? this.moved(true) : this.listener.close()),
+    changed: () => {
+      if (this.run) this.moved(true);
+      else this.listener.close();
+    },
   };
   protected override readonly rendersFromSession = true;
 
@@ -149,8 +153,10 @@ export class Stage extends Viewer<LiveRun> {
 
   override connectedCallback(): void {
     super.connectedCallback();
-    this.reportedErrors = this.run?.journal.filter(({ error }) => error).length ?? 0;
-    const added = this.run?.journal.flatMap(({ action }) => (action.kind === "run-java" ? action.name : [])) ?? [];
+    const journal = this.run?.journal ?? [];
+    this.reportedErrors = journal.filter(({ error }) => error).length;
+
+    const added = journal.flatMap(({ action }) => (action.kind === "run-java" ? action.name : []));
     this.#ended = added.filter((name) => name !== this.#program && !isAlive(this.paced.java.process(name)));
     this.paced.cluster.run.watchers.add(this.#watcher);
   }
@@ -163,14 +169,18 @@ export class Stage extends Viewer<LiveRun> {
   protected override async handle(command: Command | PlaygroundCommand, run: LiveRun): Promise<void> {
     if (command.do === "apply" && command.action.kind === "knob")
       return this.listener.rerun?.({ ...knobsOf(run.state.lesson), [command.action.name]: command.action.value });
+
     const { cluster, java } = this.paced;
     const isMove = command.do === "seek" || command.do === "seek-event";
     if (isMove) cluster.rememberPresent();
-    // An action in the past would discard the block's later commands.
-    if (command.do === "apply" && !this.#program) await cluster.returnToPresent();
-    if (command.do === "apply") this.#runsUntilUs = run.state.position.us + AFTER_ACTION_US;
-    // The caption says what the action has caused.
-    if (command.do === "apply") this.toggleAttribute("acted", true);
+    if (command.do === "apply") {
+      // An action in the past would discard the block's later commands.
+      if (!this.#program) await cluster.returnToPresent();
+      this.#runsUntilUs = run.state.position.us + AFTER_ACTION_US;
+      // The caption says what the action has caused.
+      this.toggleAttribute("acted", true);
+    }
+
     await super.handle(command, run);
     if (isMove && !cluster.isRewound && !java.isHeld) java.resume();
     run.redraw();
@@ -180,7 +190,10 @@ export class Stage extends Viewer<LiveRun> {
     if (view !== "cluster") await PANEL_MODULES[view]?.();
     this.view = view;
     this.style.removeProperty("--_needed");
-    while (!(await this.updateComplete));
+
+    // A measurement may ask for another render.
+    let isSettled = false;
+    while (!isSettled) isSettled = await this.updateComplete;
     if (!this.hasAttribute("covers")) this.scrollIntoView({ block: "nearest" });
   }
 
@@ -188,31 +201,47 @@ export class Stage extends Viewer<LiveRun> {
     return this.#part.of([run.state, this.#ended], () => this.#selectPart(run));
   }
 
-  /** A chapter's cluster fills up, so it draws the topics that the block names, if any, and the clients that matter. */
-  #selectPart({ controls, session }: LiveRun): ShownPart {
-    const { job } = this;
+  /** The words of the block that may name topics and groups. A scenario has none, since all of it is drawn. */
+  #blockWords(): string[] {
+    if (this.listener.rerun) return [];
+
     // A listing's set-up or another class may name a topic too.
+    const { job } = this;
     const calls = job instanceof ProgramJob ? job.check.calls : [];
     const constants = calls.flatMap((call) => call.arguments.flatMap(({ strings }) => strings));
-    const words = this.listener.rerun ? [] : [...(textOf(job.block).match(/[\w.-]+/g) ?? []), ...constants];
-    const topics = controls.topics.flatMap(({ name }) => (words.includes(name) ? name : []));
+    return [...(textOf(job.block).match(/[\w.-]+/g) ?? []), ...constants];
+  }
+
+  /** A chapter's cluster fills up, so it draws the topics that the block names, if any, and the clients that matter. */
+  #selectPart({ controls, session }: LiveRun): ShownPart {
+    const words = this.#blockWords();
+    const topics = controls.topics.map(({ name }) => name).filter((name) => words.includes(name));
     const named = { topics, groups: words, toolsSinceUs: this.job.beginUs };
     const omitsTopics = topics.length > 0 && topics.length < controls.topics.length;
     if (this.#ended.length === 0 && !omitsTopics) return named;
-    const isElsewhere = (client: ClientView): boolean => {
+
+    const usesOnlyOtherTopics = (client: ClientView): boolean => {
+      const isNamed = belongsTo(client, this.#program) || words.includes(client.group ?? "");
+      if (!omitsTopics || isNamed) return false;
+
       const used = topicsOf(client);
-      const isNamed = isOf(client, this.#program) || words.includes(client.group ?? "");
-      return omitsTopics && !isNamed && used.length > 0 && !used.some((topic) => topics.includes(topic));
+      return used.length > 0 && !used.some((topic) => topics.includes(topic));
     };
+    const hasEnded = (client: ClientView): boolean => this.#ended.some((program) => belongsTo(client, program));
+
     const { clients } = session.scene({ columns: 1, chips: RECORDS_FOR_TOPICS, ...named });
-    const drawn = clients.filter((client) => !isElsewhere(client) && !this.#ended.some((name) => isOf(client, name)));
+    const drawn = clients.filter((client) => !usesOnlyOtherTopics(client) && !hasEnded(client));
     return drawn.length < clients.length ? { ...named, cards: drawn.map(({ name }) => name) } : named;
   }
 
-  /** A program that has thrown may never have had a client, and so has nothing on its card. */
+  /** Why the program has failed. One that has thrown may never have had a client, and so has nothing on its card. */
   #failure(): Parts["reason"] {
-    const program = this.#program && !this.job.isRunning && !this.job.stop ? this.job.outcome.program : undefined;
-    if (program?.state.kind !== "exited" || program.state.code === 0 || this.paced.cluster.isRewound) return undefined;
+    const hasEndedByItself = this.#program && !this.job.isRunning && !this.job.stop;
+    if (!hasEndedByItself || this.paced.cluster.isRewound) return undefined;
+
+    const { program } = this.job.outcome;
+    if (program?.state.kind !== "exited" || program.state.code === 0) return undefined;
+
     const { code } = program.state;
     const text = (language: Language): string =>
       [javaMessages[language].exited(code), ...program.exceptions.slice(-1)].join(" ");
@@ -223,10 +252,14 @@ export class Stage extends Viewer<LiveRun> {
     return this.run ? this.renderRun(this.run) : nothing;
   }
 
-  /** It grows until no card is cut off, and no label is left out. It does not shrink with the cards, which would move the output below it. */
+  /**
+   * The picture grows until no card is cut off, and no label is left out.
+   * It does not shrink with the cards, which would move the output below it.
+   */
   protected override updated(): void {
     this.toggleAttribute("stepped", this.paced.java.isStepped(this.#program));
     super.updated();
+
     const cluster = this.renderRoot.querySelector(".cluster");
     const isLarge = !cluster || cluster.matches(".compact, .dense");
     if (isLarge && !this.isUpdatePending) this.style.setProperty("--_needed", "100svh");
@@ -242,6 +275,7 @@ export class Stage extends Viewer<LiveRun> {
     const { us } = state.position;
     const fromUs = Math.max(range.fromUs, this.job.beginUs);
     const toUs = Math.max(fromUs + 1, playing && !this.paced.cluster.isRewound ? us : this.paced.cluster.presentUs);
+
     const show = (view: (typeof VIEWS)[number]) => (): void =>
       void this.#showView(view).catch((error: unknown) => this.showError(messageOf(error, language)));
     return html`<div class="transport clock">
@@ -251,11 +285,13 @@ export class Stage extends Viewer<LiveRun> {
     </div>`;
   }
 
-  /** A stepped listing shows its own line. */
+  /** The line at which the program crashes. A stepped listing shows its own line instead. */
   #excerpt(scene: Scene): Parts["excerpt"] {
     const { java } = this.paced;
     const name = this.#program;
-    const process = application(scene)?.name === name && !java.isStepped(name) ? java.process(name) : undefined;
+    if (application(scene)?.name !== name || java.isStepped(name)) return undefined;
+
+    const process = java.process(name);
     const program = process?.files[0]?.text.split("\n");
     return program && process?.crashLine ? { program, crashLine: process.crashLine - 1 } : undefined;
   }
@@ -268,6 +304,7 @@ export class Stage extends Viewer<LiveRun> {
     const text = proseMessages[language];
     const isScenario = listener.rerun !== undefined;
     const offered = lesson.knobs.filter(({ name }) => !this.paced.offers?.fixedKnobs.includes(name));
+
     return {
       heading: html`<h2 id="title">${isScenario ? lesson.title[language] : text.stageTitle}</h2>
         <button class="link" @click=${() => listener.close()}>${text.backToLab}</button>`,

@@ -60,7 +60,7 @@ export class StepCommand extends LitElement implements StepCommandElement {
   }
 }
 
-/** A router can add the attribute and the blocks at any time. */
+/** Gives the page's blocks their controls after each change, since a router can add the attribute and blocks at any time. */
 function watchBlocks(): void {
   let isScheduled = false;
   const update = (): void => {
@@ -69,6 +69,7 @@ function watchBlocks(): void {
     if (document.querySelector(`[${ALL_BLOCKS}]`))
       void import("./page-blocks.js").then(({ addControls }) => addControls());
   };
+
   new MutationObserver(() => {
     if (!isScheduled) requestAnimationFrame(update);
     isScheduled = true;

@@ -52,9 +52,12 @@ export class StepFact extends LitElement implements StepFactElement {
 
   async #compute(): Promise<void> {
     this.figure = undefined;
-    const computing = (this.#computing = loadChunk(import("./page-facts.js"))
+    const computing = loadChunk(import("./page-facts.js"))
       .then(({ figureOf }) => figureOf(this))
-      .catch((error: unknown) => (error instanceof Error ? error : new Error(String(error)))));
+      .catch((error: unknown) => (error instanceof Error ? error : new Error(String(error))));
+    this.#computing = computing;
+
+    // Meanwhile a change of the attributes may have started another computation.
     const figure = await computing;
     if (computing === this.#computing) this.figure = figure;
   }

@@ -45,10 +45,13 @@ const TEXT_PROPERTIES = ["experiment", "src", "storyboard", "seed", "knobs", "st
 /** The reader may have changed the lab since, so setting the same value again has an effect. */
 const ALWAYS = { hasChanged: () => true };
 
-/** Loaded before any lab has a player. */
+/** The script that draws lessons. It has loaded before any lab has a player. */
 let lessons: typeof import("../lab/lesson.js");
 
-const loadLessons = async () => (lessons = await loadChunk(import("../lab/lesson.js")));
+async function loadLessons(): Promise<typeof lessons> {
+  lessons = await loadChunk(import("../lab/lesson.js"));
+  return lessons;
+}
 
 @customElement("step-lab")
 export class StepLab extends LitElement implements StepLabElement {
@@ -67,7 +70,7 @@ export class StepLab extends LitElement implements StepLabElement {
   @property({ type: Boolean }) autoplay = false;
   @state() private player: Player | undefined;
   @state() private failure = "";
-  /** While the playground is shown. A lesson that it was opened from stays loaded. */
+  /** What the playground opens, while it is shown. A lesson that it was opened from stays loaded. */
   @state() private playground: Opening | undefined;
   /** The picture of a code block beside the lab, which covers its own. */
   @state() stage: HTMLElement | undefined;
@@ -99,7 +102,9 @@ export class StepLab extends LitElement implements StepLabElement {
 
   override connectedCallback(): void {
     super.connectedCallback();
-    const { signal } = (this.#connection = new AbortController());
+    this.#connection = new AbortController();
+    const { signal } = this.#connection;
+
     const visibility = new IntersectionObserver(
       (entries) => {
         // Entries that were queued before a removal may still be delivered.
@@ -111,9 +116,10 @@ export class StepLab extends LitElement implements StepLabElement {
       { rootMargin: PRELOAD_MARGIN },
     );
     visibility.observe(this);
+    signal.addEventListener("abort", () => visibility.disconnect());
+
     // Nothing intersects in a page that is being prerendered.
     if (isPrerendering() && this.mode === "playground") this.seen ||= !this.hidden;
-    signal.addEventListener("abort", () => visibility.disconnect());
     addEventListener("hashchange", this.#hashChanged, { signal });
     this.#revealIfLinked();
   }
@@ -150,6 +156,7 @@ export class StepLab extends LitElement implements StepLabElement {
   async #followAttributes(player: Player, changed: PropertyValues): Promise<void> {
     if (changed.has("view")) player.chosenView = parseView(this.view, labMessages[this.#language]);
     if (!changed.has("step")) return;
+
     await player.playback.stop();
     const start = this.#start();
     player.holdsFirstStep = start === "first";
@@ -163,20 +170,24 @@ export class StepLab extends LitElement implements StepLabElement {
 
   async #load(asLesson = false): Promise<void> {
     this.#unload();
-    const { signal } = (this.#loading = new AbortController());
+    this.#loading = new AbortController();
+    const { signal } = this.#loading;
     const text = labMessages[this.#language];
+
     try {
       // With an async script, the parser may not have reached the end of an inline file.
       if (!this.experiment && !this.src) await documentParsed();
       if (signal.aborted) return;
+
       const source = sourceOf(this, text);
       this.#name = source.name;
       const link = asLesson ? undefined : this.#openingLink;
       const saved = new SavedWork(source.name, link);
       // Code blocks copy a hidden lesson, and the reader could not see earlier work in it.
       const restored = this.hidden ? undefined : saved.link;
-      if (!asLesson && (this.mode === "playground" || link?.playground || restored))
-        return await this.#openPlayground(saved, restored ?? link, signal);
+      const opensPlayground = this.mode === "playground" || link?.playground || restored;
+      if (opensPlayground && !asLesson) return await this.#openPlayground(saved, restored ?? link, signal);
+
       const start = link?.destination ?? this.#start();
       const view = link?.view ?? parseView(this.view, text);
       const seed = parseSeed(link?.seed || this.seed, text);
@@ -189,17 +200,20 @@ export class StepLab extends LitElement implements StepLabElement {
       const [opened, { Player, labTemplate }] = await Promise.all([opening, loadLessons()]);
       if (!opened || signal.aborted) return;
       if (opened.run.state.lesson.isExercise) return await this.#openPlayground(saved, link, signal);
+
       this.#linkProblem = link && { truncated: link.truncated, unread: opened.unread };
       const player: Player = new Player(opened.run, changed, () => this.#animatedView(player));
       player.chosenView = view;
       player.holdsFirstStep = start === "first";
       if (player.canDraw(player.view)) await loadView(player.view);
+
       // Most of a first render is compiling the templates, so a trial off the page gets a task of its own.
       await nextTask();
       if (signal.aborted) return;
       render(labTemplate(player, { language: this.#language, space: this.#room.space }), new DocumentFragment());
       await nextTask();
       if (signal.aborted) return;
+
       this.#startEngine = opened.startEngine;
       this.player = player;
       if (this.autoplay && !linkTo(source.name) && !prefersReducedMotion())
@@ -263,7 +277,11 @@ export class StepLab extends LitElement implements StepLabElement {
     this.player?.playback.pause();
     this.#loading.abort();
     this.#popover.close();
-    this.player = this.playground = this.#shown = this.#startEngine = this.#engine.failure = undefined;
+    this.player = undefined;
+    this.playground = undefined;
+    this.#shown = undefined;
+    this.#startEngine = undefined;
+    this.#engine.failure = undefined;
     this.failure = "";
   }
 
@@ -296,14 +314,16 @@ export class StepLab extends LitElement implements StepLabElement {
   async loadShown(): Promise<StepPlayground | Player["run"]> {
     await this.loadNow();
     await this.updateComplete;
+
     const playground = this.renderRoot.querySelector<StepPlayground>("step-playground");
     if (playground) return playground;
+
     const run = this.player?.run;
     if (!run) throw new Error(this.failure);
     return run.replaying ? nextTask().then(() => this.loadShown()) : run;
   }
 
-  /** Undefined until its lesson has loaded. */
+  /** The current values of the lesson's knobs. Undefined until the lesson has loaded. */
   get chosenKnobs(): Knobs | undefined {
     return this.player && knobsOf(this.player.run.state.lesson);
   }
@@ -327,19 +347,36 @@ export class StepLab extends LitElement implements StepLabElement {
       return this.#leavePlayground();
     }
     if (!player) return;
-    // The reader may go on while the engine loads. A command that has waited for it is then out of date.
-    if (player.needsEngine(command) && !((await this.#needEngine(player)) && this.#latestCommand === command)) return;
-    if (command.do === "open") await this.#open(player, command.details, command.anchor);
-    else if (command.do === "inspect-frame")
-      await this.#open(player, { show: "frame", frame: command.frame }, command.anchor);
-    else if (command.do === "close") this.#popover.close();
-    else if (command.do === "open-playground") await this.#continueInPlayground(player, command.program);
-    else if (command.do === "toggle-full-screen") this.#room.toggleFullScreen();
-    else if (command.do === "apply") await this.#apply(player, command);
-    else {
-      if (command.do !== "seek-event") this.#popover.close();
-      await player.handle(command);
-      if (command.do === "predict") this.#emit("step-answer", { choice: command.choice });
+
+    if (player.needsEngine(command)) {
+      const hasEngine = await this.#needEngine(player);
+      // The reader may go on while the engine loads. A command that has waited for it is then out of date.
+      if (!hasEngine || this.#latestCommand !== command) return;
+    }
+
+    switch (command.do) {
+      case "open":
+        await this.#open(player, command.details, command.anchor);
+        break;
+      case "inspect-frame":
+        await this.#open(player, { show: "frame", frame: command.frame }, command.anchor);
+        break;
+      case "close":
+        this.#popover.close();
+        break;
+      case "open-playground":
+        await this.#continueInPlayground(player, command.program);
+        break;
+      case "toggle-full-screen":
+        this.#room.toggleFullScreen();
+        break;
+      case "apply":
+        await this.#apply(player, command);
+        break;
+      default:
+        if (command.do !== "seek-event") this.#popover.close();
+        await player.handle(command);
+        if (command.do === "predict") this.#emit("step-answer", { choice: command.choice });
     }
     this.requestUpdate();
   }
@@ -356,12 +393,16 @@ export class StepLab extends LitElement implements StepLabElement {
   }
 
   async #open(player: Player, details: Details, anchor?: Element): Promise<void> {
-    await (["record", "frame", "batch"].includes(details.show) ? player.showStepResult() : player.playback.stop());
+    if (["record", "frame", "batch"].includes(details.show)) await player.showStepResult();
+    else await player.playback.stop();
+
     const [{ DetailsView }] = await loadChunk(
       Promise.all([import("../lab/details.js"), import("../export/step-share.js")]),
     );
+
     const { run } = player;
     if (this.player !== player || run.replaying) return;
+
     const link = this.#link(player);
     const source = sourceOf(this, labMessages[this.#language]);
     const shared = { source, link: parseLink(link), url: shareUrl(link), isScripted: run.state.lesson.scripted };
@@ -373,18 +414,21 @@ export class StepLab extends LitElement implements StepLabElement {
     await player.playback.stop();
     this.#popover.close();
     if (this.#room.fullScreen) this.#room.toggleFullScreen();
+
     const link = parseLink(playgroundParameters(this.#name, player.run, {}));
     await this.#openPlayground(new SavedWork(this.#name, this.#openingLink), link, this.#loading.signal, program);
   }
 
   readonly #keydown = (event: KeyboardEvent): void => {
-    if (!this.player || this.playground || event.ctrlKey || event.metaKey || event.altKey || event.key === "Tab")
-      return;
+    if (!this.player || this.playground) return;
+    if (event.ctrlKey || event.metaKey || event.altKey || event.key === "Tab") return;
+
     let command = this.#popover.hasFocus ? undefined : shortcut(event, this.player.fold);
     if (event.key === "Escape") {
       if (!this.#popover.content && !this.#room.fullScreen) return;
       command = { do: this.#popover.content ? "close" : "toggle-full-screen" };
     }
+
     // A host such as mdBook turns pages and opens its search on plain keys, also those typed into our fields.
     event.stopPropagation();
     if (!command) return;
@@ -407,6 +451,7 @@ export class StepLab extends LitElement implements StepLabElement {
     const text = labMessages[language];
     const { player, playground } = this;
     const details = this.#popover.content;
+
     if (this.failure)
       return html`<div class="failure" lang=${language} role="alert">
         <b>${text.failed}</b>
@@ -414,11 +459,15 @@ export class StepLab extends LitElement implements StepLabElement {
         <button @click=${() => void this.#load()}>${text.retry}</button>
       </div>`;
     if (playground) return html`<step-playground .opening=${playground} .language=${language}></step-playground>`;
-    const engineStatus = this.#engine.render(language, () => void (player && this.#needEngine(player)));
+
+    const engineStatus = this.#engine.render(language, () => {
+      if (player) void this.#needEngine(player);
+    });
     if (!player)
       return html`<div class="waiting" lang=${language} aria-busy="true">
         <slot>${text.loading}</slot>${engineStatus}
       </div>`;
+
     const { space, fullScreen, split } = this.#room;
     if (player.run.session || player.run.state.sequence) this.#loadViews(player).catch(this.#fail);
     return lessons.labTemplate(player, {
@@ -441,6 +490,7 @@ export class StepLab extends LitElement implements StepLabElement {
     const skipped = [...(this.#linkProblem?.unread ?? []), ...unapplied];
     if (this.#linkProblem?.truncated) return text.linkTruncated;
     if (skipped.length > 0) return text.linkUnapplied(skipped);
+
     const { problems } = state.timeline;
     const [warning] = state.lesson.warnings;
     if (warning) return text.warning(warning[this.#language]);
@@ -450,6 +500,7 @@ export class StepLab extends LitElement implements StepLabElement {
   protected override updated(): void {
     const { player } = this;
     if (!player || this.playground) return;
+
     const before = this.#shown;
     const now = player.run.state;
     const { isAtStart } = player;
@@ -457,8 +508,10 @@ export class StepLab extends LitElement implements StepLabElement {
     if (samples) this.#room.measureLesson(samples, player.playback.phase !== undefined);
     else this.#room.measure(now, now.lesson);
     this.#shown = { state: now, isAtStart };
+
     const needsEngine = !player.run.session && (this.#room.split || !player.canDraw(player.view));
     if (needsEngine && this.#engine.isIdle) void this.#needEngine(player);
+
     // A measurement may have asked for another render.
     if (!this.isUpdatePending) this.#motion.update(this.renderRoot, player);
     if (before?.isAtStart !== isAtStart || !isSamePlace(before.state, now))

@@ -46,7 +46,7 @@ export class StepLink extends LitElement implements StepLinkElement {
     `,
   ];
 
-  /** A button cannot break across lines. */
+  /** This is a link, because a button cannot break across lines. */
   override render(): TemplateResult {
     const failure = this.failure ? html`<span role="alert"> (${this.failure})</span>` : nothing;
     return html`<a href="#" @click=${this.#follow}><slot></slot></a>${failure}`;

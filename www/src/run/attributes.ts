@@ -25,8 +25,10 @@ export const fileName = (url: URL): string =>
   /([^/]+?)(\/experiment)?(\.toml)?$/.exec(url.pathname)?.[1] ?? "experiment";
 
 export function tabsOf({ hasOutput, hasChart }: LessonInfo): Tab[] {
-  const optional: Tab[] = [...(hasOutput ? (["output"] as const) : []), ...(hasChart ? (["chart"] as const) : [])];
-  return ["cluster", ...optional, "sequence", "files", "code"];
+  const tabs: Tab[] = ["cluster"];
+  if (hasOutput) tabs.push("output");
+  if (hasChart) tabs.push("chart");
+  return [...tabs, "sequence", "files", "code"];
 }
 
 /** What a lab says of its experiment. */
@@ -37,10 +39,11 @@ export interface WrittenLab {
   getAttribute(name: string): string | null;
 }
 
-/** The name of its built-in experiment, or else empty. Throws unless it has exactly one source. */
+/** The name of a lab's built-in experiment, or else empty. Throws unless the lab has exactly one source. */
 export function builtInName(lab: WrittenLab, inline: string, text: LabMessages): string {
   const { src, mode } = lab;
   if (!["", "lesson", "playground"].includes(mode)) throw new Error(text.errors.mode(mode));
+
   const experiment = lab.experiment || (mode === "playground" && !src && !inline ? DEFAULT_PLAYGROUND : "");
   const sources = [experiment, src, inline].filter(Boolean).length;
   if (sources === 0 && lab.getAttribute("playground") !== null) throw new Error(text.errors.playgroundAttribute);

@@ -1,7 +1,9 @@
+// Recognizes a call of one of Kafka's tools in a text.
+
 /** A tool's script anywhere, or its name at the start of a command and followed by an option. Any dash is a hyphen. */
 const KAFKA_COMMAND =
   /\bkafka\p{Dash}[a-z\p{Dash}]+\.(sh|bat)\b|(^|[$#>|/\\]|\b(exec|sudo|(docker|podman|kubectl) run)\s.*)\s*(kafka\p{Dash}[a-z\p{Dash}]+\s+(--|\p{Dash}+[a-z]|\\)|(kcat|kafkacat)\s+\p{Dash})/mu;
-/** Such as `kafak-topics.sh`. */
+/** A tool whose name has a typo, such as `kafak-topics.sh`. */
 const MISSPELT_TOOL = /^(\$ )?(\S*\/)?[afkK]{4,6}[-_][a-z_-]+\.sh\s+--/m;
 const INVISIBLE = /\p{Cf}/gu;
 

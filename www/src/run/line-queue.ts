@@ -11,7 +11,7 @@ interface Waiting extends PastedLine {
   origin: Origin;
 }
 
-/** Why the first line of a terminal is not sent. */
+/** Why the first waiting line of a terminal is not sent. */
 export type Obstacle = "running" | "producer" | "no-producer";
 
 function obstacleOf({ origin, kind }: Waiting, { state, editing }: TerminalView): Obstacle | undefined {
@@ -21,6 +21,13 @@ function obstacleOf({ origin, kind }: Waiting, { state, editing }: TerminalView)
   return kind === "record" ? "no-producer" : undefined;
 }
 
+function pastedLines(text: string, view: TerminalView, origin: Origin): PastedLine[] {
+  if (origin === "urgent") return [{ line: text, kind: "input", hasPrompts: false }];
+  return readTranscript(text, view.state === "producing");
+}
+
+type TerminalAction = Extract<UserAction, { terminal: number }>;
+
 export class LineQueue {
   #waiting: Waiting[] = [];
   /** How many lines of the reader's last paste were taken for output. */
@@ -28,7 +35,7 @@ export class LineQueue {
 
   /** The lines of one terminal. */
   of(terminal: number): string[] {
-    return this.#waiting.flatMap((waiting) => (waiting.terminal === terminal ? waiting.line : []));
+    return this.#waiting.filter((waiting) => waiting.terminal === terminal).map(({ line }) => line);
   }
 
   obstacle(terminal: number, view: TerminalView): Obstacle | undefined {
@@ -36,17 +43,15 @@ export class LineQueue {
     return first && obstacleOf(first, view);
   }
 
-  /** A line that the terminal can take passes those that wait for the reader's decision. */
+  /** Queues lines. If the terminal can take them, they pass those that wait for the reader's decision. */
   add(terminal: number, view: TerminalView, text: string | PastedLine[], origin: Origin): void {
-    const read = (text: string): PastedLine[] =>
-      origin === "urgent"
-        ? [{ line: text, kind: "input", hasPrompts: false }]
-        : readTranscript(text, view.state === "producing");
-    const lines = typeof text === "string" ? read(text) : text;
+    const lines = typeof text === "string" ? pastedLines(text, view, origin) : text;
     const added = lines.map((line) => ({ ...line, terminal, origin }));
     this.skipped = 0;
-    const isHeld = (this.obstacle(terminal, view) ?? "running") !== "running";
-    const passes = origin === "urgent" || (isHeld && added.every((waiting) => !obstacleOf(waiting, view)));
+
+    const obstacle = this.obstacle(terminal, view);
+    const awaitsDecision = obstacle === "producer" || obstacle === "no-producer";
+    const passes = origin === "urgent" || (awaitsDecision && added.every((waiting) => !obstacleOf(waiting, view)));
     this.#waiting = passes ? [...added, ...this.#waiting] : [...this.#waiting, ...added];
   }
 
@@ -71,7 +76,7 @@ export class LineQueue {
   /** Removes the lines of a terminal up to its next command. */
   skipToCommand(terminal: number): void {
     for (let first = this.#first(terminal); first && !looksLikeCommand(first); first = this.#first(terminal))
-      this.#waiting.splice(this.#waiting.indexOf(first), 1);
+      this.#remove(first);
   }
 
   /** Lets the first line of a terminal go to its producer, although it looks like a command. */
@@ -81,26 +86,44 @@ export class LineQueue {
   }
 
   /** The next action that a terminal can take. */
-  next(views: readonly TerminalView[]): Extract<UserAction, { terminal: number }> | undefined {
+  next(views: readonly TerminalView[]): TerminalAction | undefined {
     for (const [terminal, view] of views.entries()) {
-      for (let first = this.#first(terminal); first; first = this.#first(terminal)) {
-        const { line, origin, kind, hasPrompts } = first;
-        const obstacle = obstacleOf(first, view);
-        const endOfInput = { kind: "signal", terminal, signal: "end-of-input" } as const;
-        if (obstacle === "producer" && origin === "block") return endOfInput;
-        if (obstacle && !(obstacle === "no-producer" && origin === "block")) break;
-        this.#waiting.splice(this.#waiting.indexOf(first), 1);
-        if (endsInput(line) && view.running) return endOfInput;
-        const continues = view.state === "continuing";
-        if (obstacle || (endsInput(line) && !continues)) continue;
-        if (kind !== "output" || continues) {
-          const hasPrompt = continues ? hasPrompts : kind === "record";
-          return { kind: "console", terminal, line: hasPrompt ? withoutInputPrompt(line) : line };
-        }
-        if (origin === "reader" && line.trim() !== "") this.skipped++;
-      }
+      const action = this.#nextOf(terminal, view);
+      if (action) return action;
     }
     return undefined;
+  }
+
+  /** Takes lines from the queue until one of them is an action, or must wait. */
+  #nextOf(terminal: number, view: TerminalView): TerminalAction | undefined {
+    const endOfInput = { kind: "signal", terminal, signal: "end-of-input" } as const;
+
+    for (let first = this.#first(terminal); first; first = this.#first(terminal)) {
+      const { line, origin, kind, hasPrompts } = first;
+      const obstacle = obstacleOf(first, view);
+      // A block has no reader to decide. Its next command ends a producer, and a record without a producer is dropped.
+      if (origin === "block" && obstacle === "producer") return endOfInput;
+      const isDropped = origin === "block" && obstacle === "no-producer";
+      if (obstacle && !isDropped) return undefined;
+
+      this.#remove(first);
+      if (endsInput(line) && view.running) return endOfInput;
+      if (isDropped) continue;
+
+      // Any line can continue a command, even one that looks like output or a key.
+      if (view.state === "continuing")
+        return { kind: "console", terminal, line: hasPrompts ? withoutInputPrompt(line) : line };
+      if (endsInput(line)) continue;
+      if (kind !== "output")
+        return { kind: "console", terminal, line: kind === "record" ? withoutInputPrompt(line) : line };
+
+      if (origin === "reader" && line.trim() !== "") this.skipped++;
+    }
+    return undefined;
+  }
+
+  #remove(waiting: Waiting): void {
+    this.#waiting.splice(this.#waiting.indexOf(waiting), 1);
   }
 
   #first(terminal: number): Waiting | undefined {

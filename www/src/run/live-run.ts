@@ -29,7 +29,7 @@ const SLICE_MS = 20;
 const SETTLE_US = 1000;
 /** How far back the caption looks for an event after a rewind. */
 export const CAPTION_US = 5_000_000;
-/** The same after skipping ahead. */
+/** How far back the caption looks for an event after skipping ahead. */
 const SKIPPED_US_MAX = 60_000_000;
 const SLIDER_STEP_US = 100_000;
 /** How far one step waits for a blocked Java program: as long as a record may take to be delivered. */
@@ -139,7 +139,7 @@ export class LiveRun implements OpenRun {
     this.#notifyWatchers();
   }
 
-  /** After a change that is no move, such as a breakpoint. */
+  /** Draws the run again after a change that is no move, such as a breakpoint. */
   redraw(): void {
     if (this.isReadable) this.#listener?.moved(true);
     this.#notifyWatchers();
@@ -153,15 +153,19 @@ export class LiveRun implements OpenRun {
     if (this.playing || this.closed) return;
     this.playing = true;
     this.problem = undefined;
-    let last = performance.now();
-    let refreshed = last;
+
+    let advancedAt = performance.now();
+    let refreshedAt = advancedAt;
     const frame = (now: number): void => {
       this.#frame = requestAnimationFrame(frame);
-      if (now <= last || this.progress !== undefined) return;
-      this.advance(Math.min(now - last, ELAPSED_MS_MAX));
-      last = now;
-      if (this.playing && now - refreshed < this.refreshMs) return;
-      refreshed = now;
+      if (now <= advancedAt || this.progress !== undefined) return;
+
+      this.advance(Math.min(now - advancedAt, ELAPSED_MS_MAX));
+      advancedAt = now;
+
+      // If time has just stopped, the picture must show that at once.
+      if (this.playing && now - refreshedAt < this.refreshMs) return;
+      refreshedAt = now;
       this.#refresh(true);
     };
     this.#frame = requestAnimationFrame(frame);
@@ -170,7 +174,11 @@ export class LiveRun implements OpenRun {
   pause(): void {
     if (!this.playing) return;
     this.halt();
-    if (this.us === this.#drawnUs || this.progress !== undefined) return this.#notifyWatchers();
+    if (this.us === this.#drawnUs || this.progress !== undefined) {
+      this.#notifyWatchers();
+      return;
+    }
+
     this.#refresh(true);
     // The views read the session when they render, and a move can make it unreadable.
     void this.#enqueue(nextTask);
@@ -206,13 +214,14 @@ export class LiveRun implements OpenRun {
     return this.#enqueue(() => this.#reach(this.us + spanUs, false));
   }
 
-  /** For many short moves in a row. `state` stays as it is until the next other move. */
+  /** Skips ahead without drawing, for many short moves in a row. `state` stays as it is until the next other move. */
   skipUnseen(spanUs: number): Promise<void> {
     return this.#enqueue(async () => {
       if (performance.now() - this.#yieldedAt > SLICE_MS) {
         await nextTask();
         this.#yieldedAt = performance.now();
       }
+
       const reached = this.closed ? undefined : await this.#compute(this.us + spanUs);
       if (reached === undefined) return;
       this.session.seek(reached);
@@ -220,13 +229,14 @@ export class LiveRun implements OpenRun {
     });
   }
 
-  /** Rejects, and changes nothing, if the engine refuses the action. */
+  /** Applies a reader's action. Rejects, and changes nothing, if the engine refuses it. */
   apply(action: UserAction, settles = true): Promise<void> {
     return this.#act(async () => {
       while (action.kind === "run-java" && !this.session.prepare(action, SLICE_MS)) {
         await nextTask();
         if (this.closed) return;
       }
+
       const us = this.us;
       this.session.apply(action);
       this.actionCount++;
@@ -241,14 +251,23 @@ export class LiveRun implements OpenRun {
     this.pause();
     return this.#enqueue(async () => {
       const { session, us } = this;
-      const find = (): FoundStop | undefined => session.findStop({ program, isBackward: direction === "previous" });
-      const last = direction === "first" ? session.javaProcess(program, true)?.threads : undefined;
-      if (last?.some(({ isCurrent }) => isCurrent)) return this.#refresh(false);
+      const isBackward = direction === "previous";
+      const find = (): FoundStop | undefined => session.findStop({ program, isBackward });
+
+      const isAtLine =
+        direction === "first" && session.javaProcess(program, true)?.threads.some(({ isCurrent }) => isCurrent);
+      if (isAtLine) {
+        this.#refresh(false);
+        return;
+      }
+
+      // Simulates ahead in doubling spans, until the program has come to another stop.
       let spanUs = 0;
-      while (direction !== "previous" && !find() && spanUs < STEP_US_MAX && !this.problem) {
+      while (!isBackward && !find() && spanUs < STEP_US_MAX && !this.problem) {
         spanUs = Math.max(SETTLE_US, 2 * spanUs);
         if ((await this.#compute(us + spanUs)) === undefined) return;
       }
+
       const stop = find();
       if (stop) session.seekEvent(stop.event);
       else if (spanUs > 0) session.seek(us + spanUs);
@@ -278,7 +297,7 @@ export class LiveRun implements OpenRun {
     });
   }
 
-  /** Without `us`, the position stays. */
+  /** Switches to another branch. Without `us`, the position stays. */
   switchTo(branch: number, us?: number): Promise<void> {
     return this.#enqueue(async () => {
       this.session.switchTo(branch);
@@ -325,10 +344,13 @@ export class LiveRun implements OpenRun {
     const stops = [...this.breakpoints].flatMap(
       ([program, breakpoints]) => this.session.findStop({ program, isBackward: false, breakpoints }) ?? [],
     );
-    const [first] = stops.filter((stop) => stop.us <= us).sort((one, other) => one.event - other.event);
-    if (!first) return this.session.seek(us);
-    this.session.seekEvent(first.event);
-    this.halt();
+    const [first] = stops.filter((stop) => stop.us <= us).sort((a, b) => a.event - b.event);
+    if (first) {
+      this.session.seekEvent(first.event);
+      this.halt();
+    } else {
+      this.session.seek(us);
+    }
   }
 
   async #reach(us: number, continuous: boolean, newTarget?: () => number | undefined): Promise<void> {
@@ -349,11 +371,14 @@ export class LiveRun implements OpenRun {
         if (stopped) this.#stop(stopped);
         this.unapplied = unapplied;
         if (ready && done) break;
+
         from ??= computedUs;
         this.progress = Math.min(1, (computedUs - from) / Math.max(1, us - from));
         this.#listener?.progressed(this.progress);
         await nextTask();
         if (this.closed) return undefined;
+
+        // A later seek replaces the target.
         const target = newTarget?.();
         if (target === undefined) continue;
         us = target;
@@ -381,24 +406,38 @@ export class LiveRun implements OpenRun {
     const previousUs = this.#drawnUs;
     const isForward =
       previousUs !== undefined && previousUs <= position.us && this.journal.length <= session.journal().length;
-    const fromUs = isForward
-      ? Math.max(previousUs, position.us - SKIPPED_US_MAX)
-      : Math.max(0, position.us - CAPTION_US);
-    this.us = this.#drawnUs = position.us;
+
+    this.us = position.us;
+    this.#drawnUs = position.us;
     const lesson = session.lesson();
     const timeline = session.timeline();
     const branches = session.branches();
     this.state = { lesson, timeline, branches, position, step: undefined, opening: false };
     this.controls = session.controls();
     this.journal = session.journal();
-    const marks = session.sequence(fromUs, true).marks.filter((mark) => mark.us >= fromUs);
+
+    if (isForward) {
+      this.#updateMarks(Math.max(previousUs, position.us - SKIPPED_US_MAX));
+    } else {
+      this.marks = [];
+      this.#updateMarks(Math.max(0, position.us - CAPTION_US));
+    }
+
+    this.#listener?.moved(continuous);
+    this.#notifyWatchers();
+  }
+
+  /** Takes the latest notable event since `fromUs` for the caption. Without one, the caption stays until it is over. */
+  #updateMarks(fromUs: number): void {
+    const { timeline } = this.state;
+    const marks = this.session.sequence(fromUs, true).marks.filter((mark) => mark.us >= fromUs);
     const notable = marks
       .filter((mark) => isNotable(mark, timeline))
       .map((mark) => asIsolation(mark, timeline, this.controls));
-    if (notable.length > 0 || !isForward) this.marks = notable.filter(({ event }) => event === notable.at(-1)?.event);
+
+    const latest = notable.at(-1);
+    if (latest) this.marks = notable.filter(({ event }) => event === latest.event);
     this.marks = this.marks.filter((mark) => !isOver(mark, marks));
-    this.#listener?.moved(continuous);
-    this.#notifyWatchers();
   }
 }
 

@@ -1,3 +1,5 @@
+// Which events of a live run its caption shows.
+
 import type { Controls, MarkView, TimelineInfo } from "../engine/index.js";
 
 /** Routine events would replace the caption faster than anyone can read. */
@@ -28,15 +30,13 @@ export function isNotable({ kind, background, lane }: MarkView, { lanes }: Timel
 
 /** Whether `marks` show that a producer's wait has ended. Those events are routine, so none replaces its caption. */
 export function isOver({ kind, lane, event }: MarkView, marks: MarkView[]): boolean {
-  return (
-    kind === "waiting-for-metadata" &&
-    marks.some(
-      (later) => later.lane === lane && later.event > event && (later.kind === "ok" || later.kind === "closed"),
-    )
-  );
+  if (kind !== "waiting-for-metadata") return false;
+
+  const later = marks.filter((mark) => mark.lane === lane && mark.event > event);
+  return later.some((mark) => mark.kind === "ok" || mark.kind === "closed");
 }
 
-/** An isolation cuts one link after another, and the caption would name only the last. */
+/** Turns a cut link of an isolated node into its isolation, which cuts one link after another. The caption would name only the last. */
 export function asIsolation(mark: MarkView, { lanes }: TimelineInfo, { nodes }: Controls): MarkView {
   const { what, lane } = mark;
   const isIsolated = nodes.some(

@@ -61,7 +61,8 @@ export function parseLink(text: string): Link {
 
 function failureOf(value: string | null): Link["failure"] {
   if (value === null) return undefined;
-  return value !== NO_FAILURE && value.split(",").filter((kind) => kind !== WITHOUT_FAULTS);
+  if (value === NO_FAILURE) return false;
+  return value.split(",").filter((kind) => kind !== WITHOUT_FAULTS);
 }
 
 function destinationOf(parameters: URLSearchParams): Destination | undefined {

@@ -21,7 +21,7 @@ export interface RunState {
   step: number | undefined;
   /** At a step: the scenes that lead to it. The last is its own. */
   shots?: Shot[] | undefined;
-  /** At a step: those of all steps. */
+  /** At a step: the scenes of all steps. */
   storyboard?: StepShots[] | undefined;
   /** Without a session, at a step that opens on the Sequence tab: its recent frames and marks. */
   sequence?: SequenceView;

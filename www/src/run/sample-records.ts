@@ -30,21 +30,29 @@ const SAMPLES: Partial<Record<string, (text: string) => string>> = {
 
 const typeOf = (deserializer: string): string => SERIALIZATION.exec(deserializer)?.[1] ?? "";
 
-/** The program's own class, whose format is unknown. */
+/** A deserializer of the program's own, whose format is unknown. */
 export const customDeserializer = ({ key, value }: Deserializers): string | undefined =>
   [value, key].find((name) => !SAMPLES[typeOf(name)]);
 
-/** Undefined unless the pattern is simple enough to derive a topic's name from it. */
+/** A short text that one atom of a pattern matches, such as `1` for `\d`. */
+function sampleOfAtom(atom: string, quantifier: string): string {
+  if (quantifier && [".", "\\w", "\\S"].includes(atom)) return "samples";
+  if (atom === "\\d") return "1";
+  if (atom === "\\w") return "a";
+  return atom.replace(/[\\^$?]/, "");
+}
+
+/** A topic's name that matches a subscription's pattern. Undefined unless the pattern is simple enough. */
 function matchingName(pattern: string): string | undefined {
   const source = pattern.replace("(?i)", "");
   const name = source
+    // The first alternative of each group, and then of the whole pattern.
     .replace(/\((?:\?:)?([^|()]*)[^()]*\)/g, "$1")
     .replace(/\|.*/, "")
+    // The first character of each class.
     .replace(/\[(\\?.)[^\]]*\]/g, "$1")
-    .replace(/(\\?.)([*+]?)/g, (_, atom: string, repeats: string) => {
-      if ([".", "\\w", "\\S"].includes(atom) && repeats) return "samples";
-      return { "\\d": "1", "\\w": "a" }[atom] ?? atom.replace(/[\\^$?]/, "");
-    });
+    .replace(/(\\?.)([*+]?)/g, (_, atom: string, quantifier: string) => sampleOfAtom(atom, quantifier));
+
   try {
     return /^[\w.-]+$/.test(name) && new RegExp(`^(?:${source})$`).test(name) ? name : undefined;
   } catch {
@@ -53,7 +61,7 @@ function matchingName(pattern: string): string | undefined {
   }
 }
 
-/** Each with the partitions that the consumer has. */
+/** The topics that get sample records, each with the partitions that the consumer has. */
 function topicsOf({ topics, pattern }: Subscription): Subscription["topics"] {
   const name = topics.length === 0 && pattern !== undefined ? matchingName(pattern) : undefined;
   return name === undefined ? topics.filter(([topic]) => !topic.startsWith("__")) : [[name, []]];

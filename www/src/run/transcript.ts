@@ -3,11 +3,12 @@
 import { hasKafkaCommand } from "./kafka-command.js";
 import { splitAtPrompt, withoutShellPrompt } from "./prompt.js";
 
-/** Not one that is continued, nor one before an option that a narrow page has moved to the next line. */
+/** A line break that ends a command. It is not continued, nor before an option that a narrow page has moved down. */
 const LINE_BREAK = /(?<![\\^`][ \t]*)\n(?![ \t]*\p{Dash}{1,2}(?!r[w-][x-])[a-z])/u;
-/** One that has neither a pipe nor a file for its input. `<topic>` is a placeholder. */
+/** A producer that has neither a pipe nor a file for its input. `<topic>` is a placeholder. */
 const PRODUCER =
   /^[^|]*(kafka.console.producer(?=[^]*\s\p{Dash})|\b(kcat|kafkacat)\b(?![^]*\s\p{Dash}l\b)[^|<]*\s\p{Dash}P\b)([^<]|<[^\s<>]+>)*$/u;
+/** A `#` before a call of one of Kafka's tools. */
 const ROOT_PROMPT = /^\s*#\s*(?=[\w$./{}-]*kafka-[a-z.-]+\s+(-|\\|\S+\.properties))/;
 /** The prompt of a producer, and of a continued command. */
 const INPUT_PROMPT = /^\s*> ?/;
@@ -22,18 +23,18 @@ const FENCE = /^[ \t]*```[\w-]*[ \t]*$/m;
 /** What Kafka's tools print, and no command looks like: a sentence, a heading, a log line, offsets or a table's row. */
 const PRINTED =
   /^\s*((?!(SET|REM|CD|ECHO) )(\^C)?[A-Z][A-Za-z]+[: \t]|\[\d{4}-|__\w+$|[\w.-]+:\d+:\d+$|[\w.-]+ {2,}\S+ +\d+ {2,})/;
-/** In the syntax of a shell, or of another language that the author is used to. */
+/** A comment in the syntax of a shell, or of another language that the author is used to. */
 const COMMENT = /^\s*([#＃]|\/[/*]|<!--|(::|--|REM|rem)\s)/;
 const HASHTAG = /^\s*#\w+(\s+#\w+)*\s*$/;
 /** A step's title without a comment sign. */
 const HEADING = /^\s*[(（]?\d+([)）、]|\.\D)|^[^>].*[:：]\s*$/;
-/** A record can look the same, so it counts as a command only below a comment or a blank line. */
+/** A common command of the shell. A record can look the same, so it counts only below a comment or a blank line. */
 const OTHER_COMMAND =
   /^\s*((docker(.compose)?|podman|kubectl|sudo|cd|ls|ps|echo|printf|curl|vim?) |(seq|sleep|kill) [-\d$%`]|export \w+=|(cat|tail) .*[./<>]|for \w+ in |(jps|ls|exit)\s*$|\S+\.(sh|bat)\b)/;
-/** As a terminal echoes the keys, and what follows them. zsh prints only `%`. Ctrl-Z is Windows' Ctrl-D. */
+/** Keys such as `^C` as a terminal echoes them, and what follows. zsh prints only `%`. Ctrl-Z is Windows' Ctrl-D. */
 const ECHOED_KEY = /^(?:>* ?(?:\^[CDZ])+\s*(.*)|>+%)$/;
 const REMARK = /^([#(（←]|\/\/|<-)/;
-/** As an author writes them: `Ctrl-D`, `<CTRL+C>`, `(press Ctrl+C to exit)`. */
+/** Keys as an author writes them: `Ctrl-D`, `<CTRL+C>`, `(press Ctrl+C to exit)`. */
 const NAMED_KEY =
   /^[>\s]*[<[(（]?((press|hit|type|use) |按下? ?|使用 ?)?(ctrl|control) ?[+\p{Dash}]? ?[cdz]\b[>\])）]?\s*((to |[#(（]|退出|结束|停止).*)?$/iu;
 
@@ -75,9 +76,13 @@ function promptTestFor(lines: string[]): PromptTest {
 }
 
 const isCommand = (line: string, hasPrompt: PromptTest): boolean => callsKafka(line) || hasPrompt(line);
-/** Below a consumer, any other line is one that it has printed. */
-export const looksLikeCommand = ({ kind, line }: PastedLine): boolean =>
-  kind === "command" ? !COMMENT.test(line) : kind === "input" && OTHER_COMMAND.test(line);
+
+/** Whether a line is surely a command. Below a consumer, any other line is one that it has printed. */
+export function looksLikeCommand({ kind, line }: PastedLine): boolean {
+  if (kind === "command") return !COMMENT.test(line);
+  return kind === "input" && OTHER_COMMAND.test(line);
+}
+
 export const withoutInputPrompt = (line: string): string => line.replace(INPUT_PROMPT, "");
 
 /** Whether a line is a key such as Ctrl-C, with at most a remark or the next prompt. */
@@ -88,21 +93,24 @@ export function endsInput(line: string): boolean {
   return REMARK.test(after) || withoutShellPrompt(`${after} `).trim() === "";
 }
 
-/** Of Markdown that has a command in a code block, only the blocks. A blank line separates them. */
+/** If the text is Markdown with a command in a code block, returns only the blocks. A blank line separates them. */
 function fencedCode(text: string): string {
   const [before = "", ...parts] = text.split(FENCE);
   const hasPrompt = promptTestFor(text.split("\n"));
   const hasCommand = (part: string): boolean => part.split("\n").some((line) => isCommand(line, hasPrompt));
+
   // The copy may have begun inside a block.
   const all = hasCommand(before) ? [before, ...parts] : parts;
   const code = all
     .filter((_, index) => index % 2 === 0)
     .join("")
     .replace(/^\n/, "");
-  return parts.length > 0 && hasCommand(code) && !before.includes("<<") ? code : text;
+
+  const isMarkdown = parts.length > 0 && hasCommand(code) && !before.includes("<<");
+  return isMarkdown ? code : text;
 }
 
-/** A here-document stays with its command, so that it is one action to undo. */
+/** Splits a text into lines. A here-document stays with its command, so that it is one action to undo. */
 function linesOf(text: string): string[] {
   const rest = text.replace(/\n+$/, "").split(LINE_BREAK);
   const lines = [];
@@ -122,20 +130,25 @@ function splitAtKey(line: string, hasPrompt: PromptTest): string[] {
   return isKey && !endsInput(line) ? [before, key, after].filter((part) => part !== "") : [line];
 }
 
+const isBlankOrComment = (line: string | undefined): boolean =>
+  line !== undefined && (line.trim() === "" || COMMENT.test(line));
+
 /** Whether a command begins at this line. The comments above a command are part of it. */
 function beginsCommand(lines: string[], index: number, hasPrompt: PromptTest): boolean {
   const line = lines[index] ?? "";
-  const isRemark = (text: string | undefined): boolean =>
-    text !== undefined && (text.trim() === "" || COMMENT.test(text));
-  if (isCommand(line, hasPrompt) || (OTHER_COMMAND.test(line) && isRemark(lines[index - 1]))) return true;
-  if (!COMMENT.test(line) && !(HEADING.test(line) && isRemark(lines[index - 1]))) return false;
-  const next = lines.find((below, at) => at > index && (isCommand(below, hasPrompt) || !isRemark(below))) ?? "";
+  const followsGap = isBlankOrComment(lines[index - 1]);
+  if (isCommand(line, hasPrompt) || (OTHER_COMMAND.test(line) && followsGap)) return true;
+
+  const isRemark = COMMENT.test(line) || (HEADING.test(line) && followsGap);
+  if (!isRemark) return false;
+
+  const next = lines.slice(index + 1).find((below) => isCommand(below, hasPrompt) || !isBlankOrComment(below)) ?? "";
   return isCommand(next, hasPrompt) || OTHER_COMMAND.test(next);
 }
 
 /**
- * The lines below a producer. If the first has its prompt, those without one were printed.
- * Comments before the first record and after the last are the author's.
+ * Tells records from output in the lines below a producer. If the first record has its prompt, the lines without one
+ * were printed. Comments before the first record and after the last are the author's.
  */
 function records(lines: string[]): Omit<PastedLine, "hasPrompts">[] {
   const isPrinted = (line: string): boolean => /^[\s>]*$/.test(line) || LOG_LINE.test(line) || STARTUP_LINE.test(line);
@@ -143,70 +156,113 @@ function records(lines: string[]): Omit<PastedLine, "hasPrompts">[] {
   const first = lines.findIndex(isRecord);
   const last = lines.findLastIndex(isRecord);
   const needsPrompt = INPUT_PROMPT.test(lines[first] ?? "");
-  return lines.map((line, index) => ({
-    line,
-    kind:
-      index < first || index > last || isPrinted(line) || (needsPrompt && !INPUT_PROMPT.test(line))
-        ? "output"
-        : "record",
-  }));
+
+  return lines.map((line, index) => {
+    const lacksPrompt = needsPrompt && !INPUT_PROMPT.test(line);
+    const isOutput = index < first || index > last || isPrinted(line) || lacksPrompt;
+    return { line, kind: isOutput ? "output" : "record" };
+  });
 }
 
-/** `isProducing`: a producer is reading the terminal, so the text may begin with its records. */
+/** Gives each line of a transcript its kind, from the first to the last. */
+class TranscriptReader {
+  readonly #lines: string[];
+  /** The lines that have their kind. So the length of this list is the index of the next line. */
+  readonly #read: PastedLine[] = [];
+  readonly #hasShellPrompt: PromptTest;
+  /** Whether the shell's prompt is `>`, like the producer's. */
+  readonly #sharesInputPrompt: boolean;
+  /** Whether any line so far has had a prompt, and whether any has called a tool. */
+  #hasPrompts = false;
+  #isBelowTool = false;
+
+  constructor(lines: string[]) {
+    this.#lines = lines;
+    // The next command can share its line with a key.
+    this.#hasShellPrompt = promptTestFor(lines.map((line) => line.replace(/^.*\^[CDZ]/, "")));
+    this.#sharesInputPrompt = lines.some((line) => INPUT_PROMPT.test(line) && hasKafkaCommand(line));
+  }
+
+  /** Whether the text has several lines, and a key such as Ctrl-C among them. */
+  get hasKey(): boolean {
+    const lines = this.#lines;
+    return lines.length > 1 && lines.flatMap((line) => splitAtKey(line, this.#hasShellPrompt)).some(endsInput);
+  }
+
+  /** Reads the lines for a producer, up to a key or the next command. */
+  readRecords(): void {
+    const lines = this.#lines;
+    const start = this.#read.length;
+    let end = start;
+    while (end < lines.length) {
+      lines.splice(end, 1, ...splitAtKey(lines[end] ?? "", this.#hasShellPrompt));
+      if (this.#endsRecords(start, end)) break;
+      end++;
+    }
+
+    for (const record of records(lines.slice(start, end))) this.#read.push({ ...record, hasPrompts: this.#hasPrompts });
+  }
+
+  /** Whether the line at `index` ends the records that begin at `start`. */
+  #endsRecords(start: number, index: number): boolean {
+    const line = this.#lines[index] ?? "";
+    if (endsInput(line) || beginsCommand(this.#lines, index, this.#hasShellPrompt)) return true;
+
+    // Where `>` is the shell's prompt and the records have none, it shows that the shell is reading again.
+    const recordsHavePrompts = INPUT_PROMPT.test(this.#lines[start] ?? "");
+    if (!this.#sharesInputPrompt || recordsHavePrompts) return false;
+    return INPUT_PROMPT.test(line) && OTHER_COMMAND.test(withoutInputPrompt(line));
+  }
+
+  /** Reads the remaining lines, and returns all. */
+  readToEnd(): PastedLine[] {
+    while (this.#read.length < this.#lines.length) {
+      const { line, kind } = this.#readLine();
+      if (kind !== "output" && PRODUCER.test(line)) this.readRecords();
+    }
+    return this.#read;
+  }
+
+  #readLine(): PastedLine {
+    const index = this.#read.length;
+    const line = this.#lines[index] ?? "";
+    const hasPrompt = this.#hasShellPrompt(line) || (this.#sharesInputPrompt && INPUT_PROMPT.test(line));
+    // `ls bin` prints the names of tools too, but no arguments.
+    const isTool = callsKafka(line) && /\s\p{Dash}|\.properties/u.test(line) && !PRINTED.test(line);
+
+    const looksPrinted = this.#hasPrompts || line.trim() === "" || (this.#isBelowTool && PRINTED.test(line));
+    const looksTyped = hasPrompt || isTool || endsInput(line);
+    const isPromptAfterRecords = hasPrompt && this.#read.at(-1)?.kind === "record" && !endsInput(line);
+    let kind: PastedLine["kind"] = "input";
+    if (looksPrinted && !looksTyped) kind = "output";
+    else if (isPromptAfterRecords || beginsCommand(this.#lines, index, this.#hasShellPrompt)) kind = "command";
+
+    const pasted = { line, kind, hasPrompts: this.#hasPrompts };
+    this.#read.push(pasted);
+    this.#hasPrompts ||= hasPrompt;
+    this.#isBelowTool ||= isTool;
+    return pasted;
+  }
+}
+
+/** `isProducing` says that a producer is reading the terminal, so that the text may begin with its records. */
 export function readTranscript(text: string, isProducing: boolean): PastedLine[] {
   const lines = linesOf(fencedCode(text.replace(/\r\n?/g, "\n")));
   // Enter alone sends an empty record.
   if (text.trim() === "") return [{ line: lines[0] ?? "", kind: "input", hasPrompts: false }];
-  // The next command can share its line with a key.
-  const hasShellPrompt = promptTestFor(lines.map((line) => line.replace(/^.*\^[CDZ]/, "")));
-  const sharesInputPrompt = lines.some((line) => INPUT_PROMPT.test(line) && hasKafkaCommand(line));
-  const read: PastedLine[] = [];
-  let hasPrompts = false;
-  let isBelowTool = false;
-  const takeRecords = (): void => {
-    let end = read.length;
-    for (; end < lines.length; end++) {
-      lines.splice(end, 1, ...splitAtKey(lines[end] ?? "", hasShellPrompt));
-      const line = lines[end] ?? "";
-      // Where `>` is the shell's prompt, and the records have none.
-      const isAtShell =
-        sharesInputPrompt &&
-        INPUT_PROMPT.test(line) &&
-        end > read.length &&
-        !INPUT_PROMPT.test(lines[read.length] ?? "") &&
-        OTHER_COMMAND.test(withoutInputPrompt(line));
-      if (endsInput(line) || beginsCommand(lines, end, hasShellPrompt) || isAtShell) break;
-    }
-    for (const record of records(lines.slice(read.length, end))) read.push({ ...record, hasPrompts });
-  };
+
+  const reader = new TranscriptReader(lines);
   // Without a prompt or a key, the text is the reader's own data.
-  const hasKey = lines.length > 1 && lines.flatMap((line) => splitAtKey(line, hasShellPrompt)).some(endsInput);
-  if (isProducing && (hasKey || INPUT_PROMPT.test(text))) takeRecords();
-  for (let line = lines[read.length]; line !== undefined; line = lines[read.length]) {
-    const hasPrompt = hasShellPrompt(line) || (sharesInputPrompt && INPUT_PROMPT.test(line));
-    // `ls bin` prints the names of tools too, but no arguments.
-    const isTool = callsKafka(line) && /\s\p{Dash}|\.properties/u.test(line) && !PRINTED.test(line);
-    const looksPrinted = hasPrompts || line.trim() === "" || (isBelowTool && PRINTED.test(line));
-    const isOutput = looksPrinted && !hasPrompt && !isTool && !endsInput(line);
-    const endsRecords = hasPrompt && read.at(-1)?.kind === "record" && !endsInput(line);
-    const kind = isOutput
-      ? "output"
-      : endsRecords || beginsCommand(lines, read.length, hasShellPrompt)
-        ? "command"
-        : "input";
-    read.push({ line, kind, hasPrompts });
-    hasPrompts ||= hasPrompt;
-    isBelowTool ||= isTool;
-    if (!isOutput && PRODUCER.test(line)) takeRecords();
-  }
-  return read;
+  if (isProducing && (reader.hasKey || INPUT_PROMPT.test(text))) reader.readRecords();
+  return reader.readToEnd();
 }
 
-/** Where each of Kafka's commands stands behind a `#`, that is root's prompt, and no comment. Otherwise undefined. */
+/** Reads a text in which each of Kafka's commands follows a `#`, which is then root's prompt. Undefined for any other. */
 export function rootTranscript(text: string): PastedLine[] | undefined {
   const lines = text.split("\n");
   const tools = lines.filter((line) => hasKafkaCommand(line));
   if (tools.length === 0 || !tools.every((line) => ROOT_PROMPT.test(line))) return undefined;
+
   const read = readTranscript(lines.map((line) => line.replace(ROOT_PROMPT, "$ ")).join("\n"), false);
-  return read.map((one) => ({ ...one, written: withoutShellPrompt(one.line) }));
+  return read.map((pasted) => ({ ...pasted, written: withoutShellPrompt(pasted.line) }));
 }

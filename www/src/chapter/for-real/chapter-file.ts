@@ -9,14 +9,18 @@ import type { PlannedBlock } from "./planned-blocks.js";
 
 const LAB_ID = "lab";
 
-/** One that is undefined is left out. */
+/** An element's attributes. One whose value is undefined is left out. */
 export type Attributes = Record<string, string | undefined>;
 
 function element(name: string, attributes: Attributes, content?: string): string {
-  const written = Object.entries(attributes).map(([key, value]) =>
-    value === undefined ? "" : value ? ` ${key}="${escape(value)}"` : ` ${key}`,
-  );
-  return `<${name}${written.join("")}>${content ? `\n\n${content}\n\n` : ""}</${name}>`;
+  let startTag = name;
+  for (const [key, value] of Object.entries(attributes)) {
+    if (value === undefined) continue;
+    startTag += value ? ` ${key}="${escape(value)}"` : ` ${key}`;
+  }
+
+  const body = content ? `\n\n${content}\n\n` : "";
+  return `<${startTag}>${body}</${name}>`;
 }
 
 function fenced(code: string, language?: string): string {
@@ -26,29 +30,45 @@ function fenced(code: string, language?: string): string {
   return `${marks}${language === "java" ? "java" : "sh"}\n${text}\n${marks}`;
 }
 
-/** `lab` has the attributes of their lab. Marked output is left out, since an edit may change it. */
-export function chapterFile({ java }: Chapter, blocks: PlannedBlock[], brokers: number[], lab?: Attributes): TextFile {
-  const parts = [lab ? element("step-lab", { id: LAB_ID, ...lab }) : labMarkup(brokers)].filter(Boolean);
-  // Any listing can use the classes of the others, and the nearest earlier one wins.
-  const unwritten = blocks.some(({ block }) => block.language === "java") ? [...java] : [];
-  const writeJava = (listings: Chapter["java"]): void => {
-    for (const { fence, setup } of listings)
-      parts.push(
-        element("div", setup ? { [ALL_BLOCKS]: "off" } : { "data-step-setup": "" }, fenced(textOf(fence), "java")),
-      );
+/** Writes Java that is no block of the file: a listing that is there only for its classes, or a hidden set-up. */
+function supportingJava({ fence, setup }: Chapter["java"][number]): string {
+  const isListing = setup !== undefined;
+  const attributes = isListing ? { [ALL_BLOCKS]: "off" } : { "data-step-setup": "" };
+  return element("div", attributes, fenced(textOf(fence), "java"));
+}
+
+function blockMarkup({ block, code }: PlannedBlock, labId: string | undefined): string {
+  // The reader's edit may have fixed the failure.
+  const mustFail = textOf(block) === block.text ? block.mustFail : undefined;
+  const attributes = {
+    for: labId,
+    as: block.client || undefined,
+    "data-step-fails": mustFail === "run" ? "" : mustFail,
   };
-  for (const { block, setups, code } of blocks) {
-    writeJava(unwritten.splice(0, unwritten.findIndex(({ fence }) => fence === block) + 1).slice(0, -1));
-    parts.push(...setups.map((setup) => element("div", { "data-step-setup": "" }, fenced(setup))));
-    const mustFail = textOf(block) === block.text ? block.mustFail : undefined;
-    const attributes = {
-      for: lab && LAB_ID,
-      as: block.client || undefined,
-      "data-step-fails": mustFail === "run" ? "" : mustFail,
-    };
-    const command = element("step-command", attributes, fenced(code, block.language));
-    parts.push(block.stops ? element("div", { "data-step-stops": "" }, command) : command);
+
+  const command = element("step-command", attributes, fenced(code, block.language));
+  return block.stops ? element("div", { "data-step-stops": "" }, command) : command;
+}
+
+/** `lab` has the attributes of the blocks' lab. Marked output is left out, since an edit may change it. */
+export function chapterFile({ java }: Chapter, blocks: PlannedBlock[], brokers: number[], lab?: Attributes): TextFile {
+  const parts: string[] = [];
+  const cluster = lab ? element("step-lab", { id: LAB_ID, ...lab }) : labMarkup(brokers);
+  if (cluster) parts.push(cluster);
+
+  // Any listing can use the classes of the others, and the nearest earlier one wins. So all Java keeps its order.
+  let unwrittenJava = blocks.some(({ block }) => block.language === "java") ? java : [];
+  for (const planned of blocks) {
+    const index = unwrittenJava.findIndex(({ fence }) => fence === planned.block);
+    if (index >= 0) {
+      parts.push(...unwrittenJava.slice(0, index).map(supportingJava));
+      unwrittenJava = unwrittenJava.slice(index + 1);
+    }
+
+    for (const setup of planned.setups) parts.push(element("div", { "data-step-setup": "" }, fenced(setup)));
+    parts.push(blockMarkup(planned, lab ? LAB_ID : undefined));
   }
-  writeJava(unwritten);
+  parts.push(...unwrittenJava.map(supportingJava));
+
   return { name: "chapter.md", text: `${parts.join("\n\n")}\n` };
 }

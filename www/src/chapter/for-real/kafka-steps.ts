@@ -16,14 +16,14 @@ import type { Step } from "./step.js";
 
 const VERSION = "4.3.0";
 const FOLDER = `kafka_2.13-${VERSION}`;
-/** A literal that is the value of that setting, or that has only addresses with Kafka's usual ports. */
+/** A string literal that is the value of `bootstrap.servers`, or that has only addresses with Kafka's usual ports. */
 const JAVA_ADDRESS =
   /(?<=(?:"bootstrap\.servers"|BOOTSTRAP_SERVERS_CONFIG)\s*,\s*)"[^"]*"(?=\s*[,)])|"(?:[\w.-]+:\d?909\d,? ?)+"/g;
 
 /** A cluster before its first block. */
 export interface ClusterPlan {
   brokers: number[];
-  /** They create its topics, groups and records. */
+  /** The commands that create its topics, groups and records. */
   commands: string[];
   lab?: {
     brokerConfig: [string, string][];
@@ -39,6 +39,7 @@ export async function planOfLab(session: Session): Promise<ClusterPlan> {
   await workUntil(session, () => true);
   const { brokerConfig, clients, topics: declared } = session.lesson();
   const { nodes, topics } = session.controls();
+
   const commands = topics.flatMap(({ name, partitions, replicationFactor }) => {
     // A program creates any other topic.
     const config = declared.find((topic) => topic.name === name)?.config;
@@ -49,11 +50,13 @@ export async function planOfLab(session: Session): Promise<ClusterPlan> {
       ...config.map((pair) => `--config ${shellQuoted(pair.join("="))}`),
     ].join(" ");
   });
+
   const programs = clients.flatMap(({ name: client, isJava, hasProgram }) => {
     const java = hasProgram && !isJava ? session.code(client).java : undefined;
     const files = java ? [{ name: `${java.className}.java`, text: java.complete }] : session.jvmFiles(client);
     return files.length > 0 ? { client, files } : [];
   });
+
   return {
     brokers: nodes.flatMap(({ id, broker }) => (broker ? id : [])),
     commands,
@@ -66,7 +69,8 @@ export function kafkaSteps({ brokers, commands, lab }: ClusterPlan, blocks: Step
   const text = realStepsMessages[language];
   const script = startScript(brokers, lab?.brokerConfig ?? []);
   const download = `curl -fLO https://archive.apache.org/dist/kafka/${VERSION}/${FOLDER}.tgz`;
-  return [
+
+  const steps: Step[] = [
     { sentences: [text.getKafka], commands: [`${download}\ntar -xzf ${FOLDER}.tgz\ncd ${FOLDER}`] },
     {
       sentences: [text.startKafka(brokers.length), ...(lab ? [text.labDiffers] : [])],
@@ -74,17 +78,19 @@ export function kafkaSteps({ brokers, commands, lab }: ClusterPlan, blocks: Step
       commands: [`bash ${script.name}`],
     },
     { sentences: [text.terminal], commands: ['export KAFKA_HOME="$PWD" PATH="$PWD/bin:$PATH"'] },
-    ...(commands.length > 0 ? [{ sentences: [text.preparation], commands: [commands.join("\n")] }] : []),
-    ...(lab?.programs ?? []).map(({ client, files }) => javaStep([text.program(client)], files, [], language)),
-    ...blocks,
-    { sentences: [text.stopKafka] },
   ];
+  if (commands.length > 0) steps.push({ sentences: [text.preparation], commands: [commands.join("\n")] });
+  for (const { client, files } of lab?.programs ?? [])
+    steps.push(javaStep([text.program(client)], files, [], language));
+
+  return [...steps, ...blocks, { sentences: [text.stopKafka] }];
 }
 
-/** Whether its complete file must list the cluster's topics, because its consumer subscribes to none. */
+/** Whether a listing's complete file must list the cluster's topics, because its consumer subscribes to none. */
 export function needsTopics(compiler: JvmCompiler, chapter: Chapter, block: Block): boolean {
   if (block.language !== "java" || block.client) return false;
   const { sources } = compileBlock(compiler, chapter, block);
+
   return compiler.jvmFiles(sources, [])[0]?.text !== compiler.jvmFiles(sources, ["another topic"])[0]?.text;
 }
 
@@ -97,36 +103,48 @@ export function blockSteps(
   language: Language,
 ): Step[] {
   const text = realStepsMessages[language];
+
   const shellStep = (sentences: string[], code: string): Step => {
     const { commands, remarks } = bashCommands(code);
     return { sentences: [...sentences, ...remarks.map((remark) => text[remark])], commands };
   };
-  const stepOf = ({ block, code }: PlannedBlock): Step | [] => {
-    const isOwn = block === blocks.at(-1)?.block;
-    const sentences = [isOwn ? text.own : text.earlier];
+
+  const stepOf = ({ block, code }: PlannedBlock): Step | undefined => {
+    const isRequested = block === blocks.at(-1)?.block;
+    const sentences = [isRequested ? text.own : text.earlier];
     if (block.mustFail && textOf(block) === block.text) sentences.push(text.mustFail);
     if (block.stops) sentences.push(text.stops);
     if (block.language !== "java") return shellStep(sentences, code);
+
     const { sources, errors, canRun } = compileBlock(compiler, chapter, block);
     const [error] = errors;
-    // It leaves nothing on the cluster.
-    if (!isOwn && (error || !canRun)) return [];
+    // An earlier listing that cannot run leaves nothing on the cluster.
+    if (!isRequested && (error || !canRun)) return undefined;
     if (error) return javaStep([...sentences, text.notCompiled(error.message[language])], sources, args, language);
+
     const files = compiler.jvmFiles(sources, topics);
     if (!canRun) return javaStep([...sentences, text.onlyCompiled], files, undefined, language);
-    return javaStep(sentences, files, isOwn ? args : [], language);
+    return javaStep(sentences, files, isRequested ? args : [], language);
   };
-  // A lab's client is among the programs of its plan.
-  return blocks
-    .filter(({ block }) => !block.client)
-    .flatMap((planned) => [...planned.setups.map((setup) => shellStep([text.setup], setup)), stepOf(planned)].flat());
+
+  const steps: Step[] = [];
+  for (const planned of blocks) {
+    // A lab's client is among the programs of its plan.
+    if (planned.block.client) continue;
+
+    for (const setup of planned.setups) steps.push(shellStep([text.setup], setup));
+    const step = stepOf(planned);
+    if (step) steps.push(step);
+  }
+  return steps;
 }
 
-/** The first file has the `main`. Without `args`, it is only compiled. */
+/** The step that compiles and runs Java files, of which the first has the `main`. Without `args`, it only compiles. */
 function javaStep(sentences: string[], written: TextFile[], args: string[] | undefined, language: Language): Step {
   const { saveJava, adapted } = realStepsMessages[language];
   const files = written.map(({ name, text }) => ({ name, text: text.replace(JAVA_ADDRESS, `"${ADDRESS}"`) }));
   const isAdapted = files.some(({ text }, index) => text !== written[index]?.text);
+
   const names = files.map(({ name }) => shellQuoted(name)).join(" ");
   const lines = [`javac -encoding UTF-8 -proc:none -cp "libs/*" -d classes ${names}`];
   const [first] = files;
@@ -137,6 +155,7 @@ function javaStep(sentences: string[], written: TextFile[], args: string[] | und
     const level = files.some(({ text }) => text.includes("getLogger(")) ? "INFO" : "WARN";
     lines.push(`java -Dlog4j2.level=${level} -cp "classes:libs/*" ${[main, ...args].map(shellQuoted).join(" ")}`);
   }
+
   return {
     sentences: [...sentences, saveJava, ...(isAdapted ? [adapted] : [])],
     files,

@@ -2,17 +2,17 @@
 
 import { textOf, type Block, type Chapter } from "../blocks.js";
 import { commandsOf } from "../plan/description.js";
-import { planOf, type PlanHost } from "../plan/plan.js";
+import { planOf, type BlockPlan, type PlanHost } from "../plan/plan.js";
 
 export interface PlannedBlock {
   block: Block;
   /** The scripts that run before it: the plan's, and then the author's. */
   setups: string[];
-  /** With the reader's edit, or else with sample lines and without what cannot run. */
+  /** The reader's edit, or else the author's text with sample lines and without what cannot run. */
   code: string;
 }
 
-/** Without those that are skipped. `corrections` replace the commands that Kafka 4 refuses. */
+/** Plans each block, and leaves out those that are skipped. `corrections` replace the commands that Kafka 4 refuses. */
 export async function plannedBlocks(
   host: PlanHost,
   chapter: Chapter,
@@ -22,18 +22,26 @@ export async function plannedBlocks(
   const planned: PlannedBlock[] = [];
   const done = new Set<string>();
   for (const block of blocks) {
-    const ofCluster = planOf(host, chapter, block);
-    if (block.edited === undefined && (await ofCluster.limitOf(block))) continue;
-    const plan = await ofCluster.of(block);
+    const clusterPlan = planOf(host, chapter, block);
+    if (block.edited === undefined && (await clusterPlan.limitOf(block))) continue;
+
+    const plan = await clusterPlan.of(block);
     const prepared = commandsOf(plan, done);
     for (const command of prepared) done.add(command);
-    const lines =
-      textOf(block) === block.text ? plan.commands?.lines.map(({ line }) => corrections?.get(line) ?? line) : undefined;
+
     planned.push({
       block,
       setups: [prepared.join("\n"), ...block.shellSetup.map(textOf)].filter(Boolean),
-      code: lines?.length ? [...lines, ...plan.samples.map((line) => `>${line}`)].join("\n") : textOf(block),
+      code: plannedCode(block, plan, corrections),
     });
   }
   return planned;
+}
+
+function plannedCode(block: Block, { commands, samples }: BlockPlan, corrections?: Map<string, string>): string {
+  const isEdited = textOf(block) !== block.text;
+  if (isEdited || !commands?.lines.length) return textOf(block);
+
+  const lines = commands.lines.map(({ line }) => corrections?.get(line) ?? line);
+  return [...lines, ...samples.map((line) => `>${line}`)].join("\n");
 }

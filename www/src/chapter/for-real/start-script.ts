@@ -25,6 +25,7 @@ export function startScript(brokers: number[], config: [string, string][]): Text
     ["controller.listener.names", "CONTROLLER"],
     ["controller.quorum.voters", `${controller}@localhost:${CONTROLLER_PORT}`],
   ]);
+
   const text = `# Run this with bash in Apache Kafka's folder. Ctrl-C stops the cluster and deletes its data.
 set -e
 settings=(

@@ -2,7 +2,7 @@ import type { TextFile } from "../listing-files.js";
 
 /** One thing that a reader does to run a block or a lab on their own machine. */
 export interface Step {
-  /** Code in them is between backticks. */
+  /** The instructions, with any code between backticks. */
   sentences: string[];
   link?: string;
   /** The reader saves these before the commands. */

@@ -19,17 +19,20 @@ export function steplogSteps(address: URL, subject: Subject, language: Language)
   const text = realStepsMessages[language];
   const install = installStep(address, text);
   if ("lesson" in subject) return [install, ...runSteps(subject.lesson, subject.files, text)];
+
   const { chapter, files } = subject;
-  const commands = [`${STEPLOG} check ${chapter.name} --real${language === "en" ? "" : ` --lang ${language}`}`];
+  const languageOption = language === "en" ? "" : ` --lang ${language}`;
+  const commands = [`${STEPLOG} check ${chapter.name} --real${languageOption}`];
   return [install, { sentences: [text.checkChapter], files: [chapter, ...files], commands }];
 }
 
 /** The native packages are beside a tarball. Any other address is a page that offers them all. */
 function installStep({ href }: URL, text: RealStepsMessages): Step {
-  const [, start, end] = /^([^?#]*\/steplog-)(\d[\w.-]*\.tgz)$/.exec(href) ?? [];
-  if (!start) return { sentences: [text.installFiles], link: href, commands: [`${INSTALL} ./steplog-*.tgz`] };
+  const [, prefix, versionSuffix] = /^([^?#]*\/steplog-)(\d[\w.-]*\.tgz)$/.exec(href) ?? [];
+  if (!prefix) return { sentences: [text.installFiles], link: href, commands: [`${INSTALL} ./steplog-*.tgz`] };
+
   const platform = `platform=$(node -p 'process.platform + "-" + process.arch')`;
-  const packages = [shellQuoted(href), `${shellQuoted(start)}$platform-${end}`];
+  const packages = [shellQuoted(href), `${shellQuoted(prefix)}$platform-${versionSuffix}`];
   return { sentences: [text.install], commands: [`${platform}\n${[INSTALL, ...packages].join(" \\\n  ")}`] };
 }
 
@@ -41,11 +44,13 @@ function runSteps(lesson: LessonInfo, files: TextFile[], text: RealStepsMessages
   ];
   const flags = { run: `--seed ${lesson.seed}`, real: "--real", bootstrap: "--bootstrap localhost:9092" };
   const modes = (["run", "real", "bootstrap"] as const).filter((mode) => lesson.runModes.includes(mode));
-  return [
-    ...(files.length > 0 ? [{ sentences: [text.saveFiles], files }] : []),
-    ...modes.map((mode, index) => ({
-      sentences: [text[mode], ...(index === 0 && !lesson.scripted ? [text.withoutChanges] : [])],
-      commands: [`${STEPLOG} run ${words.map(shellQuoted).join(" ")} ${flags[mode]}`],
-    })),
-  ];
+
+  const steps: Step[] = [];
+  if (files.length > 0) steps.push({ sentences: [text.saveFiles], files });
+  for (const [index, mode] of modes.entries()) {
+    const sentences = [text[mode]];
+    if (index === 0 && !lesson.scripted) sentences.push(text.withoutChanges);
+    steps.push({ sentences, commands: [`${STEPLOG} run ${words.map(shellQuoted).join(" ")} ${flags[mode]}`] });
+  }
+  return steps;
 }

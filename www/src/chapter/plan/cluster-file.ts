@@ -16,7 +16,7 @@ const INTERNAL_PARTITIONS = [
   "share.coordinator.state.topic.num.partitions",
 ];
 
-/** It has these brokers, and no topics. */
+/** The experiment file of a cluster with these brokers and no topics. */
 export function clusterFile(brokers: number[]): string {
   const nodes = brokers.map((id, index) => `{ id = ${id}${index < CONTROLLERS_MAX ? "" : ', roles = ["broker"]'} }`);
   const config = INTERNAL_PARTITIONS.map((key) => `"${key}" = 3`);

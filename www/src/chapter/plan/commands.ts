@@ -24,7 +24,7 @@ export interface Call extends ListedCall {
 }
 
 export interface LeftOut {
-  /** Its first line. */
+  /** The first line of the command. */
   command: string;
   why: Message;
 }
@@ -43,122 +43,163 @@ export interface Commands {
 }
 
 interface Entered extends DryLine {
-  /** With those that continue it. */
+  /** The command's first line, and the lines that continue it. */
   lines: PastedLine[];
 }
 
 export interface Surroundings {
   fences: Fence[];
-  /** Its file, or its reader, may have given the console files and variables. */
+  /** Whether the blocks have a lab. Its file, or its reader, may have given the console files and variables. */
   hasLab: boolean;
 }
 
 const textOf = (lines: PastedLine[]): string => lines.map(({ line }) => line).join("\n");
-const isKafkas = ({ program }: ListedCall): boolean => /^(kafka-|kcat$|docker$)/.test(program);
+const isKafkaTool = ({ program }: ListedCall): boolean => /^(kafka-|kcat$|docker$)/.test(program);
+const isCommand = ({ kind, line }: PastedLine): boolean => kind !== "output" && kind !== "record" && !endsInput(line);
+
+/** Records a command that cannot run, unless the line is only what the consumer before it has printed. */
+function leaveOut(commands: Commands, first: PastedLine, isForKafka: boolean, why: Message): void {
+  const followsConsumer = commands.calls.at(-1)?.program.endsWith("-consumer");
+  if (followsConsumer && !looksLikeCommand(first) && !isForKafka) return;
+
+  const [command = ""] = first.line.trim().split("\n");
+  commands.leftOut.push({ command, why });
+}
 
 export const isBootstrapOption = ([name]: [string, string]): boolean => name === "bootstrap-server" || name === "b";
 
 export class CommandReader {
   readonly #console: DryRun;
-  readonly #around: Surroundings;
-  /** A later command may give one of these another content. */
+  readonly #surroundings: Surroundings;
+  /** The JSON files that the plan writes. A later command may give one of them another content. */
   readonly #givenPaths = new Set<string>();
 
-  constructor(console: DryRun, around: Surroundings) {
+  constructor(console: DryRun, surroundings: Surroundings) {
     this.#console = console;
-    this.#around = around;
+    this.#surroundings = surroundings;
   }
 
-  /** Call it for each block and set-up, in their order. */
+  /** Call this for each block and set-up, in their order. */
   read(block: Fence & Partial<Block>): Commands {
     const commands: Commands = { lines: [], calls: [], leftOut: [], addresses: [], files: [] };
-    const rest = (block.isOptional && rootTranscript(block.text)) || readTranscript(block.text, false);
-    const limits: Message[] = [];
+    const asRoot = block.isOptional ? rootTranscript(block.text) : undefined;
+    const rest = asRoot || readTranscript(block.text, false);
+    let firstKafkaLimit: Message | undefined;
     let isWorthRunning = false;
-    for (let first = rest[0]; first; first = rest[0]) {
-      if (first.kind === "output" || first.kind === "record" || endsInput(first.line)) {
-        commands.lines.push(...rest.splice(0, 1));
+
+    while (rest[0]) {
+      const first = rest[0];
+      if (!isCommand(first)) {
+        commands.lines.push(first);
+        rest.shift();
         continue;
       }
       if (withoutShellPrompt(first.line).trim() === "") {
         rest.shift();
         continue;
       }
+
       const entered = this.#enterCompleted(rest, block, commands);
+      rest.splice(0, entered.lines.length);
+
       const isForKafka = callsKafka(textOf(entered.lines));
       const why = block.isOptional ? this.#limitOf(entered, isForKafka, commands) : undefined;
-      rest.splice(0, entered.lines.length);
       if (why) {
-        const isPrinted =
-          commands.calls.at(-1)?.program.endsWith("-consumer") && !looksLikeCommand(first) && !isForKafka;
-        if (!isPrinted) commands.leftOut.push({ command: first.line.trim().split("\n", 1).join(), why });
-        if (isForKafka) limits.push(why);
+        leaveOut(commands, first, isForKafka, why);
+        if (isForKafka) firstKafkaLimit ??= why;
         continue;
       }
+
       const hasRecords = rest.find(({ kind }) => kind !== "output")?.kind === "record";
       const calls = entered.calls.filter((call) => !this.#limitOfCall(call));
       commands.calls.push(...calls.map((call) => ({ ...call, hasRecords })));
       commands.lines.push(...entered.lines);
+
       // A wrong assignment, such as `NAME = t`, is why a later command lacks its variable.
       const isNeeded = isForKafka || first.line.search(ASSIGNMENT) >= 0;
-      isWorthRunning ||= calls.some(isKafkas) || (isNeeded && (entered.hasMistake || entered.isIncomplete));
+      const showsMistake = isNeeded && (entered.hasMistake || entered.isIncomplete);
+      if (calls.some(isKafkaTool) || showsMistake) isWorthRunning = true;
     }
-    const isEmpty = commands.lines.every(({ kind }) => kind === "output");
-    if (!isWorthRunning) commands.limit = limits[0] ?? (isEmpty ? commands.leftOut[0]?.why : undefined);
+
+    if (!isWorthRunning) {
+      const isEmpty = commands.lines.every(({ kind }) => kind === "output");
+      commands.limit = firstKafkaLimit ?? (isEmpty ? commands.leftOut[0]?.why : undefined);
+    }
     return commands;
   }
 
   /** Enters the first line, and those that continue it. */
-  #enter(all: PastedLine[]): Entered {
+  #enter(lines: PastedLine[]): Entered {
     for (let index = 0; ; index++) {
-      const { line = "", hasPrompts } = all[index] ?? {};
+      const { line = "", hasPrompts } = lines[index] ?? {};
       const result = this.#console.enter(index > 0 && hasPrompts ? withoutInputPrompt(line) : line);
-      if (result.isIncomplete && index + 1 < all.length) continue;
+      if (result.isIncomplete && index + 1 < lines.length) continue;
+
       this.#console.interrupt();
-      return { ...result, lines: all.slice(0, index + 1) };
+      return { ...result, lines: lines.slice(0, index + 1) };
     }
   }
 
-  /** The same, with the address and the files that the text leaves to the reader. */
-  #enterCompleted(all: PastedLine[], block: Fence & Partial<Block>, commands: Commands): Entered {
-    const entered = this.#enter(all);
+  /** Enters a command. If the text leaves its address or files to the reader, supplies those and enters it again. */
+  #enterCompleted(lines: PastedLine[], block: Fence & Partial<Block>, commands: Commands): Entered {
+    const entered = this.#enter(lines);
     const files = entered.calls.flatMap((call) => [
-      ...this.#givenJson(call, block, all[0]?.line ?? ""),
+      ...this.#givenJson(call, block, lines[0]?.line ?? ""),
       ...this.#givenProperties(call, block),
     ]);
-    const addresses = entered.calls
-      .flatMap(({ addressPlaceholder }) => (block.isOptional && addressPlaceholder) || [])
-      .filter((address) => !(address.includes("$") && this.#around.hasLab));
-    if (files.length + addresses.length === 0) return entered;
+    const addresses = block.isOptional ? this.#addressPlaceholders(entered.calls) : [];
+    if (files.length === 0 && addresses.length === 0) return entered;
+
     commands.files.push(...files);
     commands.addresses.push(...addresses);
     for (const command of files) this.#console.enter(command);
-    const completed = (line: string): string => addresses.reduce((text, one) => text.replaceAll(one, ADDRESS), line);
-    return this.#enter(
-      entered.lines.map((one) => ({ ...one, line: completed(one.line), written: one.written ?? one.line })),
-    );
-  }
 
-  #givenProperties({ options, lacksFile }: ListedCall, block: Fence): string[] {
-    return options.flatMap(([name, path]) => {
-      const text = lacksFile && /.config$/.test(name) && givenProperties(this.#around.fences, block, path);
-      return text ? `cat > ${shellQuoted(path)} ${hereDocument(text.split("\n"))}` : [];
+    const completed = entered.lines.map((pasted) => {
+      let { line } = pasted;
+      for (const placeholder of addresses) line = line.replaceAll(placeholder, ADDRESS);
+      return { ...pasted, line, written: pasted.written ?? pasted.line };
     });
+    return this.#enter(completed);
   }
 
+  #addressPlaceholders(calls: ListedCall[]): string[] {
+    const placeholders = calls.flatMap(({ addressPlaceholder }) => addressPlaceholder || []);
+    // A lab may have set the variable.
+    return this.#surroundings.hasLab ? placeholders.filter((placeholder) => !placeholder.includes("$")) : placeholders;
+  }
+
+  /** The commands that write the properties files of a call, where the chapter prints their content. */
+  #givenProperties({ options, lacksFile }: ListedCall, block: Fence): string[] {
+    if (!lacksFile) return [];
+
+    const commands = [];
+    for (const [name, path] of options) {
+      if (!/.config$/.test(name)) continue;
+
+      const text = givenProperties(this.#surroundings.fences, block, path);
+      if (text) commands.push(`cat > ${shellQuoted(path)} ${hereDocument(text.split("\n"))}`);
+    }
+    return commands;
+  }
+
+  /** The command that writes the JSON file of a call, if the chapter prints its content. */
   #givenJson({ options, lacksFile, placeholders }: ListedCall, block: Fence, command: string): string[] {
     const [option = "", path = ""] = options.find(([name]) => takesJson(name)) ?? [];
+    if (!path || placeholders.length > 0) return [];
+
     // `--execute` prints the previous assignment, which is not the one to verify.
     const isRewritten = this.#givenPaths.has(path) && options.every(([name]) => name !== "verify");
-    const isWanted = path && (lacksFile || isRewritten) && placeholders.length === 0;
-    const json = isWanted && givenJson(this.#around.fences, block, command, option);
+    if (!lacksFile && !isRewritten) return [];
+
+    const json = givenJson(this.#surroundings.fences, block, command, option);
     if (!json) return [];
+
     this.#givenPaths.add(path);
     return [`echo ${shellQuoted(json)} > ${shellQuoted(path)}`];
   }
 
   #limitOfVariable(name: string | undefined): Message | undefined {
-    if (name === undefined || this.#around.hasLab) return undefined;
+    if (name === undefined || this.#surroundings.hasLab) return undefined;
     return inBoth((language) => planMessages[language].unset(name));
   }
 
@@ -168,12 +209,12 @@ export class CommandReader {
     const unset = this.#limitOfVariable(unsetVariable);
     if (unset) return unset;
 
-    return lacksFile && this.#around.hasLab ? undefined : limit;
+    return lacksFile && this.#surroundings.hasLab ? undefined : limit;
   }
 
-  /** Undefined if some of the line can run, or if it is wrong. */
+  /** Why a command is left out. Undefined if some of it can run, or if it has a mistake that its Run should show. */
   #limitOf(entered: Entered, isForKafka: boolean, { calls, leftOut }: Commands): Message | undefined {
-    const limits = entered.calls.filter(isKafkas).map((call) => this.#limitOfCall(call));
+    const limits = entered.calls.filter(isKafkaTool).map((call) => this.#limitOfCall(call));
     if (limits.includes(undefined)) return undefined;
 
     const unset = this.#limitOfVariable(entered.unsetVariable);
@@ -181,8 +222,11 @@ export class CommandReader {
 
     // The rest of a loop with a syntax error would run without its head.
     const isLoop = /^\s*for \w+ in /.test(withoutShellPrompt(textOf(entered.lines)));
-    if (entered.isInvalid && !entered.limit && !isForKafka && !isLoop && calls.length + leftOut.length > 0)
-      return inBoth((language) => planMessages[language].notCommand);
-    return limits[0] ?? (this.#around.hasLab && !entered.isInvalid ? undefined : entered.limit);
+    const isOtherText = entered.isInvalid && !entered.limit && !isForKafka && !isLoop;
+    const followsCommand = calls.length > 0 || leftOut.length > 0;
+    if (isOtherText && followsCommand) return inBoth((language) => planMessages[language].notCommand);
+
+    if (limits[0]) return limits[0];
+    return this.#surroundings.hasLab && !entered.isInvalid ? undefined : entered.limit;
   }
 }

@@ -10,31 +10,39 @@ const isDefault = (brokers: number[]): boolean => brokers.join() === "1";
 /** Whether a command fails on any cluster, as one for an older Kafka does. */
 export const isRefused = ({ commands }: BlockPlan): boolean => commands?.calls.some((call) => call.isRefused) ?? false;
 
-/** Without those that are `done` and run only once. */
-export const commandsOf = ({ start = [], own = [] }: Partial<Assumed>, done?: Pick<Set<string>, "has">): string[] =>
-  [...start, ...own].flatMap(({ command, repeats }) => (repeats || !done?.has(command) ? command : []));
+/** The commands of a block's preparation, without those that are `done` and run only once. */
+export function commandsOf({ start = [], own = [] }: Partial<Assumed>, done?: Pick<Set<string>, "has">): string[] {
+  const due = [...start, ...own].filter(({ command, repeats }) => repeats || !done?.has(command));
+  return due.map(({ command }) => command);
+}
 
-/** The lines of a script. Empty if the block gets one empty broker. */
+/** The preparation as the lines of a script. Empty if the block gets one empty broker. */
 export function preparedLines({ brokers = [1], ...steps }: Partial<Assumed>, language: Language): string[] {
-  return [...(isDefault(brokers) ? [] : [`# ${planMessages[language].brokers(brokers)}`]), ...commandsOf(steps)];
+  const commands = commandsOf(steps);
+  if (isDefault(brokers)) return commands;
+  return [`# ${planMessages[language].brokers(brokers)}`, ...commands];
 }
 
-/** Undefined if a block gets these brokers without a lab. */
+/** The markup of a hidden lab with these brokers. Undefined if a block gets them without a lab. */
 export function labMarkup(brokers: number[]): string | undefined {
+  if (isDefault(brokers)) return undefined;
+
   const file = ["```toml", clusterFile(brokers).trimEnd(), "```"].join("\n");
-  return isDefault(brokers)
-    ? undefined
-    : `<step-lab mode="playground" data-step-cluster hidden>\n\n${file}\n\n</step-lab>`;
+  return `<step-lab mode="playground" data-step-cluster hidden>\n\n${file}\n\n</step-lab>`;
 }
 
-/** Each begins with the sentence that says where it goes. */
+/** The pieces of markup that prepare what a block assumes. Each begins with the sentence that says where it goes. */
 export function markupToPaste(assumed: Assumed, language: Language): string[] {
   const text = planMessages[language];
-  const commands = commandsOf(assumed);
+  const pieces = [];
+
   const lab = labMarkup(assumed.brokers);
-  const setup = ["<div data-step-setup hidden>", "", "```sh", ...commands, "```", "", "</div>"];
-  return [
-    ...(lab ? [`${text.pasteLab}\n${lab}`] : []),
-    ...(commands.length === 0 ? [] : [[text.pasteSetup, ...setup].join("\n")]),
-  ];
+  if (lab) pieces.push(`${text.pasteLab}\n${lab}`);
+
+  const commands = commandsOf(assumed);
+  if (commands.length > 0) {
+    const setup = ["<div data-step-setup hidden>", "", "```sh", ...commands, "```", "", "</div>"];
+    pieces.push([text.pasteSetup, ...setup].join("\n"));
+  }
+  return pieces;
 }

@@ -9,7 +9,9 @@ export interface JsonEntry {
   offset?: unknown;
 }
 
-/** By the option that names the file. */
+const TRAILING_COMMA = /,(?=\s*[\]}])/g;
+
+/** Whether an entry has the shape that a tool expects, by the option that names the file. */
 const SHAPES = new Map<string, (entry: JsonEntry) => boolean>([
   ["topics-to-move-json-file", (entry) => !("partition" in entry)],
   ["reassignment-json-file", (entry) => "replicas" in entry],
@@ -22,53 +24,59 @@ export const takesJson = (option: string): boolean => SHAPES.has(option);
 /** The topics or partitions that a tool's file lists. Empty for any other text. A trailing comma is for the tool to report. */
 export function entriesOf(text: string): JsonEntry[] {
   try {
-    const { topics, partitions } = JSON.parse(text.replace(/,(?=\s*[\]}])/g, "")) as Record<
-      string,
-      JsonEntry[] | undefined
-    >;
+    const json = text.replace(TRAILING_COMMA, "");
+    const { topics, partitions } = JSON.parse(json) as Record<string, JsonEntry[] | undefined>;
     return (topics ?? partitions ?? []).filter(({ topic }) => typeof topic === "string");
   } catch {
     return [];
   }
 }
 
-/** The last comes first, because `--generate` prints its proposal after the current assignment. */
+/** The outermost `{…}` in a text. The last comes first, because `--generate` prints its proposal last. */
 function objectsIn(text: string): string[] {
   const objects = [];
   let depth = 0;
   let start = 0;
-  for (const { 0: brace, index } of text.matchAll(/[{}]/g))
-    if (brace === "{" && depth++ === 0) start = index;
-    else if (brace === "}" && depth > 0 && --depth === 0) objects.push(text.slice(start, index + 1));
+  for (const { 0: brace, index } of text.matchAll(/[{}]/g)) {
+    if (brace === "{") {
+      if (depth === 0) start = index;
+      depth++;
+    } else if (depth > 0) {
+      depth--;
+      if (depth === 0) objects.push(text.slice(start, index + 1));
+    }
+  }
   return objects.reverse();
 }
 
-/** On one line. It is the nearest before the command, or else one right after it. */
-export function givenJson(fences: Fence[], own: Fence, command: string, option: string): string | undefined {
+/** Finds the JSON for a command's option, and puts it on one line. It is the nearest before the command, or else one right after it. */
+export function givenJson(fences: Fence[], block: Fence, command: string, option: string): string | undefined {
   const texts = fences.map(({ text }) => text);
-  const index = fences.indexOf(own);
-  const at = Math.max(0, own.text.indexOf(command));
-  const nearest = [
-    own.text.slice(0, at),
+  const index = fences.indexOf(block);
+  const commandStart = Math.max(0, block.text.indexOf(command));
+  const nearestFirst = [
+    block.text.slice(0, commandStart),
     ...texts.slice(0, index).reverse(),
-    own.text.slice(at),
+    block.text.slice(commandStart),
     texts[index + 1] ?? "",
   ];
-  const found = nearest.flatMap(objectsIn).find((text) => entriesOf(text).some((entry) => SHAPES.get(option)?.(entry)));
+
+  const hasShape = (entry: JsonEntry): boolean => SHAPES.get(option)?.(entry) ?? false;
+  const found = nearestFirst.flatMap(objectsIn).find((object) => entriesOf(object).some(hasShape));
   return found?.replace(/\s*\n\s*/g, "");
 }
 
-/** The nearest earlier block of settings whose first line is a comment with the file's name. */
-export function givenProperties(fences: Fence[], own: Fence, path: string): string | undefined {
-  const nameOf = (text: string): string | undefined => /[\w.-]+$/.exec(text.trim())?.[0];
-  const isFile = ({ text }: Fence): boolean => {
-    const [heading = "", ...lines] = text.trim().split("\n");
-    return (
-      heading.startsWith("#") && nameOf(heading) === nameOf(path) && lines.some((line) => /^[a-z.]+ ?=/.test(line))
-    );
-  };
-  return fences
-    .slice(0, Math.max(0, fences.indexOf(own)))
-    .findLast(isFile)
-    ?.text.trim();
+const fileNameAtEnd = (text: string): string | undefined => /[\w.-]+$/.exec(text.trim())?.[0];
+
+/** Whether a text has settings, and its first line is a comment with the file's name. */
+function isPropertiesFile(text: string, path: string): boolean {
+  const [heading = "", ...lines] = text.trim().split("\n");
+  const namesFile = heading.startsWith("#") && fileNameAtEnd(heading) === fileNameAtEnd(path);
+  return namesFile && lines.some((line) => /^[a-z.]+ ?=/.test(line));
+}
+
+/** Finds the content of a properties file in the nearest code block before `block` that prints it. */
+export function givenProperties(fences: Fence[], block: Fence, path: string): string | undefined {
+  const earlier = fences.slice(0, Math.max(0, fences.indexOf(block)));
+  return earlier.findLast(({ text }) => isPropertiesFile(text, path))?.text.trim();
 }

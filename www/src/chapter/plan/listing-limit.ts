@@ -17,34 +17,59 @@ const SCALA_OR_KOTLIN = /^\s*(\w+(\[\w+\])? )*(val \w+ ?[:=]|(def|fun) \w+ ?[(:=
 const SIGNATURE =
   /^\s*(?!(return|new|throw|else)\b)([\w.<>[\]?, ]+ \w+ ?\([^()=]*\)|[\w.]+\([\w.<>[\]?, ]*[\w>\]] \w+\))( throws [\w, ]+)? ?(;|$)/m;
 const CONSTRUCTOR = /^\s*((public|protected|private) )?[A-Z]\w* ?\([^()]*\)\s*(throws [\w, ]+)?\{/m;
-/** A line of dots, or text that begins within an expression or a statement. */
+/** A line of dots, which stands for code that is left out. */
 const CUT = /^\s*([.。·]{2,}|…+)/m;
 /** A remark without a comment sign, such as that the getters are left out. */
 const PROSE = /^[ \t]*\p{Script=Han}/u;
+/** Code that begins within an expression or a statement. */
 const BEGINS_WITHIN = /^\s*([.})]|(case|catch|else|finally)\b)/;
-/** Its value goes nowhere, as in `hash % count`. */
+/** An expression whose value goes nowhere, as in `hash % count`. */
 const CALCULATION = /^(?=[^;=(){}]*;?\s*$).*?\w\s*[%*/+-]\s*\w/s;
+/** A block that is empty, or ends with a comment or dots, which stand for the statements that would return a value. */
+const OMITTED_BODY = /(\/\/.*|\*\/|\.{3}|…|\{)\s*\}/;
+/** How many lines, up to that of the error, are searched for an omitted body. */
+const OMITTED_BODY_LINES = 3;
 
-/** What is in parentheses counts as one operand. */
+/** Whether the code is only a calculation. What is in parentheses counts as one operand. */
 function isFormula(code: string): boolean {
   const flatter = code.replace(/\([^()]*\)/g, "_");
   return flatter === code ? CALCULATION.test(code) : isFormula(flatter);
 }
 
+const lineNumberAt = (code: string, offset: number): number => code.slice(0, offset).split("\n").length;
+
+/** Whether the pattern matches at this line. A match extends to the next token, where its error may be reported. */
+function matchesAtLine(pattern: RegExp, code: string, line: number): boolean {
+  for (const { 0: found, index } of code.matchAll(new RegExp(pattern, "gm"))) {
+    const end = index + found.length;
+    const nextToken = end + code.slice(end).search(/\S|$/);
+    if (lineNumberAt(code, index) <= line && line <= lineNumberAt(code, nextToken)) return true;
+  }
+  return false;
+}
+
 function kindOfSyntaxError(code: string, { line }: CompileError): Kind | undefined {
-  const isAtError = (pattern: RegExp): boolean =>
-    Array.from(code.matchAll(new RegExp(pattern, "gm"))).some(({ 0: found, index }) => {
-      const lineAt = (at: number): number => code.slice(0, at).split("\n").length;
-      const next = index + found.length + code.slice(index + found.length).search(/\S|$/);
-      return lineAt(index) <= line && line <= lineAt(next);
-    });
   if (hasKafkaCommand(code)) return "shell";
   if (SCALA_OR_KOTLIN.test(code)) return "otherText";
-  if (isAtError(SIGNATURE)) return "signature";
+  if (matchesAtLine(SIGNATURE, code, line)) return "signature";
   if (PROSE.test(code.split("\n")[line - 1] ?? "")) return "excerpt";
-  if (isAtError(CONSTRUCTOR) || CUT.test(code) || BEGINS_WITHIN.test(code)) return "excerpt";
+  if (matchesAtLine(CONSTRUCTOR, code, line) || CUT.test(code) || BEGINS_WITHIN.test(code)) return "excerpt";
   if (!STATEMENT_END.test(code) && !JAVA_START.test(code)) return "otherText";
   return isFormula(code) ? "formula" : undefined;
+}
+
+/** Empties the string literals and removes the comments. Each line keeps its number. */
+const codeOf = (text: string): string =>
+  text.replace(LITERAL_OR_COMMENT, (found) => (found.startsWith('"') ? '""' : found.replace(/.+/g, "")));
+
+/** Whether an error about a method's result only shows that the listing is a part of a method. */
+function isPartOfMethod(text: string, { line }: CompileError): boolean {
+  const linesAtError = text.split("\n").slice(Math.max(0, line - OMITTED_BODY_LINES), line);
+  if (OMITTED_BODY.test(linesAtError.join("\n"))) return true;
+
+  const code = codeOf(text);
+  const isReturn = /^\s*return\b/.test(code.split("\n")[line - 1] ?? "");
+  return isReturn && !/\bvoid\b/.test(code);
 }
 
 /** Why a listing cannot run, unless that is a mistake of its author. */
@@ -52,32 +77,29 @@ export function listingLimit({ errors, causes, sources }: JavaCheck): Message | 
   const [first] = errors;
   // The errors after a class that Kafka has removed only follow from that.
   if (!first || (causes[0] === "removed" && !first.correction)) return undefined;
+
   const limited = errors.find((_, index) => causes[index] === "unsupported" || causes[index] === "omitted");
   if (limited) return limited.message;
+
   const text = sources[first.source]?.text ?? "";
-  const code = text.replace(LITERAL_OR_COMMENT, (found) => (found.startsWith('"') ? '""' : found.replace(/.+/g, "")));
-  // A comment or dots stand for the statements that would return a value.
-  const lacksBody = /(\/\/.*|\*\/|\.{3}|…|\{)\s*\}/.test(
-    text
-      .split("\n")
-      .slice(Math.max(0, first.line - 3), first.line)
-      .join("\n"),
-  );
-  const isExcerpt =
-    causes[0] === "result" &&
-    (lacksBody || (!/\bvoid\b/.test(code) && /^\s*return\b/.test(code.split("\n")[first.line - 1] ?? "")));
-  const kind = causes[0] === "syntax" ? kindOfSyntaxError(code, first) : isExcerpt ? "excerpt" : undefined;
+  let kind: Kind | undefined;
+  if (causes[0] === "syntax") kind = kindOfSyntaxError(codeOf(text), first);
+  else if (causes[0] === "result" && isPartOfMethod(text, first)) kind = "excerpt";
   return kind && inBoth((language) => planMessages[language].notProgram[kind]);
 }
 
-/** Undefined if the listing has both ends of a transaction, or neither. */
+/** Which end of a transaction a listing has. Undefined if it has both, or neither. */
 export function transactionHalf({ calls }: JavaCheck): "begin" | "end" | undefined {
   const begins = calls.some(({ name }) => name === "beginTransaction");
   const ends = calls.some(({ name }) => name === "commitTransaction" || name === "abortTransaction");
-  return begins === ends ? undefined : begins ? "begin" : "end";
+  if (begins === ends) return undefined;
+  return begins ? "begin" : "end";
 }
 
-/** Each listing is a process of its own. A half that no other listing completes is a mistake. */
+/**
+ * A transaction that spans two listings cannot run, because each listing is a process of its own.
+ * A half that no other listing completes is the author's mistake instead.
+ */
 export function splitTransactionLimit(own: JavaCheck, listings: JavaCheck[]): Message | undefined {
   const halves = listings.map(transactionHalf);
   const index = listings.indexOf(own);

@@ -18,22 +18,23 @@ const MAY_USE_CLUSTER = /Topic|Partition|ProducerRecord|subscribe|ConsumerGroup|
 export interface PlanHost {
   loadEngine(): Promise<Engine>;
   loadCompiler(): Promise<Compiler>;
-  /** Undefined if the block has none. Throws if it names a lab that the chapter lacks. */
+  /** The block's lab, if it has one. Throws if it names a lab that the chapter lacks. */
   labOf(block: Block): Tag | undefined;
 }
 
 /** What a block assumes of its cluster. */
 export interface Assumed {
   brokers: number[];
-  /** The same for each block of the cluster. */
+  /** The steps at the cluster's start, which are the same for each of its blocks. */
   start: Step[];
+  /** The steps that run just before this block. */
   own: Step[];
 }
 
 export interface BlockPlan extends Assumed {
   /** Undefined for a listing. */
   commands?: Commands | undefined;
-  /** For the first producer to which the text gives no lines. */
+  /** Sample lines for the first producer to which the text gives none. */
   samples: string[];
 }
 
@@ -58,8 +59,11 @@ class Plan {
     this.#chapter = chapter;
     this.#blocks = blocks;
     this.#hasLab = hasLab;
-    this.isPrepared =
-      !hasLab && !blocks.some(({ shellSetup, expected, mustFail }) => shellSetup[0] ?? expected ?? mustFail);
+
+    const hasMarkup = blocks.some(
+      ({ shellSetup, expected, mustFail }) => shellSetup.length > 0 || expected || mustFail,
+    );
+    this.isPrepared = !hasLab && !hasMarkup;
   }
 
   /** Whether it is still the plan of a page that has been read again. */
@@ -72,28 +76,32 @@ class Plan {
   /** Why a block gets no Run. */
   async limitOf(block: Block): Promise<Message | undefined> {
     if (!block.isOptional) return undefined;
-    return block.language === "java"
-      ? (listingLimit(await this.#compile(block)) ?? (await this.#transactionLimit(block)))
-      : (await this.#commandsOf(block))?.limit;
+    if (block.language !== "java") return (await this.#commandsOf(block))?.limit;
+    return listingLimit(await this.#compile(block)) ?? (await this.#transactionLimit(block));
   }
 
   /** Whether its Run starts anything. A listing may not compile, or only declare a class. */
   async starts(block: Block): Promise<boolean> {
-    const check = block.language === "java" ? await this.#compile(block) : undefined;
-    return !(await this.limitOf(block)) && (!check || (check.errors.length === 0 && check.canRun));
+    if (await this.limitOf(block)) return false;
+    if (block.language !== "java") return true;
+
+    const { errors, canRun } = await this.#compile(block);
+    return errors.length === 0 && canRun;
   }
 
   async of(block: Block): Promise<BlockPlan> {
-    const commands =
-      block.language === "java" || !(block.isOptional || this.isPrepared) ? undefined : await this.#commandsOf(block);
+    const hasPlannedCommands = block.language !== "java" && (block.isOptional || this.isPrepared);
+    const commands = hasPlannedCommands ? await this.#commandsOf(block) : undefined;
     if (!this.isPrepared) return { ...NOTHING_PLANNED, commands };
+
     const producer = waitingProducer(commands);
     return { ...(await this.assumedBy(block)), commands, samples: producer ? sampleLines(producer) : [] };
   }
 
-  /** Also where it is not prepared. */
+  /** What a block assumes of its cluster, whether or not the plan prepares that. */
   async assumedBy(block: Block): Promise<Assumed> {
-    const { brokers, start, before } = (this.#preparation ??= await this.#derivePreparation());
+    this.#preparation ??= await this.#derivePreparation();
+    const { brokers, start, before } = this.#preparation;
     const files = (await this.#commandsOf(block))?.files.map((command) => ({ command, repeats: true })) ?? [];
     return { brokers, start, own: [...(before[this.#indexOf(block)] ?? []), ...files] };
   }
@@ -102,9 +110,12 @@ class Plan {
     return this.#blocks.findIndex((block) => block.tags[0] === tags[0]);
   }
 
+  /** Compiles the author's text of a listing, once. */
   async #compile(block: Block): Promise<JavaCheck> {
     const own = this.#blocks[this.#indexOf(block)] ?? block;
     const compiler = await this.#host.loadCompiler();
+
+    // Compiling takes long, so the page gets a turn first.
     if (!this.#checks.has(own)) await nextTask();
     const check = this.#checks.get(own) ?? compileBlock(compiler, this.#chapter, own, [], ({ text }) => text);
     this.#checks.set(own, check);
@@ -114,6 +125,7 @@ class Plan {
   async #transactionLimit(block: Block): Promise<Message | undefined> {
     const own = await this.#compile(block);
     if (!transactionHalf(own)) return undefined;
+
     const listings = [];
     for (const other of this.#blocks) if (other.language === "java") listings.push(await this.#compile(other));
     return splitTransactionLimit(own, listings);
@@ -121,12 +133,14 @@ class Plan {
 
   async #commandsOf({ tags }: Fence): Promise<Commands | undefined> {
     const engine = await this.#host.loadEngine();
-    return (this.#commands ??= this.#readCommands(engine)).get(tags[0]);
+    this.#commands ??= this.#readCommands(engine);
+    return this.#commands.get(tags[0]);
   }
 
   #readCommands(engine: Engine): Map<Tag, Commands> {
     const console = new engine.DryRun(emptyCluster(engine, [1]));
     const reader = new CommandReader(console, { fences: this.#chapter.fences, hasLab: this.#hasLab });
+
     const fences = this.#blocks
       .flatMap((block) => [...block.shellSetup, block])
       .filter(({ language }) => language !== "java");
@@ -148,17 +162,19 @@ class Plan {
         uses.push(...listingUses(await this.#compile(block)));
       all.push(uses);
     }
+
     return preparationOf(all, (await this.#host.loadEngine()).isTypo);
   }
 }
 
-/** By the first block of their cluster. */
+/** The plans, by the `<pre>` of the first block of their cluster. */
 const plans = new WeakMap<Tag, Plan>();
 
-/** That of the block's cluster. */
+/** The plan of the block's cluster. */
 export function planOf(host: PlanHost, chapter: Chapter, block: Block): Plan {
-  const ownerOf = (one: Block): Tag | undefined => host.labOf(one) ?? one.section;
+  const ownerOf = (other: Block): Tag | undefined => host.labOf(other) ?? other.section;
   const blocks = blocksOn(ownerOf(block), chapter, ownerOf);
+
   const [key] = (blocks[0] ?? block).tags;
   const known = plans.get(key);
   const plan = known?.isFor(blocks) ? known : new Plan(host, chapter, blocks, host.labOf(block) !== undefined);

@@ -11,6 +11,8 @@ const BROKER_ID_MAX = 9_999;
 const PARTITIONS_MAX = 100;
 /** For a group whose topic the text does not name. A group exists only with members or offsets. */
 const SAMPLE_TOPIC = "samples";
+/** The part of a name that numbers it in a series: digits, or one last letter. */
+const SERIES_MARK = /[-_.]?\d+|[-_.][a-zA-Z]$|(?<=[a-z])[A-Z]$/g;
 
 /** A command for a cluster. It runs once there, unless it `repeats` before each Run of its block. */
 export interface Step {
@@ -26,6 +28,7 @@ export interface Preparation {
 }
 
 type IsTypo = (name: string, known: string) => boolean;
+/** A use, with the index of its block. */
 type Placed<U = Use> = U & Use & { block: number };
 
 const tool = (name: string, options: string): string => `kafka-${name}.sh --bootstrap-server ${ADDRESS} ${options}`;
@@ -33,156 +36,197 @@ const tool = (name: string, options: string): string => `kafka-${name}.sh --boot
 const fits = ({ partitions, replicas = 1 }: TopicUse): boolean =>
   partitions <= PARTITIONS_MAX && replicas <= BROKERS_MAX;
 
+const partitionsNeeded = (uses: TopicUse[]): number => Math.max(1, ...uses.map(({ partitions }) => partitions));
+
 function creation({ topic, partitions, replicas = 1 }: Omit<TopicUse, "kind">): Step {
-  const sizes =
-    (partitions > 1 ? ` --partitions ${partitions}` : "") + (replicas > 1 ? ` --replication-factor ${replicas}` : "");
-  return { command: tool("topics", `--create --if-not-exists --topic ${topic}${sizes}`) };
+  let options = `--create --if-not-exists --topic ${topic}`;
+  if (partitions > 1) options += ` --partitions ${partitions}`;
+  if (replicas > 1) options += ` --replication-factor ${replicas}`;
+  return { command: tool("topics", options) };
 }
 
-/** A consumer of one partition must find some too. */
+/** The step that writes sample records to a topic. */
 function samples(topic: string, partitions: number): Step {
-  const spread = " --command-property partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner";
-  const lines =
-    partitions > 1
-      ? `for i in $(seq ${sampleLines().length * partitions}); do echo sample-$i; done`
-      : `printf '${sampleLines().join("\\n")}\\n'`;
-  return { command: `${lines} | ${tool("console-producer", `--topic ${topic}${partitions > 1 ? spread : ""}`)}` };
+  const producer = tool("console-producer", `--topic ${topic}`);
+  if (partitions <= 1) return { command: `printf '${sampleLines().join("\\n")}\\n' | ${producer}` };
+
+  // Each partition gets some, since a consumer may read only one partition.
+  const lines = `for i in $(seq ${sampleLines().length * partitions}); do echo sample-$i; done`;
+  const roundRobin = "--command-property partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner";
+  return { command: `${lines} | ${producer} ${roundRobin}` };
 }
 
+/** The ids of the brokers that the text names, and of enough others for its largest replication factor. */
 function brokersFor(uses: Use[]): number[] {
-  const named = uses.flatMap((use) => (use.kind === "brokers" ? use.ids : [])).filter((id) => id <= BROKER_ID_MAX);
-  const factors = uses.flatMap((use) => (use.kind === "create" && use.replicas) || []).filter((n) => n <= BROKERS_MAX);
-  const ids = new Set(named);
-  // A text that names broker 3 has brokers 1 and 2 as well.
+  const named: number[] = [];
+  let countMin = 1;
+  for (const use of uses) {
+    if (use.kind === "brokers") named.push(...use.ids.filter((id) => id <= BROKER_ID_MAX));
+    if (use.kind === "create" && use.replicas && use.replicas <= BROKERS_MAX)
+      countMin = Math.max(countMin, use.replicas);
+  }
+
+  // A text that names broker 3 has brokers 1 and 2 as well. One that names only 0, or only 101, counts from there.
   const last = Math.max(0, ...named.filter((id) => id < BROKERS_MAX));
   const first = named.length > 0 && last === 0 ? Math.min(...named) : 1;
-  for (let id = first; id <= last || ids.size < Math.max(1, ...factors); id++) ids.add(id);
-  return [...ids].sort((one, other) => one - other).slice(0, BROKERS_MAX);
+  const ids = new Set(named);
+  for (let id = first; id <= last || ids.size < countMin; id++) ids.add(id);
+
+  return [...ids].sort((a, b) => a - b).slice(0, BROKERS_MAX);
 }
 
 class Builder {
   readonly preparation: Preparation;
   readonly #uses: Placed[];
+  readonly #topicUses: Placed<TopicUse>[];
   readonly #isTypo: IsTypo;
-  /** Those that exist from the start. */
+  /** The topics that exist from the start, and the sum of their partitions. */
   readonly #topics: string[] = [];
   #partitions = 0;
 
   constructor(blocks: Use[][], isTypo: IsTypo) {
     this.#uses = blocks.flatMap((uses, block) => uses.map((use) => ({ ...use, block })));
+    this.#topicUses = this.#uses.filter((use) => "topic" in use);
     this.#isTypo = isTypo;
     this.preparation = { brokers: brokersFor(this.#uses), start: [], before: blocks.map(() => []) };
-    this.#restartCluster();
-    const ofTopics = this.#uses.filter((use) => "topic" in use);
-    const own = ofTopics.flatMap(({ kind, topic }) => (kind === "create" || kind === "write" ? topic : []));
-    for (const name of new Set(ofTopics.map(({ topic }) => topic)))
-      if (!this.#isMisspelt(name, [...own, ...this.#topics]))
-        this.#provideTopic(
-          name,
-          ofTopics.filter(({ topic }) => topic === name),
-        );
+
+    this.#provideRestarts();
+    this.#provideTopics();
     this.#provideGroups();
   }
 
-  /** `topic-a` and `topic-b` are two names of a series, and so are `topicA` and `topic-2`. */
+  /** A misspelt name gets nothing prepared. Names of a series, such as `topic-a` and `topic-b`, are not misspelt. */
   #isMisspelt(name: string, known: string[]): boolean {
-    const stem = (text: string): string => text.replace(/[-_.]?\d+|[-_.][a-zA-Z]$|(?<=[a-z])[A-Z]$/g, "");
+    const stem = (text: string): string => text.replace(SERIES_MARK, "");
     return !known.includes(name) && known.some((other) => this.#isTypo(stem(name), stem(other)));
   }
 
-  #before(uses: Placed[], step: Step): void {
+  /** Adds a step before each block that has one of these uses. */
+  #addBefore(uses: Placed[], step: Step): void {
     for (const block of new Set(uses.map(({ block }) => block))) this.preparation.before[block]?.push(step);
   }
 
+  /** Returns false if the cluster has no room for the topic. */
   #createAtStart(topic: string, partitions: number): boolean {
     if (this.#partitions + partitions > PARTITIONS_MAX) return false;
+
     this.#partitions += partitions;
     this.#topics.push(topic);
     this.preparation.start.push(creation({ topic, partitions }));
     return true;
   }
 
-  #provideTopic(topic: string, uses: Placed<TopicUse>[]): void {
-    const created = uses.find(({ kind }) => kind === "create");
-    const isWritten = uses.some(({ kind, isRefused }) => kind === "write" && !isRefused);
-    const starved = uses.filter(({ kind }) => kind === "consume" && !isWritten);
-    const partitionsOf = (some: TopicUse[]): number => Math.max(1, ...some.map(({ partitions }) => partitions));
-    if (!created) {
-      // A broker creates a topic with one partition for its first producer.
-      const partitions = partitionsOf(uses);
-      const isNeeded = partitions > 1 || uses.some(({ kind }) => kind !== "write");
-      if (isNeeded && this.#createAtStart(topic, partitions) && starved.length > 0)
-        this.preparation.start.push(samples(topic, partitions));
-      return;
+  #provideTopics(): void {
+    const createdOrWritten = this.#topicUses
+      .filter(({ kind }) => kind === "create" || kind === "write")
+      .map(({ topic }) => topic);
+
+    for (const name of new Set(this.#topicUses.map(({ topic }) => topic))) {
+      if (this.#isMisspelt(name, [...createdOrWritten, ...this.#topics])) continue;
+
+      const uses = this.#topicUses.filter(({ topic }) => topic === name);
+      this.#provideTopic(name, uses);
     }
-    // The later blocks do not fail because one is written for an older Kafka.
-    const working = uses.find(({ kind, isRefused }) => kind === "create" && !isRefused);
-    const later = uses.filter(({ kind, block }) => block > created.block && kind !== "create");
-    if (!working && fits(created)) this.#before(later, creation(created));
-    const consumers = starved.filter(({ block }) => block > (working ?? created).block);
-    if (fits(created)) this.#before(consumers, samples(topic, partitionsOf(starved) > 1 ? created.partitions : 1));
   }
 
-  #provideGroups(): void {
-    const uses = this.#uses.filter((use) => "group" in use);
-    const known = uses.flatMap(({ kind, group }) => (kind === "joinGroup" ? group : []));
-    for (const name of new Set(uses.map(({ group }) => group))) {
-      const own = uses.filter(({ group, kind, isRefused }) => group === name && !(isRefused && kind === "joinGroup"));
-      if (own[0]?.kind !== "inspectGroup" || this.#isMisspelt(name, known)) continue;
-      known.push(name);
-      // Offsets on a topic of the text would move the group's later consumers.
-      const isJoined = own.some(({ kind }) => kind === "joinGroup");
-      const { block } = own[0];
-      const existing = isJoined ? [] : this.#topicsBefore(block);
-      const named = existing.filter((topic) => own.some(({ onTopic }) => onTopic === topic));
-      const topics = named.length > 0 ? named : [existing.at(-1) ?? SAMPLE_TOPIC];
-      if (existing.length === 0 && !this.#topics.includes(SAMPLE_TOPIC) && !this.#createAtStart(SAMPLE_TOPIC, 1))
-        continue;
-      const options = `--group ${shellQuoted(name)} --topic ${topics.join(" --topic ")} --reset-offsets --to-earliest --execute`;
-      // A reader may not have run the blocks that create them.
-      const creations = topics.map((topic) => creation(this.#creationOf(topic) ?? { topic, partitions: 1 }));
-      const steps = [
-        ...creations.filter((_, index) => !this.#topics.includes(topics[index] ?? "")),
-        { command: tool("consumer-groups", options) },
-      ];
-      for (const step of steps)
-        this.#before(
-          own.filter((use) => !isJoined || use.block === block),
-          step,
-        );
+  /** Creates a topic unless the text does, and gives it sample records if the text only reads it. */
+  #provideTopic(topic: string, uses: Placed<TopicUse>[]): void {
+    const isWritten = uses.some(({ kind, isRefused }) => kind === "write" && !isRefused);
+    const starved = isWritten ? [] : uses.filter(({ kind }) => kind === "consume");
+
+    const created = uses.find(({ kind }) => kind === "create");
+    if (!created) {
+      // A broker creates a topic with one partition for its first producer.
+      const partitions = partitionsNeeded(uses);
+      if (partitions === 1 && uses.every(({ kind }) => kind === "write")) return;
+
+      const exists = this.#createAtStart(topic, partitions);
+      if (exists && starved.length > 0) this.preparation.start.push(samples(topic, partitions));
+      return;
     }
+    if (!fits(created)) return;
+
+    // The later blocks must not fail because the creation is written for an older Kafka.
+    const working = uses.find(({ kind, isRefused }) => kind === "create" && !isRefused);
+    if (!working) {
+      const later = uses.filter(({ kind, block }) => block > created.block && kind !== "create");
+      this.#addBefore(later, creation(created));
+    }
+
+    const consumers = starved.filter(({ block }) => block > (working ?? created).block);
+    const partitions = partitionsNeeded(starved) > 1 ? created.partitions : 1;
+    this.#addBefore(consumers, samples(topic, partitions));
+  }
+
+  /** Creates each group that the text inspects before any consumer has joined it. */
+  #provideGroups(): void {
+    const groupUses = this.#uses.filter((use) => "group" in use);
+    const known = groupUses.filter(({ kind }) => kind === "joinGroup").map(({ group }) => group);
+    const effective = groupUses.filter(({ kind, isRefused }) => !(isRefused && kind === "joinGroup"));
+
+    for (const name of new Set(groupUses.map(({ group }) => group))) {
+      const uses = effective.filter(({ group }) => group === name);
+      const [first] = uses;
+      if (first?.kind !== "inspectGroup" || this.#isMisspelt(name, known)) continue;
+      known.push(name);
+
+      // Offsets on a topic of the text would move the group's later consumers.
+      const isJoinedLater = uses.some(({ kind }) => kind === "joinGroup");
+      const existing = isJoinedLater ? [] : this.#topicsBefore(first.block);
+      if (existing.length === 0 && !this.#provideSampleTopic()) continue;
+
+      const named = existing.filter((topic) => uses.some(({ onTopic }) => onTopic === topic));
+      const topics = named.length > 0 ? named : [existing.at(-1) ?? SAMPLE_TOPIC];
+      const dependent = isJoinedLater ? uses.filter(({ block }) => block === first.block) : uses;
+      for (const step of this.#groupCreation(name, topics)) this.#addBefore(dependent, step);
+    }
+  }
+
+  /** Returns false if the cluster has no room for the topic. */
+  #provideSampleTopic(): boolean {
+    return this.#topics.includes(SAMPLE_TOPIC) || this.#createAtStart(SAMPLE_TOPIC, 1);
+  }
+
+  /** The steps that create a group, by giving it offsets on these topics. */
+  #groupCreation(group: string, topics: string[]): Step[] {
+    // A reader may not have run the blocks that create the topics.
+    const missing = topics.filter((topic) => !this.#topics.includes(topic));
+    const creations = missing.map((topic) => creation(this.#creationOf(topic) ?? { topic, partitions: 1 }));
+
+    const options = `--group ${shellQuoted(group)} --topic ${topics.join(" --topic ")} --reset-offsets --to-earliest --execute`;
+    return [...creations, { command: tool("consumer-groups", options) }];
   }
 
   #creationOf(topic: string): TopicUse | undefined {
-    return this.#uses
-      .filter((use) => "topic" in use)
-      .find((use) => use.kind === "create" && use.topic === topic && fits(use));
+    return this.#topicUses.find((use) => use.kind === "create" && use.topic === topic && fits(use));
   }
 
-  /** Those that exist when this block starts. The one that the text has filled or created last comes last. */
+  /** The topics that exist when this block starts. The one that the text has filled or created last comes last. */
   #topicsBefore(block: number): string[] {
     const topics = new Set(this.#topics);
-    for (const use of this.#uses.filter((use) => "topic" in use))
-      if (use.block < block && use.kind !== "inspect" && use.kind !== "consume") {
-        topics.delete(use.topic);
-        if (use.kind !== "delete") topics.add(use.topic);
-      }
+    for (const use of this.#topicUses) {
+      if (use.block >= block || use.kind === "inspect" || use.kind === "consume") continue;
+
+      topics.delete(use.topic);
+      if (use.kind !== "delete") topics.add(use.topic);
+    }
     return [...topics];
   }
 
-  /** A text shows how to stop Kafka, and then goes on using it. */
-  #restartCluster(): void {
+  /** Starts the cluster again where a text shows how to stop Kafka, and then goes on using it. */
+  #provideRestarts(): void {
     const { brokers } = this.preparation;
     const command =
       brokers.length > 1 ? "docker compose up -d" : "kafka-server-start.sh -daemon config/server.properties";
+
     const changes = this.#uses.filter(({ kind }) => kind === "stopCluster" || kind === "startCluster");
-    for (const [index, { kind, block }] of changes.entries())
-      if (kind === "stopCluster") {
-        const users = this.#uses.filter(
-          (use) => use.block > block && use.block < (changes[index + 1]?.block ?? Infinity),
-        );
-        this.#before(users.slice(0, 1), { command, repeats: true });
-      }
+    for (const [index, { kind, block }] of changes.entries()) {
+      if (kind !== "stopCluster") continue;
+
+      const nextChange = changes[index + 1]?.block ?? Infinity;
+      const nextUse = this.#uses.find((use) => use.block > block && use.block < nextChange);
+      if (nextUse) this.#addBefore([nextUse], { command, repeats: true });
+    }
   }
 }
 

@@ -8,7 +8,7 @@ export interface TopicUse {
   /** `consume` reads its records as text, and `inspect` is any other use that needs it. */
   kind: "create" | "write" | "consume" | "inspect" | "delete";
   topic: string;
-  /** How many it creates, or needs. */
+  /** How many partitions it creates, or needs. */
   partitions: number;
   replicas?: number;
 }
@@ -23,15 +23,21 @@ export type Use = (
   isRefused?: boolean;
 };
 
+/** A valid name of a topic that is not internal. */
 const TOPIC_NAME = /^(?!__|\.\.?$|-)[\w.-]{1,249}$/;
-/** Sample records are text. */
+/** A deserializer that could not read the sample records, which are text. */
 const OTHER_FORMAT = /\b(?!String|ByteArray)[A-Z]\w*Deserializer\b/;
+/** A container's name, such as `kafka-2` or `app_broker2_1`. It captures the node's id. */
+const NODE_CONTAINER = /(?:kafka|broker|\bk|node)[-_]?(\d)([-_]1)?$/;
+/** The path of a partition's first segment. It captures the topic and the partition. */
+const FIRST_SEGMENT = /([^/\\]+)-(\d+)[/\\]0{20}\./;
 
 /** Which partitions a custom partitioner returns is not known before it runs. */
 const PARTITIONER_CHOICES = 3;
 
 const ANY_BROKER: Use = { kind: "brokers", ids: [] };
 
+/** The numbers in a list such as `1:2,2:3`. An array, even a nested one, counts as its items separated by commas. */
 const numbersIn = (text: unknown): number[] =>
   String(text)
     .split(/[,:]/)
@@ -39,6 +45,8 @@ const numbersIn = (text: unknown): number[] =>
     .map(Number);
 const largest = (text: unknown, least: number): number => Math.max(least, ...numbersIn(text));
 const brokers = (text: unknown): Use => ({ kind: "brokers", ids: numbersIn(text) });
+/** How many partitions a topic needs to have all of those in this list. */
+const partitionsFor = (list: unknown): number => largest(list, 0) + 1;
 
 function topicUses(kind: TopicUse["kind"], names: string[] = [], partitions = 1, replicas = 1): Use[] {
   return names.filter((name) => TOPIC_NAME.test(name)).map((topic) => ({ kind, topic, partitions, replicas }));
@@ -47,33 +55,47 @@ function topicUses(kind: TopicUse["kind"], names: string[] = [], partitions = 1,
 const groupUses = (kind: "joinGroup" | "inspectGroup", names: string[] = [], onTopic?: string): Use[] =>
   names.filter(Boolean).map((group) => ({ kind, group, onTopic }));
 
+/** The values of all options with one of these names. */
 const valuesOf = ({ options }: Call, ...names: string[]): string[] =>
-  options.flatMap(([name, value]) => (names.includes(name) ? value : []));
+  options.filter(([name]) => names.includes(name)).map(([, value]) => value);
 
-/** From `--…-property KEY=VALUE`, or from a file. */
+const hasOption = (call: Call, ...names: string[]): boolean => valuesOf(call, ...names).length > 0;
+
+/** The values of a setting, from `--…-property KEY=VALUE` and then from a file. */
 function settingOf({ options, properties }: Call, key: string): string[] {
-  const given = options.flatMap(([, value]) => (value.startsWith(`${key}=`) ? value.slice(key.length + 1) : []));
-  return [...given, ...properties.flatMap(([name, value]) => (name === key ? value : []))];
+  const prefix = `${key}=`;
+  const inOptions = options
+    .filter(([, value]) => value.startsWith(prefix))
+    .map(([, value]) => value.slice(prefix.length));
+  const inFile = properties.filter(([name]) => name === key).map(([, value]) => value);
+  return [...inOptions, ...inFile];
 }
 
 /** What to enter into a console producer, in the format that it expects. */
 export function sampleLines(call?: Call): string[] {
   const setting = (key: string): string | undefined => call && settingOf(call, key)[0];
   const isOn = (key: string): boolean => setting(key)?.toLowerCase() === "true";
-  const separator = isOn("parse.key") ? (setting("key.separator") ?? "\t") : call && valuesOf(call, "K")[0];
-  const header = `source${setting("headers.key.separator") ?? ":"}sample${setting("headers.delimiter") ?? "\t"}`;
-  return [1, 2, 3].map(
-    (n) => `${isOn("parse.headers") ? header : ""}${separator ? `key${n}${separator}` : ""}sample-${n}`,
-  );
+
+  const headers = isOn("parse.headers")
+    ? `source${setting("headers.key.separator") ?? ":"}sample${setting("headers.delimiter") ?? "\t"}`
+    : "";
+  const kcatSeparator = call && valuesOf(call, "K")[0];
+  const separator = isOn("parse.key") ? (setting("key.separator") ?? "\t") : kcatSeparator;
+
+  return [1, 2, 3].map((number) => {
+    const key = separator ? `key${number}${separator}` : "";
+    return `${headers}${key}sample-${number}`;
+  });
 }
 
 function groupToolUses(call: Call): Use[] {
   const [topic = "", partitions] = valuesOf(call, "topic")[0]?.split(":") ?? [];
-  const topics = topicUses("inspect", [topic], largest(partitions, 0) + 1);
-  const needsGroup =
-    valuesOf(call, "describe", "delete", "delete-offsets", "all-topics", "shift-by", "to-current").length > 0;
+  const topics = topicUses("inspect", [topic], partitionsFor(partitions));
+
+  const needsGroup = hasOption(call, "describe", "delete", "delete-offsets", "all-topics", "shift-by", "to-current");
+  if (!needsGroup && !hasOption(call, "execute")) return topics;
+
   // A reset creates its group.
-  if (!needsGroup && valuesOf(call, "execute").length === 0) return topics;
   const kind = needsGroup ? "inspectGroup" : "joinGroup";
   return [...topics, ...groupUses(kind, valuesOf(call, "group"), topics.length > 0 ? topic : undefined)];
 }
@@ -82,85 +104,112 @@ function nodeUses({ program, operands: [verb = "", ...names], options }: Call): 
   if (program === "kafka-server-stop") return options.length === 0 ? [{ kind: "stopCluster" }] : [];
   if (program === "kafka-server-start" || ["up", "start", "restart"].includes(verb)) return [{ kind: "startCluster" }];
   if (!["down", "stop", "kill", "pause"].includes(verb)) return [];
-  const ids = names.map((name) => /(?:kafka|broker|\bk|node)[-_]?(\d)([-_]1)?$/.exec(name)?.[1]);
-  return names.length === 0 ? [{ kind: "stopCluster" }] : [brokers(ids)];
+
+  if (names.length === 0) return [{ kind: "stopCluster" }];
+  return [brokers(names.map((name) => NODE_CONTAINER.exec(name)?.[1]))];
+}
+
+/** The uses of the topics that a tool's options name. A value may be a list with commas. */
+function namedTopicUses(call: Call, kind: TopicUse["kind"], names = valuesOf(call, "topic", "t", "topic-list")): Use[] {
+  return topicUses(kind, names.join().split(","), partitionsFor(valuesOf(call, "partition", "p")));
+}
+
+function producerUses(call: Call, getsSamples: boolean): Use[] {
+  const sendsNothing = call.readsTerminal && !call.hasRecords && !getsSamples;
+  return sendsNothing ? [] : namedTopicUses(call, "write");
+}
+
+function consumerUses(call: Call): Use[] {
+  // `-s` is kcat's option for a deserializer.
+  const readsOtherFormat = OTHER_FORMAT.test(call.options.join()) || hasOption(call, "s");
+  const groups = [...valuesOf(call, "group", "G"), ...settingOf(call, "group.id")];
+  return [...namedTopicUses(call, readsOtherFormat ? "inspect" : "consume"), ...groupUses("joinGroup", groups)];
+}
+
+function topicToolUses(call: Call): Use[] {
+  // In `1:2,2:3`, commas separate the partitions, and colons the replicas of each.
+  const [assignment = ""] = valuesOf(call, "replica-assignment");
+
+  if (hasOption(call, "create")) {
+    const assigned = assignment.split(",").map((partition) => partition.split(":"));
+    const partitions = largest(valuesOf(call, "partitions"), assigned.length);
+    const replicas = largest(valuesOf(call, "replication-factor"), assigned[0]?.length ?? 1);
+    return [brokers(assignment), ...topicUses("create", valuesOf(call, "topic"), partitions, replicas)];
+  }
+
+  if (hasOption(call, "if-exists", "list")) return [];
+  return [brokers(assignment), ...namedTopicUses(call, hasOption(call, "delete") ? "delete" : "inspect")];
+}
+
+function configToolUses(call: Call): Use[] {
+  const [entityType] = valuesOf(call, "entity-type");
+  const entities = (type: string): string[] => (entityType === type ? valuesOf(call, "entity-name") : []);
+  return [
+    brokers([...valuesOf(call, "broker"), ...entities("brokers")]),
+    ...namedTopicUses(call, "inspect", [...valuesOf(call, "topic"), ...entities("topics")]),
+  ];
+}
+
+function otherToolUses(call: Call): Use[] {
+  // A list with a colon has addresses instead of ids.
+  const idLists = valuesOf(call, "broker-list", "broker", "broker-id").filter((list) => !list.includes(":"));
+  return [brokers(idLists), ...namedTopicUses(call, "inspect")];
 }
 
 function toolUses(call: Call, getsSamples: boolean): Use[] {
-  const values = (...names: string[]): string[] => valuesOf(call, ...names);
-  const has = (...names: string[]): boolean => values(...names).length > 0;
-  const named = (kind: TopicUse["kind"], names = values("topic", "t", "topic-list")): Use[] =>
-    topicUses(kind, names.join().split(","), largest(values("partition", "p"), 0) + 1);
-  const producer = (): Use[] => (call.readsTerminal && !call.hasRecords && !getsSamples ? [] : named("write"));
-  const consumer = (): Use[] => [
-    ...named(OTHER_FORMAT.test(call.options.join()) || has("s") ? "inspect" : "consume"),
-    ...groupUses("joinGroup", [...values("group", "G"), ...settingOf(call, "group.id")]),
-  ];
   switch (call.program) {
-    case "kafka-topics": {
-      const [assignment = ""] = values("replica-assignment");
-      const partitions = largest(values("partitions"), assignment.split(",").length);
-      const replicas = largest(values("replication-factor"), assignment.split(",", 1).join().split(":").length);
-      if (has("create")) return [brokers(assignment), ...topicUses("create", values("topic"), partitions, replicas)];
-      return has("if-exists", "list") ? [] : [brokers(assignment), ...named(has("delete") ? "delete" : "inspect")];
-    }
+    case "kafka-topics":
+      return topicToolUses(call);
     case "kafka-console-producer":
     case "kafka-producer-perf-test":
-      return producer();
+      return producerUses(call, getsSamples);
     case "kafka-console-consumer":
     case "kafka-console-share-consumer":
     case "kafka-consumer-perf-test":
-      return consumer();
+      return consumerUses(call);
     case "kcat":
-      return has("P") || call.readsTerminal ? producer() : has("L", "Q") ? named("inspect") : consumer();
+      if (hasOption(call, "P") || call.readsTerminal) return producerUses(call, getsSamples);
+      return hasOption(call, "L", "Q") ? namedTopicUses(call, "inspect") : consumerUses(call);
     case "kafka-consumer-groups":
       return groupToolUses(call);
-    case "kafka-configs": {
-      const entities = (type: string): string[] => (values("entity-type")[0] === type ? values("entity-name") : []);
-      return [
-        brokers([values("broker"), entities("brokers")]),
-        ...named("inspect", [...values("topic"), ...entities("topics")]),
-      ];
-    }
+    case "kafka-configs":
+      return configToolUses(call);
     case "kafka-dump-log": {
-      const [, topic = "", partition] = /([^/\\]+)-(\d+)[/\\]0{20}\./.exec(values("files").join()) ?? [];
-      return topicUses("consume", [topic], largest(partition, 0) + 1);
+      const [, topic = "", partition] = FIRST_SEGMENT.exec(valuesOf(call, "files").join()) ?? [];
+      return topicUses("consume", [topic], partitionsFor(partition));
     }
     case "docker":
     case "kafka-server-start":
     case "kafka-server-stop":
       return nodeUses(call);
     default:
-      return call.program.startsWith("kafka-")
-        ? [
-            brokers(values("broker-list", "broker", "broker-id").filter((list) => !list.includes(":"))),
-            ...named("inspect"),
-          ]
-        : [];
+      return call.program.startsWith("kafka-") ? otherToolUses(call) : [];
   }
 }
 
-/** `getsSamples`: it is a producer that gets sample lines. */
+/** What a command does with the cluster. `getsSamples` says that it is a producer that gets sample lines. */
 export function commandUses(call: Call, getsSamples: boolean): Use[] {
-  const ofFiles = call.files
-    .flatMap(entriesOf)
-    .flatMap(({ topic, partition, replicas, offset }) => [
-      brokers(replicas),
-      ...topicUses(offset === undefined ? "inspect" : "consume", [topic], largest(partition, 0) + 1),
-    ]);
-  const connects = call.options.some(isBootstrapOption);
-  return [...(connects ? [ANY_BROKER] : []), ...toolUses(call, getsSamples), ...ofFiles].map((use) => ({
-    ...use,
-    isRefused: call.isRefused,
-  }));
+  const uses: Use[] = [];
+  if (call.options.some(isBootstrapOption)) uses.push(ANY_BROKER);
+  uses.push(...toolUses(call, getsSamples));
+
+  for (const { topic, partition, replicas, offset } of call.files.flatMap(entriesOf)) {
+    const kind = offset === undefined ? "inspect" : "consume";
+    uses.push(brokers(replicas), ...topicUses(kind, [topic], partitionsFor(partition)));
+  }
+  return uses.map((use) => ({ ...use, isRefused: call.isRefused }));
 }
 
+/** What a listing does with the cluster, as far as the literal arguments of its calls show. */
 export function listingUses({ calls, canRun, sources }: JavaCheck): Use[] {
+  if (!canRun) return [];
+
   const polls = calls.some(({ name }) => name === "poll");
   const needsRecords = polls || calls.some(({ name }) => name === "offsetsForTimes");
   const hasPartitioner = calls.some(({ arguments: [key] }) => key?.strings.includes("partitioner.class"));
   const reading = needsRecords && !sources.some(({ text }) => OTHER_FORMAT.test(text)) ? "consume" : "inspect";
-  return (canRun ? calls : []).flatMap(({ name, arguments: args }): Use[] => {
+
+  return calls.flatMap(({ name, arguments: args }): Use[] => {
     const [first, second] = args.map(({ strings }) => strings);
     const largestAt = (index: number, least: number): number => Math.max(least, ...(args[index]?.numbers ?? []));
 
@@ -170,11 +219,9 @@ export function listingUses({ calls, canRun, sources }: JavaCheck): Use[] {
           ? topicUses("create", first, largestAt(1, 1), largestAt(2, 1))
           : topicUses("create", first);
       case "ProducerRecord":
-        return topicUses(
-          "write",
-          first,
-          args.length > 3 ? largestAt(1, 0) + 1 : hasPartitioner ? PARTITIONER_CHOICES : 1,
-        );
+        // With four arguments or more, the second is the partition.
+        if (args.length > 3) return topicUses("write", first, largestAt(1, 0) + 1);
+        return topicUses("write", first, hasPartitioner ? PARTITIONER_CHOICES : 1);
       case "TopicPartition":
         return topicUses(reading, first, largestAt(1, 0) + 1);
       case "subscribe":
