@@ -18,13 +18,16 @@ ${COMMANDS_HELP.map((line) => `  ${line}`).join("\n")}`,
     const options = brokerOptions(args);
     const advice = "Choose another port with --port, or free ones with --port 0.";
     const cluster = await listeningCluster(options.cluster, { ...options.addresses, advice });
+
     const stopped = interrupted();
     if (!options.untilEof)
       console.error("Data is kept in memory and is lost on exit. Ctrl-C stops the cluster. Type `help` for commands.");
     console.log(`ready ${cluster.addresses.join(",")}`);
+
     const input = new AbortController();
     const inputEnded = serveCommands(cluster, input.signal);
     await (options.untilEof ? Promise.race([stopped, inputEnded]) : stopped);
+
     input.abort();
     await cluster.close();
     return 0;
@@ -35,6 +38,7 @@ export function brokerOptions(args: string[]) {
   const { values } = parse("broker", args, (file) => new NeedsNative(`Reading the properties file \`${file}\``));
   const { brokers, topics, config } = clusterOptions(values);
   if (values["memory-limit"] !== undefined) config["steplog.memory.max.bytes"] = bytesOf(values["memory-limit"]);
+
   return {
     cluster: { brokers, topics, config, record: values.record ?? false },
     addresses: listenOptions(values, brokers),

@@ -13,7 +13,7 @@ import { UnsupportedError } from "./command.js";
 const PROGRAMS = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "microsoft-edge"];
 const ON_MACOS = ["Google Chrome", "Chromium", "Microsoft Edge"];
 const ON_WINDOWS = ["Google/Chrome/Application/chrome.exe", "Microsoft/Edge/Application/msedge.exe"];
-/** Of the browser's own messages. */
+/** How much of the browser's own messages an error quotes. */
 const LOG_CHARACTERS_MAX = 1000;
 const CLOSE_MS = 10_000;
 
@@ -28,6 +28,7 @@ function findChrome(): string {
         ...ON_MACOS.map((name) => `/Applications/${name}.app/Contents/MacOS/${name}`),
         ...below([ProgramFiles, programFiles32, LOCALAPPDATA], ON_WINDOWS),
       ];
+
   const found = candidates.find(existsSync);
   if (found) return found;
   throw new UnsupportedError(
@@ -41,6 +42,7 @@ function findChrome(): string {
 export async function whileOpen<T>(url: string, done: Promise<T>): Promise<T> {
   const program = findChrome();
   const profile = mkdtempSync(join(tmpdir(), "steplog-export-"));
+
   const flags = [
     "--headless",
     "--no-first-run",
@@ -50,15 +52,18 @@ export async function whileOpen<T>(url: string, done: Promise<T>): Promise<T> {
   ];
   // Chrome does not start as root with its sandbox. It opens only our own page.
   if (process.getuid?.() === 0) flags.push("--no-sandbox");
+
   // The browser exits when the pipe closes, so also if this process is killed.
   const chrome = spawn(program, [...flags, "--remote-debugging-pipe", `--user-data-dir=${profile}`, url], {
     stdio: ["ignore", "ignore", "pipe", "pipe", "pipe"],
   });
+
   let log = "";
   chrome.stderr?.on("data", (text: Buffer) => (log = (log + text.toString()).slice(-LOG_CHARACTERS_MAX)));
   const [, , , commands, replies] = chrome.stdio as [null, null, Readable, Writable, Readable];
   commands.on("error", () => undefined);
   replies.resume();
+
   // Not "exit": the program may be a script that starts the browser, and the profile is in use until all have ended.
   const exited = once(chrome, "close");
   try {

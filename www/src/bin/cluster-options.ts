@@ -16,7 +16,7 @@ export function clusterOptions(values: { brokers?: string; topic?: string[]; set
   };
 }
 
-/** `portOption` is its name in errors. */
+/** `portOption` is the name of the port's option, for errors. */
 export function listenOptions(
   { port, bind, advertise }: { port: string; bind?: string; advertise?: string },
   brokers: number,
@@ -27,6 +27,7 @@ export function listenOptions(
     ...(bind !== undefined && { bind }),
     ...(advertise !== undefined && { advertise }),
   };
+
   loadEngine();
   try {
     clientAddresses(options, brokers, { port: portOption, bind: "--bind", advertise: "--advertise" });
@@ -49,16 +50,15 @@ export async function listeningCluster(
   const cluster = await startCluster(options, nodePlatform, { live }).catch((error: unknown) => {
     throw new UsageError(messageOf(error));
   });
+
   try {
     await cluster.listen(addresses);
     return cluster;
   } catch (cause) {
     await cluster.close();
     const isForeignAddress = (cause as NodeJS.ErrnoException).code === "EADDRNOTAVAIL";
-    throw new Error(
-      `${messageOf(cause)}\n${isForeignAddress ? "--bind must be an address of this machine." : advice}`.trim(),
-      { cause },
-    );
+    const hint = isForeignAddress ? "--bind must be an address of this machine." : advice;
+    throw new Error(`${messageOf(cause)}\n${hint}`.trim(), { cause });
   }
 }
 

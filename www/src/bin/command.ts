@@ -27,7 +27,7 @@ export class UsageError extends LocalizedError {
   }
 }
 
-/** For a call that throws only because of the user's input. */
+/** Turns the errors of a call that throws only because of the user's input into usage errors. */
 export function asUsage<T>(call: () => T): T {
   try {
     return call();

@@ -35,13 +35,18 @@ export async function serveControl(cluster: WasmCluster): Promise<{ env: Record<
   const sessions = new Map<Socket, Promise<void>>();
   const server = createServer({ noDelay: true }, (socket) => {
     // A test does not start until the faults of those before it have ended.
-    const earlierRepaired = () => Promise.all([...sessions].flatMap(([other, done]) => (other.readable ? [] : done)));
+    const earlierRepaired = (): Promise<unknown> => {
+      const disconnected = [...sessions].filter(([other]) => !other.readable);
+      return Promise.all(disconnected.map(([, repaired]) => repaired));
+    };
     const session = serveHelper(cluster, socket, { token, earlierRepaired }).finally(() => sessions.delete(socket));
     sessions.set(socket, session);
   });
+
   await once(server.listen(0, LOOPBACK), "listening");
   // A failed accept affects only that helper.
   server.on("error", () => {});
+
   return {
     env: { STEPLOG_CONTROL: `${(server.address() as AddressInfo).port}:${token}` },
     close() {
@@ -67,6 +72,7 @@ async function serveHelper(
       socket.write(`${response}\n`);
       continue;
     }
+
     try {
       const [given = "", ...args] = line.split("\t");
       if (!isToken(given, token)) throw new Error("STEPLOG_CONTROL is not from this sweep. Unset it.");
@@ -80,9 +86,11 @@ async function serveHelper(
     }
   }
   socket.destroySoon();
-  // An isolated broker cannot restart. A repair that the test has already made fails, which is harmless.
-  const isRestart = (repair: string): number => Number(repair.startsWith("restart"));
-  for (const repair of repairs.sort((a, b) => isRestart(a) - isRestart(b))) await respond(cluster, repair);
+
+  // An isolated broker cannot restart, so restarts come last. A repair that the test has made fails, which is harmless.
+  const restarts = repairs.filter((repair) => repair.startsWith("restart"));
+  const others = repairs.filter((repair) => !repair.startsWith("restart"));
+  for (const repair of [...others, ...restarts]) await respond(cluster, repair);
 }
 
 async function* linesOf(socket: Socket): AsyncGenerator<string> {
@@ -103,11 +111,14 @@ async function* linesOf(socket: Socket): AsyncGenerator<string> {
 /** Checks that the cluster has the brokers and settings that a test needs, and creates its missing topics. */
 async function prepare(cluster: WasmCluster, args: string[]): Promise<void> {
   const { brokers, topics, config } = brokerOptions(args).cluster;
-  const missing = [
-    ...(brokers > cluster.brokers.length ? [`--brokers ${brokers}`] : []),
-    ...Object.entries(config).flatMap(([key, value]) => (cluster.config[key] === value ? [] : `--set ${key}=${value}`)),
-  ];
+
+  const missing = [];
+  if (brokers > cluster.brokers.length) missing.push(`--brokers ${brokers}`);
+  for (const [key, value] of Object.entries(config)) {
+    if (cluster.config[key] !== value) missing.push(`--set ${key}=${value}`);
+  }
   if (missing.length > 0) throw new Error(`this test needs ${missing.join(" ")}. Add that to the sweep's options.`);
+
   for (const { name, ...topic } of topics) {
     if (cluster.loop.engine.topicNames().includes(name)) continue;
     await cluster.createTopic(name, topic).catch((error: unknown) => {

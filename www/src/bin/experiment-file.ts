@@ -30,7 +30,7 @@ function decodeUnicode(bytes: Buffer): string {
 
 export const readExperiment = (file: string): string => read(file, decodeUnicode);
 
-/** It may also be in GBK, the default of Java 17 on Chinese Windows. A warning then says so. */
+/** Reads a text that may also be in GBK, the default of Java 17 on Chinese Windows. A warning then says so. */
 export function readJava(file: string | Buffer, language: Language): string {
   return read(file, (bytes) => {
     try {
@@ -48,6 +48,7 @@ export function readJava(file: string | Buffer, language: Language): string {
 function read(file: string | Buffer, decode: (bytes: Buffer) => string): string {
   const unreadable = (why: (say: CommandMessages) => string): UsageError =>
     new UsageError((say) => say.unreadable(String(file), why(say)));
+
   if (!existsSync(file)) throw unreadable((say) => say.noSuchFile);
   const stats = statSync(file);
   if (!stats.isFile()) throw unreadable((say) => say.notRegularFile);

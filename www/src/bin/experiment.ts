@@ -58,7 +58,7 @@ function bind(compiled: Uint8Array, listings: engine.ClientListing[]): Uint8Arra
   return listings.length > 0 ? asUsage(() => engine.withListings(compiled, listings)) : compiled;
 }
 
-/** Also loads the engine. */
+/** Loads the engine, and the experiment with this name or path. */
 export function loadExperiment(
   given: string,
   language: Language = "en",
@@ -80,6 +80,7 @@ export function loadBuiltIn(name: string, listings: engine.ClientListing[] = [])
       say.noSuchExperiment(name, lacksExtension ? say.didYouMean(`./${name}.toml`) : didYouMean(name, names, say)),
     );
   }
+
   const compiled = readFileSync(join(packagedSite, "experiments", `${name}.bin`));
   if (engine.hasJava(compiled)) loadJava();
   return bind(compiled, listings);
@@ -106,6 +107,9 @@ export function compileText(file: string, toml: string, listed: string[]): Uint8
     return engine.compile(experimentName(file), file, toml, listed);
   } catch (error) {
     const count = listed.length > 0 ? 0 : engine.diagnose(toml).filter(({ isWarning }) => !isWarning).length;
-    throw new UsageError((say, lang) => (count > 1 ? `${say.errorCount(count, file)}\n` : "") + messageOf(error, lang));
+    throw new UsageError((say, language) => {
+      const heading = count > 1 ? `${say.errorCount(count, file)}\n` : "";
+      return heading + messageOf(error, language);
+    });
   }
 }

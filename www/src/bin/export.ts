@@ -20,7 +20,7 @@ import { writeOutput } from "./output.js";
 import { serve } from "./site-server.js";
 import { storyboardFile } from "./storyboard-file.js";
 
-/** Of the formats with one extension, the first is the default. */
+/** The extension of each format. Of the formats with the same one, the first is the default. */
 const EXTENSIONS: Record<Format | "storyboard", string> = {
   gif: ".gif",
   png: ".png",
@@ -54,18 +54,23 @@ export const exportCommand: Command = {
     const language = oneOf("--lang", given.lang ?? (isChinese ? "zh" : values.lang), ["en", "zh"]);
     const output = values.output ?? `${lesson.name}${format === "strip" ? "-steps" : ""}${EXTENSIONS[format]}`;
     const checkReplacing = (paths: string[]): void => {
+      if (values.output !== undefined) return;
+
       // Unlike `existsSync`, this also finds a link to a missing file, which a write would follow.
-      const existing = values.output === undefined && paths.find((path) => lstatSync(path, { throwIfNoEntry: false }));
+      const existing = paths.find((path) => lstatSync(path, { throwIfNoEntry: false }));
       if (existing) throw new UsageError(`${existing} already exists. To replace it, add -o ${output}`);
     };
     checkReplacing([output]);
+
     if (format === "storyboard") {
       await writeOutput(output, storyboardOf(experiment, lesson), language);
       return 0;
     }
+
     const link = linkOf(lesson, experiment, values.step);
     const page = values.link;
     const job = { format, name: basename(output, extname(output)), language, theme, toml: experiment.toml, link, page };
+
     const files = (await inBrowser(job)).map(({ name, base64 }, index) => ({
       path: index === 0 ? output : join(dirname(output), basename(name)),
       content: Buffer.from(base64, "base64"),
@@ -103,6 +108,7 @@ function linkOf({ name, seed, knobs, stepCount }: LessonInfo, { toml }: Experime
     if (stepCount === 0) throw new UsageError(`--step ${step}: ${name} has no steps`);
     link.set("step", String(integer("--step", step, 1, stepCount)));
   }
+
   if (toml === undefined && isPlayground(name)) return `${link.toString()}&mode=playground&at=${PLAYGROUND_US}&end=1`;
   return `${link.toString()}&end=1`;
 }
@@ -112,11 +118,16 @@ async function inBrowser(job: Job): Promise<{ name: string; base64: string }[]> 
   let report: (result: JobResult) => void;
   const reported = new Promise<JobResult>((resolve) => (report = resolve));
   setTimeout(() => report({ error: `it took more than ${TIMEOUT_MINUTES} minutes` }), TIMEOUT_MINUTES * 60_000).unref();
+
   const server = await serve(packagedSite, 0, (path, request) => {
     if (path !== `jobs/${token}`) return undefined;
     if (request.method !== "POST") return { status: 200, body: JSON.stringify(job), type: "application/json" };
-    return json(request).then((result) => (report(result as JobResult), { status: 200, body: "" }));
+    return json(request).then((result) => {
+      report(result as JobResult);
+      return { status: 200, body: "" };
+    });
   });
+
   try {
     const result = await whileOpen(`${server.url}export.html#${token}`, reported);
     if ("error" in result) throw new Error(`the export failed: ${result.error}`);

@@ -18,11 +18,14 @@ export const grade: Command = {
     const { values, positionals } = parse("grade", args);
     const [name, ...paths] = positionals;
     const { json = false, starter, solution = false } = values;
-    if (name === undefined || name.endsWith(".java") || (paths.length === 0 && !starter && !solution))
+    const hasPrograms = paths.length > 0 || starter || solution;
+    if (name === undefined || name.endsWith(".java") || !hasPrograms)
       throw new UsageError((say) => say.expectedExerciseAndFile);
+
     const knobs = knobsOf(values.knob);
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     const { compiled } = loadExperiment(name, lang);
+
     const files = paths.map((given): GradedFiles[number] => [given, submissions(given, Buffer.from(given), lang)]);
     return printOutput(gradeCommand(compiled, knobs, files, solution, json, lang));
   },
@@ -39,6 +42,7 @@ function submissions(folder: string, bytes: Buffer, language: Language): Submiss
   } catch {
     return [read(folder, bytes, language)];
   }
+
   if (names.length === 0) return [{ path: folder, content: "emptyFolder" }];
   return names.sort(Buffer.compare).flatMap((name) => {
     const path = join(folder, String(name));

@@ -11,6 +11,7 @@ export function helpOf(name: CommandName, { usageSuffix, notes }: Command): stri
   const parameters = entriesOf(name, "arguments").filter(isInNpm).map(argumentRow);
   const options = entriesOf(name, "options").filter(isInNpm).flatMap(optionRows);
   const usage = [`Usage: steplog ${name} [OPTIONS]`, ...parameters.map(([term]) => term), usageSuffix];
+
   return [usage.join(" ").trim(), section("Arguments", parameters), section("Options", options), notes]
     .filter(Boolean)
     .join("\n\n");
@@ -21,25 +22,26 @@ function argumentRow({ value, required, multiple, help = "" }: Entry): Row {
 }
 
 function optionRows({ name, short, value, implied, requires, help, multiple, values = {}, ...entry }: Entry): Row[] {
-  const term = [short ? `-${short}, ` : "    ", `--${name}`, value && (implied ? ` [${value}]` : ` <${value}>`)];
-  const description = [
-    requires && `With --${requires}: `,
-    help,
-    multiple ? ". Can be repeated" : "",
-    entry.default && ` [default: ${entry.default}]`,
-  ];
-  return [
-    [term.join(""), description.join("")],
-    ...Object.entries(values).map(([choice, about]): Row => [" ".repeat(8) + choice, about]),
-  ];
+  let term = short ? `-${short}, --${name}` : `    --${name}`;
+  if (value) term += implied ? ` [${value}]` : ` <${value}>`;
+
+  let description = help ?? "";
+  if (requires) description = `With --${requires}: ${description}`;
+  if (multiple) description += ". Can be repeated";
+  if (entry.default) description += ` [default: ${entry.default}]`;
+
+  const choices = Object.entries(values).map(([choice, about]): Row => [" ".repeat(8) + choice, about]);
+  return [[term, description], ...choices];
 }
 
 function section(title: string, rows: Row[]): string | undefined {
   if (rows.length === 0) return undefined;
+
   const indent = 4 + Math.max(...rows.map(([term]) => term.length));
+  // As many words as fit into a line. `default:` stays with its value.
   const line = new RegExp(`\\S.{0,${LINE_COLUMNS - indent - 1}}(?<!default:)(?= |$)`, "g");
   const wrapped = (text: string): string => (text.match(line) ?? []).join(`\n${" ".repeat(indent)}`);
-  return [`${title}:`, ...rows.map(([term, description]) => `  ${term}`.padEnd(indent) + wrapped(description))].join(
-    "\n",
-  );
+
+  const lines = rows.map(([term, description]) => `  ${term}`.padEnd(indent) + wrapped(description));
+  return [`${title}:`, ...lines].join("\n");
 }

@@ -29,7 +29,7 @@ A folder gets a page for each chapter, index.html and steplog.js. Its --output i
     const { playground = false } = labOptions;
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     const hasPages = name !== undefined && isBook(name);
-    // Also keeps swapped arguments from overwriting the experiment.
+    // This also keeps swapped arguments from overwriting the experiment.
     if (output !== undefined && !hasPages && !/^\.html?$/i.test(extname(output)))
       throw new UsageError(`--output ${output}: the name must end in .html`);
 
@@ -46,6 +46,7 @@ A folder gets a page for each chapter, index.html and steplog.js. Its --output i
     if (output === undefined) throw new UsageError("expected the file to write, e.g. -o lab.html");
     const [labOption] = Object.keys(labOptions);
     if (name === undefined && labOption) throw new UsageError(`--${labOption} needs an experiment's name or file`);
+
     const page =
       name === undefined
         ? sitePage(readPackagedSite, "index.html")
@@ -60,11 +61,15 @@ A folder gets a page for each chapter, index.html and steplog.js. Its --output i
 function labPage({ session, toml }: Experiment, lang: "en" | "zh", playground: boolean): Promise<string> {
   if (toml !== undefined && toml.length > FILE_CHARACTERS_MAX)
     throw new UsageError(`a page takes an experiment file of at most ${FILE_CHARACTERS_MAX} characters`);
+
   const { name, title, seed, knobs } = session.lesson();
   const attributes = Object.entries({
     ...(toml === undefined ? { experiment: name } : { id: name, "data-toml": toml }),
     mode: playground || (toml === undefined && isPlayground(name)) ? "playground" : "lesson",
-    knobs: knobs.flatMap((knob) => (knob.value === knob.default ? [] : `${knob.name}=${knob.value}`)).join(","),
+    knobs: knobs
+      .filter((knob) => knob.value !== knob.default)
+      .map((knob) => `${knob.name}=${knob.value}`)
+      .join(","),
     seed,
   }).map(([key, value]) => `${key}="${escapeAttribute(value)}"`);
   return embedPage(readPackagedSite, lang, title[lang], `<body><step-lab ${attributes.join(" ")}></step-lab>`);

@@ -9,7 +9,7 @@ import { isatty } from "node:tty";
 
 const FOREGROUND_POLL_MS = 1_000;
 
-/** Ends with the input or with `signal`. */
+/** Yields the lines until the input ends, or `signal` is aborted. */
 export async function* inputLines(signal: AbortSignal): AsyncGenerator<string> {
   try {
     yield* isatty(0) && process.platform !== "win32" ? terminalLines(signal) : linesOf(process.stdin, signal);

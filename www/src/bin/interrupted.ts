@@ -23,10 +23,13 @@ function isChildOfNpm(): boolean {
 /** Replaces the default action of `signals`, which must include SIGTERM. Returns a function that restores it. */
 export function onStopSignals(signals: NodeJS.Signals[], listener: (signal: NodeJS.Signals) => void): () => void {
   // npm forwards SIGTERM only to its shell, and dash then exits without forwarding it.
-  const poll = isRunByNpm
-    ? setInterval(() => process.ppid !== parent && receive("SIGTERM"), PARENT_POLL_MS).unref()
-    : undefined;
+  const checkParent = (): void => {
+    if (process.ppid !== parent) receive("SIGTERM");
+  };
+  const poll = isRunByNpm ? setInterval(checkParent, PARENT_POLL_MS).unref() : undefined;
+
   const getsCopies = isChildOfNpm();
+  /** The signal that npm is about to send again. */
   let copy: { signal: NodeJS.Signals; untilMs: number } | undefined;
   const receive = (signal: NodeJS.Signals): void => {
     clearInterval(poll);
@@ -34,6 +37,7 @@ export function onStopSignals(signals: NodeJS.Signals[], listener: (signal: Node
     copy = getsCopies && !isCopy ? { signal, untilMs: performance.now() + NPM_DELAY_MS } : undefined;
     if (!isCopy) listener(signal);
   };
+
   for (const signal of signals) process.on(signal, receive);
   return () => {
     clearInterval(poll);
@@ -46,7 +50,8 @@ export function interrupted(): Promise<void> {
   return new Promise((resolve) => {
     let count = 0;
     const restore = onStopSignals(["SIGINT", "SIGTERM"], (signal) => {
-      const isSecond = ++count > 1;
+      count++;
+      const isSecond = count > 1;
       // The default action also ends a process whose event loop is blocked.
       if (isSecond || !isChildOfNpm()) restore();
       if (isSecond) process.kill(process.pid, signal);

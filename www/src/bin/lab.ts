@@ -23,28 +23,42 @@ const WATCH_INTERVAL_MS = 500;
 
 const hasChapters = (path: string): boolean => isChapter(path) || isFolder(path);
 
+/** With a chapter, `--watch` needs no value. This gives it the chapter as its value. */
+function withWatchedChapter(args: string[]): string[] {
+  const isOptionValue = (index: number): boolean => /^--(?!watch$|listen$)\w+$/.test(args[index - 1] ?? "");
+  const chapter = args.find((arg, index) => hasChapters(arg) && !arg.startsWith("-") && !isOptionValue(index));
+  return chapter ? args.map((arg) => (arg === "--watch" ? `--watch=${chapter}` : arg)) : args;
+}
+
+/** Throws unless the argument is a chapter or a folder, and the given options go with that. */
+function checkChapterArgument(file: string, given: object): void {
+  if (!existsSync(file) && !file.endsWith(".toml")) throw new UsageError((say) => say.unreadable(file, say.noSuchFile));
+  if (!hasChapters(file))
+    throw new UsageError(`unexpected argument \`${file}\`. To show an experiment file, use --watch ${file}`);
+
+  const conflicting = ["listen", "site"].find((option) => option in given);
+  if (conflicting) throw new UsageError((say) => say.conflict(`--${conflicting}`, file));
+}
+
+/** The page of our site to open, relative to the site. */
+function pageToOpen(watch: string | undefined, live: Live | undefined, language: Language): string {
+  const page =
+    watch === undefined
+      ? (live?.page ?? "?experiment=playground")
+      : `embed.html?src=${WATCHED}&watch=${encodeURIComponent(basename(watch))}`;
+  return language === "zh" ? `${page}&lang=zh` : page;
+}
+
 export const lab: Command = {
   notes: `It prints the URL to open, and with --listen then \`ready HOST:PORT,…\`. Ctrl-C stops it.`,
 
   async execute(args) {
-    // With a chapter, --watch needs no value.
-    const named = args.find(
-      (arg, index) =>
-        hasChapters(arg) && !arg.startsWith("-") && !/^--(?!watch$|listen$)\w+$/.test(args[index - 1] ?? ""),
-    );
-    const { given, values, positionals } = parse(
-      "lab",
-      args.map((arg) => (named && arg === "--watch" ? `--watch=${named}` : arg)),
-    );
+    const { given, values, positionals } = parse("lab", withWatchedChapter(args));
     const { watch, listen, site = packagedSite } = values;
-    const [file = watch && hasChapters(watch) ? watch : undefined] = positionals;
+    const file = positionals[0] ?? (watch && hasChapters(watch) ? watch : undefined);
     refuseOtherFormat(file ?? watch ?? "");
-    if (file !== undefined && !existsSync(file) && !file.endsWith(".toml"))
-      throw new UsageError((say) => say.unreadable(file, say.noSuchFile));
-    if (file !== undefined && !hasChapters(file))
-      throw new UsageError(`unexpected argument \`${file}\`. To show an experiment file, use --watch ${file}`);
-    const other = file && ["listen", "site"].find((option) => option in given);
-    if (other) throw new UsageError((say) => say.conflict(`--${other}`, file));
+    if (file !== undefined) checkChapterArgument(file, given);
+
     const port = portOf(values.port);
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     if (!existsSync(join(site, "index.html"))) throw new UsageError(`--site ${site}: it has no index.html`);
@@ -53,22 +67,20 @@ export const lab: Command = {
     const isOurSite = existsSync(join(site, "embed.html"));
     if (listen !== undefined && !isOurSite) throw new UsageError(`--site ${site}: --listen needs its embed.html`);
 
-    const chapter =
-      file && (await routesOfChapters(file, given.lang === undefined ? undefined : lang, watch !== undefined));
+    const chosenLanguage = given.lang === undefined ? undefined : lang;
+    const chapter = file ? await routesOfChapters(file, chosenLanguage, watch !== undefined) : undefined;
     const live = listen === undefined ? undefined : await startBrokers(listen, values);
-    const server = await serve(site, port, chapter || routesOf(watch, live)).catch(async (error: unknown) => {
+    const server = await serve(site, port, chapter ?? routesOf(watch, live)).catch(async (error: unknown) => {
       await live?.cluster.close();
       throw new Error(`cannot listen on port ${port}: ${messageOf(error)}. Choose another with --port.`);
     });
+
     const stopped = interrupted();
-    const page =
-      watch === undefined
-        ? (live?.page ?? "?experiment=playground")
-        : `embed.html?src=${WATCHED}&watch=${encodeURIComponent(basename(watch))}`;
     if (live) console.error(LIVE_NOTICE);
-    console.log(server.url + (isOurSite && !chapter ? page + (lang === "zh" ? "&lang=zh" : "") : ""));
+    console.log(isOurSite && !chapter ? server.url + pageToOpen(watch, live, lang) : server.url);
     if (live) console.log(`ready ${live.cluster.addresses.join(",")}`);
     if (watch !== undefined && !chapter) printErrorsOf(watch, lang);
+
     await stopped;
     server.close();
     await live?.cluster.close();
@@ -95,12 +107,13 @@ function routesOf(watch: string | undefined, live: Live | undefined): Routes {
   return (path, request) => {
     const { method } = request;
     if (method === "POST" && path === "api/run") return { status: 501, body: new NeedsNative("A real run").message };
+
     const reads = method === "GET" || method === "HEAD";
     return reads && path === WATCHED && watch !== undefined ? read(watch, TEXT) : live?.routes(path, request);
   };
 }
 
-/** Now and at each save. */
+/** Prints the errors of an experiment file, now and each time it is saved. */
 function printErrorsOf(file: string, language: Language): void {
   loadEngine();
   let failed = false;

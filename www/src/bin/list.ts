@@ -22,6 +22,7 @@ export const list: Command = {
     const { values, positionals } = parse("list", args);
     const query = positionals.join(" ");
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
+
     loadEngine();
     const compiled = isPathQuery(query, existsSync(fileAt(query))) ? loadExperiment(query, lang).compiled : undefined;
     return printOutput(

@@ -31,7 +31,7 @@ const ENDPOINTS = new Map<string, Endpoint>([
   ["api/live/action", action],
 ]);
 
-/** `cluster` was started with `live`. */
+/** The routes of the live view. `cluster` must have been started with `live`. */
 export function liveView(cluster: WasmCluster): Live {
   const token = newToken();
   const routes: Routes = (path, request) => {
@@ -41,7 +41,7 @@ export function liveView(cluster: WasmCluster): Live {
   return { cluster, page: `embed.html?live&token=${token}`, routes };
 }
 
-/** The server has checked the Host header. */
+/** The reply to a request that is not allowed. The server has checked the Host header already. */
 function refusal({ method, headers }: IncomingMessage, token: string): Reply | undefined {
   if (method !== "POST") return { status: 405, body: "This path only serves POST." };
   if (headers.origin !== `http://${headers.host}`)
@@ -54,6 +54,7 @@ async function recording(cluster: WasmCluster, request: IncomingMessage): Promis
   const from = /[?&]from=(\d+)(&|$)/.exec(request.url ?? "")?.[1];
   if (from === undefined || Number(from) >= 2 ** 32)
     return { status: 400, body: "Expected ?from=N, a position in the recording." };
+
   const { engine } = cluster.loop;
   return unlessRefused(request, () => ({
     status: 200,
@@ -66,6 +67,7 @@ async function action(cluster: WasmCluster, request: IncomingMessage): Promise<R
   const length = request.headers["content-length"];
   if (length === undefined) return { status: 411, body: "An action needs a Content-Length." };
   if (Number(length) > ACTION_BYTES_MAX) return errorReply(request, 413, ACTION_TOO_LARGE);
+
   const json = (await buffer(request)).toString();
   return unlessRefused(request, () => {
     cluster.loop.input((engine) => engine.act(json));

@@ -11,7 +11,7 @@ import { commandMessages } from "./messages.js";
 import { nativeBinary, ownVersion, runNative } from "./native.js";
 import type { CommandName } from "./options.js";
 
-/** Loading them all would be a tenth of a short command's time. */
+/** Each command loads on demand, since loading them all would be a tenth of a short command's time. */
 const HANDLERS: Record<CommandName, () => Promise<Command>> = {
   broker: async () => (await import("./broker.js")).broker,
   check: async () => (await import("./check.js")).check,
@@ -53,7 +53,7 @@ function print(text: string): number {
   return 0;
 }
 
-/** The native binary also accepts the names of Kafka's scripts, such as `bin/kafka-topics.sh`. */
+/** The error for a command that this package lacks. The native binary also accepts names such as `bin/kafka-topics.sh`. */
 function unavailable(given: string): UsageError {
   const bare = given.replace(/^(.*[/\\])?(kafka-)?|\.(sh|bat)$/g, "");
   if (TABLE.some(({ name, builds }) => name === bare && !builds.includes("npm")))
@@ -62,43 +62,49 @@ function unavailable(given: string): UsageError {
   return new UsageError(`unknown command \`${given}\`${didYouMean(given, names)}. See --help.`);
 }
 
-/** It is needed even if the arguments cannot be parsed. */
+/** Finds the last `--lang` without the parser, since errors need a language even if the arguments cannot be parsed. */
 function languageOfErrors(args: string[]): Language {
-  const values = args.flatMap(
-    (arg, index) => (arg === "--lang" ? args[index + 1] : /^--lang=(.*)/.exec(arg)?.[1]) ?? [],
-  );
-  return values.at(-1) === "zh" ? "zh" : "en";
+  let language: string | undefined;
+  for (const [index, arg] of args.entries()) {
+    const value = arg === "--lang" ? args[index + 1] : /^--lang=(.*)/.exec(arg)?.[1];
+    if (value !== undefined) language = value;
+  }
+  return language === "zh" ? "zh" : "en";
 }
 
-/** What follows `--` belongs to another program. */
-const ownOf = (args: string[]): string[] => (args.includes("--") ? args.slice(0, args.indexOf("--")) : args);
+/** The arguments before any `--`. What follows it belongs to another program. */
+const ownArguments = (args: string[]): string[] => (args.includes("--") ? args.slice(0, args.indexOf("--")) : args);
 
 async function main([name, ...args]: string[]): Promise<number> {
   if (name === undefined) throw new UsageError(`expected a command\n\n${HELP}`);
   if (name === "help" || isHelp(name))
     return args[0] && !args[0].startsWith("-") ? main([args[0], "--help"]) : print(HELP);
   if (name === "--version" || name === "-V") return print(`steplog ${ownVersion()}`);
+
   const command = COMMANDS.find((known) => known.name === name);
   if (!command) throw unavailable(name);
+
   const handler = await HANDLERS[command.name]();
-  return ownOf(args).some(isHelp)
-    ? print(`${command.about}\n\n${helpOf(command.name, handler)}`)
-    : handler.execute(args);
+  if (ownArguments(args).some(isHelp)) return print(`${command.about}\n\n${helpOf(command.name, handler)}`);
+  return handler.execute(args);
 }
 
+/** Passes the command line to the native binary, if the error asks for that and the binary is installed. */
 async function handOver(error: unknown): Promise<number> {
-  const binary = error instanceof NeedsNative && nativeBinary();
-  const args = process.argv.slice(2);
+  const binary = error instanceof NeedsNative ? nativeBinary() : undefined;
   if (!binary) throw error;
-  if (args[0] !== "run" || !args.some(isChapter)) return runNative(binary, args);
-  return (await import("./chapter/run.js")).withJavaFiles(args, languageOfErrors(args), (args) =>
-    runNative(binary, args),
-  );
+
+  const args = process.argv.slice(2);
+  const runsChapter = args[0] === "run" && args.some(isChapter);
+  if (!runsChapter) return runNative(binary, args);
+
+  const { withJavaFiles } = await import("./chapter/run.js");
+  return withJavaFiles(args, languageOfErrors(args), (replaced) => runNative(binary, replaced));
 }
 
 try {
   process.exitCode = await main(process.argv.slice(2)).catch(handOver);
 } catch (error) {
-  console.error(`steplog: ${messageOf(error, languageOfErrors(ownOf(process.argv.slice(2))))}`);
+  console.error(`steplog: ${messageOf(error, languageOfErrors(ownArguments(process.argv.slice(2))))}`);
   process.exitCode = error instanceof UsageError ? error.exitCode : 1;
 }

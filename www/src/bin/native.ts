@@ -23,28 +23,35 @@ const FORWARDED_AS = new Map<NodeJS.Signals, NodeJS.Signals>([
 
 const load = createRequire(import.meta.url);
 
-/** The bundle is in dist. */
+/** This package's version. The path is relative to the bundle, which is in dist. */
 export const ownVersion = (): string => (load("../package.json") as { version: string }).version;
 
-/** Undefined unless it has this package's version. */
+/** The path of the native binary. Undefined unless it is installed, and has this package's version. */
 export function nativeBinary(): string | undefined {
   try {
     const manifest = load.resolve(`${NATIVE_PACKAGE}/package.json`);
-    return (load(manifest) as { version: string }).version === ownVersion()
-      ? join(dirname(manifest), EXECUTABLE)
-      : undefined;
+    const { version } = load(manifest) as { version: string };
+    return version === ownVersion() ? join(dirname(manifest), EXECUTABLE) : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** Resolves to its exit code. */
+/** Runs the binary, and resolves to its exit code. */
 export async function runNative(binary: string, args: string[]): Promise<number> {
   const signals = [...FORWARDED_AS.keys()];
   // On Windows these are console events, which reach the binary too, and `kill` would end it at once.
-  onStopSignals(signals, (signal) => process.platform === "win32" || child.kill(FORWARDED_AS.get(signal)));
+  onStopSignals(signals, (signal) => {
+    if (process.platform !== "win32") child.kill(FORWARDED_AS.get(signal));
+  });
+
   const env = { ...process.env, STEPLOG_LAUNCHER_PID: String(process.pid) };
   const child = spawn(binary, args, { stdio: "inherit", env });
-  const [code, fatal] = (await once(child, "exit")) as [number | null, NodeJS.Signals];
-  return code ?? 128 + constants.signals[signals.find((signal) => FORWARDED_AS.get(signal) === fatal) ?? fatal];
+
+  const [code, fatalSignal] = (await once(child, "exit")) as [number | null, NodeJS.Signals];
+  if (code !== null) return code;
+
+  // As a shell reports a signal, but with the one that this process has got.
+  const original = signals.find((signal) => FORWARDED_AS.get(signal) === fatalSignal);
+  return 128 + constants.signals[original ?? fatalSignal];
 }

@@ -26,7 +26,7 @@ export const newCommand: Command = {
   },
 };
 
-/** If the file exists, returns its text instead, or an empty one. */
+/** Creates a file. If the path exists already, it returns that file's text instead, or an empty one. */
 function create(path: string, text: string): string | undefined {
   mkdirSync(dirname(path), { recursive: true });
 

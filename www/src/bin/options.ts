@@ -32,7 +32,7 @@ type Given<O> = { [N in keyof O]?: Value<O[N]> };
 type Defaults<O> = { [N in keyof O as O[N] extends { default: string } ? N : never]: Value<O[N]> };
 
 interface Parsed<O> {
-  /** In the order of the command line. */
+  /** The options on the command line, in their order. */
   given: Given<O>;
   values: Given<O> & Defaults<O>;
   positionals: string[];
@@ -41,8 +41,9 @@ interface Parsed<O> {
 export const isInNpm = ({ only }: Entry): boolean => only !== "native";
 
 export function entriesOf(command: CommandName, kind: "arguments" | "options"): Entry[] {
-  const [common, own]: [Entries, Entries] = [TABLE.common, TABLE.commands[command][kind]];
-  return Object.entries(own).map(([name, entry]) => ({ name, ...common[name], ...entry }));
+  const common: Entries = TABLE.common;
+  const ofCommand: Entries = TABLE.commands[command][kind];
+  return Object.entries(ofCommand).map(([name, entry]) => ({ name, ...common[name], ...entry }));
 }
 
 /** A command reports a missing argument itself, with an example. `surplus` is the error for one too many. */
@@ -65,17 +66,21 @@ export function parse<C extends CommandName>(
     if (requires && asGiven(requires) === undefined)
       throw new UsageError((say) => say.requires(`--${name}`, `--${requires}`));
   }
-  const defaults = options.flatMap(({ name, default: value, multiple }) =>
-    value === undefined ? [] : [[name, multiple ? [value] : value] as const],
-  );
-  return { given, values: { ...Object.fromEntries(defaults), ...given }, positionals } as Parsed<Options<C>>;
+
+  const defaults: Record<string, string | string[]> = {};
+  for (const { name, default: value, multiple } of options) {
+    if (value !== undefined) defaults[name] = multiple ? [value] : value;
+  }
+  return { given, values: { ...defaults, ...given }, positionals } as Parsed<Options<C>>;
 }
 
-/** Node's parser has no optional values. */
+/** Writes out the value of each option that is given without its optional one. Node's parser has no optional values. */
 function withImpliedValues(args: string[], options: Entry[]): string[] {
   return args.map((arg, index) => {
     const implied = options.find(({ name }) => arg === `--${name}`)?.implied;
-    return implied !== undefined && (args[index + 1]?.startsWith("--") ?? true) ? `${arg}=${implied}` : arg;
+    const next = args[index + 1];
+    const lacksValue = next === undefined || next.startsWith("--");
+    return implied !== undefined && lacksValue ? `${arg}=${implied}` : arg;
   });
 }
 
@@ -86,20 +91,23 @@ function read(args: string[], entries: Entry[]): { values: object; positionals: 
       { type: value ? "string" : "boolean", multiple, ...(short && { short }) } as const,
     ]),
   );
+
   // A strict parser would reject the same, but only in English.
   const parsed = parseArgs({ args, options, strict: false, tokens: true });
   for (const token of parsed.tokens) {
     if (token.kind !== "option") continue;
+
     const { name, rawName, value, inlineValue } = token;
     const entry = entries.find((known) => known.name === name);
     if (!entry) {
       const known = entries.filter(isInNpm).map((option) => `--${option.name}`);
       throw new UsageError((say) => say.unknownOption(rawName, didYouMean(rawName, known, say)));
     }
+
     if (!isInNpm(entry)) throw new NeedsNative(rawName);
     if (!entry.value && value !== undefined) throw new UsageError((say) => say.takesNoValue(rawName));
-    if (entry.value && (value === undefined || (!inlineValue && /^-./s.test(value))))
-      throw new UsageError((say) => say.missingValue(`--${name}`));
+    const lacksValue = value === undefined || (!inlineValue && /^-./s.test(value));
+    if (entry.value && lacksValue) throw new UsageError((say) => say.missingValue(`--${name}`));
   }
   return parsed;
 }

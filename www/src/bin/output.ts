@@ -1,3 +1,5 @@
+// Prints and writes the results of commands.
+
 import type { CommandOutput } from "../../pkg/steplog.js";
 import { replaceFile } from "../files/replace-file.js";
 import type { Language } from "../messages/language.js";
@@ -20,6 +22,6 @@ export async function writeOutput(path: string, content: string | Buffer, langua
   console.error(commandMessages[language].wrote(path, size));
 }
 
-/** Without the control characters with which a user's text could drive the terminal. */
+/** Escapes the control characters with which a user's text could drive the terminal. */
 export const printable = (text: string): string =>
   text.replace(/[^\P{Cc}\n\t]/gu, (control) => `\\u{${control.charCodeAt(0).toString(16)}}`);

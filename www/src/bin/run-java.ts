@@ -36,7 +36,7 @@ export function runJava(paths: string[], { seed, lang, others, ...cluster }: Jav
   return printOutput(runJavaCommand({ files: readFiles(paths, lang), ...cluster }, seed, lang, print));
 }
 
-/** For the Java files that follow an experiment. */
+/** Reads the Java files that follow an experiment, as the programs of its clients. */
 export function listingsIn(paths: string[], language: Language): ClientListing[] {
   if (paths.length === 0) return [];
   const { listings, notes } = asUsage(() => fileListings(readFiles(paths, language)));
@@ -44,10 +44,11 @@ export function listingsIn(paths: string[], language: Language): ClientListing[]
   return listings;
 }
 
-/** The engine blocks the event loop, so a stream would hold all output until the end. It ignores a closed pipe. */
+/** Prints at once, and ignores a closed pipe. The engine blocks the event loop, so a stream would hold all output. */
 function print(text: string, isError: boolean): void {
   const bytes = Buffer.from(text);
-  for (let written = 0; written < bytes.length;)
+  let written = 0;
+  while (written < bytes.length)
     try {
       written += writeSync(isError ? 2 : 1, bytes, written);
     } catch (error) {

@@ -28,7 +28,9 @@ A Java program exits with its own status, or with 0 if it gets Ctrl-C at --until
     const knobs = knobsOf(values.knob);
     const seed = seedOf(values.seed);
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
-    const given = (options: string[]): string[] => options.flatMap((option) => (option in values ? `--${option}` : []));
+    const given = (options: string[]): string[] =>
+      options.filter((option) => option in values).map((option) => `--${option}`);
+
     if (isJava(positionals[0] ?? "")) {
       const others = given(["knob", "full", "json", "time-limit"]);
       return runJava(positionals, {
@@ -41,14 +43,19 @@ A Java program exits with its own status, or with 0 if it gets Ctrl-C at --until
         others,
       });
     }
+
     const [name, ...files] = positionals;
     const [forJava] = given(["brokers", "topic", "arg"]);
-    if (positionals.some(isChapter))
-      return (await import("./chapter/run.js")).withJavaFiles(args, lang, (args) => run.execute(args));
+    if (positionals.some(isChapter)) {
+      const { withJavaFiles } = await import("./chapter/run.js");
+      return withJavaFiles(args, lang, (replaced) => run.execute(replaced));
+    }
+
     const extra = files.find((path) => !isJava(path));
     if (extra !== undefined) throw new UsageError((say) => say.unexpectedArgument(extra));
     if (name === undefined) throw new UsageError((say) => say.expectedExperiment("steplog run hello"));
     if (forJava !== undefined) throw new UsageError((say) => say.forJavaFiles(forJava));
+
     const { compiled } = loadExperiment(name, lang, listingsIn(files, lang));
     return printOutput(runCommand(compiled, knobs, seed, untilUs, timeLimitUs, full, json, lang));
   },

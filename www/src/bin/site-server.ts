@@ -57,10 +57,12 @@ async function respond(request: IncomingMessage, site: string, routes: Routes): 
   // Stops DNS rebinding: a page of another site could otherwise read the watched file. A forwarded port has any number.
   if (!/^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/i.test(headers.host ?? ""))
     return { status: 403, body: `Open this server as http://127.0.0.1:${socket.localPort}/.` };
+
   const path = url.replace(/^\/+|\?.*/g, "");
   const routed = routes(path, request);
   if (routed) return routed;
   if (method !== "GET" && method !== "HEAD") return { status: 405, body: "This path only serves GET." };
+
   const name = unescape(path);
   // No path may leave the site, on Windows either, or name a hidden file.
   if (/(^|\/)\.|[\\:\0]/.test(name)) return NOT_FOUND;
@@ -68,6 +70,7 @@ async function respond(request: IncomingMessage, site: string, routes: Routes): 
   // The page's relative links need the slash.
   if (!isDirectoryUrl && (await isFile(join(site, name, "index.html"))))
     return { status: 302, body: "", location: `/${path}/${url.replace(/^[^?]*/, "")}` };
+
   const file = join(site, name, isDirectoryUrl ? "index.html" : "");
   // Reading a pipe could block. On Windows, names such as CON open a device in every directory.
   if (!(await isFile(file))) return NOT_FOUND;

@@ -6,9 +6,10 @@ import { Session } from "../../pkg/steplog.js";
 import type { Knobs, Storyboard, StoryboardsHeader } from "../lab/storyboards.js";
 import { pagesStartUs } from "../views/sequence/pages.js";
 
-/** The engine must be loaded. */
+/** The content of a lesson's file of storyboards. The engine must be loaded. */
 export function storyboardFile(compiled: Uint8Array, identity: Pick<StoryboardsHeader, "version" | "file">): Buffer {
   const made = knobChoices(compiled).map((knobs) => ({ knobs, storyboard: storyboardOf(compiled, knobs) }));
+
   const variants = made.filter(({ storyboard }) => storyboard.steps.length > 0);
   const header: StoryboardsHeader = {
     ...identity,
@@ -17,9 +18,9 @@ export function storyboardFile(compiled: Uint8Array, identity: Pick<StoryboardsH
     ),
     variants: variants.map(({ knobs, storyboard }) => ({ knobs, seed: storyboard.lesson.seed })),
   };
-  return gzipSync(
-    [header, ...variants.map(({ storyboard }) => storyboard)].map((line) => JSON.stringify(line)).join("\n"),
-  );
+
+  const lines = [header, ...variants.map(({ storyboard }) => storyboard)];
+  return gzipSync(lines.map((line) => JSON.stringify(line)).join("\n"));
 }
 
 /** Every combination of knob values. The defaults come first. */
@@ -27,13 +28,13 @@ export function knobChoices(compiled: Uint8Array): Knobs[] {
   const session = new Session(compiled, undefined, {});
   const { knobs } = session.lesson();
   session.free();
-  return knobs.reduce<Knobs[]>(
-    (choices, { name, values, default: usual }) => {
-      const ordered = [usual, ...values.map(({ value }) => value).filter((value) => value !== usual)];
-      return choices.flatMap((choice) => ordered.map((value) => ({ ...choice, [name]: value })));
-    },
-    [{}],
-  );
+
+  let choices: Knobs[] = [{}];
+  for (const { name, values, default: defaultValue } of knobs) {
+    const ordered = [defaultValue, ...values.map(({ value }) => value).filter((value) => value !== defaultValue)];
+    choices = choices.flatMap((choice) => ordered.map((value) => ({ ...choice, [name]: value })));
+  }
+  return choices;
 }
 
 function storyboardOf(compiled: Uint8Array, knobs: Knobs): Storyboard {
@@ -47,6 +48,7 @@ function storyboardOf(compiled: Uint8Array, knobs: Knobs): Storyboard {
       position: session.position(),
       ...(view === "sequence" && { sequence: session.sequence(pagesStartUs(session.beats(true), us, 1), true) }),
     }));
+
     const clients = steps.at(-1)?.shots.at(-1)?.scene.clients ?? [];
     const programs = clients.filter(({ processed }) => processed).map(({ name }) => [name, session.code(name).program]);
     return {

@@ -1,3 +1,5 @@
+// The attributes that apply to a whole chapter, or to a part of it.
+
 /** On any element of the page, or on the script, this gives each Kafka block inside it a <step-command>. */
 export const ALL_BLOCKS = "data-step-commands";
 

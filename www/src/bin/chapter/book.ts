@@ -19,10 +19,10 @@ import { titleOf } from "./title.js";
 
 export const INDEX = "index.html";
 
-/** With 2 before 10, and a folder's own page first. */
+/** Sorts with 2 before 10, and with a folder's own page first. */
 function sortedByName(files: MarkdownFile[]): MarkdownFile[] {
   const name = ({ path }: MarkdownFile): string => path.replace(/((?<![^/\\])(index|readme))?\.\w+$/i, "");
-  return files.toSorted((one, other) => name(one).localeCompare(name(other), "en", { numeric: true }));
+  return files.toSorted((a, b) => name(a).localeCompare(name(b), "en", { numeric: true }));
 }
 
 /** The chapters that get a page, in reading order. As in mdBook, a SUMMARY.md selects them. */
@@ -37,12 +37,12 @@ function publishedChapters(folder: string, language: Language): MarkdownFile[] {
 }
 
 export class Book {
-  /** Those of a folder, in order. A single chapter has no list. */
+  /** The chapters of a folder, in order. Empty for a single chapter, which has no list. */
   readonly chapters: { path: string; title: string }[] = [];
   /** The chapter that opens first. Without one, that is the list. */
   readonly home: string | undefined;
   readonly folder: string;
-  /** Without one, the text decides. */
+  /** The language that the user has chosen. Without one, the text decides. */
   readonly #language: Language | undefined;
   readonly #listLanguage: Language = "en";
 
@@ -51,22 +51,27 @@ export class Book {
     this.#language = language;
     this.home = path;
     if (!isFolder(path)) return;
+
     const say = chapterMessages[language ?? "en"];
     const files = publishedChapters(path, language ?? "en");
     if (files.length === 0) throw new UsageError(say.noChapters(path));
+
     const byPage = new Map<string, string>();
     for (const file of files) {
-      const other = byPage.get(pagePath(path, file.path));
+      const page = pagePath(path, file.path);
+      const other = byPage.get(page);
       if (other) throw new UsageError(printable(say.samePage(other, file.path)));
       file.project.checkText(file.path);
-      byPage.set(pagePath(path, file.path), file.path);
+      byPage.set(page, file.path);
     }
+
     this.home = byPage.get(INDEX);
     this.chapters = files.map((file) => ({ path: file.path, title: titleOf(file).title }));
-    if (files.filter(({ textLanguage }) => textLanguage === "zh").length * 2 >= files.length) this.#listLanguage = "zh";
+    const chineseCount = files.filter(({ textLanguage }) => textLanguage === "zh").length;
+    if (chineseCount * 2 >= files.length) this.#listLanguage = "zh";
   }
 
-  /** For a folder. A single chapter's page has its own warning. */
+  /** Warns if nothing in a folder can run. A single chapter's page has its own warning. */
   async warnIfNothingRuns(): Promise<void> {
     const language = this.#language ?? "en";
     for (const { path } of this.chapters)
@@ -74,19 +79,20 @@ export class Book {
     if (this.chapters.length > 0) printWarning(`${this.folder}: ${chapterMessages[language].noBlocks}`, language);
   }
 
-  /** It belongs at the site's root. */
+  /** The page that lists the chapters. It belongs at the site's root. */
   listPage(addressOf: AddressOf): Page {
     const title = basename(resolve(this.folder));
     const main = `<h1>${escape(title)}</h1><nav>${this.#list(INDEX, addressOf)}</nav>`;
     return { title, language: this.#language ?? this.#listLanguage, main };
   }
 
-  /** Prints what it embeds, and its warnings. `used` gets the files that it names. */
+  /** Makes a chapter's page, and prints what it embeds and its warnings. `used` gets the files that it names. */
   async chapterPage(path: string, addressOf: AddressOf, used = new Set<string>()): Promise<Page> {
     used.add(path);
     const file = new MarkdownFile(path, this.#language ?? "en", [this.folder], colourful);
     const { source, project } = file;
     const language = this.#language ?? file.textLanguage;
+
     const canRun = await markSkippedBlocks(file, language);
     try {
       embedFiles(file);
@@ -94,11 +100,13 @@ export class Book {
     } finally {
       for (const named of project.named) used.add(named);
     }
+
     const { title, needsHeading } = titleOf(file);
     for (const embedded of project.read) console.error(printable(source.say.embedded(embedded)));
     for (const mistake of file.mistakes) printWarning(mistake, source.language);
     file.printWarnings();
     if (this.chapters.length === 0 && !canRun) printWarning(`${path}: ${source.say.noBlocks}`, source.language);
+
     const text = (needsHeading ? `<h1>${escape(title)}</h1>` : "") + sections(file);
     return { title, language, main: this.#withNavigation(text, path, addressOf, language) };
   }
@@ -106,8 +114,10 @@ export class Book {
   #link(index: number, from: string, addressOf: AddressOf, attributes = ""): string {
     const chapter = this.chapters[index];
     if (!chapter) return "";
+
     const to = addressOf(chapter.path);
-    return `<a href="${escapeAttribute(hrefFrom(from, to))}"${to === from ? ' aria-current="page"' : attributes}>${escape(chapter.title)}</a>`;
+    const href = escapeAttribute(hrefFrom(from, to));
+    return `<a href="${href}"${to === from ? ' aria-current="page"' : attributes}>${escape(chapter.title)}</a>`;
   }
 
   #list(from: string, addressOf: AddressOf): string {
@@ -117,6 +127,7 @@ export class Book {
   #withNavigation(text: string, path: string, addressOf: AddressOf, language: Language): string {
     const index = this.chapters.findIndex((chapter) => resolve(chapter.path) === resolve(path));
     if (index < 0) return text;
+
     const from = addressOf(path);
     const summary = `<summary>${chapterMessages[language].chapters}</summary>`;
     const list = `<details${path === this.home ? " open" : ""}>${summary}${this.#list(from, addressOf)}</details>`;

@@ -43,6 +43,7 @@ function readLabs(file: MarkdownFile, { marked, language }: Options): FileLabs {
   return labs;
 }
 
+/** The result of running one chapter's blocks. */
 interface Ran {
   judged: JudgedBlock[];
   blocks: BlockReport[];
@@ -59,6 +60,7 @@ async function runBlocks(
   // A listing's name is in the page's language, and its random numbers depend on its name.
   const results = await runner.runAll(chapter, chapter.blocks, file.textLanguage);
   await runner.finish();
+
   const judged = results.map(judgeBlock);
   const blocks = [
     ...judged.map((block) => blockReport(file.path, block, language)),
@@ -68,7 +70,7 @@ async function runBlocks(
   return { judged, blocks };
 }
 
-/** The simulated run decides only how long this one waits. */
+/** Runs the blocks on real processes. The simulated run decides only how long this one waits. */
 async function runForReal(labs: FileLabs, simulated: JudgedBlock[]): Promise<Ran> {
   const { file, language } = labs;
   const say = realMessages[language];
@@ -79,10 +81,11 @@ async function runForReal(labs: FileLabs, simulated: JudgedBlock[]): Promise<Ran
     const unsupported = host.refusalOf(result);
     if (unsupported) skipped++;
     const judged = judge(unsupported ? { block, outcome: { unsupported } } : result, language);
-    if (judged.update && simulated.some((other) => other.block === block && other.verdict.status === "passed"))
-      judged.verdict.notes.push(say.passesSimulated);
+    const passesSimulated = simulated.some((other) => other.block === block && other.verdict.status === "passed");
+    if (judged.update && passesSimulated) judged.verdict.notes.push(say.passesSimulated);
     return judged;
   };
+
   console.error(printable(say.running(file.path)));
   const ran = await host.withCleanup(() => runBlocks(labs, host, judgeBlock));
   return { ...ran, real: { processes: host.processes, skipped } };
@@ -104,7 +107,7 @@ async function checkChapter(
     return checkChapter(readLabs(updated, options), files, { ...options, update: false });
   }
 
-  const failed = judged.flatMap(({ block, verdict }) => (verdict.problems.length > 0 ? block : []));
+  const failed = judged.filter(({ verdict }) => verdict.problems.length > 0).map(({ block }) => block);
   return { ...ran, blocks: blocks.sort((a, b) => a.line - b.line), elements: new Elements(labs, failed).check() };
 }
 
@@ -125,7 +128,7 @@ async function updateOutputs(file: MarkdownFile, judged: JudgedBlock[], files: M
     return { update, refusal };
   });
 
-  const updates = outputs.flatMap(({ update, refusal }) => (refusal ? [] : update));
+  const updates = outputs.filter(({ refusal }) => !refusal).map(({ update }) => update);
   const refusals = await updateFile(path, updates);
 
   // The lines are those of the updated file, as in the report that follows.
@@ -137,17 +140,40 @@ async function updateOutputs(file: MarkdownFile, judged: JudgedBlock[], files: M
   return refusals.includes(undefined);
 }
 
+/** What the author can do about a chapter's failures. */
+function adviceFor(judged: JudgedBlock[], { update: isUpdating, real, language }: Options): string[] {
+  const say = chapterMessages[language];
+  const advice = [];
+  for (const { block, verdict, update } of judged) {
+    if (verdict.problems.length > 0 && !block.mustFail) advice.push(say.ifMeant);
+    else if (update && !isUpdating && !real) advice.push(say.ifPrintedIsRight);
+  }
+
+  const lastFailed = judged.findLastIndex(({ verdict }) => verdict.status === "failed");
+  const followsSkipped = judged.slice(0, lastFailed + 1).some(({ verdict }) => verdict.status === "skipped");
+  if (followsSkipped) advice.push(say.afterSkipped);
+  return advice;
+}
+
+/** Prints every block, and each element that has not passed, in the order of the file. */
+function printReports(blocks: BlockReport[], elements: ElementReport[], { language, real }: Options): void {
+  const listed = [...blocks, ...elements.filter(({ status }) => status !== "passed")];
+  for (const report of listed.sort((a, b) => a.line - b.line)) console.log(describe(report, language, real));
+}
+
 /** Resolves to the exit code. */
 export async function checkChapters(paths: string[], options: Options): Promise<number> {
   const { json, language } = options;
   const say = chapterMessages[language];
   if (paths.length === 0) throw new UsageError(say.expectedPaths);
   if (options.real) checkRequirements();
+
   const files = readContents(paths, language).chapters;
   const chapters = files.map((file) => readLabs(file, options));
   for (const { file } of chapters) file.printWarnings();
   const mistakes = chapters.flatMap(({ file }) => file.mistakes);
   if (mistakes.length > 0) throw new UsageError(printable(mistakes.join("\n")));
+
   const blocks: BlockReport[] = [];
   const elements: ElementReport[] = [];
   const advice = new Set<string>();
@@ -158,24 +184,19 @@ export async function checkChapters(paths: string[], options: Options): Promise<
     elements.push(...checked.elements);
     real.processes += checked.real?.processes ?? 0;
     real.skipped += checked.real?.skipped ?? 0;
-    for (const { block, verdict, update } of checked.judged)
-      if (verdict.problems.length > 0 && !block.mustFail) advice.add(say.ifMeant);
-      else if (update && !options.update && !options.real) advice.add(say.ifPrintedIsRight);
-    const statuses = checked.judged.map(({ verdict }) => verdict.status);
-    if (statuses.slice(0, statuses.lastIndexOf("failed") + 1).includes("skipped")) advice.add(say.afterSkipped);
-    const listed = [...checked.blocks, ...checked.elements.filter(({ status }) => status !== "passed")];
-    if (!json)
-      for (const report of listed.sort((a, b) => a.line - b.line))
-        console.log(describe(report, language, options.real));
+    for (const sentence of adviceFor(checked.judged, options)) advice.add(sentence);
+    if (!json) printReports(checked.blocks, checked.elements, options);
   }
-  if (options.real && elements.length > 0) advice.add(realMessages[language].elementsSimulated);
-  if (options.real) advice.add(realMessages[language].summary(real.processes, real.skipped));
+
+  if (options.real) {
+    if (elements.length > 0) advice.add(realMessages[language].elementsSimulated);
+    advice.add(realMessages[language].summary(real.processes, real.skipped));
+  }
+
   const totals = totalsOf(blocks, elements);
-  console.log(
-    json
-      ? JSON.stringify({ ...totals, ...(options.real && { real }), blocks, elements }, undefined, 2)
-      : [...advice, summary(blocks, elements, language)].join("\n"),
-  );
+  if (json) console.log(JSON.stringify({ ...totals, ...(options.real && { real }), blocks, elements }, undefined, 2));
+  else console.log([...advice, summary(blocks, elements, language)].join("\n"));
+
   if (totals.failed === 0 && real.skipped > 0) return 3;
   if (totals.passed + totals.failed + countOf(elements, "passed") === 0) throw new UsageError(say.noBlocks);
   return totals.failed > 0 ? 1 : 0;

@@ -14,7 +14,7 @@ import { chapterMessages } from "./messages.js";
 import { chaptersWithAllOf } from "./parts.js";
 
 export interface Contents {
-  /** By path, without the parts that they include. */
+  /** The chapters, sorted by path, without the parts that they include. */
   chapters: MarkdownFile[];
   /** The chapters that the SUMMARY.md files list, in their order. Undefined if there is no such file. */
   listed: MarkdownFile[] | undefined;
@@ -32,7 +32,7 @@ export function readContents(given: string[], language: Language): Contents {
 
   const files = paths.map((path) => new MarkdownFile(path, language, given));
 
-  // One that is named on the command line may come without its chapters.
+  // A SUMMARY.md that is named on the command line may come without its chapters.
   const summaries = files.filter((file) => isSummary(file) && !given.includes(file.path));
   const listed = new Set(summaries.flatMap((summary) => entriesOf(summary, files)));
 
@@ -77,7 +77,7 @@ function chapterAt(href: string, { project }: MarkdownFile): string | undefined 
   }
 }
 
-/** A file to which a link leads stays a chapter, because readers can open it. */
+/** Leaves out the files that exist only to be included. A file to which a link leads stays, because readers can open it. */
 function withoutParts(files: MarkdownFile[]): MarkdownFile[] {
   if (files.every(({ source }) => source.includedFiles.size === 0)) return files;
 

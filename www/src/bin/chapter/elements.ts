@@ -14,7 +14,7 @@ import type { MarkdownTag } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
 import type { ElementReport } from "./report.js";
 
-/** As in a wide window. */
+/** How much a picture shows in a wide window. */
 const SCENE = { columns: 24, chips: 24 };
 
 /** An element cannot be checked, and is not to blame. */
@@ -28,18 +28,18 @@ function using<Result>(session: engine.Session, use: (session: engine.Session) =
   }
 }
 
-/** Our own tests check the built-in ones. */
+/** Whether a lab's experiment is the author's. Our own tests check the built-in ones. */
 const isAuthors = (lab: MarkdownTag): boolean => !lab.experiment;
 
 export class Elements {
   readonly #labs: FileLabs;
   readonly #failed: Block[];
-  /** By lab and knob values. */
+  /** The problems of each run so far, by lab and knob values. */
   readonly #runs = new Map<string, string[]>();
-  /** By experiment. */
+  /** The checks of each experiment that a `<step-fact>` has named. */
   readonly #checks = new Map<string | MarkdownTag, engine.Checks>();
 
-  /** `failed` are those of the chapter's blocks. */
+  /** `failed` are the chapter's blocks that have failed. */
   constructor(labs: FileLabs, failed: Block[]) {
     this.#labs = labs;
     this.#failed = failed;
@@ -47,33 +47,36 @@ export class Elements {
 
   check(): ElementReport[] {
     const { file, language } = this.#labs;
-    return file.tags.flatMap((tag): ElementReport[] => {
+    const reports: ElementReport[] = [];
+    for (const tag of file.tags) {
       const place = { file: file.path, line: tag.line, element: tag.localName };
       try {
         const reasons = this.#problemsOf(tag);
-        return reasons ? [{ ...place, status: reasons.length > 0 ? "failed" : "passed", reasons }] : [];
+        if (reasons) reports.push({ ...place, status: reasons.length > 0 ? "failed" : "passed", reasons });
       } catch (error) {
-        return [
-          { ...place, status: error instanceof Skipped ? "skipped" : "failed", reasons: [messageOf(error, language)] },
-        ];
+        const status = error instanceof Skipped ? "skipped" : "failed";
+        reports.push({ ...place, status, reasons: [messageOf(error, language)] });
       }
-    });
+    }
+    return reports;
   }
 
-  /** Undefined if it is none of ours. */
+  /** Returns undefined if the element is none of ours. */
   #problemsOf(tag: MarkdownTag): string[] | undefined {
     if (tag.localName === "step-lab") return this.#lab(tag);
     if (tag.localName === "step-link") return this.#link(tag);
     return tag.localName === "step-fact" ? this.#fact(tag) : undefined;
   }
 
+  /** Returns the lab, or throws `Skipped` if it cannot be checked. */
   #checkable(lab: MarkdownTag): MarkdownTag {
     const { file, language } = this.#labs;
     const say = chapterMessages[language];
     if (lab.src && !file.project.find(lab.src)) throw new Skipped(say.notLocal(lab.src));
-    const others = file.labs.flatMap((other) => (other === lab ? [] : this.#labs.listingsOf(other)));
-    if (isAuthors(lab) && this.#failed.some((block) => block.client && !others.includes(block)))
-      throw new Skipped(say.listingFailed);
+
+    const ofOtherLabs = file.labs.filter((other) => other !== lab).flatMap((other) => this.#labs.listingsOf(other));
+    const hasFailedListing = this.#failed.some((block) => block.client && !ofOtherLabs.includes(block));
+    if (isAuthors(lab) && hasFailedListing) throw new Skipped(say.listingFailed);
     return lab;
   }
 
@@ -92,16 +95,19 @@ export class Elements {
     const { language } = this.#labs;
     const solution = session.exercise()?.solution;
     if (!solution) throw new Skipped(chapterMessages[language].noSolution);
+
     const checker = session.checker(solution);
     let verdict: engine.Verdict | undefined;
     while (!verdict) verdict = checker.work(Infinity).verdict;
     checker.free();
+
     const { failure } = verdict;
-    const details = failure ? [failure.problem, ...failure.causes].map((text) => text[language]) : [];
-    return failure ? [chapterMessages[language].solutionFails, ...details] : [];
+    if (!failure) return [];
+    const details = [failure.problem, ...failure.causes].map((text) => text[language]);
+    return [chapterMessages[language].solutionFails, ...details];
   }
 
-  /** With the session's knob values. A listing that is marked to fail decides for its lab. */
+  /** The problems of a lab's run with the session's knob values. A listing that is marked to fail decides for its lab. */
   #runProblems(lab: MarkdownTag, session: engine.Session): string[] {
     const { language, file } = this.#labs;
     const key = JSON.stringify([file.labs.indexOf(lab), session.lesson().knobs.map(({ value }) => value)]);
@@ -112,6 +118,7 @@ export class Elements {
       session.work(Infinity);
       return [...labProblems(session.checks(), language), ...session.timeline().problems.map((text) => text[language])];
     };
+
     const problems = this.#runs.get(key) ?? run();
     this.#runs.set(key, problems);
     return problems;
@@ -121,13 +128,18 @@ export class Elements {
     const { language } = this.#labs;
     const lab = this.#labOf(link);
     const target = linkTarget((name) => link.getAttribute(name), lab, language);
+
     if (!target) return [];
+
+    // The knobs are checked first, because the lesson cannot open with an unknown one.
     using(this.#labs.openLesson(lab), (session) => checkKnobs(target, session.lesson(), language));
     return using(this.#labs.openLesson(lab, target.knobs), (session) => {
       checkStepAndView(target, session.lesson(), language);
       const missing = missingNames(target, session);
       if (missing.length > 0) return [proseMessages[language].notInPicture(missing)];
-      const problems = target.knobs && isAuthors(lab) && !session.exercise() ? this.#runProblems(lab, session) : [];
+
+      if (!target.knobs || !isAuthors(lab) || session.exercise()) return [];
+      const problems = this.#runProblems(lab, session);
       return problems.map((problem) => chapterMessages[language].withKnobs(link.getAttribute("knobs") ?? "", problem));
     });
   }
@@ -135,12 +147,11 @@ export class Elements {
   #fact(fact: MarkdownTag): string[] {
     const labs = this.#labs;
     const source = fact.experiment || fact.src ? this.#checkable(fact) : this.#labOf(fact);
-    const compile = (): Uint8Array =>
-      source !== fact
-        ? labs.compiled(source)
-        : fact.experiment
-          ? loadBuiltIn(fact.experiment)
-          : labs.compileSource(fact.src);
+    const compile = (): Uint8Array => {
+      if (source !== fact) return labs.compiled(source);
+      return fact.experiment ? loadBuiltIn(fact.experiment) : labs.compileSource(fact.src);
+    };
+
     const run = (session: engine.Session): engine.Checks => {
       if (isAuthors(source)) session.work(Infinity);
       return startChecks(session);
@@ -148,6 +159,7 @@ export class Elements {
     const key = fact.experiment || fact.src || source;
     const checks = this.#checks.get(key) ?? using(new engine.Session(compile(), undefined, {}), run);
     this.#checks.set(key, checks);
+
     const name = fact.getAttribute("name") ?? "";
     const names = checks.facts.map((known) => known.name);
     if (!names.includes(name))
@@ -159,13 +171,15 @@ export class Elements {
 
 /** Computes no more than it takes to list the facts. */
 function startChecks(session: engine.Session): engine.Checks {
-  while (!session.work(1).ready);
+  let isReady = false;
+  while (!isReady) isReady = session.work(1).ready;
   return session.checks();
 }
 
-/** A link without a step applies at whichever one the reader has reached. */
+/** The names that a link highlights, and that its picture lacks. A link without a step may apply at any step. */
 function missingNames({ names, step }: LinkTarget, session: engine.Session): string[] {
   if (names.length === 0) return [];
+
   session.work(Infinity);
   const lesson = session.lesson();
   const steps = step === undefined ? [...Array(lesson.stepCount).keys(), "last" as const] : [step];

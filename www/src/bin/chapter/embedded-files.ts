@@ -21,6 +21,7 @@ export function embedFiles(file: MarkdownFile): void {
     const address = tag.getAttribute(attribute) ?? "";
     const path = project.find(address);
     if (!path) continue;
+
     const namesLab = ["step-lab", "step-fact"].includes(tag.localName);
     try {
       if (namesLab) embedLab(tag, path, file);
@@ -36,15 +37,17 @@ export function embedFiles(file: MarkdownFile): void {
 
 function embedLab(tag: MarkdownTag, path: string, { project, listedClients }: MarkdownFile): void {
   const toml = project.readLab(path, listedClients);
-  tag.setAttributes(
-    tag.localName === "step-lab"
-      ? { src: "", id: tag.id || experimentName(path), "data-file-name": tag.src, "data-toml": toml }
-      : { src: `data:,${encodeURIComponent(toml)}` },
-  );
+  if (tag.localName === "step-lab") {
+    const id = tag.id || experimentName(path);
+    tag.setAttributes({ src: "", id, "data-file-name": tag.src, "data-toml": toml });
+  } else {
+    tag.setAttributes({ src: `data:,${encodeURIComponent(toml)}` });
+  }
 }
 
 function embedStyleSheet(tag: MarkdownTag, path: string, { project, source }: MarkdownFile): void {
   const css = project.readStyleSheet(path, source.language).replace(CSS_URL, (written, ...groups: string[]) => {
+    // At most one of the pattern's four groups has the address.
     const image = project.find(groups.slice(0, 4).join(""), dirname(path));
     try {
       return image ? `url("${project.readImage(image)}")` : written;
@@ -53,6 +56,7 @@ function embedStyleSheet(tag: MarkdownTag, path: string, { project, source }: Ma
       return written;
     }
   });
+
   tag.setAttributes({ rel: "", href: "" });
   tag.rename("style");
   defaultTreeAdapter.insertText(tag.element, css.replaceAll("</", "<\\/"));

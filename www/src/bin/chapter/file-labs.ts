@@ -33,7 +33,7 @@ export class FileLabs implements Host<MarkdownTag> {
   readonly file: MarkdownFile;
   readonly chapter: Chapter;
   readonly language: Language;
-  /** With the author's listings. */
+  /** Each lab's experiment, compiled with the author's listings. */
   readonly #compiled = new Map<MarkdownTag, Uint8Array>();
 
   constructor(file: MarkdownFile, chapter: Chapter, language: Language) {
@@ -56,7 +56,7 @@ export class FileLabs implements Host<MarkdownTag> {
     return block.lab ? this.nearest(block.lab, lineOf(block)) : defaultLab(this.file.labs, block);
   }
 
-  /** Of the labs that have this name, or of all if it is empty. */
+  /** The lab with this name that is nearest to a line. An empty name means any lab. */
   nearest(name: string, line: number): MarkdownTag {
     const distance = (lab: MarkdownTag): number =>
       lab.getAttribute("hidden") === null ? Math.abs(lab.line - line) : Infinity;
@@ -73,29 +73,34 @@ export class FileLabs implements Host<MarkdownTag> {
     if (!isLesson) session.runUntil(0);
     if (link?.actions.length) session.openLink(link.actions);
     if (!isLesson) return { kind: "hidden", session, us: linkedUs(link) };
+
     session.work(Infinity);
-    const { destination } = link ?? {};
     const us = linkedUs(link);
-    const linkedStep = typeof destination === "object" && "step" in destination ? destination.step : undefined;
-    const step =
-      destination === "last"
-        ? destination
-        : (linkedStep ?? parseStep(lab.getAttribute("step") ?? "", labMessages[this.language]));
+    const step = this.#openingStep(lab, link);
     if (us === undefined) seekStep(session, step);
     else session.seek(us);
     return { ...session.position(), kind: "copy", session };
+  }
+
+  /** The step that a lab's `state` names, or else its `step` attribute. */
+  #openingStep(lab: MarkdownTag, link: Link | undefined): number | "last" | undefined {
+    const destination = link?.destination;
+    if (destination === "last") return destination;
+    if (typeof destination === "object" && "step" in destination) return destination.step;
+    return parseStep(lab.getAttribute("step") ?? "", labMessages[this.language]);
   }
 
   async openScenario(lab: MarkdownTag, listings: Listing[]): Promise<Opened> {
     return { kind: "scenario", session: this.#session(lab, this.#compile(lab, listings)) };
   }
 
-  /** Reports those of the chapter's labs that cannot open. Of one with a listing, only the file is checked until that runs. */
+  /** Reports the chapter's labs that cannot open. Of a lab with a listing, only the file is checked until that runs. */
   reportInvalid(): void {
     const { labs, project, listedClients } = this.file;
     const text = labMessages[this.language];
     // A listing whose `for` is misspelt says so, and its lab is not to blame for lacking a program.
     const hasStrayListing = labs.flatMap((lab) => this.listingsOf(lab)).length < listedClients.length;
+
     for (const lab of labs)
       try {
         parseStep(lab.getAttribute("step") ?? "", text);
@@ -113,12 +118,12 @@ export class FileLabs implements Host<MarkdownTag> {
     return blocksOn(lab, this.chapter, (block) => this.labOf(block)).filter(({ client }) => client);
   }
 
-  /** With these knobs besides its own. */
+  /** Opens a lab, with these knobs besides its own. */
   openLesson(lab: MarkdownTag, knobs?: Record<string, string>): engine.Session {
     return this.#session(lab, this.compiled(lab), undefined, knobs);
   }
 
-  /** A built-in lab keeps its own programs. */
+  /** A lab's experiment, with the chapter's listings as its programs. A built-in lab keeps its own. */
   compiled(lab: MarkdownTag): Uint8Array {
     const listings = (): Listing[] =>
       lab.experiment ? [] : clientListings(engine, this.chapter, this.listingsOf(lab));
@@ -129,16 +134,17 @@ export class FileLabs implements Host<MarkdownTag> {
 
   #session(lab: MarkdownTag, compiled: Uint8Array, link?: Link, knobs?: Record<string, string>): engine.Session {
     const text = labMessages[this.language];
-    const other = link && this.#linkedExperiment(link);
-    const value = (name: "seed" | "knobs"): string => link?.[name] || (!other && lab.getAttribute(name)) || "";
-    return new engine.Session(other ?? compiled, parseSeed(value("seed"), text), {
-      ...parseKnobs(value("knobs"), text),
-      ...knobs,
-    });
+    const linked = link && this.#linkedExperiment(link);
+    // The lab's attributes do not apply to another experiment.
+    const setting = (name: "seed" | "knobs"): string => link?.[name] || (linked ? "" : (lab.getAttribute(name) ?? ""));
+
+    const seed = parseSeed(setting("seed"), text);
+    return new engine.Session(linked ?? compiled, seed, { ...parseKnobs(setting("knobs"), text), ...knobs });
   }
 
   #linkedExperiment({ file, preset }: Link): Uint8Array | undefined {
     if (!file) return preset ? loadBuiltIn(preset) : undefined;
+
     const maxOutputLength = FILE_CHARACTERS_MAX * BYTES_PER_CHARACTER_MAX;
     const toml = inflateRawSync(Buffer.from(file, "base64url"), { maxOutputLength }).toString();
     return compileFile("state", this.language, [], toml).compiled;
@@ -157,6 +163,7 @@ export class FileLabs implements Host<MarkdownTag> {
     const holders = lab.experiment || lab.src ? ["script"] : ["script", "pre"];
     const holder = lab.element.childNodes.find(({ nodeName }) => holders.includes(nodeName));
     const inline = holder ? dedent(textContent(holder)) : "";
+
     if (/[/\\.]/.test(lab.experiment)) throw new Error(chapterMessages[language].notName(lab.experiment));
     const name = builtInName(lab, inline, labMessages[language]);
     if (name) return loadBuiltIn(name, listings);
@@ -166,7 +173,7 @@ export class FileLabs implements Host<MarkdownTag> {
   }
 }
 
-/** In a lesson that has been computed. Without a step, it goes to where the lesson opens. */
+/** Goes to a step of a lesson that has been computed. Without a step, it goes to where the lesson opens. */
 export function seekStep(session: engine.Session, step: number | "last" | undefined): void {
   const count = session.timeline().steps.length;
   if (count > 0) session.seekStep(step === "last" ? count - 1 : Math.min(step ?? 0, count - 1));

@@ -3,6 +3,7 @@
 import { parse as parseToml } from "smol-toml";
 import { parseDocument } from "yaml";
 
+/** Text between two `---` or two `+++`, which is empty or begins with a key. It captures the marker and the text. */
 const FRONT_MATTER = /^\s*(---|\+\+\+)[ \t]*\n((?:(?:#.*| *)\n)*["']?[\p{L}\w.-]+["']? *[:=][^]*?\n|)\1[ \t]*(?=\n|$)/u;
 /** A code fence, a tag or an include. */
 const BLOCK = String.raw`(?:${"```"}|~~~|<|\{\{[ \t]*#include)`;
@@ -10,7 +11,7 @@ const BLOCK_AT_MARGIN = new RegExp(`^${BLOCK}`, "m");
 const BLOCK_IN_ANY_COLUMN = new RegExp(String.raw`^(?:[ \t>*+-]|\d+[.)] )*${BLOCK}`, "m");
 
 export interface FrontMatter {
-  /** With its two markers. */
+  /** How many lines it has, with its two markers. */
   lineCount: number;
   title: string | undefined;
   isValid: boolean;

@@ -36,7 +36,7 @@ const isMistyped = (name: string, known: string[]): boolean =>
 
 export class MarkdownTag implements Lab {
   readonly element: Html.Element;
-  /** Among the lines of the source. */
+  /** The index of its line among the lines of the source. */
   readonly index: number;
   readonly place: Place;
   /** A `<pre>` has one for each line of the text that runs. */
@@ -53,9 +53,11 @@ export class MarkdownTag implements Lab {
     return this.element.attrs.find((attribute) => attribute.name === name)?.value ?? null;
   }
 
-  /** An empty value removes one. */
+  /** Sets attributes. An empty value removes the attribute. */
   setAttributes(values: Record<string, string>): void {
-    const added = Object.entries(values).flatMap(([name, value]) => (value ? { name, value } : []));
+    const added = Object.entries(values)
+      .map(([name, value]) => ({ name, value }))
+      .filter(({ value }) => value);
     this.element.attrs = [...this.element.attrs.filter(({ name }) => !Object.hasOwn(values, name)), ...added];
   }
 
@@ -66,18 +68,23 @@ export class MarkdownTag implements Lab {
   get line(): number {
     return this.place.line;
   }
+
   get localName(): string {
     return this.element.tagName;
   }
+
   get id(): string {
     return this.getAttribute("id") ?? "";
   }
+
   get experiment(): string {
     return this.getAttribute("experiment") ?? "";
   }
+
   get src(): string {
     return this.getAttribute("src") ?? "";
   }
+
   get mode(): string {
     return this.getAttribute("mode") ?? "";
   }
@@ -94,37 +101,52 @@ export function placeIn({ tags }: Fence, line: number): Place {
 export const printWarning = (text: string, language: Language): void =>
   console.error(`steplog: ${commandMessages[language].warning(printable(text))}`);
 
-export const textContent = (node: Html.Node): string =>
-  "value" in node ? node.value : "childNodes" in node ? node.childNodes.map(textContent).join("") : "";
+export function textContent(node: Html.Node): string {
+  if ("value" in node) return node.value;
+  return "childNodes" in node ? node.childNodes.map(textContent).join("") : "";
+}
 
 /** No parsed HTML has this character. */
 const REMOVED = "\0";
 
-/** Each line of a removed element becomes `REMOVED`. */
+/** A node's text, in which each line of an element that is marked as removed becomes `REMOVED`. */
 function markedText(node: Html.ChildNode): string {
   if (!("tagName" in node)) return textContent(node);
+
   const classes = node.attrs.find(({ name }) => name === "class")?.value ?? "";
-  return !/^(pre|code)$/.test(node.tagName) && marksRemoval(node.tagName, classes)
-    ? textContent(node).replace(/^$|[^\n]+/g, REMOVED)
-    : node.childNodes.map(markedText).join("");
+  const isRemoved = !/^(pre|code)$/.test(node.tagName) && marksRemoval(node.tagName, classes);
+  return isRemoved ? textContent(node).replace(/^$|[^\n]+/g, REMOVED) : node.childNodes.map(markedText).join("");
 }
 
 /** The text that runs, as `CodeBlock` reads it in a page, and the indexes of the shown lines that it has. */
 function readCode(pre: Html.Element, label: string | undefined): { text: string; kept: number[] } {
   // `dedent` drops a first empty line, which would move the others.
   const shown = dedent(`\n${textContent(pre)}`);
-  if (isUnifiedDiff(shown, label))
-    return {
-      text: applyDiff(shown),
-      kept: shown.split("\n").flatMap((line, index) => (isKeptByDiff(line) ? index : [])),
-    };
-  const lines = markedText(pre)
-    .split("\n")
-    .flatMap((line, index) => {
-      const text = line.replaceAll(REMOVED, "");
-      return text !== line && text.trim() === "" ? [] : { text, index };
-    });
-  return { text: dedent(lines.map(({ text }) => `\n${text}`).join("")), kept: lines.map(({ index }) => index) };
+  if (isUnifiedDiff(shown, label)) {
+    const kept = shown.split("\n").flatMap((line, index) => (isKeptByDiff(line) ? index : []));
+    return { text: applyDiff(shown), kept };
+  }
+
+  let text = "";
+  const kept = [];
+  for (const [index, marked] of markedText(pre).split("\n").entries()) {
+    const line = marked.replaceAll(REMOVED, "");
+    const isWhollyRemoved = line !== marked && line.trim() === "";
+    if (isWhollyRemoved) continue;
+
+    text += `\n${line}`;
+    kept.push(index);
+  }
+  return { text: dedent(text), kept };
+}
+
+/** Whether an attribute is not one of this element's, and looks as if it was meant to be. */
+function isUnknownAttribute(name: string, element: string): boolean {
+  if (isMistyped(name, ATTRIBUTES)) return true;
+  if (!/^\w+$/.test(name) || GLOBAL_ATTRIBUTES.includes(name)) return false;
+
+  const known = OWN_ATTRIBUTES[element] ?? [];
+  return element === "step-command" ? !known.includes(name) : isMistyped(name, known);
 }
 
 export class MarkdownFile {
@@ -134,7 +156,7 @@ export class MarkdownFile {
   readonly root: Html.DocumentFragment;
   /** Every element, in order. */
   readonly tags: MarkdownTag[] = [];
-  /** For `readChapter`. */
+  /** The code blocks and the beginnings of sections, for `readChapter`. */
   readonly parts: (Fence | Tag)[] = [];
   readonly #codePlaces: CodePlaces;
 
@@ -148,7 +170,8 @@ export class MarkdownFile {
     this.#codePlaces = places;
     this.root = parseFragment(html, { sourceCodeLocationInfo: true });
     this.#visit(this.root, []);
-    const found = new Set(this.tags.flatMap(({ localName, index }) => (localName === "pre" ? index : [])));
+
+    const found = new Set(this.tags.filter(({ localName }) => localName === "pre").map(({ index }) => index));
     const lost = [...places.keys()].find((index) => !found.has(index));
     if (lost !== undefined) source.report(source.placeOf(lost), source.say.lostFence);
   }
@@ -162,18 +185,18 @@ export class MarkdownFile {
     return this.tags.filter(({ localName }) => localName === "step-lab");
   }
 
-  /** That of its page, unless the author says otherwise. */
+  /** The language of its page, unless the author says otherwise. */
   get textLanguage(): Language {
-    const prose = this.tags
-      .flatMap(({ localName, element }) => (/^(p|h\d)$/.test(localName) ? textContent(element) : []))
-      .join("");
+    const paragraphs = this.tags.filter(({ localName }) => /^(p|h\d)$/.test(localName));
+    const prose = paragraphs.map(({ element }) => textContent(element)).join("");
     const isChinese = (prose.match(/\p{Script=Han}/gu)?.length ?? 0) > prose.length / 10;
     return isChinese ? "zh" : "en";
   }
 
   /** The clients whose program is a listing, in any lab. */
   get listedClients(): string[] {
-    return this.tags.flatMap((tag) => (tag.localName === "step-command" && tag.getAttribute("as")) || []);
+    const commands = this.tags.filter(({ localName }) => localName === "step-command");
+    return commands.flatMap((command) => command.getAttribute("as") || []);
   }
 
   report(line: number, mistake: string): void {
@@ -184,9 +207,10 @@ export class MarkdownFile {
     for (const warning of this.source.warnings) printWarning(warning, this.source.language);
   }
 
-  #visit(parent: Html.ParentNode, around: MarkdownTag[]): void {
+  /** `ancestors` begin with the nearest. */
+  #visit(parent: Html.ParentNode, ancestors: MarkdownTag[]): void {
     for (const element of parent.childNodes.filter((node) => "tagName" in node)) {
-      const tag = new MarkdownTag(element, around[0], this.source);
+      const tag = new MarkdownTag(element, ancestors[0], this.source);
       // Vue shows a slot's content.
       if ("content" in element && element.attrs.some(({ name }) => /^(#|v-)/.test(name))) {
         tag.rename("div");
@@ -194,45 +218,73 @@ export class MarkdownFile {
       }
       this.tags.push(tag);
       if (tag.getAttribute(NEW_CLUSTER) !== null) this.parts.push(tag);
-      const count = this.parts.length;
-      if (tag.localName !== "pre") this.#visit(element, [tag, ...around]);
-      else {
-        const own = [...element.childNodes, element].flatMap((node) => ("attrs" in node ? node.attrs : []));
-        const label = /\blang(?:uage)?-([\w-]+)/.exec(own.map(({ value }) => value).join(" "))?.[1];
-        const { text, kept } = readCode(element, label);
-        const places = this.#codePlaces.get(tag.index);
-        // HTML drops a line break right after <pre>.
-        const start =
-          tag.index +
-          (element.childNodes[0]?.sourceCodeLocation?.startLine ?? 0) -
-          (element.sourceCodeLocation?.startLine ?? 0);
-        tag.codePlaces = kept.flatMap((index) => (places ? (places[index] ?? []) : this.source.placeOf(start + index)));
-        this.parts.push({ text, language: label?.replace(/^diff-/, ""), tags: [tag, ...around] });
-      }
-      this.#checkMarkup(tag, this.parts.length > count);
+
+      const partsBefore = this.parts.length;
+      if (tag.localName === "pre") this.#addFence(tag, ancestors);
+      else this.#visit(element, [tag, ...ancestors]);
+
+      this.#checkNames(tag);
+      this.#checkContent(tag, this.parts.length > partsBefore);
     }
   }
 
-  #checkMarkup(tag: MarkdownTag, hasCode: boolean): void {
+  #addFence(pre: MarkdownTag, ancestors: MarkdownTag[]): void {
+    const { element } = pre;
+    const attributes = [...element.childNodes, element].flatMap((node) => ("attrs" in node ? node.attrs : []));
+    const label = /\blang(?:uage)?-([\w-]+)/.exec(attributes.map(({ value }) => value).join(" "))?.[1];
+    const { text, kept } = readCode(element, label);
+
+    const places = this.#codePlaces.get(pre.index);
+    if (places) {
+      pre.codePlaces = kept.flatMap((index) => places[index] ?? []);
+    } else {
+      // The author has written this <pre> in HTML, which drops a line break right after the tag.
+      const textLine = element.childNodes[0]?.sourceCodeLocation?.startLine ?? 0;
+      const start = pre.index + textLine - (element.sourceCodeLocation?.startLine ?? 0);
+      pre.codePlaces = kept.map((index) => this.source.placeOf(start + index));
+    }
+
+    this.parts.push({ text, language: label?.replace(/^diff-/, ""), tags: [pre, ...ancestors] });
+  }
+
+  /** Reports a mistyped element or attribute, and an invalid address for downloads. */
+  #checkNames(tag: MarkdownTag): void {
     const { element, localName } = tag;
     const { say, language } = this.source;
-    const names = element.attrs.map(({ name }) => name);
     const report = (mistake: string): void => this.source.report(tag.place, mistake);
     const hint = (name: string, known: string[]): string => didYouMean(name, known, commandMessages[language]);
-    const own = OWN_ATTRIBUTES[localName] ?? [];
-    const isForeign = (name: string): boolean =>
-      /^\w+$/.test(name) &&
-      !GLOBAL_ATTRIBUTES.includes(name) &&
-      (localName === "step-command" ? !own.includes(name) : isMistyped(name, own));
+
     if (isMistyped(localName, ELEMENTS)) report(say.unknownElement(localName, hint(localName, ELEMENTS)));
-    for (const name of names.filter((name) => isMistyped(name, ATTRIBUTES) || isForeign(name)))
-      report(say.unknownAttribute(name, hint(name, [...ATTRIBUTES, ...own])));
+
+    const known = [...ATTRIBUTES, ...(OWN_ATTRIBUTES[localName] ?? [])];
+    for (const { name } of element.attrs) {
+      if (isUnknownAttribute(name, localName)) report(say.unknownAttribute(name, hint(name, known)));
+    }
+
     const download = tag.getAttribute(DOWNLOAD);
     if (download !== null && !isDownloadAddress(download)) report(say.invalidDownload);
-    const wrapper = localName === "step-command" ? "<step-command>" : names.find((name) => AROUND_CODE.includes(name));
-    if ((wrapper || own.length > 0) && !element.sourceCodeLocation?.endTag)
-      report((element.parentNode?.nodeName === "p" ? say.inParagraph : say.unclosed)(localName));
-    else if (wrapper && !hasCode) report(say.noCode(wrapper));
-    else if (OPAQUE.includes(localName) && !element.sourceCodeLocation?.endTag) report(say.hidesRest(`<${localName}>`));
+  }
+
+  /** Reports an element that lacks its end tag, or the code block that it is meant to wrap. */
+  #checkContent(tag: MarkdownTag, hasCode: boolean): void {
+    const { element, localName } = tag;
+    const { say } = this.source;
+    const report = (mistake: string): void => this.source.report(tag.place, mistake);
+
+    const wrapper =
+      localName === "step-command"
+        ? "<step-command>"
+        : element.attrs.find(({ name }) => AROUND_CODE.includes(name))?.name;
+    const isOurs = wrapper !== undefined || Boolean(OWN_ATTRIBUTES[localName]?.length);
+    const isUnclosed = !element.sourceCodeLocation?.endTag;
+
+    if (isOurs && isUnclosed) {
+      const isInParagraph = element.parentNode?.nodeName === "p";
+      report(isInParagraph ? say.inParagraph(localName) : say.unclosed(localName));
+    } else if (wrapper && !hasCode) {
+      report(say.noCode(wrapper));
+    } else if (OPAQUE.includes(localName) && isUnclosed) {
+      report(say.hidesRest(`<${localName}>`));
+    }
   }
 }

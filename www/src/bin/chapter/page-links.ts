@@ -15,7 +15,7 @@ export const pagePath = (folder: string, chapter: string): string =>
     .replaceAll(sep, "/")
     .replace(/\.\w+$/, ".html");
 
-/** The URL of one address in the page at another. */
+/** The URL of the address `to`, as the page at the address `from` must write it. */
 export function hrefFrom(from: string, to: string): string {
   const root = "../".repeat(from.split("/").length - 1) || "./";
   return root + to.split("/").map(encodeURIComponent).join("/");
@@ -33,14 +33,16 @@ export function linkChapters({ path, tags, project, source }: MarkdownFile, addr
   const target = (href: string): string => {
     const chapter = project.findChapter(href);
     if (chapter) return hrefFrom(addressOf(path), addressOf(chapter)) + href.replace(/^[^?#]*/, "");
+
     // A share link has its parameters in the fragment.
     if (!/^#[^=]+$/.test(href)) return href;
     const anchor = findAnchor(unescape(href.slice(1)), tags);
     if (!anchor) throw new Error(source.say.noAnchor);
     return `#${anchor}`;
   };
+
   for (const tag of tags) {
-    const href = tag.localName === "a" && tag.getAttribute("href");
+    const href = tag.localName === "a" ? tag.getAttribute("href") : undefined;
     if (!href) continue;
     try {
       tag.setAttributes({ href: target(href) });

@@ -5,7 +5,7 @@ import { type DefaultTreeAdapterTypes as Html, serializeOuter } from "parse5";
 import { escape } from "../../basics/escape-html.js";
 import { ALL_BLOCKS } from "../../chapter/attributes.js";
 import type { Language } from "../../messages/language.js";
-import { type MarkdownFile, textContent } from "./markdown.js";
+import { type MarkdownFile, type MarkdownTag, textContent } from "./markdown.js";
 import { PAGE_STYLES } from "./page.css.js";
 
 /** Marks the files that `steplog html` may replace without being told to. */
@@ -17,7 +17,7 @@ const MARK_PLAYGROUNDS = `for (const type of ["step-ready", "step-change"])
 export interface Page {
   title: string;
   language: Language;
-  /** HTML. */
+  /** The page's content, as HTML. */
   main: string;
 }
 
@@ -39,29 +39,39 @@ ${head}
 `;
 }
 
-/** Each has at most one lesson, which a wide window shows beside its text. A heading ends it, unless a later block names that lab. */
+/**
+ * Divides a chapter into sections. Each has at most one lesson, which a wide window shows beside its text.
+ * A heading ends a section, unless a later block names its lab.
+ */
 export function sections({ root, labs, tags }: MarkdownFile): string {
   const topOf = (node: Html.ChildNode): Html.ChildNode =>
     node.parentNode === root ? node : topOf(node.parentNode as Html.Element);
   // Markdown puts an element that has a line to itself into a paragraph.
+  const standsAlone = ({ element }: MarkdownTag): boolean =>
+    textContent(topOf(element)).trim() === textContent(element).trim();
   const lessons = labs.filter(
-    (lab) =>
-      lab.mode !== "playground" &&
-      lab.getAttribute("hidden") === null &&
-      textContent(topOf(lab.element)).trim() === textContent(lab.element).trim(),
+    (lab) => lab.mode !== "playground" && lab.getAttribute("hidden") === null && standsAlone(lab),
   );
+
   let html = "<section>";
-  let lastUse = -1;
+  /** The index of the last node that uses the section's lesson, if the section has one. */
+  let lastUse: number | undefined;
   for (const [index, node] of root.childNodes.entries()) {
     const lab = lessons.find(({ element }) => topOf(element) === node);
-    if (lab ? lastUse >= 0 : /^h[12]$/.test(node.nodeName) && index > lastUse)
-      [html, lastUse] = [`${html}</section><section>`, -1];
-    if (lab)
-      lastUse = Math.max(
-        index,
-        root.childNodes.indexOf(topOf((tags.findLast((tag) => tag.getAttribute("for") === lab.id) ?? lab).element)),
-      );
-    html += lab ? `<div class="beside">${serializeOuter(node)}</div>` : serializeOuter(node);
+    const isHeading = /^h[12]$/.test(node.nodeName);
+    const beginsSection = lab ? lastUse !== undefined : isHeading && (lastUse === undefined || index > lastUse);
+    if (beginsSection) {
+      html += "</section><section>";
+      lastUse = undefined;
+    }
+
+    if (lab) {
+      const lastUser = tags.findLast((tag) => tag.getAttribute("for") === lab.id) ?? lab;
+      lastUse = Math.max(index, root.childNodes.indexOf(topOf(lastUser.element)));
+      html += `<div class="beside">${serializeOuter(node)}</div>`;
+    } else {
+      html += serializeOuter(node);
+    }
   }
   return `${html}</section>`;
 }

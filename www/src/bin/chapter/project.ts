@@ -15,7 +15,7 @@ import type { Include } from "../markdown/includes.js";
 import { CONTENT_TYPES } from "../site-server.js";
 import { type ChapterMessages, chapterMessages } from "./messages.js";
 
-/** Below a site's root. */
+/** The folders below a site's root in which generators keep static files. */
 const STATIC_FOLDERS = ["public", "static", ""];
 
 /** What a link to a chapter may leave out. */
@@ -67,9 +67,9 @@ function hiddenLinePrefixesIn(book: string | undefined): Table {
 export class Project {
   /** Every file that the chapter has asked for, also in vain. */
   readonly named = new Set<string>();
-  /** Those whose content it has got. */
+  /** The files whose content the chapter has got. */
   readonly read = new Set<string>();
-  /** The chapter's, as the user has written it. */
+  /** The chapter's folder, as the user has written it. */
   readonly #folder: string;
   readonly root: string;
   readonly #mdBookFolder: string | undefined;
@@ -80,12 +80,11 @@ export class Project {
     this.#folder = chapterFolder;
     const folder = realpathSync(this.#folder);
     const above = ancestors(folder);
-    const nearestWith = (name: string): string | undefined => above.find((it) => existsSync(join(it, name)));
-    this.root =
-      nearestWith(".git") ??
-      nearestWith("package.json") ??
-      above.findLast((it) => [".", ...given].some((named) => it === realpathSync(named))) ??
-      folder;
+    const nearestWith = (name: string): string | undefined =>
+      above.find((ancestor) => existsSync(join(ancestor, name)));
+    const isGiven = (ancestor: string): boolean => [".", ...given].some((path) => ancestor === realpathSync(path));
+
+    this.root = nearestWith(".git") ?? nearestWith("package.json") ?? above.findLast(isGiven) ?? folder;
     this.#mdBookFolder = nearestWith(MDBOOK_FILE);
   }
 
@@ -104,6 +103,7 @@ export class Project {
   find(src: string, base = this.#folder): string | undefined {
     const path = localPath(src);
     if (path === undefined) return undefined;
+
     const beside = join(base, path);
     const folder = realpathSync(base);
     const inSites = ancestors(folder).flatMap((site) => {
@@ -125,8 +125,8 @@ export class Project {
     }
 
     // VitePress reads a snippet after it has put the page together, so that path starts at the chapter.
-    const own = from ? dirname(from) : this.#folder;
-    const folders = syntax === "snippet" ? [this.#folder, own] : [own, this.#folder];
+    const includer = from ? dirname(from) : this.#folder;
+    const folders = syntax === "snippet" ? [this.#folder, includer] : [includer, this.#folder];
     const files = folders.map((folder) => join(folder, path));
     return [files.find(existsSync) ?? files[0] ?? path];
   }
@@ -135,6 +135,7 @@ export class Project {
   findChapter(href: string): string | undefined {
     const path = localPath(href);
     if (path === undefined) return undefined;
+
     const stem = path.replace(/(?<![^/])index\.html$/, "./").replace(/\.html$|\/$/, "");
     const names = isChapter(path) ? [path] : CHAPTER_ENDINGS.map((ending) => stem + ending);
     const folders = path.startsWith("/") ? this.#siteRoots() : [this.#folder];
@@ -163,6 +164,7 @@ export class Project {
   /** The text of a valid lab. The `listed` clients need no program. */
   readLab(path: string, listed: string[]): string {
     this.#checkLocation(path);
+
     const toml = readExperiment(path);
     loadEngine();
     try {
@@ -174,7 +176,7 @@ export class Project {
     return toml;
   }
 
-  /** As a `data:` URL. */
+  /** Reads an image as a `data:` URL. */
   readImage(path: string): string {
     this.#checkLocation(path);
     if (CONTENT_TYPES[extname(path).toLowerCase()]?.startsWith("image/") && statSync(path).isFile()) {
@@ -192,7 +194,8 @@ export class Project {
   checkText(path: string): void {
     this.#checkLocation(path);
     const names = relative(realpathSync(this.#folder), realpathSync(path)).split(sep);
-    if (names.some((name) => /^\.(?!\.$|vitepress$)/.test(name))) throw refusal((say) => say.hiddenFile(path));
+    const isHidden = (name: string): boolean => name.startsWith(".") && name !== ".." && name !== ".vitepress";
+    if (names.some(isHidden)) throw refusal((say) => say.hiddenFile(path));
   }
 
   /** The folders from the chapter's up to the project's, with that of a VitePress site first. */

@@ -3,7 +3,7 @@
 import type { Chapter, Fence } from "../../chapter/blocks.js";
 import { markupToPaste, preparedLines } from "../../chapter/plan/description.js";
 import { type Result, outcomeOf } from "../../chapter/runner.js";
-import { type Caveat, type Verdict, quoting, verdictOf } from "../../chapter/verdict.js";
+import { type Caveat, type Problem, type Verdict, quoting, verdictOf } from "../../chapter/verdict.js";
 import type { Language } from "../../messages/language.js";
 import { planMessages } from "../../messages/plan.js";
 import { skipMessages } from "../../messages/skipped.js";
@@ -12,6 +12,7 @@ import { printable } from "../output.js";
 import { lineOf, placeIn } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
 import { diffLines, linesOf, revisedOutput } from "./revision.js";
+import type { Place } from "./source.js";
 import type { Update } from "./update.js";
 
 const LINES_SHOWN = 30;
@@ -20,9 +21,9 @@ type Status = "passed" | "failed" | "skipped";
 
 export interface BlockReport {
   file: string;
-  /** Of its opening fence, or of its first compile error. */
+  /** The line of its opening fence, or of its first compile error. */
   line: number;
-  /** Of the first command or statement that has failed. */
+  /** The line of the first command or statement that has failed. */
   failedLine?: number;
   language: string;
   status: Status;
@@ -37,14 +38,14 @@ export interface BlockReport {
   expected?: { line: number; output: string[]; differs: boolean; diff: string[] };
 }
 
-/** Of a lab, a link or a figure. */
+/** The report on a lab, a link or a figure. */
 export interface ElementReport extends Pick<BlockReport, "file" | "line" | "status" | "reasons"> {
   element: string;
 }
 
 export interface JudgedBlock extends Result {
   verdict: Verdict;
-  /** If its marked output differs. */
+  /** The change that its marked output needs, if that differs. */
   update: Update | undefined;
 }
 
@@ -60,39 +61,56 @@ export function judge(result: Result, language: Language): JudgedBlock {
   return { ...result, verdict, update };
 }
 
+/** A block's repairs and problems, in the order of their lines. Those without a line come last. */
+function sortedProblems({ repairs, problems }: Verdict): Problem[] {
+  const quoted = repairs.map(({ line, text, repaired }) => ({ line, text: repaired ? quoting(text, repaired) : text }));
+  const rank = ({ line }: Problem): number => line ?? Number.MAX_SAFE_INTEGER;
+  return [...quoted, ...problems].sort((a, b) => rank(a) - rank(b));
+}
+
+/** `origin` is where the line that has failed is written, if the chapter includes it from another file. */
+function notesOf(judged: JudgedBlock, origin: Place["origin"], language: Language): string[] {
+  const { job, beside = [], unprepared, verdict, update } = judged;
+  const say = chapterMessages[language];
+  const hasFailed = verdict.status === "failed";
+
+  const notes = [];
+  if (hasFailed && origin) notes.push(say.includedFrom(origin.file, origin.line));
+  notes.push(...verdict.notes);
+
+  const mayBeDisturbed = beside.length > 0 && (update || job?.stall || verdict.caveats.includes("noData"));
+  if (mayBeDisturbed) notes.push(say.stillRunning(beside.map(lineOf)));
+  if (hasFailed && unprepared) notes.push(...markupToPaste(unprepared, language));
+  return notes;
+}
+
 export function blockReport(file: string, judged: JudgedBlock, language: Language): BlockReport {
-  const { block, job, beside = [], prepared = {}, unprepared, verdict, update } = judged;
+  const { block, job, prepared = {}, verdict, update } = judged;
   const { status, caveats } = verdict;
   if (status === "skipped") return skippedReport(file, block, verdict.notes);
+
   const { check, program } = outcomeOf(judged);
-  const repairs = verdict.repairs.map(({ line, text, repaired }) => ({
-    line,
-    text: repaired ? quoting(text, repaired) : text,
-  }));
-  const problems = [...repairs, ...verdict.problems].sort(
-    (one, other) => (one.line ?? Infinity) - (other.line ?? Infinity) || 0,
-  );
-  const offset = problems[0]?.line;
-  const { line: failedLine, origin } = placeIn(block, offset ?? 1);
   const hasCompiled = !check?.errors.length;
-  const reasons = problems.map(({ text, line = offset }) =>
-    line === offset || !line || !hasCompiled ? text : `${file}:${placeIn(block, line).line}: ${text}`,
-  );
+  const problems = sortedProblems(verdict);
+  const firstLine = problems[0]?.line;
+  const { line: failedLine, origin } = placeIn(block, firstLine ?? 1);
+
+  // The report begins with the place of the first problem, and a compile error states its own position.
+  const reasons = problems.map(({ text, line }) => {
+    const needsPlace = hasCompiled && line && line !== firstLine;
+    return needsPlace ? `${file}:${placeIn(block, line).line}: ${text}` : text;
+  });
+  if (update) reasons.push(verdictMessages[language].otherOutput);
+
   const supplied = preparedLines(prepared, language);
-  const mayBeDisturbed = beside.length > 0 && (update || job?.stall || caveats.includes("noData"));
   return {
     file,
-    line: hasCompiled || !offset ? lineOf(block) : failedLine,
-    ...(offset !== undefined && { failedLine }),
+    line: hasCompiled || !firstLine ? lineOf(block) : failedLine,
+    ...(firstLine !== undefined && { failedLine }),
     language: block.language ?? "",
     status,
-    reasons: update ? [...reasons, verdictMessages[language].otherOutput] : reasons,
-    notes: [
-      ...(status === "failed" && origin ? [chapterMessages[language].includedFrom(origin.file, origin.line)] : []),
-      ...verdict.notes,
-      ...(mayBeDisturbed ? [chapterMessages[language].stillRunning(beside.map(lineOf))] : []),
-      ...(status === "failed" && unprepared ? markupToPaste(unprepared, language) : []),
-    ],
+    reasons,
+    notes: notesOf(judged, origin, language),
     ...(supplied.length > 0 && { prepared: supplied }),
     caveats,
     output: job?.printed.map(({ text }) => text) ?? [],
@@ -125,34 +143,32 @@ function blockDetails(
   const omitted = (lines: string[]): string[] =>
     lines.length > LINES_SHOWN ? [say.omitted(lines.length - LINES_SHOWN)] : [];
   const quoted = (heading: string, lines: string[]): string[] => [heading, ...lines.map((line) => `  ${line}`)];
-  let shown: string[] = [];
-  if (expected?.differs)
-    shown = quoted(say.diff(`${file}:${expected.line}`), [
-      ...expected.diff.slice(0, LINES_SHOWN),
-      ...omitted(expected.diff),
-    ]);
+
+  const details = [...reasons];
   // The failure of a command quotes that command's own output.
-  else if ((status === "failed" ? kind === "java" : showsOutput) && output.length > 0)
-    shown = quoted(say.printed, [...omitted(output), ...output.slice(-LINES_SHOWN)]);
-  return [
-    ...reasons,
-    ...shown,
-    ...notes,
-    ...(prepared ? quoted(planMessages[language].preparedHeading, prepared) : []),
-  ];
+  const quotesOutput = status === "failed" ? kind === "java" : showsOutput;
+  if (expected?.differs) {
+    const diff = [...expected.diff.slice(0, LINES_SHOWN), ...omitted(expected.diff)];
+    details.push(...quoted(say.diff(`${file}:${expected.line}`), diff));
+  } else if (quotesOutput && output.length > 0) {
+    details.push(...quoted(say.printed, [...omitted(output), ...output.slice(-LINES_SHOWN)]));
+  }
+
+  details.push(...notes);
+  if (prepared) details.push(...quoted(planMessages[language].preparedHeading, prepared));
+  return details;
 }
 
-/** `showsOutput`: also that of a block which has passed. */
+/** A report as text. With `showsOutput`, a block that has passed shows its output too. */
 export function describe(report: BlockReport | ElementReport, language: Language, showsOutput: boolean): string {
   const status = chapterMessages[language].status[report.status];
-  const parts =
-    "element" in report
-      ? [`${report.file}:${report.line}`, status, `<${report.element}>`, report.reasons.join("\n")]
-      : [
-          `${report.file}:${report.failedLine ?? report.line}`,
-          status,
-          blockDetails(report, language, showsOutput).join("\n"),
-        ];
+  let parts: string[];
+  if ("element" in report) {
+    parts = [`${report.file}:${report.line}`, status, `<${report.element}>`, report.reasons.join("\n")];
+  } else {
+    const details = blockDetails(report, language, showsOutput);
+    parts = [`${report.file}:${report.failedLine ?? report.line}`, status, details.join("\n")];
+  }
   return printable(parts.filter(Boolean).join(": ").replaceAll("\n", "\n    "));
 }
 
@@ -162,10 +178,7 @@ export const countOf = (reports: { status: Status }[], wanted: Status): number =
 /** `failed` includes the elements, so that it is 0 only if all is well. The last four are among the passed blocks. */
 export function totalsOf(blocks: BlockReport[], elements: ElementReport[]): Record<Status | Caveat, number> {
   const withCaveat = (caveat: Caveat): number =>
-    countOf(
-      blocks.filter(({ caveats }) => caveats.includes(caveat)),
-      "passed",
-    );
+    blocks.filter(({ status, caveats }) => status === "passed" && caveats.includes(caveat)).length;
   return {
     passed: countOf(blocks, "passed"),
     failed: countOf([...blocks, ...elements], "failed"),
@@ -180,13 +193,11 @@ export function totalsOf(blocks: BlockReport[], elements: ElementReport[]): Reco
 export function summary(blocks: BlockReport[], elements: ElementReport[], language: Language): string {
   const say = chapterMessages[language];
   const totals = totalsOf(blocks, elements);
-  const compared = countOf(
-    blocks.filter(({ expected }) => expected),
-    "passed",
-  );
-  const caveats = (["noData", "reduced", "partial", "onlyCompiled"] as const).flatMap((kind) =>
-    totals[kind] > 0 ? say.caveats[kind](totals[kind]) : [],
-  );
+  const compared = blocks.filter(({ status, expected }) => status === "passed" && expected).length;
+  const caveats = (["noData", "reduced", "partial", "onlyCompiled"] as const)
+    .filter((kind) => totals[kind] > 0)
+    .map((kind) => say.caveats[kind](totals[kind]));
+
   const ofElements = elements.length > 0 ? `${say.elements(countOf(elements, "passed"), elements.length)}\n` : "";
   return ofElements + say.summary(totals.passed, compared, caveats, totals.failed, totals.skipped);
 }

@@ -19,123 +19,183 @@ const isWildcard = (text: string): boolean => text.trim() === WILDCARD;
 const isBlank = (text: string): boolean => normalized(text) === "";
 const fits = (pattern: string, text: string): boolean =>
   pattern.includes(WILDCARD) ? matches([{ text, isError: false }], pattern) : normalized(pattern) === normalized(text);
-const isSimilar = (one: string, other: string): boolean =>
-  distance(normalized(one), normalized(other)) < normalized(one).length / 2;
+const isSimilar = (a: string, b: string): boolean => distance(normalized(a), normalized(b)) < normalized(a).length / 2;
 
+/** Revises a list of items, which are lines or words, so that it matches what was printed. */
 type Revise = (written: string[], printed: PrintedLine[]) => string[];
+
+/** An item that is printed as it is written, with its index in each list. */
+interface Anchor {
+  writtenIndex: number;
+  printedIndex: number;
+}
+
+function findAnchors(written: string[], printed: PrintedLine[]): Anchor[] {
+  const candidates = [...written.entries()]
+    .filter(([, item]) => !isWildcard(item) && !isBlank(item))
+    .map(([index]) => index);
+  const comparator = (writtenIndex: number, printedIndex: number): boolean =>
+    fits(written[writtenIndex] ?? "", printed[printedIndex]?.text ?? "");
+
+  const anchors: Anchor[] = [];
+  let next = 0;
+  for (const { added, removed, value } of diffArrays(candidates, [...printed.keys()], { comparator })) {
+    if (added) continue;
+
+    // The values of a common part are those of the second list.
+    if (!removed) {
+      for (const [offset, printedIndex] of value.entries())
+        anchors.push({ writtenIndex: candidates[next + offset] ?? 0, printedIndex });
+    }
+    next += value.length;
+  }
+  return anchors;
+}
 
 /** Keeps the items that are printed as written, and lets `reviseGap` change those between them. */
 function revise(written: string[], printed: PrintedLine[], reviseGap: Revise): string[] {
-  const anchors = [...written.keys()].filter((at) => !isWildcard(written[at] ?? "") && !isBlank(written[at] ?? ""));
-  const comparator = (at: number, index: number): boolean => fits(written[at] ?? "", printed[index]?.text ?? "");
-  const pairs: [number, number][] = [];
-  let anchor = 0;
-  for (const { added, removed, value } of diffArrays(anchors, [...printed.keys()], { comparator }))
-    for (const index of added ? [] : value) {
-      const at = anchors[anchor++] ?? 0;
-      if (!removed) pairs.push([at, index]);
-    }
-  pairs.push([written.length, printed.length]);
-  return pairs.flatMap(([at, index], number) => {
-    const [lastAt, lastIndex] = pairs[number - 1] ?? [-1, -1];
-    const gap = written.slice(lastAt + 1, at);
-    const lines = printed.slice(lastIndex + 1, index);
-    return [...(matches(lines, gap.join("\n")) ? gap : reviseGap(gap, lines)), ...written.slice(at, at + 1)];
-  });
+  const end = { writtenIndex: written.length, printedIndex: printed.length };
+  let previous = { writtenIndex: -1, printedIndex: -1 };
+  let revised: string[] = [];
+  for (const anchor of [...findAnchors(written, printed), end]) {
+    const gap = written.slice(previous.writtenIndex + 1, anchor.writtenIndex);
+    const printedInGap = printed.slice(previous.printedIndex + 1, anchor.printedIndex);
+    revised = revised.concat(matches(printedInGap, gap.join("\n")) ? gap : reviseGap(gap, printedInGap));
+
+    const item = written[anchor.writtenIndex];
+    if (item !== undefined) revised.push(item);
+    previous = anchor;
+  }
+  return revised;
 }
 
-/** As many items stand before the first `...` and after the last as before. One between them becomes its nearest. */
+/**
+ * Replaces the written items with printed ones, and keeps each `...`. As many items stand before the first `...` and
+ * after the last as before. An item between them becomes the printed one that is most like it.
+ */
 function aroundWildcards(written: string[], printed: string[]): string[] {
-  const first = written.findIndex(isWildcard);
-  if (first < 0) return printed;
+  const start = written.findIndex(isWildcard);
+  if (start < 0) return printed;
+
   const end = written.findLastIndex(isWildcard) + 1;
-  const tail = Math.max(first, printed.length - (written.length - end));
-  let rest = printed.slice(first, tail);
-  const middle = written.slice(first, end).flatMap((item, index, all) => {
-    if (isWildcard(item)) return item;
-    if (rest.length === 0) return [];
-    const at = isWildcard(all[index - 1] ?? "") ? rest.indexOf(closest(item, rest)) : 0;
-    const taken = rest.slice(at, at + 1);
-    rest = rest.slice(at + 1);
-    return taken;
-  });
-  return [...printed.slice(0, first), ...middle, ...printed.slice(tail)];
+  const tailStart = Math.max(start, printed.length - (written.length - end));
+  let rest = printed.slice(start, tailStart);
+
+  const middle = [];
+  let followsWildcard = false;
+  for (const item of written.slice(start, end)) {
+    if (isWildcard(item)) {
+      middle.push(item);
+    } else if (rest.length > 0) {
+      const replacement: string = followsWildcard ? closest(item, rest) : (rest[0] ?? "");
+      middle.push(replacement);
+      rest = rest.slice(rest.indexOf(replacement) + 1);
+    }
+    followsWildcard = isWildcard(item);
+  }
+  return [...printed.slice(0, start), ...middle, ...printed.slice(tailStart)];
 }
 
-/** Each keeps the space in front of it. */
+/** The words of a line, each with the space in front of it. */
 const wordsOf = (line: string): string[] => line.match(/\s*\S+/g) ?? [];
+const textsOf = (printed: PrintedLine[]): string[] => printed.map(({ text }) => text);
 
+/** Revises a written line that has `...` in it, word by word. If that fails, it returns the printed line. */
 function reviseWords(pattern: string, line: string): string {
   const words = wordsOf(line).map((text) => ({ text, isError: false }));
-  const revised = revise(wordsOf(pattern), words, (gap, found) =>
-    aroundWildcards(
-      gap,
-      found.map(({ text }) => text),
-    ),
-  ).join("");
+  const revised = revise(wordsOf(pattern), words, (gap, found) => aroundWildcards(gap, textsOf(found))).join("");
   return fits(revised, line) ? revised : line;
 }
 
-/** Keeps the author's `^C`, and the widths of a table's columns. */
+/** Gives a printed line the author's `^C`, or the widths of the columns in the author's table. */
 function inLayoutOf(written: string, line: string): string {
-  const key = INTERRUPT.exec(written)?.[0] ?? "";
+  const key = INTERRUPT.exec(written)?.[0];
+  if (key) return key + line;
+
   const cells = written.match(/\S+ */g) ?? [];
   const words = line.trim().split(/\s+/);
-  if (key || !line.includes("  ") || cells.length !== words.length) return key + line;
-  return words
-    .map((word, index) => `${word} `.padEnd(cells[index]?.length ?? 0))
-    .join("")
-    .trimEnd();
+  const isSameTable = line.includes("  ") && cells.length === words.length;
+  if (!isSameTable) return line;
+
+  const padded = words.map((word, index) => `${word} `.padEnd(cells[index]?.length ?? 0));
+  return padded.join("").trimEnd();
 }
 
-/** Of standard error, only what the text has quoted stays quoted. */
+/** Puts `lines` in the places of the gap's lines, so that the author's blank lines stay where they are. */
+function withBlankLinesOf(gap: string[], lines: string[]): string[] {
+  const last = gap.findLastIndex((line) => !isBlank(line));
+  if (last < 0) return [...lines, ...gap];
+
+  // The last place gets all the lines that remain.
+  const rest = [...lines];
+  return gap.flatMap((line, index) => {
+    if (isBlank(line)) return line;
+    return index === last ? rest : rest.splice(0, 1);
+  });
+}
+
 const reviseLines: Revise = (gap, printed) => {
   const written = gap.filter((line) => !isBlank(line));
+  // Of standard error, only what the text has quoted stays quoted.
   const quoted = printed.filter(({ text, isError }) => !isError || written.some((line) => isSimilar(line, text)));
-  const partial = written.filter((line) => line.includes(WILDCARD) && !isWildcard(line));
   const lines = aroundWildcards(
     written,
     quoted.map(({ text }) => text.trimEnd()),
-  ).map((line, index, all) => {
-    const pattern = all.length === written.length ? written[index] : partial.find((other) => isSimilar(line, other));
+  );
+
+  const abridged = written.filter((line) => line.includes(WILDCARD) && !isWildcard(line));
+  const styled = lines.map((line, index) => {
+    const pattern = lines.length === written.length ? written[index] : abridged.find((other) => isSimilar(line, other));
     if (pattern === undefined) return line;
-    return partial.includes(pattern) ? reviseWords(pattern, line) : inLayoutOf(pattern, line);
+    return abridged.includes(pattern) ? reviseWords(pattern, line) : inLayoutOf(pattern, line);
   });
-  // The author's blank lines stay where they are.
-  const last = gap.findLastIndex((line) => !isBlank(line));
-  const placed = gap.map((line, at) => (isBlank(line) ? [line] : lines.splice(0, at === last ? Infinity : 1)));
-  return [...lines, ...placed.flat()];
+  return withBlankLinesOf(gap, styled);
 };
 
 export const linesOf = (expected: string): string[] =>
   expected.trim() === "" ? [] : expected.replace(/\n$/, "").split("\n");
 
-/** `outputs` are what the block had printed at several times, and the nearest is taken. */
-export function revisedOutput(expected: string, outputs: PrintedLine[][]): string[] {
-  const written = linesOf(expected);
-  const revisions = outputs.map((output) => {
-    const printed = withQuotedColumns(output, expected).filter(({ text }) => !isBlank(text));
-    const revised = revise(written, printed, reviseLines);
-    const lines = isExpected(output, revised.join("\n"))
-      ? revised
-      : output.flatMap(({ text, isError }) => (isError ? [] : text));
-    const kept = lines.filter((line) => written.includes(line)).length;
-    return { lines, changes: lines.every(isBlank) ? Infinity : Math.max(lines.length, written.length) - kept };
-  });
-  return revisions.reduce((best, other) => (other.changes <= best.changes ? other : best), {
-    lines: [],
-    changes: Infinity,
-  }).lines;
+/** Revises the marked output to match one output. If that fails, it returns all of standard output. */
+function revisedFor(expected: string, output: PrintedLine[]): string[] {
+  const printed = withQuotedColumns(output, expected).filter(({ text }) => !isBlank(text));
+  const revised = revise(linesOf(expected), printed, reviseLines);
+  return isExpected(output, revised.join("\n")) ? revised : textsOf(output.filter(({ isError }) => !isError));
 }
 
-/** As `diff -u` marks them, without the lines that are far from a change. */
+/** `outputs` are what the block had printed at several times. The latest of those that need the fewest changes is taken. */
+export function revisedOutput(expected: string, outputs: PrintedLine[][]): string[] {
+  const written = linesOf(expected);
+  let best: string[] = [];
+  let fewestChanges = Infinity;
+  for (const output of outputs) {
+    const lines = revisedFor(expected, output);
+    const kept = lines.filter((line) => written.includes(line)).length;
+    const changes = lines.every(isBlank) ? Infinity : Math.max(lines.length, written.length) - kept;
+    if (changes > fewestChanges) continue;
+
+    best = lines;
+    fewestChanges = changes;
+  }
+  return best;
+}
+
+function signOf({ added, removed }: { added: boolean; removed: boolean }): string {
+  if (added) return "+";
+  return removed ? "-" : " ";
+}
+
+/** The lines as `diff -u` marks them. `@@` stands for those that are far from a change. */
 export function diffLines(written: string[], revised: string[]): string[] {
-  const lines = diffArrays(written, revised).flatMap(({ added, removed, value }) =>
-    value.map((text) => ({ text, sign: added ? "+" : removed ? "-" : " " })),
+  const lines = diffArrays(written, revised).flatMap((part) =>
+    part.value.map((text) => ({ text, sign: signOf(part) })),
   );
-  const isShown = (at: number): boolean =>
-    lines.slice(Math.max(0, at - CONTEXT_LINES), at + CONTEXT_LINES + 1).some(({ sign }) => sign !== " ");
-  return lines.flatMap(({ sign, text }, at) =>
-    isShown(at) ? `${sign} ${text}` : at > 0 && isShown(at - 1) ? "@@" : [],
-  );
+  const isNearChange = (index: number): boolean =>
+    lines.slice(Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1).some(({ sign }) => sign !== " ");
+
+  const shown = [];
+  for (const [index, { sign, text }] of lines.entries()) {
+    if (isNearChange(index)) shown.push(`${sign} ${text}`);
+    else if (index > 0 && isNearChange(index - 1)) shown.push("@@");
+  }
+  return shown;
 }

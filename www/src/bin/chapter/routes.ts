@@ -15,7 +15,7 @@ import { hrefFrom, pagePath } from "./page-links.js";
 import { pageHtml } from "./page.js";
 
 const VERSION_PATH = "chapter-version";
-/** It keeps a chapter from hiding a page of the site, such as embed.html. */
+/** The prefix of the chapters' addresses. It keeps a chapter from hiding a page of the site, such as embed.html. */
 const PREFIX = "chapters/";
 const WATCH_INTERVAL_MS = 500;
 
@@ -26,71 +26,117 @@ interface Served {
   version: string;
 }
 
-/** Rejects if the first page cannot be made now. Later errors are shown in a page's place. */
-export async function chapterRoutes(path: string, language: Language | undefined, isWatched: boolean): Promise<Routes> {
-  let book = new Book(path, language);
-  /** Both are by address. */
-  const chapters = new Map<string, string>();
-  const pages = new Map<string, Served>();
+/** A script that reloads the page at this address once its version has changed. */
+function reloadScript(address: string, version: string): string {
+  const versionUrl = `${hrefFrom(address, VERSION_PATH)}?${encodeURIComponent(address)}`;
+  const reload = `fetch("${versionUrl}").then(async (it) => (await it.text()) === "${version}" || location.reload(), () => {})`;
+  return `<script>setInterval(() => ${reload}, ${WATCH_INTERVAL_MS})</script>`;
+}
 
-  const addressOf = (chapter: string): string => {
-    if (book.home && resolve(chapter) === resolve(book.home)) return "";
-    // A browser would remove `..` from the address.
-    const address = PREFIX + pagePath(book.folder, chapter).replaceAll("../", "~/");
-    chapters.set(address, chapter);
-    return address;
-  };
-  const render = async (address: string, used: Set<string>): Promise<string> => {
-    const chapter = chapters.get(address) ?? book.home;
-    const page = chapter ? await book.chapterPage(chapter, addressOf, used) : book.listPage(addressOf);
-    return pageHtml(
-      page,
-      `<link rel="icon" href="${hrefFrom(address, "favicon.svg")}">
-<script type="module" src="${hrefFrom(address, "step-lab.js")}"></script>`,
-    );
-  };
-  /** Every page lists the titles of a folder's chapters. */
-  const versionOf = (used: Iterable<string> = []): string => {
-    const files = [...(existsSync(path) ? findMarkdown([path]).files : []), ...used];
-    const times = files.map((file) => [file, existsSync(file) && statSync(file).mtimeMs]);
-    return createHash("sha256").update(times.join()).digest("hex");
-  };
-  let bookVersion = versionOf();
-  const pageAt = async (address: string, onError: (error: unknown) => string): Promise<Served> => {
-    const known = pages.get(address);
-    if (known && known.version === versionOf(known.used)) return known;
+/** The pages of a chapter or a folder. Each is made again when one of its files has changed. */
+class Pages {
+  readonly #path: string;
+  readonly #language: Language | undefined;
+  /** The path of each chapter that a page has linked to, by its address. */
+  readonly #chapters = new Map<string, string>();
+  /** The pages that have been made, by their address. */
+  readonly #pages = new Map<string, Served>();
+  #book: Book;
+  #bookVersion: string;
+
+  constructor(path: string, language: Language | undefined) {
+    this.#path = path;
+    this.#language = language;
+    this.#book = new Book(path, language);
+    this.#bookVersion = this.#versionOf([]);
+  }
+
+  /** Makes the first page, and rejects if that fails. */
+  async prepare(): Promise<void> {
+    await this.#book.warnIfNothingRuns();
+    await this.pageAt("", (error) => {
+      throw error;
+    });
+  }
+
+  has(address: string): boolean {
+    return address === "" || this.#chapters.has(address);
+  }
+
+  /** The version that the page at this address would have if it were made now. */
+  currentVersion(address: string): string {
+    return this.#versionOf(this.#pages.get(address)?.used ?? []);
+  }
+
+  /** `onError` returns the HTML that takes the place of a page that cannot be made. */
+  async pageAt(address: string, onError: (error: unknown) => string): Promise<Served> {
+    const known = this.#pages.get(address);
+    if (known && known.version === this.#versionOf(known.used)) return known;
+
     const used = new Set<string>();
     let html: string;
     try {
-      if (bookVersion !== versionOf()) book = new Book(path, language);
-      bookVersion = versionOf();
-      html = await render(address, used);
+      if (this.#bookVersion !== this.#versionOf([])) this.#book = new Book(this.#path, this.#language);
+      this.#bookVersion = this.#versionOf([]);
+      html = await this.#render(address, used);
     } catch (error) {
       html = onError(error);
     }
-    const page = { html, used, version: versionOf(used) };
-    pages.set(address, page);
+
+    const page = { html, used, version: this.#versionOf(used) };
+    this.#pages.set(address, page);
     return page;
+  }
+
+  async #render(address: string, used: Set<string>): Promise<string> {
+    const book = this.#book;
+    const chapter = this.#chapters.get(address) ?? book.home;
+    const page = chapter ? await book.chapterPage(chapter, this.#addressOf, used) : book.listPage(this.#addressOf);
+
+    const icon = `<link rel="icon" href="${hrefFrom(address, "favicon.svg")}">`;
+    const script = `<script type="module" src="${hrefFrom(address, "step-lab.js")}"></script>`;
+    return pageHtml(page, `${icon}\n${script}`);
+  }
+
+  /** Returns a chapter's address, and serves the chapter there from now on. */
+  readonly #addressOf = (chapter: string): string => {
+    const { home, folder } = this.#book;
+    if (home && resolve(chapter) === resolve(home)) return "";
+
+    // A browser would remove `..` from the address.
+    const address = PREFIX + pagePath(folder, chapter).replaceAll("../", "~/");
+    this.#chapters.set(address, chapter);
+    return address;
   };
+
+  /** A hash of the times of these files, and of all of a folder's chapters, since every page lists their titles. */
+  #versionOf(used: Iterable<string>): string {
+    const chapters = existsSync(this.#path) ? findMarkdown([this.#path]).files : [];
+    const times = [...chapters, ...used].map((file) => [file, existsSync(file) && statSync(file).mtimeMs]);
+    return createHash("sha256").update(times.join()).digest("hex");
+  }
+}
+
+/** Rejects if the first page cannot be made now. Later errors are shown in a page's place. */
+export async function chapterRoutes(path: string, language: Language | undefined, isWatched: boolean): Promise<Routes> {
+  const pages = new Pages(path, language);
+  await pages.prepare();
+
+  const errorPage = (error: unknown): string =>
+    `<!doctype html><pre role="alert">${escape(messageOf(error, language))}</pre>`;
   const reply = async (address: string): Promise<Reply> => {
-    const { html, version } = await pageAt(
-      address,
-      (error) => `<!doctype html><pre role="alert">${escape(messageOf(error, language))}</pre>`,
-    );
-    const versionUrl = `${hrefFrom(address, VERSION_PATH)}?${encodeURIComponent(address)}`;
-    const reload = `fetch("${versionUrl}").then(async (it) => (await it.text()) === "${version}" || location.reload(), () => {})`;
-    const script = isWatched ? `<script>setInterval(() => ${reload}, ${WATCH_INTERVAL_MS})</script>` : "";
+    const { html, version } = await pages.pageAt(address, errorPage);
+    const script = isWatched ? reloadScript(address, version) : "";
     return { status: 200, body: html + script, type: "text/html; charset=utf-8" };
   };
 
-  await book.warnIfNothingRuns();
-  await pageAt("", (error) => {
-    throw error;
-  });
   return (requested, { url = "" }) => {
-    if (requested === VERSION_PATH)
-      return { status: 200, body: versionOf(pages.get(unescape(url.split("?")[1] ?? ""))?.used) };
+    if (requested === VERSION_PATH) {
+      const [, query = ""] = url.split("?");
+      return { status: 200, body: pages.currentVersion(unescape(query)) };
+    }
+
     const address = unescape(requested);
-    return address === "" || chapters.has(address) ? reply(address) : undefined;
+    return pages.has(address) ? reply(address) : undefined;
   };
 }

@@ -23,12 +23,16 @@ export async function withJavaFiles(
 ): Promise<number> {
   const say = chapterMessages[language];
   const index = args.findIndex(isChapter);
-  const [path = "", experiment = ""] = [args[index], args[index - 1]];
-  if (/^(-|run$|$)/.test(experiment)) throw new UsageError(say.experimentFirst(path));
+  const path = args[index] ?? "";
+  const experiment = args[index - 1] ?? "";
+  if (experiment === "" || experiment === "run" || experiment.startsWith("-"))
+    throw new UsageError(say.experimentFirst(path));
+
   const file = new MarkdownFile(path, language);
   if (file.mistakes.length > 0) throw new UsageError(printable(file.mistakes.join("\n")));
   const chapter = readChapter(file.parts, "");
   const labs = new FileLabs(file, chapter, language);
+
   const isForExperiment = (block: Block): boolean => {
     const lab = block.client ? labs.labOf(block) : undefined;
     const source = lab && file.project.find(lab.src);
@@ -37,8 +41,12 @@ export async function withJavaFiles(
   const blocks = asUsage(() => chapter.blocks.filter(isForExperiment));
   const compiler = await labs.loadCompiler();
   if (blocks.length === 0) throw new UsageError(say.noListing(path, experiment));
-  for (const block of blocks.filter((block) => block !== blocks.find(({ client }) => client === block.client)))
-    console.error(`steplog: ${say.severalListings(`${path}:${lineOf(block)}`, block.client)}`);
+
+  for (const block of blocks) {
+    const isFirstForClient = block === blocks.find(({ client }) => client === block.client);
+    if (!isFirstForClient) console.error(`steplog: ${say.severalListings(`${path}:${lineOf(block)}`, block.client)}`);
+  }
+
   const files = javaFiles(asUsage(() => clientListings(compiler, chapter, blocks)));
   const directory = mkdtempSync(join(tmpdir(), "steplog-listings-"));
   try {

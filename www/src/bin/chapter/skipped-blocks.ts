@@ -12,6 +12,7 @@ import { type MarkdownFile, type MarkdownTag, lineOf } from "./markdown.js";
 export async function markSkippedBlocks(file: MarkdownFile, language: Language): Promise<boolean> {
   const chapter = readChapter(file.parts, "");
   const labs = new FileLabs(file, chapter, language);
+
   let canRun = file.labs.length > 0;
   for (const block of chapter.blocks) {
     try {

@@ -17,7 +17,7 @@ import { INCLUDE, type Include, parseInclude, selectLines } from "../markdown/in
 const INCLUDED_LINES_MAX = 100_000;
 
 export interface Place {
-  /** In the chapter's own file. Included text has the line that includes it. */
+  /** The line in the chapter's own file. Included text has the line that includes it. */
   line: number;
   /** Where included text is written. */
   origin?: { file: string; line: number };
@@ -60,7 +60,7 @@ export class Source {
 
   /** What the author's site may show in another way, each as `FILE:LINE: why`. */
   get warnings(): string[] {
-    return [...this.#warnings].sort(([, one], [, other]) => one - other).map(([text]) => text);
+    return [...this.#warnings].sort(([, lineA], [, lineB]) => lineA - lineB).map(([text]) => text);
   }
 
   /** `index` counts `lines`, as the parser does. */
@@ -85,7 +85,8 @@ export class Source {
     try {
       return this.#read(this.#find(include, place), include, place);
     } catch (error) {
-      return void this.report(place, this.say.notIncluded(messageOf(error, this.language)));
+      this.report(place, this.say.notIncluded(messageOf(error, this.language)));
+      return undefined;
     }
   }
 
@@ -134,10 +135,8 @@ export class Source {
         return [];
       }
     };
-    return withPlainFences(
-      lines.flatMap((line) => this.#expand(line, open)),
-      readPartial,
-    );
+    const expanded = lines.flatMap((line) => this.#expand(line, open));
+    return withPlainFences(expanded, readPartial);
   }
 
   #include(include: Include, line: Line, open: string[]): Line[] {
@@ -151,15 +150,18 @@ export class Source {
     return lines.flatMap((included) => this.#expand(included, [...open, part]));
   }
 
-  /** VitePress and mdBook replace an include wherever it is, also in code. */
+  /** Replaces the includes in a line. VitePress and mdBook do that wherever one is, also in code. */
   #expand(line: Line, open: string[]): Line[] {
     const [start = "", ...pieces] = line.text.split(INCLUDE);
     // In a list or a quotation, each line begins as the first does.
     const indent = /^[\s>]*$/.test(start) ? start : "";
+
     const lines: Line[] = [];
     let last = { ...line, text: start };
     for (const [index, piece] of pieces.entries()) {
-      const [first, ...rest] = index % 2 === 0 ? this.#replace(piece, line, open) : [{ ...last, text: piece }];
+      // `split` returns each include, and then the text after it.
+      const isInclude = index % 2 === 0;
+      const [first, ...rest] = isInclude ? this.#replace(piece, line, open) : [{ ...last, text: piece }];
       if (first) last = { ...first, text: last.text + first.text };
       for (const next of rest) {
         lines.push(last);
@@ -171,6 +173,7 @@ export class Source {
 
   #replace(directive: string, line: Line, open: string[]): Line[] {
     if (directive.startsWith("\\")) return [{ ...line, text: directive.slice(1) }];
+
     try {
       return this.#include(parseInclude(directive), line, open);
     } catch (error) {

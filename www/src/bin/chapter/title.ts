@@ -4,13 +4,16 @@ import { parse } from "node:path";
 
 import { type MarkdownFile, textContent } from "./markdown.js";
 
-/** It `needsHeading` if only the front matter has it. Several `<h1>` are those of sections. */
+/** A chapter `needsHeading` if only its front matter has the title. Several `<h1>` are the headings of sections. */
 export function titleOf({ path, source, tags }: MarkdownFile): { title: string; needsHeading: boolean } {
-  const top = tags.flatMap(({ localName, element }) => (localName === "h1" && textContent(element).trim()) || []);
+  const headings = tags
+    .filter(({ localName }) => localName === "h1")
+    .map(({ element }) => textContent(element).trim())
+    .filter(Boolean);
 
   const title = source.frontMatter?.title;
-  if (title) return { title, needsHeading: top.length !== 1 && top[0] !== title };
+  if (title) return { title, needsHeading: headings.length !== 1 && headings[0] !== title };
 
   if (source.frontMatter?.isValid === false) source.warn({ line: 1 }, source.say.invalidFrontMatter);
-  return { title: top[0] ?? parse(path).name, needsHeading: false };
+  return { title: headings[0] ?? parse(path).name, needsHeading: false };
 }

@@ -10,7 +10,7 @@ import { FENCE } from "../markdown/fences.js";
 import { INCLUDE } from "../markdown/includes.js";
 
 export interface Update {
-  /** Of the opening fence. */
+  /** The line of the opening fence, from 1. */
   line: number;
   written: string[];
   revised: string[];
@@ -18,28 +18,35 @@ export interface Update {
 
 export type Refusal = "encoding" | "included" | "notFence" | "unwritable";
 
-/** `lines` have their line breaks. */
+/** A line without any white space, and without the marks of a quotation. */
+const compact = (text = ""): string => text.replace(/^[\s>]+|\s/g, "");
+
+/** Applies an update to the file's lines, which have their line breaks. Returns the new lines, or why it cannot. */
 function rewrite(lines: string[], { line, written, revised }: Update): string[] | Refusal {
   const opening = lines[line - 1] ?? "";
   const { indent = "", fence } = FENCE.exec(opening)?.groups ?? {};
   const isClosing = (text: string): boolean =>
     fence !== undefined && FENCE.exec(text)?.groups?.["fence"]?.startsWith(fence) === true;
-  const old = lines.slice(line, line + written.length);
+
   const end = fence ? lines.findIndex((text, index) => index >= line && isClosing(text)) : line;
-  if (/^[\s>]*<<</.test(opening) || lines.slice(line - 1, end).some((text) => INCLUDE.test(text))) return "included";
-  const compact = (text = ""): string => text.replace(/^[\s>]+|\s/g, "");
+  const isSnippet = /^[\s>]*<<</.test(opening);
+  if (isSnippet || lines.slice(line - 1, end).some((text) => INCLUDE.test(text))) return "included";
+
+  // The file must have just the lines that were read, and then the closing fence.
+  const old = lines.slice(line, line + written.length);
+  const after = lines.slice(line + old.length);
   const isAsRead = old.every((text, index) => compact(text) === compact(written[index]));
-  if (!isAsRead || !isClosing(lines.slice(line + old.length).find((text) => /[^\s>]/.test(text)) ?? ""))
-    return "notFence";
+  const nextLine = after.find((text) => /[^\s>]/.test(text)) ?? "";
+  if (!isAsRead || !isClosing(nextLine)) return "notFence";
   if (revised.some((text) => isClosing(text) || printable(text) !== text)) return "unwritable";
+
   // In a list or a quotation, each line begins as the fence does.
   const prefix = indent.replace(/[^\s>]/g, " ");
   const lineBreak = /[\r\n]*$/.exec(opening)?.[0];
-  const after = lines.slice(line + old.length);
   const body = diffArrays(written, revised).flatMap(({ added, removed, value }) => {
     if (added) return value.map((text) => prefix + text + lineBreak);
-    const own = old.splice(0, value.length);
-    return removed ? [] : own;
+    const original = old.splice(0, value.length);
+    return removed ? [] : original;
   });
   return [...lines.slice(0, line), ...body, ...after];
 }
@@ -48,13 +55,20 @@ function rewrite(lines: string[], { line, written, revised }: Update): string[] 
 export async function updateFile(path: string, updates: Update[]): Promise<(Refusal | undefined)[]> {
   const bytes = readFileSync(path);
   if (!isUtf8(bytes)) return updates.map(() => "encoding");
+
   let lines = bytes.toString().split(/(?<=\n|\r(?!\n))/);
-  const refusals = updates.toReversed().map((update) => {
+  const refusals: (Refusal | undefined)[] = [];
+  // From the last to the first, so that no update moves the line of another.
+  for (const update of updates.toReversed()) {
     const result = rewrite(lines, update);
-    if (typeof result === "string") return result;
-    lines = result;
-    return undefined;
-  });
+    if (typeof result === "string") {
+      refusals.unshift(result);
+    } else {
+      refusals.unshift(undefined);
+      lines = result;
+    }
+  }
+
   if (refusals.includes(undefined)) await replaceFile(path, lines.join(""));
-  return refusals.reverse();
+  return refusals;
 }

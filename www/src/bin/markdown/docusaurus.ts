@@ -5,7 +5,7 @@ import { FENCE } from "./fences.js";
 
 const PARTIAL_IMPORT = /^import\s+(?<name>[A-Z]\w*)\s+from\s+["'](?<path>.+\.mdx?)["']/;
 const EMPTY_COMPONENT = /^(?<indent>\s*)<(?<name>[A-Z]\w*)(\s[^<>]*)?\/>\s*$/;
-/** Its content is a template literal without `${…}`. Anything else needs JavaScript. */
+/** A `<CodeBlock>` whose content is a template literal without `${…}`. Anything else needs JavaScript. */
 const CODE_BLOCK =
   /^(?<start>(?<indent>[ \t]*)<CodeBlock\b(?<props>[^>]*)>\s*\{\s*`)(?<code>(?:\\[^]|\$(?!\{)|[^\\$`])*)`\s*\}\s*<\/CodeBlock>/;
 const ESCAPES: Partial<Record<string, string>> = { n: "\n", t: "\t", "\n": "" };
@@ -65,8 +65,8 @@ function codeBlockAt(lines: Line[], index: number): { fenced: Line[]; end: numbe
   if (!first?.text.trimStart().startsWith("<CodeBlock")) return undefined;
 
   const end = lines.findIndex(({ text }, at) => at >= index && text.includes("</CodeBlock>")) + 1;
-  const own = lines.slice(index, end);
-  const parts = CODE_BLOCK.exec(own.map(({ text }) => text).join("\n"))?.groups;
+  const blockLines = lines.slice(index, end);
+  const parts = CODE_BLOCK.exec(blockLines.map(({ text }) => text).join("\n"))?.groups;
   if (!parts) return undefined;
 
   const { start = "", indent = "", props = "", code = "" } = parts;
@@ -74,8 +74,8 @@ function codeBlockAt(lines: Line[], index: number): { fenced: Line[]; end: numbe
   const title = /\btitle="[^"]*"/.exec(props)?.[0] ?? "";
   const texts = code.replace(/\\([^])/g, (_, escaped: string) => ESCAPES[escaped] ?? escaped).split("\n");
 
-  const last = own.at(-1) ?? first;
-  const places = own.slice(start.split("\n").length - 1);
+  const last = blockLines.at(-1) ?? first;
+  const places = blockLines.slice(start.split("\n").length - 1);
   const fenced = [
     { ...first, text: `${indent}${LONG_FENCE}${language} ${title}` },
     ...texts.map((text, at) => ({ ...(places[at] ?? last), text: indent + text })),

@@ -5,13 +5,13 @@ import type { MarkdownIt, Token } from "markdown-it";
 import type { Source } from "../chapter/source.js";
 import { CODE_INDENT, indentOf, lineBreaks, readIndented, textAt } from "./tokens.js";
 
-/** Also in a list or a quotation. */
+/** A line with a code fence, also in a list or a quotation. */
 export const FENCE = /^(?<indent>(?:[\s>]|[-+*] |\d+[.)] )*)(?<fence>`{3,}|~{3,})(?<info>[^`]*)$/;
 
 /** What a paste from a web page or an input method adds, and an editor does not show. Markdown does not take it for a space. */
 const INVISIBLE = /(?! )[\p{Cf}\p{Zs}]/gu;
 
-/** A fence with a language closes nothing. */
+/** Whether a line opens a code block. It must have a language, since a fence without one may close a block instead. */
 function opens(line: string, marker = ""): boolean {
   const { fence, info = "" } = FENCE.exec(line)?.groups ?? {};
   return fence?.startsWith(marker) === true && /^\s*[\w{][^~]*$/.test(info);
@@ -19,20 +19,25 @@ function opens(line: string, marker = ""): boolean {
 
 function checkFences({ type, content, markup, map }: Token, source: Source): void {
   if (!map) return;
+
   const { say } = source;
   const [start, end] = map;
   const lines = content.split("\n");
   if (type === "fence") {
+    const lacksClosingLine = end - start < lineBreaks(content) + 2;
     if (lines.some((line) => opens(line, markup))) source.report(source.placeOf(start), say.unclosedFence);
-    else if (end - start < lineBreaks(content) + 2) source.warn(source.placeOf(start), say.unclosedFence);
+    else if (lacksClosingLine) source.warn(source.placeOf(start), say.unclosedFence);
   } else if (type === "inline") {
     const index = lines.findIndex((line) => opens(line));
     if (index > 0) source.warn(source.placeOf(start + index), say.fenceInParagraph);
   } else if (type === "html_block" && markup !== "jsx" && !/^\s*<(!--|script|style|pre)/.test(content)) {
     const index = lines.findIndex((line) => /^\s*(```|~~~)/.test(line));
+    if (index < 0) return;
+
     // Some generators need no blank line there. Our own markup is documented with one.
     const isOurs = /(<\/?|data-)step-/.test(content);
-    if (index >= 0) source[isOurs ? "report" : "warn"](source.placeOf(start + index), say.unrenderedFence);
+    if (isOurs) source.report(source.placeOf(start + index), say.unrenderedFence);
+    else source.warn(source.placeOf(start + index), say.unrenderedFence);
   }
 }
 

@@ -6,14 +6,16 @@ import createMarkdown, { type MarkdownIt, type Token } from "markdown-it";
 import { escape, escapeAttribute } from "../../basics/escape-html.js";
 import { asHtml, htmlToken } from "./tokens.js";
 
+/** The author's id at the end of a heading, such as `{#send}`. */
 const OWN_ID = /(?<!\s)\s*\{:?\s*#([^\s}]+)[^}]*\}$/;
+/** A placeholder for the table of contents, such as `[[toc]]`. */
 const CONTENTS = /^(\[\[_?toc_?\]\]|@?\[toc\])$/i;
 
 interface Heading {
   open: Token;
   children: Token[];
   text: string;
-  /** The author's, or else GitHub's. Then VitePress', if that differs. */
+  /** The author's id, or else GitHub's. VitePress' id follows, if that differs. */
   ids: string[];
 }
 
@@ -27,36 +29,53 @@ const vitePressSlug = (text: string): string =>
     .replace(/^\d/, "_$&")
     .toLowerCase();
 
-/** Removes each `{#id}` from the text. */
+/** Removes an `{#id}` from the end of a heading, and returns the id. */
+function takeOwnId(children: Token[]): string | undefined {
+  const last = children.at(-1);
+  if (last?.type !== "text") return undefined;
+
+  const match = OWN_ID.exec(last.content);
+  if (!match) return undefined;
+
+  last.content = last.content.slice(0, match.index);
+  return match[1];
+}
+
+function plainText(children: Token[]): string {
+  const visible = children.filter(({ type }) => /^(text|code_inline|math)$/.test(type));
+  return visible
+    .map(({ content }) => content)
+    .join("")
+    .trim();
+}
+
+/** Finds the headings and their ids. It removes each `{#id}` from the text. */
 function readHeadings(tokens: Token[]): Heading[] {
   const slugger = new Slugger();
-  const counts = new Map<string, number>();
-  const headings = tokens.flatMap((open, index) => {
-    if (open.type !== "heading_open") return [];
+  const slugCounts = new Map<string, number>();
+  const headings: (Omit<Heading, "ids"> & { id: string; alias: string })[] = [];
+  for (const [index, open] of tokens.entries()) {
+    if (open.type !== "heading_open") continue;
+
     const children = tokens[index + 1]?.children ?? [];
-    const last = children.at(-1);
-    const own = last?.type === "text" ? OWN_ID.exec(last.content) : null;
-    if (last && own) last.content = last.content.slice(0, own.index);
-    const text = children
-      .flatMap(({ type, content }) => (/^(text|code_inline|math)$/.test(type) ? content : []))
-      .join("")
-      .trim();
+    const ownId = takeOwnId(children);
+    const text = plainText(children);
+    if (ownId !== undefined) {
+      headings.push({ open, children, text, id: ownId, alias: "" });
+      continue;
+    }
+
     const slug = vitePressSlug(text);
-    const count = counts.get(slug) ?? 0;
-    if (!own) counts.set(slug, count + 1);
-    return {
-      open,
-      children,
-      text,
-      id: own?.[1] ?? slugger.slug(text),
-      alias: own ? "" : count ? `${slug}-${count}` : slug,
-    };
-  });
+    const count = slugCounts.get(slug) ?? 0;
+    slugCounts.set(slug, count + 1);
+    headings.push({ open, children, text, id: slugger.slug(text), alias: count > 0 ? `${slug}-${count}` : slug });
+  }
+
   const taken = new Set(headings.map(({ id }) => id));
-  return headings.map(({ id, alias, ...rest }) => ({
-    ...rest,
-    ids: [id, taken.has(alias) ? "" : alias].filter(Boolean),
-  }));
+  return headings.map(({ id, alias, ...rest }) => {
+    const ids = taken.has(alias) ? [id] : [id, alias];
+    return { ...rest, ids: ids.filter(Boolean) };
+  });
 }
 
 /** The lines below a heading, up to the next one of its level or a higher one. */
@@ -64,9 +83,10 @@ export function sectionAt<Line extends { text: string }>(lines: Line[], id: stri
   const all = readHeadings(createMarkdown({ html: true }).parse(lines.map(({ text }) => text).join("\n"), {}));
   const index = all.findIndex(({ ids }) => ids.includes(id));
   const start = all[index]?.open;
-  return (
-    start && lines.slice(start.map?.[1], all.slice(index + 1).find(({ open }) => open.tag <= start.tag)?.open.map?.[0])
-  );
+  if (!start) return undefined;
+
+  const next = all.slice(index + 1).find(({ open }) => open.tag <= start.tag)?.open;
+  return lines.slice(start.map?.[1], next?.map?.[0]);
 }
 
 export function headings(markdown: MarkdownIt): void {
@@ -75,12 +95,14 @@ export function headings(markdown: MarkdownIt): void {
     for (const { open, children, text, ids } of readHeadings(tokens)) {
       const [id, alias] = ids;
       if (!id) continue;
+
       const href = `href="#${escapeAttribute(id)}"`;
       open.attrSet("id", id);
       if (alias) children.unshift(htmlToken(`<span id="${escapeAttribute(alias)}"></span>`));
       children.push(htmlToken(`<a class="anchor" ${href} aria-hidden="true" tabindex="-1"></a>`));
       if (open.tag <= "h3") contents += `<a class="contents ${open.tag}" ${href}>${escape(text)}</a>`;
     }
+
     for (const token of tokens) if (token.type === "inline" && CONTENTS.test(token.content)) asHtml(token, contents);
   });
 }

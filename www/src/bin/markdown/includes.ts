@@ -9,6 +9,10 @@ import { type TextLine, anchorNamed, regionMarker, regionsNamed } from "./region
 export const INCLUDE = /(<!--\s*@include:.*?-->|\\?\{\{\s*#include\s[^}]*\}\})/;
 /** VitePress' `<<< path#region{highlighted lines and language} [title]`. */
 const SNIPPET = /^<<<\s*([^<\s].*?)(?<!\s)(?:#([^\s{[/]+))?(?:\s*\{([\d,-]*)\s*([\w#+-]*)[^}]*\})?(?:\s*(\[.*\]))?\s*$/;
+/** VitePress' `<!-- @include: path#region{first,last} -->`. */
+const COMMENT_INCLUDE = /^<!--\s*@include:\s*(.*?)(?:#([^\s{/]+?))?(?:\{(\d*),(\d*)\})?(?<!\s)\s*-->$/;
+/** mdBook's `{{#include path:first:last}}`, or `{{#include path:anchor}}`. */
+const MDBOOK_INCLUDE = /#include\s+([^:]*?)(?::(\d*)(?::(\d*))?|:(.*?))?(?<!\s)\s*\}\}$/;
 
 export interface Include {
   syntax: "comment" | "snippet" | "mdBook" | "import";
@@ -24,13 +28,13 @@ const rangeOf = (first: string | undefined, last: string | undefined): Pick<Incl
 
 /** `directive` matches `INCLUDE`. */
 export function parseInclude(directive: string): Include {
-  const comment = /^<!--\s*@include:\s*(.*?)(?:#([^\s{/]+?))?(?:\{(\d*),(\d*)\})?(?<!\s)\s*-->$/.exec(directive);
+  const comment = COMMENT_INCLUDE.exec(directive);
   if (comment) {
     const [, path = "", region = "", first, last] = comment;
     return { syntax: "comment", path, region, ...rangeOf(first, last) };
   }
-  const [, path = "", first, last = first, region = ""] =
-    /#include\s+([^:]*?)(?::(\d*)(?::(\d*))?|:(.*?))?(?<!\s)\s*\}\}$/.exec(directive) ?? [];
+
+  const [, path = "", first, last = first, region = ""] = MDBOOK_INCLUDE.exec(directive) ?? [];
   return { syntax: "mdBook", path, region, ...rangeOf(first, last) };
 }
 

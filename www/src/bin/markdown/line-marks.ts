@@ -3,7 +3,7 @@
 import { isUnifiedDiff } from "../../dom/code-block.js";
 import type { Line, Source } from "../chapter/source.js";
 
-/** Shiki's, such as `[!code --]`, or `[!code focus:3]` for three lines. */
+/** Shiki's marks, such as `[!code --]`, or `[!code focus:3]` for three lines. */
 const NOTATION = / ?\[!code (--|\+\+|highlight|hl|focus|error|warning|word:[^\]:]+)(?::(\d+))?\]/g;
 const EMPTY_COMMENT = /(?<!\s)\s*(\/\/|#|(?<!\S)(--|;|REM)|\/\*\s*\*\/|<!--\s*-->)\s*$/;
 /** Docusaurus' comments, each on a line of its own. */
@@ -33,7 +33,7 @@ export function markLines(lines: Line[], info: string, { project }: Source): Mar
   return typeof prefix === "string" ? marked.map((line) => hideByPrefix(line, prefix)) : marked;
 }
 
-/** By `{1,3-5}`, `del={2}` or `ins={3}` after the fence. */
+/** The element that marks a line by its number, as `{1,3-5}`, `del={2}` or `ins={3}` after the fence ask. */
 function elementByNumber(info: string, number: number): string | undefined {
   for (const [, element = "mark", ranges = ""] of info.matchAll(/(?:(del|ins)=|(?<!=))\{([\d, -]+)\}/g))
     for (const range of ranges.split(",")) {
@@ -43,20 +43,35 @@ function elementByNumber(info: string, number: number): string | undefined {
   return undefined;
 }
 
-/** Removes the notation. On a line of its own, it marks what follows. */
+const MARK_ELEMENTS = ["del", "ins", "mark"] as const;
+
+function elementOfNotation(kind: string): (typeof MARK_ELEMENTS)[number] {
+  if (kind === "--") return "del";
+  return kind === "++" ? "ins" : "mark";
+}
+
+/** Removes the notation, and marks the lines that it means. On a line of its own, it marks what follows. */
 function readNotation(lines: Line[], info: string): MarkedLine[] {
   const isDiff = isUnifiedDiff(lines.map(({ text }) => text).join("\n"), languageOf(info) || "text");
+  /** How many more lines each element marks. */
   const remaining = { del: 0, ins: 0, mark: 0 };
-  return lines.flatMap((line, index) => {
-    const marks = [...line.text.matchAll(NOTATION)];
-    const text = marks.length > 0 ? line.text.replace(NOTATION, "").replace(EMPTY_COMMENT, "") : line.text;
-    for (const [, kind = "", count = 1] of marks)
-      if (!kind.startsWith("word:")) remaining[kind === "--" ? "del" : kind === "++" ? "ins" : "mark"] = Number(count);
-    if (marks.length > 0 && text.trim() === "") return [];
+
+  const marked: MarkedLine[] = [];
+  for (const [index, line] of lines.entries()) {
+    const notations = [...line.text.matchAll(NOTATION)];
+    for (const [, kind = "", count = 1] of notations) {
+      if (!kind.startsWith("word:")) remaining[elementOfNotation(kind)] = Number(count);
+    }
+
+    const text = notations.length > 0 ? line.text.replace(NOTATION, "").replace(EMPTY_COMMENT, "") : line.text;
+    if (notations.length > 0 && text.trim() === "") continue;
     if (isDiff && /^[-+]/.test(text)) remaining[text.startsWith("-") ? "del" : "ins"] = 1;
-    const [element] = (["del", "ins", "mark"] as const).filter((name) => remaining[name]-- > 0);
-    return { ...line, text, element: element ?? elementByNumber(info, index + 1) };
-  });
+
+    const element = MARK_ELEMENTS.find((name) => remaining[name] > 0) ?? elementByNumber(info, index + 1);
+    marked.push({ ...line, text, element });
+    for (const name of MARK_ELEMENTS) remaining[name]--;
+  }
+  return marked;
 }
 
 function readMagicComments(lines: MarkedLine[]): MarkedLine[] {
@@ -75,7 +90,7 @@ function readMagicComments(lines: MarkedLine[]): MarkedLine[] {
   return kept;
 }
 
-/** As mdBook does. */
+/** Hides a line that begins with the prefix, as mdBook does. */
 function hideByPrefix(line: MarkedLine, prefix: string): MarkedLine {
   if (!line.text.trimStart().startsWith(prefix)) return line;
   return { ...line, text: line.text.replace(prefix, ""), isHidden: true };

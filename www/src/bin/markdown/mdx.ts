@@ -6,15 +6,16 @@ import type { Source } from "../chapter/source.js";
 import { CODE_INDENT, INTERRUPTS, indentOf, lineBreaks, pushBlock, readIndented, startOf, textAt } from "./tokens.js";
 
 const BRACES_DEPTH_MAX = 6;
+/** The pattern of a `{…}` with braces nested up to this depth. */
 const braces = (depth: number): string => String.raw`\{(?:[^{}]${depth > 1 ? `|${braces(depth - 1)}` : ""})*\}`;
 const EXPRESSION = braces(BRACES_DEPTH_MAX);
 const ATTRIBUTE = String.raw`\s+(?:[\w:-]+(?:\s*=\s*(?:"[^"]*"|'[^']*'|${EXPRESSION}))?|${EXPRESSION})`;
 const TAG_OR_COMMENT = String.raw`</?[A-Za-z][\w.-]*(?:${ATTRIBUTE})*\s*/?>|\{\s*/\*(?:(?!\*/)[^])*\*/\s*\}`;
 const INLINE = new RegExp(TAG_OR_COMMENT, "y");
 const WHOLE_LINES = new RegExp(String.raw`(?!<(?:pre|script|style)\b)(?:(?:${TAG_OR_COMMENT})[ \t]*)+$`, "my");
-/** A sentence can begin with these words too. */
+/** The start of an import or an export. A sentence can begin with these words too, so it checks what follows. */
 const IMPORT_OR_EXPORT = String.raw`import\s+(?=["'{*]|[\w$]+\s*(?:,|from\b))|export\s+(?=[{*]|(?:const|let|var|function|async|class|default)\b)`;
-/** It ends at a blank line outside braces. */
+/** A whole import or export, which ends at a blank line outside braces. */
 const MODULE_CODE = new RegExp(String.raw`(?:${IMPORT_OR_EXPORT})(?:${EXPRESSION}|.|\n(?![ \t]*$))*`, "my");
 
 /** Docusaurus reads a `.md` file as MDX too. */
@@ -26,27 +27,35 @@ function matchAt(pattern: RegExp, text: string, offset: number): string | undefi
   return pattern.exec(text)?.[0];
 }
 
-/** The result has as many lines. `unknown` gets each part that needs JavaScript, with its line, counted from 0. */
-export function jsxAsHtml(
-  jsx: string,
-  unknown: (kind: "component" | "unknownOption", text: string, line: number) => void,
-): string {
-  const blank = (text: string): string => "\n".repeat(lineBreaks(text));
+/** Gets each part that needs JavaScript, with its line, counted from 0. */
+type OnUnknown = (kind: "component" | "unknownOption", text: string, line: number) => void;
+
+const onlyLineBreaks = (text: string): string => "\n".repeat(lineBreaks(text));
+
+/** Rewrites an attribute as HTML, or leaves it out if its value is not a literal. */
+function attributeAsHtml(attribute: string, line: number, onUnknown: OnUnknown): string {
+  const html = attribute.replace(/^(\s+)className\b/, "$1class").replace(/=\{("[^"]*"|'[^']*'|\d+|true)\}$/, "=$1 ");
+  if (!html.endsWith("}")) return html;
+
+  onUnknown("unknownOption", html.trim().replace(/\{[^]*/, "{…}"), line);
+  return onlyLineBreaks(html);
+}
+
+/** Rewrites JSX as HTML with as many lines. */
+export function jsxAsHtml(jsx: string, onUnknown: OnUnknown): string {
   return jsx.replace(new RegExp(TAG_OR_COMMENT, "g"), (tag, offset: number) => {
     const line = lineBreaks(jsx.slice(0, offset));
+    const isHtmlTag = /^<\/?[a-z]/.test(tag);
+    if (isHtmlTag)
+      return tag.replace(new RegExp(ATTRIBUTE, "g"), (attribute) => attributeAsHtml(attribute, line, onUnknown));
+
     const component = /^<([A-Z][\w.]*)/.exec(tag)?.[1];
-    if (component) unknown("component", component, line);
+    if (!component) return onlyLineBreaks(tag);
+    onUnknown("component", component, line);
+
     // Without their labels, tabs could not be told apart.
-    const label = component && /\s(?:label|title)="([^"<\n]*)"/.exec(tag)?.[1];
-    if (!/^<\/?[a-z]/.test(tag)) return (label ? `<b>${label}</b> ` : "") + blank(tag);
-    return tag.replace(new RegExp(ATTRIBUTE, "g"), (attribute) => {
-      const html = attribute
-        .replace(/^(\s+)className\b/, "$1class")
-        .replace(/=\{("[^"]*"|'[^']*'|\d+|true)\}$/, "=$1 ");
-      if (!html.endsWith("}")) return html;
-      unknown("unknownOption", html.trim().replace(/\{[^]*/, "{…}"), line);
-      return blank(html);
-    });
+    const label = /\s(?:label|title)="([^"<\n]*)"/.exec(tag)?.[1];
+    return (label ? `<b>${label}</b> ` : "") + onlyLineBreaks(tag);
   });
 }
 
@@ -65,25 +74,39 @@ function inline(state: StateInline, silent: boolean): boolean {
   return true;
 }
 
+/** Reads indented lines as Markdown, since MDX has no indented code. */
+function indented(state: StateBlock, start: number, end: number): boolean {
+  if (indentOf(state, start) < CODE_INDENT) return false;
+
+  readIndented(state, start, end, CODE_INDENT);
+  return true;
+}
+
+/** Skips an import or an export at the margin. */
+function moduleCode(state: StateBlock, start: number): boolean {
+  if (state.level !== 0 || state.sCount[start] !== 0) return false;
+
+  const code = matchAt(MODULE_CODE, state.src, startOf(state, start));
+  if (!code) return false;
+
+  state.line = start + lineBreaks(code) + 1;
+  return true;
+}
+
+/** Reads a line that ends with `</summary>`. Markdown goes on right below it, without a blank line. */
+function summary(state: StateBlock, start: number): boolean {
+  const line = textAt(state, start);
+  if (!/^<.*<\/summary>\s*$/.test(line)) return false;
+
+  pushBlock(state, "html_block", start, start + 1, line);
+  return true;
+}
+
 export function mdx(markdown: MarkdownIt): void {
   const { ruler } = markdown.block;
-  // MDX has no indented code.
-  ruler.at("indented_fence", (state, start, end) => {
-    if (indentOf(state, start) < CODE_INDENT) return false;
-    readIndented(state, start, end, CODE_INDENT);
-    return true;
-  });
-  ruler.before("table", "module_code", (state, start) => {
-    const code =
-      state.level === 0 && state.sCount[start] === 0 && matchAt(MODULE_CODE, state.src, startOf(state, start));
-    if (code) state.line = start + lineBreaks(code) + 1;
-    return Boolean(code);
-  });
+  ruler.at("indented_fence", indented);
+  ruler.before("table", "module_code", moduleCode);
   ruler.before("html_block", "jsx", block, INTERRUPTS);
-  // Markdown goes on right below it, without a blank line.
-  ruler.before("html_block", "summary", (state, start) => {
-    const line = textAt(state, start);
-    return /^<.*<\/summary>\s*$/.test(line) && Boolean(pushBlock(state, "html_block", start, start + 1, line));
-  });
+  ruler.before("html_block", "summary", summary);
   markdown.inline.ruler.after("html_inline", "jsx", inline);
 }

@@ -10,11 +10,13 @@ import { lineBreaks } from "./tokens.js";
 
 /** What is inside these is not shown as markup. A placeholder such as `<title>` opens one. */
 export const OPAQUE = "title textarea template script style xmp plaintext iframe noembed noframes noscript".split(" ");
+/** The start of a tag that gets a `data-line`. */
 const NUMBERED = new RegExp(
   `<(\\w+-\\w+|pre|div|img|a|link|embed|video|audio|source|${OPAQUE.join("|")})(?=[\\s>]|$)`,
   "g",
 );
 const SELF_CLOSING = /<(?!br\b)([a-z][\w-]*)((?:\s(?:"[^"]*"|[^<>"])*)?)\/>/gi;
+/** The syntax of other generators, which is shown here as plain text. */
 const FOREIGN = new RegExp(
   [
     // Liquid, Hugo, Vue and mdBook's other helpers
@@ -36,24 +38,30 @@ const isComponent = (name: string): boolean =>
   /^[A-Z].*[a-z]/.test(name) && html.getTagID(name.toLowerCase()) === html.TAG_ID.UNKNOWN;
 
 function warnOfForeign(text: string, line: number, source: Source, isMdx: boolean): void {
-  const found = (FOREIGN.exec(text) ?? (isMdx ? /\{(?!#).*?(\}|$)/.exec(text) : null))?.[0];
+  let found = FOREIGN.exec(text)?.[0];
+  // In MDX, braces have JavaScript in them.
+  if (isMdx) found ??= /\{(?!#).*?(\}|$)/.exec(text)?.[0];
   if (found) source.warn(source.placeOf(line), source.say.notUnderstood(found.slice(0, QUOTED_CHARACTERS_MAX)));
 }
 
+/** Returns the author's HTML as the page needs it, with a `data-line` on its tags. */
 function readHtml({ content, block }: Token, line: number, source: Source, isMdx: boolean): string {
   const { say } = source;
   if (/^\s*<script[^>]* setup\b[^]*<\/script>\s*$/.test(content)) {
     source.warn(source.placeOf(line), say.unknownOption("<script setup>"));
     return "";
   }
+
   if (/^\s*<(!--|script|style)/.test(content)) {
     if (block && !/-->|<\/(script|style)>/.test(content))
       source.report(source.placeOf(line), say.hidesRest(content.trim().split(/\s/, 1).join()));
     return content.replace(/^\s*<script(?=[^>]* src=)/, `$& data-line="${line}"`);
   }
+
   // What nothing closes is a type or a placeholder, as in List<String>.
   const [, bare = ""] = /^<(\w+)>$/.exec(content) ?? [];
   if (isComponent(bare) && !source.lines.some(({ text }) => text.includes(`</${bare}`))) return escape(content);
+
   const markup = isMdx
     ? jsxAsHtml(content, (kind, text, at) => source.warn(source.placeOf(line + at), say[kind](text)))
     : content;
@@ -61,6 +69,7 @@ function readHtml({ content, block }: Token, line: number, source: Source, isMdx
   const closed = markup.replace(SELF_CLOSING, (tag, name: string, attributes: string) =>
     isMdx || isComponent(name) || name === "iframe" ? `<${name}${attributes}></${name}>` : tag,
   );
+
   const isCode = /<(pre|script|style)\b/.test(closed);
   const lines = closed.split("\n").map((text, index) => {
     if (!isCode) {
@@ -73,8 +82,8 @@ function readHtml({ content, block }: Token, line: number, source: Source, isMdx
   return lines.join("\n");
 }
 
-export function prose(markdown: MarkdownIt, source: Source, isMdx: boolean): void {
-  // markdown-it has lines only for blocks.
+/** Records where each inline token is in its block's text, since markdown-it has lines only for blocks. */
+function recordOffsets(markdown: MarkdownIt): Map<Token, number> {
   const offsets = new Map<Token, number>();
   markdown.inline.State = class extends markdown.inline.State {
     override push(type: string, tag: string, nesting: -1 | 0 | 1): Token {
@@ -88,6 +97,11 @@ export function prose(markdown: MarkdownIt, source: Source, isMdx: boolean): voi
       return token;
     }
   };
+  return offsets;
+}
+
+export function prose(markdown: MarkdownIt, source: Source, isMdx: boolean): void {
+  const offsets = recordOffsets(markdown);
 
   const visit = (token: Token, start: number): void => {
     const { type, content } = token;
@@ -95,16 +109,20 @@ export function prose(markdown: MarkdownIt, source: Source, isMdx: boolean): voi
     else if (type === "math") source.warn(source.placeOf(start), source.say.mathematics);
     else if (type === "text") warnOfForeign(content, start, source, isMdx);
     else if (type.startsWith("html_")) token.content = readHtml(token, start, source, isMdx);
+
+    if (type !== "inline") return;
+
     let line = start;
     let counted = 0;
-    for (const child of type === "inline" ? (token.children ?? []) : []) {
+    for (const child of token.children ?? []) {
       const offset = Math.max(counted, offsets.get(child) ?? 0);
       line += lineBreaks(content.slice(counted, offset));
       counted = offset;
       visit(child, line);
     }
   };
-  // An escaped character is still a token of its own.
+
+  // Before `text_join`, an escaped character is still a token of its own.
   markdown.core.ruler.before("text_join", "prose", ({ tokens, inlineMode, env }) => {
     let line = inlineMode ? Number(env["line"]) : 0;
     for (const token of tokens) {

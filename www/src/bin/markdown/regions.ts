@@ -17,7 +17,7 @@ interface Marker {
 }
 
 export interface Region<Line> {
-  /** Without its own markers. */
+  /** Its lines, without its own markers. */
   lines: Line[];
   style: string;
 }

@@ -33,11 +33,13 @@ export function render(source: Source, highlight: Highlight): { html: string; pl
     .use(containers, source)
     .use(code, source, highlight, places)
     .use(headings);
+
   if (hasJsx) markdown.use(mdx);
   markdown.core.ruler.after("block", "task_lists", taskLists);
   // `kafka-topics.sh` and `group.id` are no addresses.
   markdown.linkify.set({ fuzzyLink: false });
   // The author's HTML can have any address too. The default refuses an SVG image in a `data:` URL.
   markdown.validateLink = () => true;
+
   return { html: markdown.render(source.lines.map(({ text }) => `${text}\n`).join("")), places };
 }

@@ -17,11 +17,12 @@ function unlessDeleted<T>(read: () => T): T | undefined {
   }
 }
 
-/** An active segment's index is megabytes of zeros after its entries. */
+/** Reads an index up to its first page of zeros. That of an active segment has megabytes of zeros after its entries. */
 function readIndex(path: string): Buffer {
   const file = openSync(path, "r");
   try {
-    for (const pages: Buffer[] = []; ;) {
+    const pages: Buffer[] = [];
+    for (;;) {
       const page = Buffer.alloc(ZEROS.length);
       const length = readSync(file, page);
       if (page.equals(ZEROS)) return Buffer.concat(pages);
@@ -34,14 +35,14 @@ function readIndex(path: string): Buffer {
 
 export class LogDirectory {
   readonly path: string;
-  /** Of each file that has been read: its size and the time of its last change. */
+  /** The size and the time of the last change of each file that has been read. */
   #versions = new Map<string, string>();
 
   constructor(path: string) {
     this.path = path;
   }
 
-  /** Since the last call. */
+  /** The files that have changed or were deleted since the last call. */
   changes(): Omit<ChangedFile, "node">[] {
     const previous = this.#versions;
     this.#versions = new Map();
@@ -50,12 +51,13 @@ export class LogDirectory {
     return [...deleted.map((path) => ({ path, size: undefined, bytes: new Uint8Array() })), ...changed];
   }
 
-  /** Without the lock file, which `ls` does not show and Windows does not let us read. */
+  /** Lists all files but the lock file, which `ls` does not show and Windows does not let us read. */
   #list(directory: string): string[] {
     const entries = unlessDeleted(() => readdirSync(join(this.path, directory), { withFileTypes: true })) ?? [];
     return entries.flatMap((entry) => {
       const path = posix.join(directory, entry.name);
-      return entry.isDirectory() ? this.#list(path) : path === ".lock" ? [] : path;
+      if (entry.isDirectory()) return this.#list(path);
+      return path === ".lock" ? [] : path;
     });
   }
 
@@ -63,8 +65,14 @@ export class LogDirectory {
     const file = join(this.path, path);
     const { size, ctimeMs } = statSync(file);
     const version = `${size} ${ctimeMs}`;
-    const bytes = version === knownVersion ? undefined : path.endsWith("index") ? readIndex(file) : readFileSync(file);
+    if (version === knownVersion) {
+      this.#versions.set(path, version);
+      return undefined;
+    }
+
+    // The version is noted only after the read, which fails if the file has just been deleted.
+    const bytes = path.endsWith("index") ? readIndex(file) : readFileSync(file);
     this.#versions.set(path, version);
-    return bytes && { path, size: Math.max(size, bytes.length), bytes };
+    return { path, size: Math.max(size, bytes.length), bytes };
   }
 }

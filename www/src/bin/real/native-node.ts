@@ -26,13 +26,13 @@ export interface NodeOwner {
 export class NativeNode {
   readonly id: number;
   readonly files: LogDirectory;
-  /** The owner takes them. */
+  /** What the node has reported. The owner removes the entries as it takes them. */
   readonly inputs: RealInput[] = [];
   readonly #owner: NodeOwner;
   readonly #sockets = new Map<number, Socket>();
   #child: ChildProcess | undefined;
   #stoppedBy: "SIGKILL" | "SIGTERM" | undefined;
-  /** A killed process holds the directory's lock until it has exited. */
+  /** A start that waits for the previous process, which holds the directory's lock until it has exited. */
   #nextStart: Start | undefined;
 
   constructor(id: number, directory: string, owner: NodeOwner) {
@@ -44,27 +44,33 @@ export class NativeNode {
   execute(effect: RealEffect): void {
     switch (effect.kind) {
       case "start":
-        return this.#start(effect);
+        this.#start(effect);
+        break;
       case "signal":
-        return this.signal(effect.signal);
+        this.signal(effect.signal);
+        break;
       case "connect":
-        return this.#connect(effect.conn, effect.address);
+        this.#connect(effect.conn, effect.address);
+        break;
       case "send":
-        return void this.#sockets.get(effect.conn)?.write(effect.bytes);
+        this.#sockets.get(effect.conn)?.write(effect.bytes);
+        break;
       case "close":
-        return void this.#sockets.get(effect.conn)?.end();
+        this.#sockets.get(effect.conn)?.end();
+        break;
     }
   }
 
   signal(signal: NodeJS.Signals): void {
     this.#child?.kill(signal);
     if (signal !== "SIGKILL" && signal !== "SIGTERM") return;
+
     this.#stoppedBy = signal;
     this.#nextStart = undefined;
     if (signal === "SIGKILL") this.#closeSockets();
   }
 
-  /** It advertises its simulated address, so tools print the same hosts and ports as in the page. */
+  /** The node advertises its simulated address, so tools print the same hosts and ports as in the page. */
   #arguments({ properties, features, listeners }: Start): string[] {
     const { ports } = this.#owner;
     const listed = (locate: (address: string) => string): string =>
@@ -82,8 +88,12 @@ export class NativeNode {
   }
 
   #start(start: Start): void {
-    this.#nextStart = this.#child && start;
-    if (this.#child) return;
+    if (this.#child) {
+      this.#nextStart = start;
+      return;
+    }
+    this.#nextStart = undefined;
+
     // In a process group of its own, it does not get the terminal's Ctrl-C.
     const child = spawn(this.#owner.binary, this.#arguments(start), {
       stdio: ["ignore", "pipe", "pipe"],
@@ -91,10 +101,13 @@ export class NativeNode {
     });
     this.#child = child;
     this.#stoppedBy = undefined;
+
     let log = "";
     child.stderr.setEncoding("utf8").on("data", (text: string) => (log = (log + text).slice(-LOG_CHARACTERS_MAX)));
     // Its only line says that it is ready.
-    child.stdout.once("data", () => this.#stoppedBy ?? this.#report("ready"));
+    child.stdout.once("data", () => {
+      if (!this.#stoppedBy) this.#report("ready");
+    });
     child.on("spawn", () => this.#owner.onStart());
     child.on("error", ({ message }) => (log = message));
     child.on("close", (code, signal) => this.#onExit(signal ? 128 + constants.signals[signal] : (code ?? 0), log));

@@ -14,6 +14,7 @@ export class Ports {
     const server = createServer((socket) => this.#hold(socket)).listen(0, LOOPBACK);
     await once(server, "listening");
     const { port } = server.address() as AddressInfo;
+
     try {
       await Promise.all([once(server, "connection"), once(this.#hold(connect(port, LOOPBACK)), "connect")]);
     } finally {

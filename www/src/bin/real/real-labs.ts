@@ -29,7 +29,7 @@ function requireBinary(): string {
 
 export class RealLabs<L extends Lab> implements Host<L>, RunOwner {
   readonly binary = requireBinary();
-  /** How many have been started. */
+  /** How many processes have been started. */
   processes = 0;
   readonly loadEngine: Host<L>["loadEngine"];
   readonly loadCompiler: Host<L>["loadCompiler"];
@@ -54,6 +54,7 @@ export class RealLabs<L extends Lab> implements Host<L>, RunOwner {
     const { session } = opened.kind === "shown" ? opened.run : opened;
     const obstacle = session.realObstacle();
     if (!obstacle && (opened.kind === "hidden" || opened.kind === "scenario")) return opened;
+
     session.free();
     throw this.refusal((say, language) => obstacle?.[language] ?? say.lesson);
   }
@@ -97,6 +98,7 @@ export class RealLabs<L extends Lab> implements Host<L>, RunOwner {
       process.exit(128 + constants.signals[signal]),
     );
     process.on("exit", close);
+
     try {
       return await work();
     } finally {

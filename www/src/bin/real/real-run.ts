@@ -31,7 +31,7 @@ export class RealRun extends LiveRun implements ChapterRun {
   readonly #ports = new Ports();
   readonly #nodes = new Map<number, NativeNode>();
   readonly #waits = new RealWaits();
-  /** Those who wait for the next step. */
+  /** The callbacks of those who wait for the next step. */
   readonly #waiting: (() => void)[] = [];
   #timer: NodeJS.Timeout | undefined;
   #isStepDue = false;
@@ -48,6 +48,7 @@ export class RealRun extends LiveRun implements ChapterRun {
   async start(): Promise<void> {
     for (const address of this.session.useRealNodes(Date.now(), () => this.#changedFiles()))
       await this.#ports.reserve(address);
+
     this.#steppedAtMs = performance.now();
     this.#stepSoon();
     await this.#until(() => this.#hasBegun);
@@ -103,6 +104,7 @@ export class RealRun extends LiveRun implements ChapterRun {
     this.#isStepDue = false;
     for (const resolve of this.#waiting.splice(0)) resolve();
     if (this.closed || this.#failure) return;
+
     try {
       const idleMs = this.isReadable ? this.#exchange() : IDLE_MS_MAX;
       if (idleMs < 1) this.#stepSoon();
@@ -117,12 +119,14 @@ export class RealRun extends LiveRun implements ChapterRun {
     const nowMs = performance.now();
     const spanMs = Math.min(nowMs - this.#steppedAtMs, STEP_MS_MAX);
     this.#steppedAtMs = nowMs;
+
     const inputs = [...this.#nodes.values()].flatMap(({ id, inputs }) =>
       inputs.splice(0).map((input): [number, RealInput] => [id, input]),
     );
     const { us, effects, idleUs = Infinity } = this.session.advanceReal(spanMs * 1000, inputs);
     this.#hasBegun = us !== undefined;
     this.us = us ?? 0;
+
     for (const [id, effect] of effects) this.#execute(id, effect);
     return idleUs / 1000;
   }
@@ -130,6 +134,7 @@ export class RealRun extends LiveRun implements ChapterRun {
   #execute(id: number, effect: RealEffect): void {
     if (effect.kind === "signal" && effect.signal !== "SIGKILL" && process.platform === "win32")
       throw this.#owner.refusal((say) => say.noSignal(effect.signal));
+
     if (effect.kind === "signal" || (effect.kind === "start" && this.#hasBegun)) this.#waits.onNodeChange(this.us);
     (this.#nodes.get(id) ?? this.#addNode(id)).execute(effect);
   }

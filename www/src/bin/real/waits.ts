@@ -10,9 +10,9 @@ const DELIVERY_S = 2;
 /** It is longer than a killed broker's session, and than a container's start. */
 const FAILOVER_S = 16;
 
-/** Of one cluster. */
+/** The waits for the blocks of one cluster. */
 export class RealWaits {
-  /** When a group of each was last seen in a rebalance. */
+  /** When a group of each job was last seen in a rebalance. */
   readonly #rebalancedUs = new Map<Job, number>();
   #nodeChangedUs = -Infinity;
 
@@ -24,18 +24,22 @@ export class RealWaits {
     const { session, nowUs, isReadable } = job.run;
     if (isReadable && [...job.groups].some((group) => session.isRealGroupRebalancing(group)))
       this.#rebalancedUs.set(job, nowUs);
+
     const isRebalancing = nowUs < (this.#rebalancedUs.get(job) ?? -Infinity) + DELIVERY_S * 1e6;
     const { longestPauseS = 0, isEndless = false, hasReceived = false } = simulated?.settled ?? {};
     // It may be waiting for something that the simulator's longer waits had left behind, such as a session's end.
     const isBehind = hasReceived && !job.hasReceived && !job.settled;
     const mayResume = isRebalancing || isBehind || nowUs < this.#nodeChangedUs + FAILOVER_S * 1e6;
     const { lacksOutput } = job;
+
+    const isSurelyEndless = isEndless && simulated?.stop && !isBehind && !lacksOutput;
+    const hasEndedInSimulator = simulated && !simulated.stop;
     return {
       quietS: mayResume ? WAITS.quietS : Math.min(longestPauseS + BACKGROUND_QUIET_S, WAITS.quietS),
       deliveryS: mayResume ? WAITS.deliveryS : DELIVERY_S,
-      endlessS: isEndless && simulated?.stop && !isBehind && !lacksOutput ? ENDLESS_S : WAITS.endlessS,
+      endlessS: isSurelyEndless ? ENDLESS_S : WAITS.endlessS,
       besideS: lacksOutput ? WAITS.besideS : ENDLESS_S,
-      lastS: simulated && !simulated.stop ? WAITS.lastS : CONSUMER_QUIET_S,
+      lastS: hasEndedInSimulator ? WAITS.lastS : CONSUMER_QUIET_S,
     };
   }
 }

@@ -5,13 +5,20 @@ import { FETCHES, JOINS } from "./fault.js";
 
 /** A service without a group, or whose groups have lag, gets this many times as long. */
 export const UNFINISHED_FACTOR = 5;
-/** They show progress without changing a group. */
+/** The requests that show progress without changing a group. */
 const WRITES = ["Produce", "ShareAcknowledge"];
 /** A framework may create topics or read metadata long before it sends any of these. */
 const WORK = [...WRITES, ...JOINS, ...FETCHES];
 
+type Group = ReturnType<WasmCluster["loop"]["engine"]["groups"]>[number];
+
+/** Whether a group is stable, and has committed all records of the partitions whose lag is known. */
+const hasCaughtUp = ({ state, offsets }: Group): boolean =>
+  state === "Stable" && offsets.some(({ lag }) => lag === 0) && offsets.every(({ lag }) => !lag);
+
 export class Activity {
   readonly #cluster: WasmCluster;
+  /** The writes and groups as they were last seen, as one string. */
   #state = "";
   #changedAt = 0;
   #workAtStart = 0;
@@ -21,9 +28,10 @@ export class Activity {
     this.#cluster = cluster;
   }
 
-  /** A process has started, and needs time to connect. */
+  /** Call this when a process has started, since it needs time to connect. */
   reset(): void {
-    [this.#state, this.#workAtStart] = ["", this.#count(WORK)];
+    this.#state = "";
+    this.#workAtStart = this.#count(WORK);
     this.#fetchesAtStart = this.#count(FETCHES);
   }
 
@@ -40,30 +48,30 @@ export class Activity {
   /** Whether no record was sent, and no group has changed its members or offsets. Call it often. */
   isIdleFor(ms: number): boolean {
     if (this.isStarting) return false;
+
     const { engine } = this.#cluster.loop;
     const groups = engine.groups();
     const state = JSON.stringify([
       this.#count(WRITES),
       groups.map(({ generation, state, offsets }) => [generation, state, offsets.map(({ committed }) => committed)]),
     ]);
-    if (state !== this.#state) [this.#state, this.#changedAt] = [state, performance.now()];
+    if (state !== this.#state) {
+      this.#state = state;
+      this.#changedAt = performance.now();
+    }
     const idleMs = performance.now() - this.#changedAt;
     if (idleMs < ms) return false;
+
     const consumers = engine.consumerProgress();
     // A rebalance can wait a whole session for a member that its client has abandoned after a fault.
     const rebalancing = groups.filter(({ state, members }) => state !== "Stable" && members.length > 0);
     if (rebalancing.some(({ id }) => consumers.find(({ group }) => group === id)?.lag !== 0)) return false;
-    const hasCaughtUp =
-      groups.length > 0 &&
-      groups.every(
-        ({ state, offsets }) =>
-          state === "Stable" && offsets.some(({ lag }) => lag === 0) && offsets.every(({ lag }) => !lag),
-      ) &&
-      consumers.every(({ lag }) => lag === 0);
-    return hasCaughtUp || idleMs >= UNFINISHED_FACTOR * ms;
+
+    const isFinished = groups.length > 0 && groups.every(hasCaughtUp) && consumers.every(({ lag }) => lag === 0);
+    return isFinished || idleMs >= UNFINISHED_FACTOR * ms;
   }
 
-  /** Since `reset`. */
+  /** Whether anything has fetched since `reset`. */
   get hasFetched(): boolean {
     return this.#count(FETCHES) > this.#fetchesAtStart;
   }

@@ -9,12 +9,12 @@ import type { Step } from "./history.js";
 import { type Consumers, countMembers, countMissing, pollingConsumers } from "./polling.js";
 import type { Sweep } from "./settings.js";
 
-/** For the brokers to handle what a process sent just before its end. */
+/** How long the brokers get to handle what a process sent just before its end. */
 export const SETTLE_MS = 50;
 const POLL_MS = 10;
-/** In one run, apart from that of a crash. */
+/** How often one run restarts a command that has exited. The restart after a crash does not count. */
 const RESTARTS_MAX = 3;
-/** For a service's orderly shutdown. */
+/** How long a service gets for an orderly shutdown. */
 const SHUTDOWN_MS = 10_000;
 /** Kafka's default `group.max.session.timeout.ms`. */
 const SESSION_MAX_MS = 1_800_000;
@@ -23,15 +23,16 @@ const ADVANCE_MS = 1_000;
 /** The fault of a run. */
 interface Intervention {
   readonly isHit: boolean;
-  /** It is called often, and nothing else happens until it resolves. */
+  /** This is called often, and nothing else happens until it resolves. */
   causeIfDue(application: Application, sweep: Sweep): Promise<void>;
 }
 
 export class Application {
   /** Whether an instance has exited with an error. */
   hadError = false;
-  /** After exits, crashes and shutdowns. */
+  /** How often it was restarted after exits, crashes and shutdowns. */
   restarts = 0;
+  /** Whether a process was still running after its crash or shutdown. */
   hasSurvivor = false;
   /** Whether a shutdown needed SIGKILL. */
   ignoredSigterm = false;
@@ -47,14 +48,15 @@ export class Application {
   readonly #cluster: WasmCluster;
   readonly #env: Record<string, string>;
   readonly #activity: Activity;
-  /** In the order of their starts. */
+  /** All processes, in the order of their starts. */
   readonly #started: Child[] = [];
-  /** Each with its instance number, which a restart keeps. */
+  /** The running processes, each with its instance number, which a restart keeps. */
   readonly #running = new Map<Child, number>();
   /** The consumers of one instance at the end of the first run. */
   readonly #usual: Consumers | undefined;
-  /** It stands in for that if there is no first run. */
+  /** This count stands in for `#usual` if there is no first run. */
   #membersBeforeFault = 0;
+  #restartsAfterExit = 0;
   #deadline = 0;
   #endsWhenIdle: boolean;
 
@@ -77,42 +79,40 @@ export class Application {
       else this.stoppedConsumers = this.#usual ? this.#usual.members + this.#usual.standalone : 0;
     } finally {
       const isOrderly = failure === undefined && !this.#sweep.signal.aborted;
-      await Promise.all(
-        [...this.#running.keys()].map((child) => this.#end(child, isOrderly ? SHUTDOWN_MS : undefined)),
-      );
+      const graceMs = isOrderly ? SHUTDOWN_MS : undefined;
+      await Promise.all([...this.#running.keys()].map((child) => this.#end(child, graceMs)));
     }
+
     const outputs = this.#started.map(
       ({ output }, index) => (index > 0 ? `--- start ${index + 1} ---\n` : "") + output,
     );
     return { failure, output: outputs.join("\n") };
   }
 
+  /** Causes the fault and restarts the instances, until they have ended or are idle. Resolves to any failure. */
   async #supervise(fault: Intervention | undefined, mustRun: boolean): Promise<string | undefined> {
-    const { timeoutMs, idleMs, signal, isService, isStrict, check } = this.#sweep;
-    // Otherwise the exit code is the verdict, and a second attempt without the fault would hide it.
-    const mayRestart = isService || check !== undefined;
-    for (let tick = 0, exits = 0; this.#running.size > 0; tick++) {
+    const { timeoutMs, idleMs, signal, isService, isStrict } = this.#sweep;
+    for (let tick = 0; this.#running.size > 0; tick++) {
       // A crash must follow its request closely.
       await sleep(1, undefined, { signal });
+      const isPollDue = tick % POLL_MS === 0;
+
       const wasHit = fault?.isHit;
-      if (!wasHit && !this.#usual && tick % POLL_MS === 0) this.#membersBeforeFault = countMembers(this.#cluster);
+      if (!wasHit && !this.#usual && isPollDue) this.#membersBeforeFault = countMembers(this.#cluster);
       await fault?.causeIfDue(this, this.#sweep);
       if (fault?.isHit !== wasHit) {
         this.#deadline = performance.now() + timeoutMs;
         this.#activity.touch();
       }
-      for (const [child, instance] of [...this.#running].filter(([{ hasExited }]) => hasExited)) {
-        await this.#end(child);
-        if (child.failure) this.hadError = true;
-        else if (!mustRun) continue;
-        if (fault?.isHit) this.addStep(`The command ${child.failure ?? "exited with 0"}.`);
-        if (mayRestart && fault?.isHit && ++exits <= RESTARTS_MAX) await this.#restart(instance);
-        else if (child.failure) return child.failure;
-      }
-      const isIdle = this.#endsWhenIdle && tick % POLL_MS === 0 && this.#activity.isIdleFor(idleMs);
+
+      const failure = await this.#handleExits(fault?.isHit ?? false, mustRun);
+      if (failure) return failure;
+
+      const isIdle = this.#endsWhenIdle && isPollDue && this.#activity.isIdleFor(idleMs);
       if (!isIdle && performance.now() < this.#deadline) continue;
+
       if (isService && isStrict) await this.#countConsumers();
-      // It may have stopped polling in order to exit, and then needs its restart.
+      // An instance may have stopped polling in order to exit, and then needs its restart.
       if ([...this.#running.keys()].some(({ hasExited }) => hasExited)) continue;
       if (isIdle) break;
       // A restarted producer may have nothing left to send.
@@ -122,13 +122,40 @@ export class Application {
     return undefined;
   }
 
+  /** Restarts the instances that have exited, where that is allowed. Resolves to a failure that ends the run. */
+  async #handleExits(isAfterFault: boolean, mustRun: boolean): Promise<string | undefined> {
+    const { isService, check } = this.#sweep;
+    // Otherwise the exit code is the verdict, and a second attempt without the fault would hide it.
+    const mayRestart = isAfterFault && (isService || check !== undefined);
+
+    const exited = [...this.#running].filter(([child]) => child.hasExited);
+    for (const [child, instance] of exited) {
+      await this.#end(child);
+      if (!child.failure && !mustRun) continue;
+
+      if (child.failure) this.hadError = true;
+      if (isAfterFault) this.addStep(`The command ${child.failure ?? "exited with 0"}.`);
+
+      if (mayRestart && this.#restartsAfterExit < RESTARTS_MAX) {
+        this.#restartsAfterExit++;
+        await this.#restart(instance);
+      } else if (child.failure) {
+        return child.failure;
+      }
+    }
+    return undefined;
+  }
+
+  /** Without a first run, this guesses the consumers of one instance from what this run has shown. */
+  #guessConsumers(): Consumers {
+    const members = this.#membersBeforeFault || Math.min(1, countMembers(this.#cluster));
+    return { members, standalone: members === 0 && this.#activity.hasFetched ? 1 : 0 };
+  }
+
   async #countConsumers(): Promise<void> {
     const { idleMs, signal } = this.#sweep;
-    const known = this.#membersBeforeFault || Math.min(1, countMembers(this.#cluster));
-    const { members, standalone } = this.#usual ?? {
-      members: known,
-      standalone: Number(!known && this.#activity.hasFetched),
-    };
+    const { members, standalone } = this.#usual ?? this.#guessConsumers();
+
     const expected = { members: members * this.#running.size, standalone };
     this.polling = await pollingConsumers(this.#cluster, expected, UNFINISHED_FACTOR * idleMs, signal);
     this.stoppedConsumers = countMissing(expected, this.polling);
@@ -142,7 +169,7 @@ export class Application {
     this.steps.push({ us: this.#cluster.loop.engine.timelineUs(), text, isStart });
   }
 
-  /** Any exit status is accepted: a JVM has 143 after its shutdown hooks. */
+  /** Sends SIGTERM, and restarts the command. Any exit status is accepted: a JVM has 143 after its shutdown hooks. */
   async shutDown(disconnects: () => Promise<boolean>): Promise<void> {
     const { timeoutMs, signal } = this.#sweep;
     for (const child of this.#running.keys()) this.ignoredSigterm ||= !(await child.terminate(timeoutMs, signal));
@@ -150,7 +177,7 @@ export class Application {
     await this.crash(step, disconnects);
   }
 
-  /** `disconnects` resolves to whether the command's connections have closed. */
+  /** Kills the command, and restarts it. `disconnects` resolves to whether the command's connections have closed. */
   async crash(step: string, disconnects: () => Promise<boolean>): Promise<void> {
     const ended = await Promise.all([...this.#running.keys()].map((child) => this.#end(child, 0)));
     this.addStep(step);
@@ -158,7 +185,10 @@ export class Application {
     if (!this.hasSurvivor) await this.#restart(0);
   }
 
-  /** The others are paused until `wait` resolves. Neither may get all records, so the run then ends when they are idle. */
+  /**
+   * Starts a second instance, and pauses the others until `wait` resolves.
+   * Neither may get all records, so the run then ends when they are idle.
+   */
   async addInstance(wait: (instance: Child) => Promise<void>): Promise<void> {
     const others = [...this.#running.keys()];
     this.#endsWhenIdle = true;

@@ -10,7 +10,7 @@ import { UsageError } from "../command.js";
 import { processGroupsOf, rootsOf, sendSignal } from "./process-groups.js";
 
 const OUTPUT_CHARACTERS_MAX = 1 << 20;
-/** From SIGTERM to SIGKILL. */
+/** The time from SIGTERM to SIGKILL. */
 const GRACE_MS = 2_000;
 const POLL_MS = 20;
 
@@ -32,9 +32,9 @@ export class Child {
   readonly #process: ChildProcess;
   readonly #exited: Promise<unknown>;
   readonly #closed: Promise<unknown>;
-  /** They are kept, because a process cannot be traced once its parent has exited. */
+  /** Its process groups. They are kept, because a process cannot be traced once its parent has exited. */
   readonly #groups = new Set<number>();
-  /** Also called if the sweep itself fails. */
+  /** Kills all of its processes. This is also called if the sweep itself fails. */
   readonly #kill = (): void => this.#signalAll("SIGKILL");
 
   /** Rejects with a `UsageError` that says why it could not start. */
@@ -73,7 +73,7 @@ export class Child {
     return this.#process.exitCode !== null || this.#process.signalCode !== null;
   }
 
-  /** Such as "exited with 1". Undefined while it runs, and for exit code 0. */
+  /** How it has failed, such as "exited with 1". Undefined while it runs, and for exit code 0. */
   get failure(): string | undefined {
     const { exitCode, signalCode } = this.#process;
     if (signalCode) return `was ended by ${signalCode}`;
@@ -95,7 +95,8 @@ export class Child {
    */
   async terminate(ms: number, signal: AbortSignal): Promise<boolean> {
     const signalled = new Set<number>();
-    for (const deadline = performance.now() + ms; performance.now() < deadline;) {
+    const deadline = performance.now() + ms;
+    while (performance.now() < deadline) {
       this.#signalAll(0);
       const roots = rootsOf(this.#groups);
       if (roots.length === 0) return true;
@@ -108,11 +109,12 @@ export class Child {
     return false;
   }
 
-  /** SIGTERM, and SIGKILL after `graceMs`. With 0, only SIGKILL. Resolves to whether its output had ended by then. */
+  /** Sends SIGTERM, and SIGKILL after `graceMs`; with 0, only SIGKILL. Resolves to whether its output had ended by then. */
   async end(graceMs = GRACE_MS): Promise<boolean> {
     this.#signalAll(graceMs > 0 ? "SIGTERM" : "SIGKILL");
     // A daemon that has left the session can keep the pipes open.
     const isClosed = await settlesWithin(this.#closed, graceMs || GRACE_MS);
+
     this.#kill();
     process.off("exit", this.#kill);
     for (const stream of [this.#process.stdout, this.#process.stderr]) stream?.destroy();
@@ -120,7 +122,7 @@ export class Child {
     return isClosed;
   }
 
-  /** 0 only updates the groups. */
+  /** Sends a signal to all of its process groups. The signal 0 only updates the list of them. */
   #signalAll(signal: NodeJS.Signals | 0): void {
     const { pid, exitCode } = this.#process;
     if (pid === undefined) return;
@@ -131,7 +133,7 @@ export class Child {
 }
 
 export interface Outcome {
-  /** Such as "exited with 1". Undefined after success. */
+  /** How the command has failed, such as "exited with 1". Undefined after success. */
   failure: string | undefined;
   output: string;
 }
@@ -152,8 +154,9 @@ export async function runToEnd(
 }
 
 function whyNotStarted(program: string, { code = "", message }: NodeJS.ErrnoException): string {
-  if (code !== "ENOENT" || isWindows || !statSync(program, { throwIfNoEntry: false })?.isFile())
-    return START_ERRORS[code] ?? message;
+  const isExistingFile = code === "ENOENT" && !isWindows && statSync(program, { throwIfNoEntry: false })?.isFile();
+  if (!isExistingFile) return START_ERRORS[code] ?? message;
+
   return program === basename(program)
     ? `it is not on PATH. For the file in this directory, write ./${program}`
     : "its interpreter is missing. Check its first line, and that its lines do not end in CR LF";

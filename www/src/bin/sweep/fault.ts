@@ -9,7 +9,7 @@ export interface Fault {
   kind: Kind;
   action: Action;
   api: string;
-  /** For `--only`. It names no group or client, and only a topic of `--topic`, because tests often choose random names. */
+  /** Its text for `--only`. It names no group or client, and only a topic of `--topic`, because tests often choose random names. */
   text: string;
   /** The request fault that selects its request, given `--delay`, or else a response. */
   trigger: ((delayMs: number) => string) | Delivery;
@@ -31,7 +31,7 @@ export const REJECTIONS = new Map([
   ["OffsetCommit", "REBALANCE_IN_PROGRESS"],
 ]);
 
-/** Longer than a follower's Fetch waits for records, and shorter than a broker's session. */
+/** How long a failover holds its request: longer than a follower's Fetch waits, and shorter than a broker's session. */
 export const FAILOVER_HOLD_MS = 700;
 /** A signal handler starts while the write is still in flight. */
 export const SHUTDOWN_HOLD_MS = 200;
@@ -74,9 +74,11 @@ export function createFault(action: Action, api: string, keys: string[]): Fault 
   if (kind === "reject" && !REJECTIONS.has(api))
     throw new UsageError(`--only reject: expected api=${[...REJECTIONS.keys()].join(" or api=")}`);
   const rest = [`api=${api}`, ...keys].join(" ");
+
   const text = `${action} ${rest}`;
   if (kind === "slow" && /\sms=/.test(rest)) throw new UsageError(`--only ${text}: use --delay instead of ms`);
   const fault = { kind, action, api, text };
+
   if (followsDelivery && FETCHES.includes(api)) return { ...fault, trigger: parseDelivery(text, keys) };
   if (!atRequest)
     throw new UsageError(

@@ -5,9 +5,9 @@ import { counted } from "../../messages/plural.js";
 import type { HistoryEntry } from "../../report/summary.js";
 import { shortener } from "../../views/records/shortener.js";
 
-/** Those with events closest to the fault. */
+/** How many partitions a history has. They are those with events closest to the fault. */
 const PARTITIONS_MAX = 3;
-/** Without a restart: the affected write and its repetition. */
+/** How many writes are shown after a step without a restart: the affected write and its repetition. */
 const WRITES_MAX = 2;
 const VALUE_CHARACTERS_MAX = 40;
 
@@ -28,35 +28,41 @@ const nameOf = ({ partition }: RecordEvent | Finding): string =>
 const endOf = ({ offset, count }: RecordEvent): number => offset + count;
 const isEmptyFetch = ({ kind, count }: RecordEvent): boolean => kind === "fetched" && count === 0;
 const isSend = ({ kind }: RecordEvent): boolean => kind === "sent" || kind === "resent";
-/** A fetch's group can be unknown. */
-const hasSubjectOf = (one: RecordEvent, other: RecordEvent): boolean =>
-  nameOf(one) === nameOf(other) && (!one.group || !other.group || one.group === other.group);
-const isLike = (one: RecordEvent, other: RecordEvent): boolean => one.kind === other.kind && hasSubjectOf(one, other);
-const overlaps = (one: RecordEvent, other: RecordEvent): boolean =>
-  Math.max(one.offset, other.offset) < Math.min(endOf(one), endOf(other));
+/** Whether two events are about the same partition and group. A fetch's group can be unknown. */
+const hasSubjectOf = (a: RecordEvent, b: RecordEvent): boolean =>
+  nameOf(a) === nameOf(b) && (!a.group || !b.group || a.group === b.group);
+const isLike = (a: RecordEvent, b: RecordEvent): boolean => a.kind === b.kind && hasSubjectOf(a, b);
+const overlaps = (a: RecordEvent, b: RecordEvent): boolean =>
+  Math.max(a.offset, b.offset) < Math.min(endOf(a), endOf(b));
 
 /** The first step is the fault. A commit that moved back is told however far from the fault it is. */
 export function historyOf(all: RecordEvent[], steps: Step[], findings: Finding[] = []): HistoryEntry[] {
   if (!steps[0]) return [];
+
   const movedBack = findings.filter(({ kind }) => kind === "commit-moved-back").slice(0, PARTITIONS_MAX);
   const history = [...aroundSteps(inNearestPartitions(all, steps[0].us), steps), ...movedBack.map(describeMoveBack)];
   return history.sort((a, b) => a.us - b.us);
 }
 
+/** The steps, with the first events after each and the last events before it. */
 function aroundSteps(events: RecordEvent[], steps: Step[]): HistoryEntry[] {
   const labelOf = labeller(events);
   const history: HistoryEntry[] = [];
   const fetches: RecordEvent[] = [];
+
+  // The steps divide the events into periods. The first period has no step before it.
   for (const [index, step] of [undefined, ...steps].entries()) {
-    const from = step?.us ?? -Infinity;
-    const to = steps[index]?.us ?? Infinity;
-    const period = events.filter(({ us }) => us > from && us <= to);
+    const nextStep = steps[index];
+    const fromUs = step?.us ?? -Infinity;
+    const toUs = nextStep?.us ?? Infinity;
+    const period = events.filter(({ us }) => us > fromUs && us <= toUs);
     const merged = merge(step?.isStart ? period : period.filter((event) => !isEmptyFetch(event)));
+
     const resumptions = step?.isStart ? resumptionsIn(merged, fetches) : [];
-    const shown = new Set([
-      ...(step ? firstOfEachKind(merged, step.isStart ? 1 : WRITES_MAX) : []),
-      ...(steps[index] ? lastOfEachKind(merged) : []),
-    ]);
+    const afterStep = step ? firstOfEachKind(merged, step.isStart ? 1 : WRITES_MAX) : [];
+    const beforeNextStep = nextStep ? lastOfEachKind(merged) : [];
+    const shown = new Set([...afterStep, ...beforeNextStep]);
+
     if (step) history.push({ us: step.us, text: step.text });
     for (const event of merged) {
       const resumption = resumptions.find(({ fetch }) => isLike(fetch, event));
@@ -64,6 +70,7 @@ function aroundSteps(events: RecordEvent[], steps: Step[]): HistoryEntry[] {
       else if (shown.has(event) && !(resumption && isEmptyFetch(event)))
         history.push({ us: event.us, text: sentence(event, labelOf) });
     }
+
     for (const event of merged) if (event.kind === "fetched" && event.count > 0) fetches.push(event);
   }
   return history;
@@ -87,6 +94,7 @@ function resumptionsIn(period: RecordEvent[], earlier: RecordEvent[]): Resumptio
   });
 }
 
+/** Returns a function that shortens a long value, so that it can still be told from the other values of these events. */
 function labeller(events: RecordEvent[]): (value: string) => string {
   const isLong = (text: string): boolean => text.length > VALUE_CHARACTERS_MAX;
   const long = [...new Set(events.flatMap(({ value }) => value ?? []))].filter(isLong).sort();
@@ -125,20 +133,21 @@ function merge(events: RecordEvent[]): RecordEvent[] {
 
 function firstOfEachKind(events: RecordEvent[], writesMax: number): RecordEvent[] {
   const first: RecordEvent[] = [];
-  for (const event of events)
-    if (first.filter((other) => isLike(event, other)).length < (event.kind === "appended" ? writesMax : 1))
-      first.push(event);
+  for (const event of events) {
+    const countMax = event.kind === "appended" ? writesMax : 1;
+    const count = first.filter((other) => isLike(event, other)).length;
+    if (count < countMax) first.push(event);
+  }
   return first;
 }
 
-/** Without the results of sends before the last. */
+/** The last event of each kind, without the results of sends before the last send. */
 function lastOfEachKind(events: RecordEvent[]): RecordEvent[] {
   const last = firstOfEachKind(events.toReversed(), 1);
-  return last.filter(
-    (event) =>
-      !["appended", "acknowledged"].includes(event.kind) ||
-      !last.some((other) => isSend(other) && hasSubjectOf(event, other) && other.us > event.us),
-  );
+  const isOutdatedResult = (event: RecordEvent): boolean =>
+    ["appended", "acknowledged"].includes(event.kind) &&
+    last.some((other) => isSend(other) && hasSubjectOf(event, other) && other.us > event.us);
+  return last.filter((event) => !isOutdatedResult(event));
 }
 
 const offsets = (from: number, end: number): string =>
@@ -151,11 +160,11 @@ function describeResumption({ fetch, before }: Resumption, events: RecordEvent[]
   const firstRepeated = events
     .filter((later) => later.us >= fetch.us && isLike(later, fetch) && overlaps(later, before))
     .reduce((lowest, { offset }) => Math.min(lowest, offset), from);
-  return [
-    `${readerOf(fetch)} resumed ${nameOf(fetch)} at offset ${fetch.offset}`,
-    to > from ? `, and fetched ${offsets(from, to)} again.` : ".",
-    firstRepeated > before.offset ? ` It does not get ${offsets(before.offset, firstRepeated)} again.` : "",
-  ].join("");
+
+  let text = `${readerOf(fetch)} resumed ${nameOf(fetch)} at offset ${fetch.offset}`;
+  text += to > from ? `, and fetched ${offsets(from, to)} again.` : ".";
+  if (firstRepeated > before.offset) text += ` It does not get ${offsets(before.offset, firstRepeated)} again.`;
+  return text;
 }
 
 function describeMoveBack(finding: Finding): HistoryEntry {
@@ -169,7 +178,9 @@ function sentence(event: RecordEvent, labelOf: (value: string) => string): strin
   const name = nameOf(event);
   const reader = readerOf(event);
   const range = offsets(offset, endOf(event));
-  const records = counted(count, "record") + (value ? ` (${labelOf(value)}${count > 1 ? ", …" : ""})` : "");
+  let records = counted(count, "record");
+  if (value) records += ` (${labelOf(value)}${count > 1 ? ", …" : ""})`;
+
   return {
     sent: `A producer sent ${records} to ${name}.`,
     resent: `A producer sent ${records} to ${name} again.`,

@@ -26,12 +26,13 @@ function afterDelivery({ loop }: WasmCluster, api: string, { skip, ms }: Deliver
     get hits() {
       if (loop.engine.deliveries() > skip && loop.engine.requestCounts().some((sent) => sent.api === api))
         due ??= performance.now() + ms;
-      return Number(due !== undefined && performance.now() >= due);
+      return due !== undefined && performance.now() >= due ? 1 : 0;
     },
     cancel: () => Promise.resolve(),
   };
 }
 
+/** Resolves to whether the condition comes to hold within a short time. */
 async function soon(holds: () => boolean | Promise<boolean>): Promise<boolean> {
   for (let polls = 0; polls < DISCONNECT_POLLS_MAX; polls++) {
     await sleep(POLL_MS);
@@ -45,6 +46,7 @@ function stepOf({ kind, action, api, text, trigger }: Fault, { delayMs }: Sweep)
   const silence = `and closed its connection after ${delayMs / 1000} s of silence`;
   if (action === "outage") return `The sweep dropped the ${api} request, ${silence}.`;
   if (action === "late-response") return `The sweep withheld the response to the ${api} request, ${silence}.`;
+
   return {
     request: `The sweep injected ${text}.`,
     reject: `The sweep made the ${api} request fail.`,
@@ -62,13 +64,14 @@ export class Injection {
   readonly #fault: Fault;
   readonly #cluster: WasmCluster;
   readonly #trigger: Trigger;
-  /** Those that a daemon of the set-up keeps open. */
+  /** How many sockets were open before the command started. A daemon of the set-up keeps those open. */
   readonly #otherSockets: number;
   #isArmed = true;
 
   static async arm(fault: Fault, cluster: WasmCluster, { delayMs }: Sweep): Promise<Injection> {
     if (typeof fault.trigger !== "function")
       return new Injection(fault, cluster, afterDelivery(cluster, fault.api, fault.trigger));
+
     const trigger = await cluster.inject(fault.trigger(delayMs)).catch((cause: unknown) => {
       throw new UsageError(`--only ${fault.text}: ${messageOf(cause)}`, { cause });
     });
@@ -86,11 +89,14 @@ export class Injection {
     if (!this.#isArmed || this.#trigger.hits === 0) return;
     const { kind, action } = this.#fault;
     if ((action === "shutdown" || action === "crash") && !application.isRunning) return;
+
     this.#isArmed = false;
     this.isHit = true;
     const step = stepOf(this.#fault, sweep);
+
     if (action === "crash") return application.crash(step, () => this.#allDisconnect());
     if (kind === "crash") return application.crash(step, () => soon(() => this.#hasSenderDisconnected()));
+
     application.addStep(step, kind === "rebalance");
     if (kind === "shutdown") await application.shutDown(() => this.#allDisconnect());
     else if (kind === "slow") await sleep(sweep.delayMs, undefined, { signal: sweep.signal });
@@ -129,11 +135,16 @@ export class Injection {
     const cluster = this.#cluster;
     const held = (await cluster.requests({ api: this.#fault.api })).findLast(({ fault }) => fault === "hold");
     const running = cluster.brokers.filter(({ state }) => state === "running").map(({ id }) => id);
-    if (!held || !running.includes(held.broker)) return void (this.isHit = false);
+    if (!held || !running.includes(held.broker)) {
+      this.isHit = false;
+      return;
+    }
+
     const followers = running.filter((id) => id !== held.broker);
     await Promise.all(followers.map((id) => cluster.pause(id)));
     await cluster.advance(FAILOVER_HOLD_MS);
     await cluster.loop.sleep(FOLLOWERS_LAG_MS);
+
     // A test may have stopped one of them itself.
     await Promise.allSettled([cluster.kill(held.broker)]);
     await Promise.allSettled(followers.map((id) => cluster.resume(id)));
@@ -146,10 +157,14 @@ export class Injection {
       this.#cluster.loop.engine.groups().flatMap(({ members }) => members.map(({ id }) => id));
     const known = members();
     const begun = performance.now();
+
     await application.addInstance(async (instance) => {
-      const hasJoined = (): boolean => members().some((id) => !known.includes(id));
-      while (!(this.isHit = hasJoined()) && !instance.hasExited && performance.now() < begun + timeoutMs)
+      // The fault counts as having happened only if the new instance joins a group.
+      for (;;) {
+        this.isHit = members().some((id) => !known.includes(id));
+        if (this.isHit || instance.hasExited || performance.now() >= begun + timeoutMs) break;
         await sleep(POLL_MS, undefined, { signal });
+      }
       await sleep(Math.max(0, begun + PAUSE_MIN_MS - performance.now()), undefined, { signal });
     });
   }

@@ -11,7 +11,7 @@ import type { Summary } from "./runs.js";
 
 const JUNIT_START = /^\s*(<\?xml[^>]*>\s*)?<testsuites?\b/;
 
-/** A CI server would publish an earlier result. Any other file stays, because the command line may be mistyped. */
+/** Removes an earlier result, which a CI server would publish. Any other file stays, because the command line may be mistyped. */
 export function discardJunit(path: string): void {
   try {
     if (!statSync(path, { throwIfNoEntry: false })?.isFile() || !JUNIT_START.test(readFileSync(path, "utf8"))) return;
@@ -31,7 +31,7 @@ export async function saveJunit(path: string, summary: Summary, sweepName: strin
   }
 }
 
-/** XML cannot express these characters at all. */
+/** Escapes a text, and replaces the characters that XML cannot express at all. */
 const text = (value: string): string =>
   escapeAttribute(value.replace(/(?![\t\n])[\p{Cc}\p{Cs}\ufffe\uffff]/gu, "\ufffd"));
 
@@ -42,14 +42,15 @@ function testCase(name: string, kind: string, seconds: number, content: string):
 
 const isSkipped = ({ fault, hit, passed }: RunResult): boolean => passed && fault !== null && !hit;
 
-function caseOf(run: RunResult, sweepName: string): string {
+function contentOf(run: RunResult): string {
+  if (run.passed) return isSkipped(run) ? '<skipped message="It matched no request."/>' : "";
+
   const element = run.incomplete ? "error" : "failure";
-  const content = !run.passed
-    ? `<${element} message="${text(run.problems[0] ?? "")}">${text(describe(run).join("\n"))}</${element}>`
-    : isSkipped(run)
-      ? '<skipped message="It matched no request."/>'
-      : "";
-  return testCase(`${run.fault ?? headingOf(run)} (${sweepName})`, run.kind ?? "baseline", run.seconds, content);
+  return `<${element} message="${text(run.problems[0] ?? "")}">${text(describe(run).join("\n"))}</${element}>`;
+}
+
+function caseOf(run: RunResult, sweepName: string): string {
+  return testCase(`${run.fault ?? headingOf(run)} (${sweepName})`, run.kind ?? "baseline", run.seconds, contentOf(run));
 }
 
 function junitXml({ runs, incomplete }: Summary, sweepName: string): string {
@@ -58,6 +59,7 @@ function junitXml({ runs, incomplete }: Summary, sweepName: string): string {
     cases.push(
       testCase(`The sweep is complete (${sweepName})`, "summary", 0, `<error message="${text(incomplete)}"/>`),
     );
+
   const counts = {
     tests: cases.length,
     failures: runs.filter((run) => !run.passed && !run.incomplete).length,
@@ -65,6 +67,7 @@ function junitXml({ runs, incomplete }: Summary, sweepName: string): string {
     skipped: runs.filter(isSkipped).length,
     time: runs.reduce((sum, { seconds }) => sum + seconds, 0).toFixed(3),
   };
+
   const attributes = Object.entries(counts).map(([name, value]) => `${name}="${value}"`);
   return `<?xml version="1.0" encoding="UTF-8"?>
 <testsuites>

@@ -31,22 +31,24 @@ export function noteOf(run: Run, title: string, sentences: string[]): RunNote {
   const { cluster, fault, steps, command, check, endUs } = run;
   const events = cluster.loop.engine.recordEvents().filter(({ us }) => us <= endUs);
   const findings = run.recordedFindings.filter((finding) => !isCausedBySweep(finding, run));
+
+  const failed = [check, command].find((outcome) => outcome?.failure);
+  const [faultStep] = steps;
+
   return {
     title,
     text: sentences.join(" "),
-    output: stripVTControlCharacters(tailOf([check, command].find((one) => one?.failure)?.output ?? "")),
-    fault: fault &&
-      steps[0] && {
-        us: steps[0].us,
-        lesson: lessonOf(fault, run),
-        method: `${SELECTION} ${METHODS[fault.action] ?? ""}`.trim(),
-      },
+    output: stripVTControlCharacters(tailOf(failed?.output ?? "")),
+    fault: fault && faultStep ? { us: faultStep.us, lesson: lessonOf(fault, run), method: methodOf(fault) } : undefined,
     history: historyOf(events, steps, findings),
     findings,
   };
 }
 
-/** Whether following its advice would not prevent it. */
+/** How the sweep has caused the fault, and what the history leaves out. */
+const methodOf = ({ action }: Fault): string => `${SELECTION} ${METHODS[action] ?? ""}`.trim();
+
+/** Whether the sweep itself has caused a finding, so that following its advice would not prevent it. */
 function isCausedBySweep({ kind, severity, cause, us }: Finding, run: Run): boolean {
   const { fault, steps, hadError, ignoredSigterm } = run;
   if (!fault || !steps[0] || kind === "incomplete") return false;
@@ -57,6 +59,7 @@ function isCausedBySweep({ kind, severity, cause, us }: Finding, run: Run): bool
   return kind === "repeated-rebalances" || (kind === "fetched-again" && Boolean(cause));
 }
 
+/** The name of the built-in lesson that explains what this fault can do. */
 function lessonOf({ kind, action, api }: Fault, { traffic: { written, fetched }, restarts }: Run): string {
   if (kind === "failover") return "acks-and-failover";
   if (kind === "rebalance") return "rebalance-protocols";

@@ -41,7 +41,7 @@ const ERRORS: [error: string, apis: string[]][] = [
   ["COORDINATOR_NOT_AVAILABLE", ["FindCoordinator"]],
 ];
 
-/** These change nothing in a broker, so `cut-before` would repeat `cut-after`. */
+/** The APIs that change nothing in a broker, so that `cut-before` would repeat `cut-after`. */
 const READS = /^(ApiVersions|Metadata|FindCoordinator|OffsetForLeaderEpoch|OffsetFetch|Get|List)|Describe/;
 
 /** The first word of a fault, and its own keys. */
@@ -68,7 +68,7 @@ interface Planned {
 /** APIs whose retry can write twice or lose progress, the most likely first. Needs the engine, as the plan does. */
 export const writes = (): string[] => faultApis("lost-response");
 
-/** With `apis`, only those get faults. */
+/** Lists the faults in the order in which they are tried. If `apis` is not empty, only those APIs get faults. */
 export function planFaults(kinds: readonly Kind[], workload: Workload, apis: string[] = []): Fault[] {
   const planned = kinds.flatMap((kind) =>
     planKind(kind, workload, apis).map(({ fault, round }, index) => ({
@@ -179,6 +179,7 @@ function apisOf(kind: Kind, requests: Map<string, number>): string[] {
   if (kind === "request") return [...new Set([...writes(), ...requests.keys()])];
   if (kind === "reject") return [...REJECTIONS.keys()];
   if (kind === "rebalance" && !JOINS.some((api) => requests.has(api))) return [];
+
   const sent = faultApis(kind).filter((api) => requests.has(api));
   // A consumer that never commits has no other steps.
   return sent.length === 0 && (kind === "crash" || kind === "rebalance") ? FETCHES : sent;
@@ -189,11 +190,10 @@ function variantsOn(kind: Kind, api: string): Variant[] {
   // A transaction that is committed without a response is the one that an application repeats.
   if (kind === "slow" && api === "EndTxn") return [["late-response"], ["slow"], ["outage"]];
   if (kind === "slow") return [["slow"], ["late-response"], ["outage"]];
+
   if (kind !== "request") return [[kind]];
   const errors = ERRORS.filter(([, apis]) => apis.includes(api));
-  return [
-    ["cut-after"],
-    ...errors.map(([error]): Variant => ["error", `error=${error}`]),
-    ...(READS.test(api) ? [] : [["cut-before"] satisfies Variant]),
-  ];
+  const variants: Variant[] = [["cut-after"], ...errors.map(([error]): Variant => ["error", `error=${error}`])];
+  if (!READS.test(api)) variants.push(["cut-before"]);
+  return variants;
 }

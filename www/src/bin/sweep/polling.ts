@@ -8,7 +8,7 @@ import { FETCHES } from "./fault.js";
 const POLL_MS = 100;
 
 export interface Consumers {
-  /** Of all groups. */
+  /** The members of all groups. */
   members: number;
   /** The client ids that fetch without being a member. */
   standalone: number;
@@ -20,7 +20,7 @@ export const countMembers = (cluster: WasmCluster): number =>
 export const countMissing = (expected: Consumers, found: Consumers): number =>
   Math.max(0, expected.members - found.members) + Math.max(0, expected.standalone - found.standalone);
 
-/** It waits up to `waitMs` for the expected number. */
+/** Counts the consumers that poll. It waits up to `waitMs` for the expected number. */
 export async function pollingConsumers(
   cluster: WasmCluster,
   expected: Consumers,
@@ -30,6 +30,7 @@ export async function pollingConsumers(
   const fetches = async () => (await Promise.all(FETCHES.map((api) => cluster.requests({ api })))).flat();
   const since = (await fetches()).reduce((latest, { time }) => Math.max(latest, time), 0);
   const deadline = performance.now() + waitMs;
+
   for (;;) {
     const current = (await fetches()).filter(({ time, outcome }) => time > since || outcome === "pending");
     const found = await count(cluster, new Set(current.map(({ clientId }) => clientId)));

@@ -5,7 +5,7 @@ import { existsSync, readFileSync, readdirSync } from "node:fs";
 const hasProc = existsSync("/proc/self/stat");
 const runningProcesses = () => (hasProc ? readdirSync("/proc").flatMap(readProcess) : []);
 
-/** Those in the session of `leader`, and of their descendants. Without Linux's /proc, only the leader's own. */
+/** The groups in the session of `leader`, and those of their descendants. Without Linux's /proc, only the leader's own. */
 export function processGroupsOf(leader: number): number[] {
   const all = runningProcesses();
   const found = new Set(all.filter(({ session }) => session === leader));
@@ -17,7 +17,8 @@ export function processGroupsOf(leader: number): number[] {
 export function rootsOf(groups: ReadonlySet<number>): number[] {
   if (!hasProc) return [...groups].map((group) => -group).filter((target) => sendSignal(target, 0));
   const members = runningProcesses().filter(({ group }) => groups.has(group));
-  return members.flatMap(({ pid, parent }) => (members.some((other) => other.pid === parent) ? [] : pid));
+  const pids = new Set(members.map(({ pid }) => pid));
+  return members.filter(({ parent }) => !pids.has(parent)).map(({ pid }) => pid);
 }
 
 /** Returns whether the target still has a process. */

@@ -23,7 +23,7 @@ const LET_CHECK_JUDGE = " If such copies are acceptable, let --check judge.";
 /** An entry of `--json`'s `runs`. */
 export interface RunResult {
   /** `null` in the first run, as is `kind`. */
-  fault: string | null;
+  /** The fault's text. It is `null` in the first run, as is `kind`. */
   kind: Kind | null;
   hit: boolean;
   passed: boolean;
@@ -32,13 +32,13 @@ export interface RunResult {
   restarts: number;
   written: number;
   fetched: number;
-  /** One sentence each. */
+  /** What went wrong, in one sentence each. */
   problems: string[];
-  /** Those of the first run, or else those that the fault has added. */
+  /** The findings of the first run, or else those that the fault has added. */
   findings: Finding[];
   /** The end of the output of a check that has failed. */
   checkOutput: string | null;
-  /** Of the records around the fault, if the run has not passed. */
+  /** The history of the records around the fault, if the run has not passed. */
   history: HistoryEntry[];
   repeat: string | null;
   report: string | null;
@@ -46,15 +46,26 @@ export interface RunResult {
   seconds: number;
 }
 
-export const headingOf = ({ fault, hit }: Pick<RunResult, "fault" | "hit">): string =>
-  fault === null ? "Without a fault" : hit ? fault : `Without a fault (${fault} matched no request)`;
+export function headingOf({ fault, hit }: Pick<RunResult, "fault" | "hit">): string {
+  if (fault === null) return "Without a fault";
+  return hit ? fault : `Without a fault (${fault} matched no request)`;
+}
 
-/** Such as "passed: 1 restart, 0 records written, 5 fetched". */
-export function statusOf({ fault, hit, passed, incomplete, restarts, written, fetched, findings }: RunResult): string {
-  const status = incomplete ? "incomplete" : !passed ? "failed" : fault !== null && !hit ? "skipped" : "passed";
-  const accepted = passed && fault !== null ? [...new Set(findings.map(({ kind }) => kind))].join(", ") : "";
+function statusWord({ fault, hit, passed, incomplete }: RunResult): string {
+  if (incomplete) return "incomplete";
+  if (!passed) return "failed";
+  return fault !== null && !hit ? "skipped" : "passed";
+}
+
+/** A run's line of status, such as "passed: 1 restart, 0 records written, 5 fetched". */
+export function statusOf(run: RunResult): string {
+  const { fault, passed, restarts, written, fetched, findings } = run;
   const counts = `${counted(restarts, "restart")}, ${counted(written, "record")} written, ${fetched} fetched`;
-  return `${status}: ${counts}${accepted && `; the check passed despite these findings: ${accepted}`}`;
+  const status = `${statusWord(run)}: ${counts}`;
+  if (!passed || fault === null || findings.length === 0) return status;
+
+  const kinds = new Set(findings.map(({ kind }) => kind));
+  return `${status}; the check passed despite these findings: ${[...kinds].join(", ")}`;
 }
 
 /** Saves a report of a run that has not passed, and of a first run with any problem. */
@@ -65,10 +76,8 @@ export async function resultOf(
 ): Promise<RunResult> {
   const { fault, check, restarts, traffic, seconds } = run;
   const passed = status === "passed";
-  const caveats =
-    restarts > 0 && findings.some(({ kind }) => kind === "duplicate")
-      ? [AFTER_RESTART + (check ? "" : LET_CHECK_JUDGE)]
-      : [];
+  const hasDuplicateAfterRestart = restarts > 0 && findings.some(({ kind }) => kind === "duplicate");
+  const caveats = hasDuplicateAfterRestart ? [AFTER_RESTART + (check ? "" : LET_CHECK_JUDGE)] : [];
   const problems = [
     ...failures,
     ...findings.map(
@@ -77,12 +86,14 @@ export async function resultOf(
     ...caveats,
     ...gaps,
   ];
+
   const heading = { fault: fault?.text ?? null, hit: run.isHit };
   const isReported = fault ? !passed : problems.length > 0;
   // A long history pushes the findings out of view.
   const titles = fault ? findings.map(({ title }) => `${title}.`) : [];
   const note = isReported ? noteOf(run, headingOf(heading), [...failures, ...titles, ...caveats, ...gaps]) : undefined;
   const path = note && (await save(sweep, note, run));
+
   return {
     ...heading,
     kind: fault?.kind ?? null,
@@ -115,18 +126,18 @@ async function save({ directory }: Sweep, note: RunNote, { cluster, command, che
   return path;
 }
 
-/** Without its heading. A client id or an output may have control characters. */
+/** The lines that describe a run, without its heading. */
 export function describe({ problems, checkOutput, history, repeat, report, log }: RunResult): string[] {
-  const [first = [], ...others] = problems;
+  // The check's output follows the first problem, which is then that of the check.
   const output = checkOutput ? checkOutput.split(/\r?\n/).map((line) => `| ${line}`) : [];
-  const events = history.map(({ text }, index) => `${index + 1}. ${text}`).concat(history.length > 0 ? SELECTION : []);
-  const links = Object.entries({ Report: report, Output: log, Repeat: repeat });
-  const lines = [
-    first,
-    output,
-    others,
-    events,
-    links.flatMap(([name, value]) => (value ? `${name}: ${value}` : [])),
-  ].flat();
+  const lines = [...problems.slice(0, 1), ...output, ...problems.slice(1)];
+
+  lines.push(...history.map(({ text }, index) => `${index + 1}. ${text}`));
+  if (history.length > 0) lines.push(SELECTION);
+  if (report) lines.push(`Report: ${report}`);
+  if (log) lines.push(`Output: ${log}`);
+  if (repeat) lines.push(`Repeat: ${repeat}`);
+
+  // A client id or an output may have control characters.
   return lines.map((line) => stripVTControlCharacters(line).replace(/(?!\t)\p{Cc}/gu, "\ufffd"));
 }

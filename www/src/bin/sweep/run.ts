@@ -24,9 +24,9 @@ export interface Run extends Evidence, Workload {
   command: Outcome;
   check: Outcome | undefined;
   seconds: number;
-  /** At its end. Undefined unless the sweep is strict, and the command a service. */
+  /** The consumers that still polled at its end. Undefined unless the sweep is strict, and the command a service. */
   polling: Consumers | undefined;
-  /** Empty unless the fault has happened. */
+  /** The fault, and what followed it. Empty unless the fault has happened. */
   steps: Step[];
   /** The findings, as a report needs them. */
   recordedFindings: Finding[];
@@ -36,7 +36,7 @@ export interface Run extends Evidence, Workload {
 
 export const tailOf = (output: string): string => output.trimEnd().split("\n").slice(-OUTPUT_LINES_SHOWN).join("\n");
 
-/** The cluster is open until `inspect` resolves. */
+/** Makes one run, and passes it to `inspect`. The cluster is open until that resolves. */
 export async function withRun<T>(
   sweep: Sweep,
   fault: Fault | undefined,
@@ -80,6 +80,7 @@ async function execute(
   const command = await application.run(injection, isService && baseline?.activeGroups !== 0);
   await cluster.loop.sleep(SETTLE_MS);
   await injection?.disarm(application, sweep);
+
   const counts = [...countRequests()].map(([api, count]) => [api, count - (ofSetup.get(api) ?? 0)] as const);
   const requests = new Map(counts.filter(([, count]) => count > 0));
   const examination = examine(engine);
@@ -99,6 +100,7 @@ async function execute(
     await application.expireMembers();
     check = await runToEnd(sweep.check, env, timeoutMs, signal);
   }
+
   return {
     ...examination,
     ...beforeCheck,

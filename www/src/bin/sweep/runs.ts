@@ -29,7 +29,7 @@ export interface Summary {
   incomplete: string | null;
   /** How many faults were beyond `--runs`. */
   leftOut: number;
-  /** Of the faults that the first run makes possible. `null` with `--only`, which has no first run. */
+  /** The coverage of the faults that the first run makes possible. `null` with `--only`, which has no first run. */
   coverage: Coverage | null;
   runs: RunResult[];
 }
@@ -60,17 +60,18 @@ export async function runSweep(sweep: Sweep, print: Print): Promise<Summary> {
     checkFirst(sweep, first.run);
     if (first.verdict.gaps.length === 0) all = plan(sweep, first.run, print);
   }
+
   const faults = all.slice(0, sweep.runsMax);
   const tried: Tried[] = [];
   let ignoresSigterm = false;
   for (const [index, fault] of faults.entries()) {
-    // Each would take the whole timeout.
+    // Each further shutdown would take the whole timeout.
     if (ignoresSigterm && fault.kind === "shutdown") continue;
     console.error(`[${index + 1}/${faults.length}] ${fault.text}`);
     const { run, verdict, result } = await runOnce(sweep, fault, first?.run, print);
     tried.push({ fault, verdict, result });
     ignoresSigterm ||= run.ignoredSigterm;
-    // It could do the work of later runs.
+    // A surviving process could do the work of later runs.
     if (run.hasSurvivor) break;
   }
 
@@ -109,10 +110,12 @@ function printSummary(
     if (stopped > 0) effects.push("stopped a consumer");
     if (movedBack > 0) effects.push("moved a committed offset back");
   }
+
   if (tried.length > 0) print(`${failed} of ${counted(tried.length, "fault")} ${effects.join(" or ")}.`);
   const unreached = tried.filter(({ result }) => !result.hit).length;
   if (unreached > 0 && !sweep.only)
     print(`${counted(unreached, "fault")} matched no request, because the runs differ.`);
+
   if (coverage && coverage.possible > 0)
     print(describeCoverage(coverage) + (leftOut > 0 ? ` --runs ${coverage.possible} tries all.` : ""));
   if (incomplete) print(`The sweep is incomplete: ${incomplete}`);
@@ -126,6 +129,7 @@ function printSummary(
     const consequence = sweep.isStrict ? "That fails the sweep." : "Pass --strict to fail the sweep on that.";
     print(`The run without a fault has harm: ${harm.join(", ")}. ${consequence}`);
   }
+
   const others = KINDS.filter((kind) => !sweep.kinds.includes(kind));
   if (others.length > 0 && !sweep.only)
     print(`Kinds of fault that were not tried: ${others.join(", ")}. --faults all tries every kind that applies.`);
@@ -146,16 +150,19 @@ function checkFirst({ apis, isService }: Sweep, { command, check, requests }: Ru
     const problem = `the command must succeed without a fault, but it ${command.failure}${hint}`;
     throw new UsageError(`${problem}\n${tailOf(command.output)}`.trimEnd());
   }
+
   if (sent.length === 0) {
     const hint = isService ? " If it needs longer to start, raise --timeout." : "";
     throw new UsageError(
       `the command sent no request. It must connect to the brokers in KAFKA_BOOTSTRAP_SERVERS.${hint}`,
     );
   }
+
   if (check?.failure) {
     const hint = isService ? ". If the service was stopped too early, raise --idle" : "";
     throw new UsageError(`--check must succeed without a fault, but it ${check.failure}${hint}`);
   }
+
   const absent = apis.find((api) => !sent.includes(api));
   if (absent !== undefined)
     throw new UsageError(`--api ${absent}: the command sent only ${sent.sort().join(", ")}${didYouMean(absent, sent)}`);
@@ -164,10 +171,12 @@ function checkFirst({ apis, isService }: Sweep, { command, check, requests }: Ru
 function plan({ kinds, unavailable, apis, runsMax }: Sweep, first: Run, print: Print): Fault[] {
   const available = kinds.filter((kind) => !unavailable.has(kind));
   const all = planFaults(available, first, apis);
+
   const count = [...new Set(all.map(({ api }) => api))].reduce((sum, api) => sum + (first.requests.get(api) ?? 0), 0);
   console.error(
     `Trying ${Math.min(all.length, runsMax)} of ${counted(all.length, "fault")} on ${counted(count, "request")}`,
   );
+
   for (const [kind, reason] of unavailable)
     if (kinds.includes(kind)) print(`\`${kind}\` is not tried, because ${reason}.`);
   for (const kind of available.filter((kind) => all.every((fault) => fault.kind !== kind)))
@@ -175,19 +184,23 @@ function plan({ kinds, unavailable, apis, runsMax }: Sweep, first: Run, print: P
   return all;
 }
 
+/** Why the runs with a fault leave the sweep incomplete, if they do. */
 function gapIn(tried: Tried[], first: Verdict | undefined, { apis, only }: Sweep): string | undefined {
   if (tried.length === 0) return ["it tried no fault.", ...(first?.gaps ?? [])].join(" ");
+
   const advice = only
     ? "Check its api and skip."
     : "The command must do the same work in every run, so turn off any cache of test results.";
-  const hits = tried.flatMap(({ fault, result }) => (result.hit ? fault : []));
+  const hits = tried.filter(({ result }) => result.hit).map(({ fault }) => fault);
   const missedKind = tried.find(({ fault }) => hits.every(({ kind }) => kind !== fault.kind))?.fault.kind;
   if (missedKind === "rebalance")
     return "no second instance of the command joined a group. Two must be able to run at once: derive ports from STEPLOG_INSTANCE.";
   if (missedKind) return `no ${hits.length > 0 ? `${missedKind} ` : ""}fault matched a request. ${advice}`;
+
   const important = [...writes(), ...apis];
   const missed = tried.find(({ fault }) => important.includes(fault.api) && hits.every(({ api }) => api !== fault.api));
   if (missed) return `no fault on ${missed.fault.api} matched a request. ${advice}`;
+
   const open = tried.filter(({ result }) => result.incomplete);
   const gaps = new Set(open.flatMap(({ verdict }) => verdict.gaps));
   return open.length > 0 ? [`${counted(open.length, "run")} could not be judged.`, ...gaps].join(" ") : undefined;

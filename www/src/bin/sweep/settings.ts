@@ -6,7 +6,7 @@ import type { Fault, Kind } from "./fault.js";
 
 export interface Sweep {
   command: string[];
-  /** Lines for the shell. */
+  /** `setup` and `check` are lines for the shell. */
   setup: string | undefined;
   check: string | undefined;
   /** The command never exits by itself. */
@@ -22,10 +22,10 @@ export interface Sweep {
   kinds: Kind[];
   /** The kinds that this system or cluster cannot have, each with the reason. */
   unavailable: Map<Kind, string>;
-  /** Empty for all. */
+  /** The APIs that get faults. Empty for all. */
   apis: string[];
   runsMax: number;
-  /** Replaces the first run and the plan. */
+  /** The one fault to try, which replaces the first run and the plan. */
   only: Fault | undefined;
   directory: string;
   /** The command line that repeats one run. */

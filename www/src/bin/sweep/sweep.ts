@@ -23,9 +23,9 @@ const RUNS_MAX = 1_000_000;
 const TIMEOUT_SECONDS_MAX = 86_400;
 /** The longest hold of a request. */
 const DELAY_SECONDS_MAX = 3_600;
-/** As a shell reports Ctrl-C. */
+/** The exit code with which a shell reports Ctrl-C. */
 const INTERRUPTED = 130;
-/** Those that end a process, and that Node can catch safely. A system ignores the names that it lacks. */
+/** The signals that end a process, and that Node can catch safely. A system ignores the names that it lacks. */
 const SIGNALS = "INT TERM HUP QUIT BREAK ABRT ALRM VTALRM PROF USR1 USR2 XCPU XFSZ TRAP SYS IO PWR STKFLT".split(" ");
 
 export const sweep: Command = {
@@ -37,14 +37,16 @@ It prints each run that fails, and then exits with 1. So does an incomplete swee
 Without --check, a run fails if the command does, or if the fault causes a finding of harm or leaves work unfinished.`,
 
   async execute(args) {
-    // First, because another option may be invalid.
+    // An earlier result is removed first, because another option may be invalid.
     const earlier = parseArgs({ args, options: { junit: { type: "string" } }, strict: false }).values.junit;
     if (typeof earlier === "string") discardJunit(earlier);
     const { json, junit, ...options } = optionsOf(args);
+
     const stop = new AbortController();
     void interrupted().then(() => stop.abort());
     // The command does not get the terminal's signals, so even a second Ctrl-C must wait until it has been ended.
     for (const signal of SIGNALS) process.on(`SIG${signal}`, () => stop.abort());
+
     try {
       const summary = await runSweep({ ...options, signal: stop.signal }, json ? console.error : console.log);
       if (json) console.log(JSON.stringify(summary, null, 2));
@@ -72,26 +74,26 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
   const end = args.indexOf("--");
   if (end === -1 || !args[end + 1])
     throw new UsageError("expected -- and then a command, e.g. steplog sweep -- node producer.js");
+
   const { given, values } = parse("sweep", args.slice(0, end));
   const { runs, timeout, idle, delay, reports, api = [], setup, check } = values;
   if (existsSync(reports) && !statSync(reports).isDirectory())
     throw new UsageError(`--reports ${reports}: it is not a directory`);
   for (const [option, line] of Object.entries({ setup, check }))
     if (line?.trim() === "") throw new UsageError(`--${option} is empty: expected a command`);
+
   const only = values.only === undefined ? undefined : parseFault(values.only);
   const names = values.faults.flatMap((list) => list.split(","));
   const named = only ? [only.kind] : names.map((name) => oneOf("--faults", name.trim(), [...KINDS, "all"]));
   const kinds = [...new Set(named.flatMap((name) => (name === "all" ? KINDS : name)))];
   if (kinds.includes("failover")) given.brokers ??= FAILOVER_BROKERS;
+
   const cluster = clusterOptions(given);
   const command = args.slice(end + 1);
   const unavailable = unavailableKinds(cluster.brokers);
   for (const [kind, reason] of unavailable) if (named.includes(kind)) throw new UsageError(reason);
-  const repeated = Object.entries(given).flatMap(([name, value]) =>
-    NOT_REPEATED.includes(name)
-      ? []
-      : [value].flat().flatMap((one) => (one === true ? `--${name}` : [`--${name}`, String(one)])),
-  );
+  const repeated = argumentsToRepeat(given);
+
   return {
     command,
     setup,
@@ -116,6 +118,20 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
   };
 }
 
+/** The given options that are needed to repeat a run, as arguments. */
+function argumentsToRepeat(given: Record<string, string | string[] | boolean | undefined>): string[] {
+  const args = [];
+  for (const [name, values] of Object.entries(given)) {
+    if (NOT_REPEATED.includes(name)) continue;
+
+    for (const value of [values].flat()) {
+      args.push(`--${name}`);
+      if (value !== true) args.push(String(value));
+    }
+  }
+  return args;
+}
+
 function unavailableKinds(brokers: number): Map<Kind, string> {
   const reasons = new Map<Kind, string>();
   if (process.platform === "win32")
@@ -124,7 +140,7 @@ function unavailableKinds(brokers: number): Map<Kind, string> {
   return reasons;
 }
 
-/** For this system's shell. */
+/** Quotes a word for this system's shell. */
 function quote(word: string): string {
   if (/^[\w@%+=:,./-]+$/.test(word)) return word;
   return process.platform === "win32" ? `"${word.replaceAll('"', '""')}"` : shellQuoted(word);

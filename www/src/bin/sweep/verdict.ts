@@ -21,9 +21,9 @@ const EXPECTED: Record<Kind, Finding["kind"][]> = {
 const NO_SHUTDOWN =
   "The command did not exit after SIGTERM and was killed, so its shutdown is untested. A wrapper script must forward the signal, or use exec. If it needs longer, raise --timeout.";
 
-/** Its findings, requests and traffic end before the check. */
+/** What is known about a run. Its findings, requests and traffic end before the check. */
 export interface Evidence extends Examination {
-  /** Undefined in the first run. */
+  /** The run's fault. Undefined in the first run. */
   fault: Pick<Fault, "kind" | "action" | "api"> | undefined;
   isHit: boolean;
   isService: boolean;
@@ -53,9 +53,9 @@ export interface Verdict {
   status: "passed" | "failed" | "incomplete";
   /** What went wrong apart from the findings, in sentences. */
   failures: string[];
-  /** Those of the first run, or else the harm that the fault has added. */
+  /** The findings of the first run, or else the harm that the fault has added. */
   findings: Finding[];
-  /** The kinds of the harmful ones, and `unfinished-work`. */
+  /** The kinds of the harmful findings, and `unfinished-work`. */
   harm: string[];
   /** Which evidence is missing, in sentences. */
   gaps: string[];
@@ -63,83 +63,125 @@ export interface Verdict {
   hasStoppedConsumer: boolean;
 }
 
-/** `baseline` is the run without a fault. That run itself has none, nor has the run of `--only`. */
-export function judge(run: Evidence, baseline?: Evidence): Verdict {
-  const { fault, command, check } = run;
-  if (run.hasSurvivor) {
-    const gap = `A process survived its ${fault?.kind}, and may still be running. The command must not leave its work to a daemon or a container.`;
-    return { status: "incomplete", failures: [], findings: [], harm: [], gaps: [gap], hasStoppedConsumer: false };
-  }
-  const findings = fault ? addedHarm(run, fault.kind, baseline?.findings ?? []) : run.findings;
+/** The harm that a run shows. Each string is a sentence that describes one kind of it. */
+interface Harm {
+  findings: Finding[];
+  kinds: Set<string>;
+  lagging: string | undefined;
+  /** A lagging consumer, or else missing records. */
+  unfinished: string | undefined;
+  stopped: string | undefined;
+  /** Copies of records that no finding reports, from a command that otherwise writes none. */
+  copies: string | undefined;
+  /** Such copies from a command that also repeats values without a fault. They prove nothing. */
+  doubtfulCopies: string | undefined;
+}
+
+function harmOf(run: Evidence, baseline: Evidence | undefined): Harm {
+  const findings = run.fault ? addedHarm(run, run.fault.kind, baseline?.findings ?? []) : run.findings;
+  const kinds = new Set<string>(findings.filter(({ severity }) => severity === "harm").map(({ kind }) => kind));
+
   // Past a limit, the traffic may be out of date too.
-  const canCountWork = !command.failure && !run.incomplete;
+  const canCountWork = !run.command.failure && !run.incomplete;
   const lagging = canCountWork ? laggingConsumer(run, baseline) : undefined;
   const unfinished = lagging ?? (canCountWork ? missingRecords(run, baseline, findings) : undefined);
-  const harm = new Set<string>(findings.flatMap(({ kind, severity }) => (severity === "harm" ? kind : [])));
   const stopped = stoppedConsumer(run, baseline);
-  if (unfinished || stopped) harm.add("unfinished-work");
-  const isStalled = lagging !== undefined || (stopped !== undefined && run.stoppedConsumers > 0);
+  if (unfinished || stopped) kinds.add("unfinished-work");
 
-  const copies = harm.has("duplicate") ? undefined : addedCopies(run, baseline);
+  const added = kinds.has("duplicate") ? undefined : addedCopies(run, baseline);
   // A heartbeat has more copies just because the run is longer.
   const repeatsValues = Boolean(baseline?.traffic.copies);
-  if (copies && !repeatsValues) harm.add("duplicate");
+  const copies = repeatsValues ? undefined : added;
+  const doubtfulCopies = repeatsValues ? added : undefined;
+  if (copies) kinds.add("duplicate");
 
-  const isCheckAlone = fault !== undefined && check !== undefined;
-  const harmFails = fault ? !check : run.isStrict;
+  return { findings, kinds, lagging, unfinished, stopped, copies, doubtfulCopies };
+}
+
+/** Whether any harm fails the run. With a fault, a check decides instead. Without one, only a strict sweep fails. */
+const failsOnHarm = ({ fault, check, isStrict }: Evidence): boolean => (fault ? !check : isStrict);
+
+function hasFailed(run: Evidence, harm: Harm): boolean {
+  const { fault, command, check } = run;
+  if (check?.failure) return true;
+
+  const checkDecides = fault !== undefined && check !== undefined;
+  if (command.failure && !checkDecides) return true;
+  if (failsOnHarm(run) && harm.kinds.size > 0) return true;
+
   // A command that the sweep killed at its timeout may have been about to fetch the records again.
-  const hasMovedBack = harm.has("commit-moved-back") && !command.failure;
+  const hasMovedBack = harm.kinds.has("commit-moved-back") && !command.failure;
   // These harm only the next record or the next start, which a check does not see.
-  const hasLaterHarm = Boolean(stopped) || hasMovedBack;
-  const hasFailed =
-    check?.failure ||
-    (command.failure && !isCheckAlone) ||
-    (harmFails && harm.size > 0) ||
-    (run.isStrict && hasLaterHarm);
-  const gaps = [
-    missingWork(run),
-    run.ignoredSigterm && NO_SHUTDOWN,
-    (!check || harmFails) && run.incomplete,
-    !check && doubtfulOutput(run, baseline),
-    !check && !copies && addedOutput(run, baseline),
-    !check &&
-      repeatsValues &&
-      copies &&
-      `${copies} It also repeats values without a fault, so pass --check to judge that.`,
-  ].flatMap((gap) => gap || []);
-  const failures = [
-    check?.failure && `The check ${check.failure}.`,
-    command.failure && `The command ${command.failure}.`,
-    unfinished,
-    stopped,
-    !command.failure && isStalled && stallAdvice(run),
-    !repeatsValues && copies && `${copies} A send that timed out can still succeed, so leave retries to the producer.`,
-  ].flatMap((failure) => failure || []);
-  const status = hasFailed ? "failed" : gaps.length > 0 ? "incomplete" : "passed";
-  // If a fault has made the run fail, that explains the missing work.
+  return run.isStrict && (harm.stopped !== undefined || hasMovedBack);
+}
+
+function failuresOf(run: Evidence, { lagging, unfinished, stopped, copies }: Harm): string[] {
+  const { command, check } = run;
+  const failures = [];
+  if (check?.failure) failures.push(`The check ${check.failure}.`);
+  if (command.failure) failures.push(`The command ${command.failure}.`);
+  if (unfinished) failures.push(unfinished);
+  if (stopped) failures.push(stopped);
+
+  const isStalled = lagging !== undefined || (stopped !== undefined && run.stoppedConsumers > 0);
+  const advice = isStalled && !command.failure ? stallAdvice(run) : undefined;
+  if (advice) failures.push(advice);
+
+  if (copies) failures.push(`${copies} A send that timed out can still succeed, so leave retries to the producer.`);
+  return failures;
+}
+
+function gapsOf(run: Evidence, baseline: Evidence | undefined, { copies, doubtfulCopies }: Harm): string[] {
+  const gaps = [missingWork(run)];
+  if (run.ignoredSigterm) gaps.push(NO_SHUTDOWN);
+  if (run.incomplete && (!run.check || failsOnHarm(run))) gaps.push(run.incomplete);
+
+  // Only a check can tell whether the output is right.
+  if (!run.check) {
+    gaps.push(doubtfulOutput(run, baseline));
+    if (doubtfulCopies)
+      gaps.push(`${doubtfulCopies} It also repeats values without a fault, so pass --check to judge that.`);
+    else if (!copies) gaps.push(addedOutput(run, baseline));
+  }
+  return gaps.filter((gap) => gap !== undefined);
+}
+
+/** `baseline` is the run without a fault. That run itself has none, nor has the run of `--only`. */
+export function judge(run: Evidence, baseline?: Evidence): Verdict {
+  if (run.hasSurvivor) {
+    const gap = `A process survived its ${run.fault?.kind}, and may still be running. The command must not leave its work to a daemon or a container.`;
+    return { status: "incomplete", failures: [], findings: [], harm: [], gaps: [gap], hasStoppedConsumer: false };
+  }
+
+  const harm = harmOf(run, baseline);
+  const gaps = gapsOf(run, baseline, harm);
+  let status: Verdict["status"] = "passed";
+  if (hasFailed(run, harm)) status = "failed";
+  else if (gaps.length > 0) status = "incomplete";
+
   return {
     status,
-    failures,
-    findings,
-    harm: [...harm],
-    gaps: hasFailed && fault ? [] : gaps,
-    hasStoppedConsumer: Boolean(stopped),
+    failures: failuresOf(run, harm),
+    findings: harm.findings,
+    harm: [...harm.kinds],
+    // If a fault has made the run fail, that explains the missing work.
+    gaps: status === "failed" && run.fault ? [] : gaps,
+    hasStoppedConsumer: harm.stopped !== undefined,
   };
 }
 
-/** A command that has exited with an error has noticed its rejected record. */
+/** Whether a fault causes this finding in a correct application too. One that exits with an error has noticed its rejected record. */
 export const isExpected = (finding: Finding["kind"], fault: Kind, hadError: boolean): boolean =>
   EXPECTED[fault].includes(finding) || (finding === "rejected" && hadError);
 
-/** Compares by kind, because names and offsets can differ between runs. */
+/** The harmful findings beyond the `known` ones. It compares by kind, because names and offsets can differ between runs. */
 function addedHarm({ findings, hadError }: Evidence, fault: Kind, known: Finding[]): Finding[] {
-  const harm = (all: Finding[], kind: string): number =>
-    all.reduce((sum, one) => sum + (one.kind === kind && one.severity === "harm" ? one.count : 0), 0);
-  return findings.filter(
-    (one) =>
-      one.severity === "harm" &&
-      !isExpected(one.kind, fault, hadError) &&
-      harm(findings, one.kind) > harm(known, one.kind),
+  const harmful = (all: Finding[]): Finding[] => all.filter(({ severity }) => severity === "harm");
+  const countOf = (all: Finding[], kind: string): number =>
+    harmful(all).reduce((sum, finding) => sum + (finding.kind === kind ? finding.count : 0), 0);
+
+  return harmful(findings).filter(
+    ({ kind }) => !isExpected(kind, fault, hadError) && countOf(findings, kind) > countOf(known, kind),
   );
 }
 
@@ -153,19 +195,24 @@ function missingWork({ requests, traffic: { written, uncommitted, fetched }, che
   return written + fetched === 0 ? "The command wrote and fetched no record." : undefined;
 }
 
-/** Compares the numbers of groups, because tests often choose random names. */
+/** Describes the consumers that have not caught up. It compares the numbers of groups, because tests often choose random names. */
 function laggingConsumer(run: Evidence, baseline: Evidence | undefined): string | undefined {
   // A test may read only part of a topic.
   if (!run.isHit && !run.isService) return undefined;
+
   const caughtUp = ({ traffic }: Evidence): number => traffic.consumers.filter(({ lag }) => lag === 0).length;
-  const consumed = ({ traffic }: Evidence): number => traffic.consumers.reduce((sum, one) => sum + one.consumed, 0);
+  const consumed = ({ traffic }: Evidence): number =>
+    traffic.consumers.reduce((sum, consumer) => sum + consumer.consumed, 0);
   if (caughtUp(run) >= (baseline ? caughtUp(baseline) : run.traffic.consumers.length)) return undefined;
   // A restarted test writes its records twice, and reads only as many as it expects.
   if (!run.isService && baseline && consumed(run) >= consumed(baseline)) return undefined;
-  const lagging = run.traffic.consumers.flatMap(({ group, lag }) =>
-    lag > 0 ? `${group ? `Group ${group}` : "A consumer"} stopped with a lag of ${counted(lag, "record")}.` : [],
-  );
-  return lagging.join(" ") || "A consumer of the run without a fault never started.";
+
+  const sentences = run.traffic.consumers
+    .filter(({ lag }) => lag > 0)
+    .map(
+      ({ group, lag }) => `${group ? `Group ${group}` : "A consumer"} stopped with a lag of ${counted(lag, "record")}.`,
+    );
+  return sentences.join(" ") || "A consumer of the run without a fault never started.";
 }
 
 /** What to do about a consumer that has lag or no longer polls. */
@@ -178,11 +225,13 @@ function stallAdvice({ fault, unrepeatedError, isService }: Evidence): string | 
   return isService ? `${evidence} If it waits long before a retry, raise --idle.` : evidence;
 }
 
-/** The service would miss the next record. A check cannot see that if all input came before the fault. */
+/** Describes a service that would miss the next record. A check cannot see that if all input came before the fault. */
 function stoppedConsumer(run: Evidence, baseline: Evidence | undefined): string | undefined {
   if (!run.isService || !run.isHit) return undefined;
-  if (run.activeGroups < (baseline?.activeGroups ?? Number(JOINS.some((api) => run.requests.has(api)))))
-    return "A consumer of the service stopped, and did not join its group again.";
+
+  const hasJoined = JOINS.some((api) => run.requests.has(api));
+  const expectedGroups = baseline?.activeGroups ?? (hasJoined ? 1 : 0);
+  if (run.activeGroups < expectedGroups) return "A consumer of the service stopped, and did not join its group again.";
   return run.stoppedConsumers > 0
     ? `${counted(run.stoppedConsumers, "consumer")} of the service stopped polling.`
     : undefined;
@@ -192,7 +241,7 @@ function stoppedConsumer(run: Evidence, baseline: Evidence | undefined): string 
 const mustNotRepeat = ({ fault }: Evidence): boolean =>
   fault?.kind === "slow" && (fault.action === "slow" || fault.api !== "OffsetCommit");
 
-/** A client may queue the application's second send until the first has succeeded, so no frame shows a retry. */
+/** Describes added copies. A client may queue the application's second send until the first has succeeded, so no frame shows a retry. */
 function addedCopies(run: Evidence, baseline: Evidence | undefined): string | undefined {
   const added = mustNotRepeat(run) && run.isHit ? run.traffic.copies - (baseline?.traffic.copies ?? 0) : 0;
   return added > 0
@@ -202,7 +251,10 @@ function addedCopies(run: Evidence, baseline: Evidence | undefined): string | un
 
 const delivered = ({ traffic }: Evidence): number => traffic.written - traffic.uncommitted;
 
-/** A second send can have a new timestamp in its value. But a producer may also send more because the run is longer. */
+/**
+ * Describes added records, since a second send can have a new timestamp in its value.
+ * But a producer may also send more because the run is longer.
+ */
 function addedOutput(run: Evidence, baseline: Evidence | undefined): string | undefined {
   const added = baseline && mustNotRepeat(run) ? delivered(run) - delivered(baseline) : 0;
   return added > 0
@@ -210,12 +262,13 @@ function addedOutput(run: Evidence, baseline: Evidence | undefined): string | un
     : undefined;
 }
 
-/** A lower count alone proves nothing, because a producer may send for a fixed time. */
+/** Describes lost records. A lower count alone proves nothing, because a producer may send for a fixed time. */
 function missingRecords(run: Evidence, baseline: Evidence | undefined, findings: Finding[]): string | undefined {
   const isLossFound = findings.some(({ kind }) => kind === "lost" || kind === "rejected");
   if (!run.isHit || isLossFound) return undefined;
   // A restarted process may send its last records again with other values. Only a first run's count tells.
   if (baseline ? delivered(run) >= delivered(baseline) : run.restarts > 0) return undefined;
+
   const dropped = run.traffic.dropped - (baseline?.traffic.dropped ?? 0);
   if (dropped > 0)
     return `${counted(dropped, "record")} reached no log or no committed transaction, and the command did not make up for that.`;
@@ -224,7 +277,7 @@ function missingRecords(run: Evidence, baseline: Evidence | undefined, findings:
     : undefined;
 }
 
-/** What a loss across a restart looks like, and so does an application that aggregates its input. */
+/** Describes output that is short after a restart. A loss looks like that, but so does an application that aggregates its input. */
 function doubtfulOutput(run: Evidence, baseline: Evidence | undefined): string | undefined {
   if (run.restarts === 0) return undefined;
   const isShort = baseline ? run.traffic.fetched > 0 && delivered(run) < delivered(baseline) : run.traffic.dropped > 0;
