@@ -10,7 +10,9 @@ const NPM_DELAY_MS = 1_000;
 const isRunByNpm = /^["']?steplog\b[^&]*$/.test(process.env["npm_lifecycle_script"] ?? "");
 const parent = process.ppid;
 
-/** Bash, unlike dash, replaces itself with the command. A signal to the group then arrives directly and again from npm. */
+/**
+ * Bash, unlike dash, replaces itself with the command. A signal to the group then arrives directly and again from npm.
+ */
 function isChildOfNpm(): boolean {
   try {
     return isRunByNpm && !readFileSync(`/proc/${parent}/comm`, "utf8").match(/^\w*sh\n/);

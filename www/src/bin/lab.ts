@@ -1,4 +1,5 @@
-// `steplog lab`: serves the site or a chapter on loopback. It has the routes of the native server (crate/src/native/lab), but no real runs.
+// `steplog lab`: serves the site or a chapter on loopback.
+// It has the routes of the native server (crate/src/native/lab), but no real runs.
 
 import { existsSync, statSync, watchFile } from "node:fs";
 import { basename, join } from "node:path";
@@ -23,7 +24,7 @@ const WATCH_INTERVAL_MS = 500;
 
 const hasChapters = (path: string): boolean => isChapter(path) || isFolder(path);
 
-/** With a chapter, `--watch` needs no value. This gives it the chapter as its value. */
+/** Gives `--watch` the chapter as its value, if the arguments name one. */
 function withWatchedChapter(args: string[]): string[] {
   const isOptionValue = (index: number): boolean => /^--(?!watch$|listen$)\w+$/.test(args[index - 1] ?? "");
   const chapter = args.find((arg, index) => hasChapters(arg) && !arg.startsWith("-") && !isOptionValue(index));

@@ -53,7 +53,9 @@ function print(text: string): number {
   return 0;
 }
 
-/** The error for a command that this package lacks. The native binary also accepts names such as `bin/kafka-topics.sh`. */
+/**
+ * The error for a command that this package lacks. The native binary also accepts names such as `bin/kafka-topics.sh`.
+ */
 function unavailable(given: string): UsageError {
   const bare = given.replace(/^(.*[/\\])?(kafka-)?|\.(sh|bat)$/g, "");
   if (TABLE.some(({ name, builds }) => name === bare && !builds.includes("npm")))

@@ -1,5 +1,5 @@
-// A chapter as a list of blocks, each with its set-up, cluster and expected output. A page reads its parts from the DOM,
-// and the command line from Markdown. docs/reference/chapters.md has the markup.
+// A chapter as a list of blocks, each with its set-up, cluster and expected output.
+// A page reads its parts from the DOM, and the command line from Markdown. docs/reference/chapters.md has the markup.
 
 import { hasKafkaCommand } from "../run/kafka-command.js";
 import { ALL_BLOCKS } from "./attributes.js";
@@ -214,7 +214,9 @@ class ChapterBuilder {
   }
 }
 
-/** A part that is no code block begins a section. `pageScope` is the value of `data-step-commands` for the whole page. */
+/**
+ * A part that is no code block begins a section. `pageScope` is the value of `data-step-commands` for the whole page.
+ */
 export function readChapter(parts: (Fence | Tag)[], pageScope = "off"): Chapter {
   const fences = parts.filter((part) => "tags" in part);
   const builder = new ChapterBuilder(fences, pageScope);

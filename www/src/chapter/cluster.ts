@@ -75,7 +75,9 @@ export class ChapterCluster {
     if (this.isRewound) await this.run.seek(this.presentUs);
   }
 
-  /** Discards what has happened since a listing started. Resolves to the discarded jobs, of which `job` is the first. */
+  /**
+   * Discards what has happened since a listing started. Resolves to the discarded jobs, of which `job` is the first.
+   */
   async rewindBefore(job: ProgramJob): Promise<Job[]> {
     const { run } = this;
     if (!this.#jobs.includes(job) || job.beginUs < run.state.timeline.rewindFromUs) return [];

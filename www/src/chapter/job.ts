@@ -31,7 +31,7 @@ export abstract class Job {
   readonly beginUs: number;
   /** When its program or its latest command started. */
   startUs: number;
-  /** For how long it has been at work since then. A long sleep counts as a short one. */
+  /** How long it has been at work since `startUs`. A long sleep counts as a short one. */
   workS = 0;
   /** When it last printed, sent or received something. */
   progressUs: number;

@@ -1,4 +1,5 @@
-// How long the runner waits, in seconds of virtual time, and how much may run at once. docs/reference/lab-limits.md lists them.
+// How long the runner waits, in seconds of virtual time, and how much may run at once. docs/reference/lab-limits.md
+// lists them.
 
 /** A consumer is at rest after this. It is longer than a group takes to remove a member that has not left. */
 export const CONSUMER_QUIET_S = 50;
@@ -19,7 +20,7 @@ export const WAITS = {
   deliveryS: BACKGROUND_QUIET_S,
   /** After each later block, a consumer gets at most this long. */
   besideS: ENDLESS_S,
-  /** At the chapter's end, a block gets this long for what it has yet to do. */
+  /** A block gets this long at the chapter's end for what it has yet to do. */
   lastS: STUCK_S,
 };
 

@@ -6,7 +6,7 @@ import type { LeftOut } from "./plan/commands.js";
 export interface CommandOutcome extends LineOutcome {
   /** Where the command begins in its block, from 1. */
   line: number;
-  /** As it was entered. */
+  /** The command as it was entered. */
   text: string;
   /** It names one of Kafka's tools. */
   isForKafka: boolean;
@@ -42,7 +42,7 @@ export interface Outcome {
   checks?: Checks | undefined;
   /** How many records its consumers have got, if it has any. */
   received?: number | undefined;
-  /** For comparing with marked output: what it had printed when each later block started, and at its end. */
+  /** What it had printed when each later block started, and at its end. Marked output is compared with these. */
   outputs?: PrintedLine[][];
   stop?: Stop | undefined;
   /** Why it could not go on. */

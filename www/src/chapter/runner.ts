@@ -68,7 +68,7 @@ export interface Result {
   prepared?: Partial<Assumed>;
   /** What it assumes, if markup has kept that from being prepared. */
   unprepared?: Assumed | undefined;
-  /** Without a job, why there is none. */
+  /** Why there is no job, if there is none. */
   outcome?: Outcome;
   /** The blocks that were running on its cluster when it started. */
   beside?: Fence[];
@@ -204,7 +204,9 @@ export class Runner<L extends Lab> {
     return blocksOn(this.ownerOf(block), chapter, (other) => this.ownerOf(other));
   }
 
-  /** Forgets the clusters that `isMeant` selects, and the runs of their blocks. A playground on the screen stays open. */
+  /**
+   * Forgets the clusters that `isMeant` selects, and the runs of their blocks. A playground on the screen stays open.
+   */
   discard(isMeant: (cluster: ChapterCluster, owner: Tag | undefined) => boolean = () => true): void {
     for (const [cluster, owner] of this.#clusters) {
       if (!isMeant(cluster, owner)) continue;

@@ -109,7 +109,9 @@ export class ShellJob extends Job {
     return this.#isInterrupted;
   }
 
-  /** A transcript ends with Ctrl-C too if its records come from a later block, so the consumer first waits for those. */
+  /**
+   * A transcript ends with Ctrl-C too if its records come from a later block, so the consumer first waits for those.
+   */
   override get stopsBeforeNext(): boolean {
     const consumer = this.#current?.consumer;
     const showsCtrlC = this.hasReceived && this.#queue.of(OWN).some(endsInput) && !this.lacksOutput;

@@ -76,7 +76,9 @@ export function labProblems({ facts, failures }: Checks, language: Language): st
   ];
 }
 
-/** The line of a location in the listing itself. Undefined in its set-up, which follows its lines, and in other files. */
+/**
+ * The line of a location in the listing itself. Undefined in its set-up, which follows its lines, and in other files.
+ */
 function ownLine(at: Location | undefined, sources: Source[] = []): number | undefined {
   if (at?.source !== 0) return undefined;
 
@@ -192,7 +194,9 @@ export function changesOf({ leftOut = [], addresses = [] }: Outcome, language: L
   return changes;
 }
 
-/** The compiler's notes, the settings that Kafka does not know, and the names for which steplog has supplied samples. */
+/**
+ * The compiler's notes, the settings that Kafka does not know, and the names for which steplog has supplied samples.
+ */
 function compileNotes(check: JavaCheck, language: Language): string[] {
   const notes = check.notes.map((note) => note[language]);
   for (const setting of check.settings) {

@@ -1,4 +1,5 @@
-// What the controls of every code block have: Edit, Reset, Run for real, and its verdict and picture from the page's runner.
+// What the controls of every code block have: Edit, Reset, Run for real, and its verdict and picture from the page's
+// runner.
 
 import { LitElement, html, nothing, type CSSResultGroup, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -65,7 +66,7 @@ export abstract class BlockControls extends LitElement {
   readonly #verdict = new Memo<Verdict>();
   /** The host's block, while the editor or the stepped listing takes its place. */
   #hidden: HTMLElement | undefined;
-  /** The run of a text that the host has replaced since. It is not shown. */
+  /** The job of a text that the host has replaced since. */
   #staleJob: Job | undefined;
   #wasRunning = false;
   #cancelPrefetch: (() => void) | undefined;
@@ -157,6 +158,7 @@ export abstract class BlockControls extends LitElement {
     if (!this.isConnected || this.#edit?.isStale === false) return;
 
     const { block, pre } = this.command;
+    // The run of the text that the element had before is not shown.
     if (this.#edit) this.#staleJob = this.run?.job ?? this.#staleJob;
     this.realRun = undefined;
     this.#edit = block && new BlockEdit(block);
@@ -377,7 +379,9 @@ export abstract class BlockControls extends LitElement {
     return loading.finally(() => (this.starting = false));
   }
 
-  /** Waits for something that needs the engine. Meanwhile the buttons do nothing, and the engine's download is shown. */
+  /**
+   * Waits for something that needs the engine. Meanwhile the buttons do nothing, and the engine's download is shown.
+   */
   protected waitFor<Result>(loading: Promise<Result>): Promise<Result> {
     return this.#withoutButtons(this.#engine.during(loading));
   }

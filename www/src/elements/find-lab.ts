@@ -18,6 +18,7 @@ export function findLab(from: Element, name: string, text: ProseMessages): StepL
 export function labBeside(element: Element): StepLab | undefined {
   const own = element.getBoundingClientRect();
   return labsAround(element).find((lab) => {
+    const { left, right, width } = lab.getBoundingClientRect();
     const isInOtherColumn = width > 0 && (left >= own.right || right <= own.left);
     return isInOtherColumn && distance(element, trackOf(lab) ?? lab) === 0;
   });

@@ -1,5 +1,5 @@
-// Below a Java listing: its buttons, its errors, and the output of its program. While it is stepped, a copy of the listing
-// with the current line takes the place of the page's.
+// Below a Java listing: its buttons, its errors, and the output of its program.
+// While it is stepped, a copy of the listing with the current line takes the place of the page's.
 
 import { css, html, nothing, type TemplateResult } from "lit";
 import { state } from "lit/decorators.js";

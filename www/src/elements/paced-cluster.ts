@@ -44,7 +44,10 @@ export class PacedCluster implements Watcher {
     queueMicrotask(() => void this.#proceed());
   }
 
-  /** Whether time may run faster for a new consumer. It may not if the reader follows something else, or is offered samples. */
+  /**
+   * Whether time may run faster for a new consumer.
+   * It may not if the reader follows something else, or is offered samples.
+   */
   #awaitsFirstRecord(): boolean {
     const job = this.cluster.running.at(-1);
     if (!job?.consumer || job.hasReceived || job.quietS < JOINING_S.min || job.ageS > JOINING_S.max) return false;

@@ -19,7 +19,9 @@ function hideInactiveControls(): void {
   for (const entry of all) entry.command.hidden = inactive.has(entry);
 }
 
-/** Gives new blocks their controls, and removes those of blocks that are gone. Call it after each change of the page. */
+/**
+ * Gives new blocks their controls, and removes those of blocks that are gone. Call it after each change of the page.
+ */
 export function addControls(): void {
   for (const [pre, { command, frame }] of controls)
     if (!pre.isConnected || !command.isConnected) {

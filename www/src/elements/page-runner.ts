@@ -33,7 +33,7 @@ export class PageRunner {
   readonly #labs = new PageLabs();
   readonly #runner = new Runner(this.#labs);
   readonly #paced = new WeakMap<ChapterCluster, PacedCluster>();
-  /** By lab: how often its lesson has moved. */
+  /** How often each lab's lesson has moved. */
   readonly #moves = new WeakMap<Tag, number>();
   readonly #draw: (cluster?: ChapterCluster) => void;
   #path = location.pathname;
@@ -104,7 +104,9 @@ export class PageRunner {
     this.#draw();
   };
 
-  /** Starts a block's cluster over, and runs the earlier blocks with the reader's edits. Rejects if one of them fails. */
+  /**
+   * Starts a block's cluster over, and runs the earlier blocks with the reader's edits. Rejects if one of them fails.
+   */
   async runEarlier(chapter: Chapter, block: Block, language: Language): Promise<void> {
     const runner = this.#runner;
     const blockOwner = runner.ownerOf(block);

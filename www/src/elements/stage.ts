@@ -1,5 +1,5 @@
-// <step-stage>: the picture of the cluster on which a code block runs, with the menus of its cards, its timeline, Sequence and
-// Files. A page has one at a time: below the block, or over the lab beside it.
+// <step-stage>: the picture of the cluster on which a code block runs, with the menus of its cards, its timeline,
+// Sequence and Files. A page has one at a time: below the block, or over the lab beside it.
 
 import { css, html, nothing, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";

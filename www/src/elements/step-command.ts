@@ -60,7 +60,10 @@ export class StepCommand extends LitElement implements StepCommandElement {
   }
 }
 
-/** Gives the page's blocks their controls after each change, since a router can add the attribute and blocks at any time. */
+/**
+ * Gives the page's blocks their controls after each change, since a router can add the attribute and blocks at any
+ * time.
+ */
 function watchBlocks(): void {
   let isScheduled = false;
   const update = (): void => {

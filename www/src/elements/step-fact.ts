@@ -18,7 +18,7 @@ export class StepFact extends LitElement implements StepFactElement {
   @property() src = "";
   @property() for = "";
   @property() name = "";
-  /** Only triggers a render. The built-in `lang` property sets the attribute. */
+  /** This property only triggers a render. The built-in `lang` property sets the attribute. */
   @property({ attribute: "lang" }) protected ownLanguage = "";
   @state() private seen = false;
   @state() private figure: Record<Language, string> | Error | undefined;

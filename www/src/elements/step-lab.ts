@@ -65,7 +65,9 @@ export class StepLab extends LitElement implements StepLabElement {
   @property() mode = "";
   @property() state = "";
   @property({ reflect: true, useDefault: true }) theme = "";
-  /** Only triggers a render. The built-in `lang` property sets the attribute, which `languageOf` reads. */
+  /**
+   * This property only triggers a render. The built-in `lang` property sets the attribute, which `languageOf` reads.
+   */
   @property({ attribute: "lang" }) protected ownLanguage = "";
   @property({ type: Boolean }) autoplay = false;
   @state() private player: Player | undefined;

@@ -78,7 +78,7 @@ export class LiveRun implements OpenRun {
   actionCount = 0;
   speed = 1;
   playing = false;
-  /** By the name of each Java program that is being stepped. Running time pauses before these lines. */
+  /** The lines before which running time pauses, by the name of each Java program that is being stepped. */
   readonly breakpoints = new Map<string, Location[]>();
   readonly watchers = new Set<Watcher>();
   readonly #listener: Listener | undefined;
@@ -246,7 +246,10 @@ export class LiveRun implements OpenRun {
     });
   }
 
-  /** Moves to a stop of a Java program. "first" is for one that was started at this instant, and may be at a line already. */
+  /**
+   * Moves to a stop of a Java program.
+   * "first" is for one that was started at this instant, and may be at a line already.
+   */
   stepProgram(program: string, direction: "first" | "next" | "previous"): Promise<void> {
     this.pause();
     return this.#enqueue(async () => {

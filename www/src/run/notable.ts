@@ -36,7 +36,10 @@ export function isOver({ kind, lane, event }: MarkView, marks: MarkView[]): bool
   return later.some((mark) => mark.kind === "ok" || mark.kind === "closed");
 }
 
-/** Turns a cut link of an isolated node into its isolation, which cuts one link after another. The caption would name only the last. */
+/**
+ * Turns a cut link of an isolated node into its isolation, which cuts one link after another.
+ * The caption would name only the last.
+ */
 export function asIsolation(mark: MarkView, { lanes }: TimelineInfo, { nodes }: Controls): MarkView {
   const { what, lane } = mark;
   const isIsolated = nodes.some(

@@ -16,7 +16,7 @@ export interface Link {
   destination: Destination | undefined;
   /** Whether it opens in the playground. */
   playground: boolean;
-  /** In the playground, what replaces the lab's own experiment: a built-in one, or a compressed file. */
+  /** What replaces the lab's own experiment in the playground: a built-in one, or a compressed file. */
   preset: string;
   file: string;
   /**

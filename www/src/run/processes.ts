@@ -11,6 +11,9 @@ export const hasConsumer = ({ clients }: Controls, program: string): boolean =>
 export const hasFiles = (process: JavaProcess | undefined, files: Source[]): boolean =>
   JSON.stringify(process?.files) === JSON.stringify(files);
 
-/** The action that starts a program, in place of an `earlier` one. A restart keeps a second copy of the source out of the link. */
+/**
+ * The action that starts a program, in place of an `earlier` one.
+ * A restart keeps a second copy of the source out of the link.
+ */
 export const startAction = (name: string, files: Source[], earlier: JavaProcess | undefined): UserAction =>
   hasFiles(earlier, files) ? { kind: "client", name, command: "restart" } : { kind: "run-java", name, files };

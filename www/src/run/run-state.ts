@@ -19,11 +19,11 @@ export interface RunState {
   branches: BranchInfo[];
   /** The narration step at the position, from 0. */
   step: number | undefined;
-  /** At a step: the scenes that lead to it. The last is its own. */
+  /** The scenes that lead to the step, if the reader is at one. The last is the step's own. */
   shots?: Shot[] | undefined;
-  /** At a step: the scenes of all steps. */
+  /** The scenes of all steps, if the reader is at one. */
   storyboard?: StepShots[] | undefined;
-  /** Without a session, at a step that opens on the Sequence tab: its recent frames and marks. */
+  /** The recent frames and marks of a step that opens on the Sequence tab, while there is no session. */
   sequence?: SequenceView;
   /** Whether the reader is at the opening of an experiment without narration. */
   opening: boolean;

@@ -12,7 +12,7 @@ import type {
 const RECORDS_PER_TOPIC = 3;
 const SERIALIZATION = /^org\.apache\.kafka\.common\.serialization\.(\w+)Deserializer$/;
 
-/** By the prefix of Kafka's serializer: the Java expression of the `i`-th key or value, given that of a text. */
+/** The Java expression of the `i`-th key or value, given that of a text, by the prefix of Kafka's serializer. */
 const SAMPLES: Partial<Record<string, (text: string) => string>> = {
   String: (text) => text,
   ByteArray: (text) => `(${text}).getBytes()`,

@@ -257,7 +257,9 @@ export function readTranscript(text: string, isProducing: boolean): PastedLine[]
   return reader.readToEnd();
 }
 
-/** Reads a text in which each of Kafka's commands follows a `#`, which is then root's prompt. Undefined for any other. */
+/**
+ * Reads a text in which each of Kafka's commands follows a `#`, which is then root's prompt. Undefined for any other.
+ */
 export function rootTranscript(text: string): PastedLine[] | undefined {
   const lines = text.split("\n");
   const tools = lines.filter((line) => hasKafkaCommand(line));

@@ -77,7 +77,9 @@ function chapterAt(href: string, { project }: MarkdownFile): string | undefined 
   }
 }
 
-/** Leaves out the files that exist only to be included. A file to which a link leads stays, because readers can open it. */
+/**
+ * Leaves out the files that exist only to be included. A file to which a link leads stays, because readers can open it.
+ */
 function withoutParts(files: MarkdownFile[]): MarkdownFile[] {
   if (files.every(({ source }) => source.includedFiles.size === 0)) return files;
 

@@ -107,7 +107,9 @@ export class Elements {
     return [chapterMessages[language].solutionFails, ...details];
   }
 
-  /** The problems of a lab's run with the session's knob values. A listing that is marked to fail decides for its lab. */
+  /**
+   * The problems of a lab's run with the session's knob values. A listing that is marked to fail decides for its lab.
+   */
   #runProblems(lab: MarkdownTag, session: engine.Session): string[] {
     const { language, file } = this.#labs;
     const key = JSON.stringify([file.labs.indexOf(lab), session.lesson().knobs.map(({ value }) => value)]);

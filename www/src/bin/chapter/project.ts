@@ -88,7 +88,7 @@ export class Project {
     this.#mdBookFolder = nearestWith(MDBOOK_FILE);
   }
 
-  /** By language: how a line begins that the project's mdBook hides. */
+  /** The prefix of the lines that the project's mdBook hides, by language. */
   get hiddenLinePrefixes(): Table {
     this.#hiddenLinePrefixes ??= hiddenLinePrefixesIn(this.#mdBookFolder);
     return this.#hiddenLinePrefixes;

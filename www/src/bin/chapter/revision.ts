@@ -162,7 +162,9 @@ function revisedFor(expected: string, output: PrintedLine[]): string[] {
   return isExpected(output, revised.join("\n")) ? revised : textsOf(output.filter(({ isError }) => !isError));
 }
 
-/** `outputs` are what the block had printed at several times. The latest of those that need the fewest changes is taken. */
+/**
+ * `outputs` are what the block had printed at several times. The latest of those that need the fewest changes is taken.
+ */
 export function revisedOutput(expected: string, outputs: PrintedLine[][]): string[] {
   const written = linesOf(expected);
   let best: string[] = [];

@@ -8,7 +8,10 @@ import { CODE_INDENT, indentOf, lineBreaks, readIndented, textAt } from "./token
 /** A line with a code fence, also in a list or a quotation. */
 export const FENCE = /^(?<indent>(?:[\s>]|[-+*] |\d+[.)] )*)(?<fence>`{3,}|~{3,})(?<info>[^`]*)$/;
 
-/** What a paste from a web page or an input method adds, and an editor does not show. Markdown does not take it for a space. */
+/**
+ * What a paste from a web page or an input method adds, and an editor does not show.
+ * Markdown does not take it for a space.
+ */
 const INVISIBLE = /(?! )[\p{Cf}\p{Zs}]/gu;
 
 /** Whether a line opens a code block. It must have a language, since a fence without one may close a block instead. */
@@ -41,7 +44,7 @@ function checkFences({ type, content, markup, map }: Token, source: Source): voi
   }
 }
 
-/** Only a character in or beside the fence and its language counts. A title after those may have any. */
+/** Warns of an invisible character in or beside a fence and its language. A title after those may have any. */
 function warnOfInvisible(source: Source): void {
   for (const line of source.lines) {
     const [first] = line.text.matchAll(INVISIBLE);

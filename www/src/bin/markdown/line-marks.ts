@@ -1,4 +1,5 @@
-// The notations with which site generators mark or hide a code block's lines. A reader does not see them, so they do not run.
+// The notations with which site generators mark or hide a code block's lines.
+// A reader does not see them, so they do not run.
 
 import { isUnifiedDiff } from "../../dom/code-block.js";
 import type { Line, Source } from "../chapter/source.js";

@@ -1,4 +1,5 @@
-// Reads MDX without running its JavaScript. Imports, comments and components' tags are left out, and the Markdown between them stays.
+// Reads MDX without running its JavaScript.
+// Imports, comments and components' tags are left out, and the Markdown between them stays.
 
 import type { MarkdownIt, StateBlock, StateInline } from "markdown-it";
 

@@ -57,7 +57,7 @@ export function regionsNamed<Line extends TextLine>(lines: Line[], name: string)
   return isOpen() ? "unclosedRegion" : regions;
 }
 
-/** As mdBook reads it: from the first start to the next end of this name, without the lines of other anchors. */
+/** The lines from an anchor's first start to its next end, without those of other anchors, as in mdBook. */
 export function anchorNamed<Line extends TextLine>(lines: Line[], name: string): Line[] | undefined {
   const anchors = lines.map(({ text }) => ANCHOR.exec(text)?.groups);
   const start = anchors.findIndex((anchor) => anchor?.["name"] === name && !anchor["end"]);

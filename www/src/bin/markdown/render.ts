@@ -1,4 +1,5 @@
-// Markdown as HTML, by markdown-it, which VitePress uses too. A `data-line` in the result is an index of the source's lines.
+// Markdown as HTML, by markdown-it, which VitePress uses too.
+// A `data-line` in the result is an index of the source's lines.
 
 import createMarkdown, { type StateCore } from "markdown-it";
 import cjkFriendly from "markdown-it-cjk-friendly";

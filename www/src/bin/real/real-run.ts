@@ -1,4 +1,5 @@
-// A run whose nodes are native processes. Its time follows the clock, so a move ahead is a wait, and there is none back.
+// A run whose nodes are native processes.
+// Its time follows the clock, so a move ahead is a wait, and there is none back.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

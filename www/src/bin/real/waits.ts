@@ -3,11 +3,11 @@
 import type { Job } from "../../chapter/job.js";
 import { BACKGROUND_QUIET_S, CONSUMER_QUIET_S, WAITS, type Waits } from "../../chapter/limits.js";
 
-/** For a block that was endless in the simulator. */
+/** How long a block may work that was endless in the simulator. */
 const ENDLESS_S = 10;
-/** For a consumer of a stable group to get a record that has been written. */
+/** How long a consumer of a stable group needs to get a record that has been written. */
 const DELIVERY_S = 2;
-/** It is longer than a killed broker's session, and than a container's start. */
+/** How long a failover may take. That is longer than a killed broker's session, and than a container's start. */
 const FAILOVER_S = 16;
 
 /** The waits for the blocks of one cluster. */

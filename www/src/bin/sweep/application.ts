@@ -1,4 +1,5 @@
-// The instances of the user's command in one run. It restarts them as a supervisor would, and decides when they are done.
+// The instances of the user's command in one run.
+// It restarts them as a supervisor would, and decides when they are done.
 
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -69,7 +70,7 @@ export class Application {
     this.#endsWhenIdle = sweep.isService;
   }
 
-  /** With `mustRun`, exit code 0 needs a restart too. Rejects if the sweep is interrupted. */
+  /** Runs the command. With `mustRun`, exit code 0 needs a restart too. Rejects if the sweep is interrupted. */
   async run(fault: Intervention | undefined, mustRun: boolean): Promise<Outcome> {
     let failure: string | undefined;
     try {
@@ -146,7 +147,7 @@ export class Application {
     return undefined;
   }
 
-  /** Without a first run, this guesses the consumers of one instance from what this run has shown. */
+  /** Guesses the consumers of one instance from what this run has shown, for a sweep without a first run. */
   #guessConsumers(): Consumers {
     const members = this.#membersBeforeFault || Math.min(1, countMembers(this.#cluster));
     return { members, standalone: members === 0 && this.#activity.hasFetched ? 1 : 0 };

@@ -90,8 +90,8 @@ export class Child {
   }
 
   /**
-   * Sends SIGTERM to the process, and to each descendant whose parent has exited. So an application gets it once, whether
-   * its wrapper forwards it or exits. Resolves to whether all have exited in time.
+   * Sends SIGTERM to the process, and to each descendant whose parent has exited. So an application gets it once,
+   * whether its wrapper forwards it or exits. Resolves to whether all have exited in time.
    */
   async terminate(ms: number, signal: AbortSignal): Promise<boolean> {
     const signalled = new Set<number>();
@@ -109,7 +109,9 @@ export class Child {
     return false;
   }
 
-  /** Sends SIGTERM, and SIGKILL after `graceMs`; with 0, only SIGKILL. Resolves to whether its output had ended by then. */
+  /**
+   * Sends SIGTERM, and SIGKILL after `graceMs`; with 0, only SIGKILL. Resolves to whether its output had ended by then.
+   */
   async end(graceMs = GRACE_MS): Promise<boolean> {
     this.#signalAll(graceMs > 0 ? "SIGTERM" : "SIGKILL");
     // A daemon that has left the session can keep the pipes open.

@@ -9,7 +9,10 @@ export interface Fault {
   kind: Kind;
   action: Action;
   api: string;
-  /** Its text for `--only`. It names no group or client, and only a topic of `--topic`, because tests often choose random names. */
+  /**
+   * Its text for `--only`.
+   * It names no group or client, and only a topic of `--topic`, because tests often choose random names.
+   */
   text: string;
   /** The request fault that selects its request, given `--delay`, or else a response. */
   trigger: ((delayMs: number) => string) | Delivery;
@@ -44,7 +47,7 @@ interface Definition {
   kind: Kind;
   /** The start of the request fault that selects its request. */
   atRequest?: (api: string, delayMs: number) => string;
-  /** On a fetch, it happens some time after a response with records. */
+  /** Whether, on a fetch, it happens some time after a response with records. */
   followsDelivery?: true;
 }
 

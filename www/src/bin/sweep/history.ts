@@ -94,7 +94,9 @@ function resumptionsIn(period: RecordEvent[], earlier: RecordEvent[]): Resumptio
   });
 }
 
-/** Returns a function that shortens a long value, so that it can still be told from the other values of these events. */
+/**
+ * Returns a function that shortens a long value, so that it can still be told from the other values of these events.
+ */
 function labeller(events: RecordEvent[]): (value: string) => string {
   const isLong = (text: string): boolean => text.length > VALUE_CHARACTERS_MAX;
   const long = [...new Set(events.flatMap(({ value }) => value ?? []))].filter(isLong).sort();
@@ -112,7 +114,9 @@ function inNearestPartitions(events: RecordEvent[], us: number): RecordEvent[] {
   return events.filter((event) => !event.partition || names.includes(nameOf(event)));
 }
 
-/** Joins fetches of consecutive offsets at the time of the first, and replaces the request of a commit with its result. */
+/**
+ * Joins fetches of consecutive offsets at the time of the first, and replaces the request of a commit with its result.
+ */
 function merge(events: RecordEvent[]): RecordEvent[] {
   const merged = new Set<RecordEvent>();
   const last = new Map<string, RecordEvent>();

@@ -11,7 +11,10 @@ import type { Summary } from "./runs.js";
 
 const JUNIT_START = /^\s*(<\?xml[^>]*>\s*)?<testsuites?\b/;
 
-/** Removes an earlier result, which a CI server would publish. Any other file stays, because the command line may be mistyped. */
+/**
+ * Removes an earlier result, which a CI server would publish.
+ * Any other file stays, because the command line may be mistyped.
+ */
 export function discardJunit(path: string): void {
   try {
     if (!statSync(path, { throwIfNoEntry: false })?.isFile() || !JUNIT_START.test(readFileSync(path, "utf8"))) return;

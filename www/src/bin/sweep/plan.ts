@@ -5,8 +5,8 @@ import { type Action, FETCHES, type Fault, JOINS, type Kind, REJECTIONS, createF
 import { type Target, type Workload, firstRequests } from "./workload.js";
 
 /**
- * How the kinds divide 30 runs. A crash has the most variants, and a rejection reaches other code of the application for
- * each topic.
+ * How the kinds divide 30 runs.
+ * A crash has the most variants, and a rejection reaches other code of the application for each topic.
  */
 const SHARES: Record<Kind, number> = {
   request: 4,
@@ -120,7 +120,9 @@ function planSeries(series: Series, phase: number): Planned[] {
   }));
 }
 
-/** An API that is not a write gets one fault for three of a write. It starts at its first request, which every run has. */
+/**
+ * An API that is not a write gets one fault for three of a write. It starts at its first request, which every run has.
+ */
 function planOtherApi(series: Series): Planned[] {
   return faultsOf(series, 0).map((fault, index) => ({ fault, round: PHASES * (index + 1) - 1 }));
 }
@@ -142,7 +144,8 @@ function positions(action: Action, count: number, phase: number): number[] {
   const last = count - 1;
   const phases = rotated([0, Math.floor(last / 2), last], phase);
 
-  // A topic may get only two rejections. Its last write also shows an error handler that goes wrong at any earlier point.
+  // A topic may get only two rejections.
+  // Its last write also shows an error handler that goes wrong at any earlier point.
   if (action === "reject") phases.splice(1, 0, last);
 
   return [...new Set([...phases, ...spreadPoints(count)])];

@@ -5,7 +5,9 @@ import { existsSync, readFileSync, readdirSync } from "node:fs";
 const hasProc = existsSync("/proc/self/stat");
 const runningProcesses = () => (hasProc ? readdirSync("/proc").flatMap(readProcess) : []);
 
-/** The groups in the session of `leader`, and those of their descendants. Without Linux's /proc, only the leader's own. */
+/**
+ * The groups in the session of `leader`, and those of their descendants. Without Linux's /proc, only the leader's own.
+ */
 export function processGroupsOf(leader: number): number[] {
   const all = runningProcesses();
   const found = new Set(all.filter(({ session }) => session === leader));

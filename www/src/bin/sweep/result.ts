@@ -22,8 +22,8 @@ const LET_CHECK_JUDGE = " If such copies are acceptable, let --check judge.";
 
 /** An entry of `--json`'s `runs`. */
 export interface RunResult {
-  /** `null` in the first run, as is `kind`. */
   /** The fault's text. It is `null` in the first run, as is `kind`. */
+  fault: string | null;
   kind: Kind | null;
   hit: boolean;
   passed: boolean;

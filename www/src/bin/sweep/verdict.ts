@@ -170,11 +170,16 @@ export function judge(run: Evidence, baseline?: Evidence): Verdict {
   };
 }
 
-/** Whether a fault causes this finding in a correct application too. One that exits with an error has noticed its rejected record. */
+/**
+ * Whether a fault causes this finding in a correct application too.
+ * One that exits with an error has noticed its rejected record.
+ */
 export const isExpected = (finding: Finding["kind"], fault: Kind, hadError: boolean): boolean =>
   EXPECTED[fault].includes(finding) || (finding === "rejected" && hadError);
 
-/** The harmful findings beyond the `known` ones. It compares by kind, because names and offsets can differ between runs. */
+/**
+ * The harmful findings beyond the `known` ones. It compares by kind, because names and offsets can differ between runs.
+ */
 function addedHarm({ findings, hadError }: Evidence, fault: Kind, known: Finding[]): Finding[] {
   const harmful = (all: Finding[]): Finding[] => all.filter(({ severity }) => severity === "harm");
   const countOf = (all: Finding[], kind: string): number =>
@@ -195,7 +200,10 @@ function missingWork({ requests, traffic: { written, uncommitted, fetched }, che
   return written + fetched === 0 ? "The command wrote and fetched no record." : undefined;
 }
 
-/** Describes the consumers that have not caught up. It compares the numbers of groups, because tests often choose random names. */
+/**
+ * Describes the consumers that have not caught up.
+ * It compares the numbers of groups, because tests often choose random names.
+ */
 function laggingConsumer(run: Evidence, baseline: Evidence | undefined): string | undefined {
   // A test may read only part of a topic.
   if (!run.isHit && !run.isService) return undefined;
@@ -241,7 +249,10 @@ function stoppedConsumer(run: Evidence, baseline: Evidence | undefined): string 
 const mustNotRepeat = ({ fault }: Evidence): boolean =>
   fault?.kind === "slow" && (fault.action === "slow" || fault.api !== "OffsetCommit");
 
-/** Describes added copies. A client may queue the application's second send until the first has succeeded, so no frame shows a retry. */
+/**
+ * Describes added copies.
+ * A client may queue the application's second send until the first has succeeded, so no frame shows a retry.
+ */
 function addedCopies(run: Evidence, baseline: Evidence | undefined): string | undefined {
   const added = mustNotRepeat(run) && run.isHit ? run.traffic.copies - (baseline?.traffic.copies ?? 0) : 0;
   return added > 0
@@ -277,7 +288,10 @@ function missingRecords(run: Evidence, baseline: Evidence | undefined, findings:
     : undefined;
 }
 
-/** Describes output that is short after a restart. A loss looks like that, but so does an application that aggregates its input. */
+/**
+ * Describes output that is short after a restart.
+ * A loss looks like that, but so does an application that aggregates its input.
+ */
 function doubtfulOutput(run: Evidence, baseline: Evidence | undefined): string | undefined {
   if (run.restarts === 0) return undefined;
   const isShort = baseline ? run.traffic.fetched > 0 && delivered(run) < delivered(baseline) : run.traffic.dropped > 0;

@@ -94,7 +94,9 @@ export function needsTopics(compiler: JvmCompiler, chapter: Chapter, block: Bloc
   return compiler.jvmFiles(sources, [])[0]?.text !== compiler.jvmFiles(sources, ["another topic"])[0]?.text;
 }
 
-/** The last of `blocks` is the one that the reader has asked for, and gets `args`. A supplied consumer reads `topics`. */
+/**
+ * The last of `blocks` is the one that the reader has asked for, and gets `args`. A supplied consumer reads `topics`.
+ */
 export function blockSteps(
   compiler: JvmCompiler,
   chapter: Chapter,

@@ -1,4 +1,5 @@
-// Some blocks of one cluster as their plan runs them, for a machine that has neither the plan nor the rest of the chapter.
+// Some blocks of one cluster as their plan runs them, for a machine that has neither the plan nor the rest of the
+// chapter.
 
 import { textOf, type Block, type Chapter } from "../blocks.js";
 import { commandsOf } from "../plan/description.js";

@@ -9,7 +9,7 @@ import type { Step } from "./step.js";
 
 /** If the installation has failed, npx must not offer a stranger's package of this name. */
 const STEPLOG = "npx --no-install steplog";
-/** Without the prefix, npm installs into any project above the new folder. */
+/** The prefix keeps npm from installing into any project above the new folder. */
 const INSTALL = "npm install --prefix .";
 
 /** What steplog runs: an experiment or a chapter, with the files that it needs. */

@@ -19,7 +19,7 @@ import { ADDRESS } from "./cluster-file.js";
 import { givenJson, givenProperties, takesJson } from "./given-files.js";
 
 export interface Call extends ListedCall {
-  /** For a producer: the block has lines for it. */
+  /** Whether the block has lines for it, if it is a producer. */
   hasRecords: boolean;
 }
 

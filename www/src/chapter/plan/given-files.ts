@@ -1,4 +1,5 @@
-// Finds the content that a chapter prints for a tool's file. Mostly only its prose names the file, so a JSON's shape decides.
+// Finds the content that a chapter prints for a tool's file.
+// Mostly only its prose names the file, so a JSON's shape decides.
 
 import type { Fence } from "../blocks.js";
 
@@ -21,7 +22,10 @@ const SHAPES = new Map<string, (entry: JsonEntry) => boolean>([
 
 export const takesJson = (option: string): boolean => SHAPES.has(option);
 
-/** The topics or partitions that a tool's file lists. Empty for any other text. A trailing comma is for the tool to report. */
+/**
+ * The topics or partitions that a tool's file lists. Empty for any other text.
+ * A trailing comma is for the tool to report.
+ */
 export function entriesOf(text: string): JsonEntry[] {
   try {
     const json = text.replace(TRAILING_COMMA, "");
@@ -49,7 +53,10 @@ function objectsIn(text: string): string[] {
   return objects.reverse();
 }
 
-/** Finds the JSON for a command's option, and puts it on one line. It is the nearest before the command, or else one right after it. */
+/**
+ * Finds the JSON for a command's option, and puts it on one line.
+ * It is the nearest before the command, or else one right after it.
+ */
 export function givenJson(fences: Fence[], block: Fence, command: string, option: string): string | undefined {
   const texts = fences.map(({ text }) => text);
   const index = fences.indexOf(block);

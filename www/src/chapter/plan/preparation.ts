@@ -9,7 +9,7 @@ const BROKERS_MAX = 9;
 const BROKER_ID_MAX = 9_999;
 /** Half of the engine's limit, so that the blocks can create topics too. */
 const PARTITIONS_MAX = 100;
-/** For a group whose topic the text does not name. A group exists only with members or offsets. */
+/** The topic of a group for which the text names none. A group exists only with members or offsets. */
 const SAMPLE_TOPIC = "samples";
 /** The part of a name that numbers it in a series: digits, or one last letter. */
 const SERIES_MARK = /[-_.]?\d+|[-_.][a-zA-Z]$|(?<=[a-z])[A-Z]$/g;
@@ -23,7 +23,7 @@ export interface Step {
 export interface Preparation {
   brokers: number[];
   start: Step[];
-  /** By block: what must wait until the earlier blocks have run. */
+  /** The steps before each block, which must wait until the earlier blocks have run. */
   before: Step[][];
 }
 
