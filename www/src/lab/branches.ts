@@ -9,7 +9,13 @@ import { labMessages } from "../messages/lab.js";
 import { PUNCTUATION, type Language } from "../messages/language.js";
 import type { RunState } from "../run/run-state.js";
 import { opens, raises } from "../views/commands.js";
-import { counter, countersOf } from "./counters.js";
+import { counter, countersOf, type Counter } from "./counters.js";
+
+/**
+ * Matches the end of a frame's name: the API, the time if there is one, and whether the frame is a response.
+ * crate/src/history/run/frame_names.rs defines the two formats. The one with a time has no direction.
+ */
+const FRAME_NAME = /\.([A-Z][A-Za-z]+)(?:_[^.]*|(\.at-?\d+))?\.\d+(\.response)*$/;
 
 export function targetText(target: Target, labelOf: LabelOf, language: Language): string {
   if (target.kind === "client") return labelOf(target.name);
@@ -19,18 +25,18 @@ export function targetText(target: Target, labelOf: LabelOf, language: Language)
 
 export function actionText(action: UserAction, labelOf: LabelOf, language: Language): string {
   const text = labMessages[language];
+  const { aside, comma } = PUNCTUATION[language];
+
   switch (action.kind) {
     case "knob":
       return `${action.name}=${action.value}`;
     case "setting":
-      return `${action.key}=${action.value}${PUNCTUATION[language].aside(targetText(action.target, labelOf, language))}`;
+      return `${action.key}=${action.value}${aside(targetText(action.target, labelOf, language))}`;
     case "reconfigure":
-      return `${action.key}=${action.value}${PUNCTUATION[language].aside(labelOf(action.client) + PUNCTUATION[language].comma + text.midRun)}`;
+      return `${action.key}=${action.value}${aside(labelOf(action.client) + comma + text.midRun)}`;
     case "frame-fault": {
-      // A share link stores only the frame's name. crate/src/history/run/frame_names.rs defines its two formats, of which
-      // the one with a time has no direction.
-      const [, api = "", time, response] =
-        /\.([A-Z][A-Za-z]+)(?:_[^.]*|(\.at-?\d+))?\.\d+(\.response)*$/.exec(action.frame) ?? [];
+      // A share link stores only the frame's name.
+      const [, api = "", time, response] = FRAME_NAME.exec(action.frame) ?? [];
       return text.faults[action.fault](time ? api : text.frame(api, response !== undefined));
     }
     case "frame-error":
@@ -47,16 +53,33 @@ export function choiceText({ name, label, values }: KnobInfo, value: string, lan
   return label ? labMessages[language].choice(label[language], chosen) : `${name}=${chosen}`;
 }
 
-/** A knob value that the reader has not run yet: one that the lesson suggests, or else the first knob's next. */
-export function suggestion({ lesson: { knobs }, branches }: RunState): { knob: KnobInfo; value: string } | undefined {
-  const suggesting = knobs.filter(({ suggested }) => suggested.length > 0);
-  const choices = (suggesting.length > 0 ? suggesting : knobs.slice(0, 1)).flatMap((knob) => {
-    const values = knob.values.map(({ value }) => value);
-    const next = values[(values.indexOf(knob.default) + 1) % values.length] ?? knob.default;
-    // The lab may have opened on that value.
-    return [...(suggesting.length > 0 ? knob.suggested : [next]), knob.default].map((value) => ({ knob, value }));
-  });
-  return choices.find(({ knob, value }) => branches.every((branch) => branch.knobs[knob.name] !== value));
+interface KnobChoice {
+  knob: KnobInfo;
+  value: string;
+}
+
+/** The values that the lesson suggests for a knob, or else the value after the default. */
+function valuesToTry(knob: KnobInfo): string[] {
+  if (knob.suggested.length > 0) return knob.suggested;
+
+  const values = knob.values.map(({ value }) => value);
+  const nextIndex = (values.indexOf(knob.default) + 1) % values.length;
+  return [values[nextIndex] ?? knob.default];
+}
+
+/** A knob value that the reader has not run yet. If the lesson suggests none, it is a value of the first knob. */
+export function suggestion({ lesson: { knobs }, branches }: RunState): KnobChoice | undefined {
+  const withSuggestions = knobs.filter(({ suggested }) => suggested.length > 0);
+  const candidates = withSuggestions.length > 0 ? withSuggestions : knobs.slice(0, 1);
+
+  for (const knob of candidates) {
+    // The default is a candidate too, because the lab may have opened on another value.
+    for (const value of [...valuesToTry(knob), knob.default]) {
+      const wasRun = branches.some((branch) => branch.knobs[knob.name] === value);
+      if (!wasRun) return { knob, value };
+    }
+  }
+  return undefined;
 }
 
 /** A branch's knob values and actions, without those that `other` shares. */
@@ -65,15 +88,16 @@ function describe(branch: BranchInfo, lesson: LessonInfo, language: Language, ot
     const value = branch.knobs[knob.name];
     return value === undefined || value === other?.knobs[knob.name] ? [] : choiceText(knob, value, language);
   });
+
   const labelOf = clientLabels(lesson.clients, language);
-  const shared = other?.actions.map((action) => actionText(action, labelOf, language)) ?? [];
-  const actions = branch.actions
-    .map((action) => actionText(action, labelOf, language))
-    .filter((own) => !shared.includes(own));
+  const textOf = (action: UserAction): string => actionText(action, labelOf, language);
+  const shared = other?.actions.map(textOf) ?? [];
+  const actions = branch.actions.map(textOf).filter((text) => !shared.includes(text));
+
   return [...knobs, ...actions].join(PUNCTUATION[language].comma);
 }
 
-/** The run with the same knob values and no other change. */
+/** The id of the branch that has the current knob values and no other change. */
 export function unchangedBranch({ branches, lesson }: RunState): number {
   const unchanged = branches.findLast(
     ({ actions, knobs }) => actions.length === 0 && lesson.knobs.every(({ name, value }) => knobs[name] === value),
@@ -81,12 +105,26 @@ export function unchangedBranch({ branches, lesson }: RunState): number {
   return (unchanged ?? branches[0])?.id ?? 0;
 }
 
-/** An event listener. */
+/** Returns an event listener that switches to the unchanged branch. */
 export function undoChanges(state: RunState): (event: Event) => void {
   return raises({ do: "switch", branch: unchangedBranch(state) });
 }
 
-/** Compares with the branch `baseline`, or else with the previous one. A lesson shows the results at its end. */
+/** The counters that both branches have. `was` is the value in the branch `before`. */
+function comparedCounters(before: BranchInfo, after: BranchInfo, language: Language): (Counter & { was: string })[] {
+  if (!before.outcome || !after.outcome) return [];
+
+  const earlier = countersOf(before.outcome, language, after.outcome);
+  return countersOf(after.outcome, language, before.outcome).flatMap((counter) => {
+    const was = earlier.find(({ label }) => label === counter.label)?.value;
+    return was === undefined ? [] : [{ ...counter, was }];
+  });
+}
+
+/**
+ * Compares the current branch with the branch `baseline`, or else with the previous one.
+ * A lesson sets `showsResults` only at its end.
+ */
 export function beforeAndAfter(
   { branches, lesson }: RunState,
   baseline: number | undefined,
@@ -98,16 +136,12 @@ export function beforeAndAfter(
   const before = others.find(({ id }) => id === baseline) ?? others.find(({ previous }) => previous) ?? others.at(-1);
   const after = branches.find(({ current }) => current);
   if (!before || !after) return nothing;
-  const old = before.outcome && after.outcome ? countersOf(before.outcome, language, after.outcome) : [];
-  const compared = (after.outcome && showsResults ? countersOf(after.outcome, language, before.outcome) : []).flatMap(
-    (counter) => {
-      const was = old.find(({ label }) => label === counter.label)?.value;
-      return was === undefined ? [] : [{ ...counter, was }];
-    },
-  );
+
+  const compared = showsResults ? comparedCounters(before, after, language) : [];
   const changes = compared.filter(({ was, value }) => was !== value);
   const from = describe(before, lesson, language, after);
   const to = describe(after, lesson, language, before);
+
   return html`<p class="comparison">
     <span class="change" title="${from} → ${to}">${from ? `${from} → ` : ""}${to || text.originalRun}</span>
     ${compared.length > 0 ? html`<span>${changes.length > 0 ? text.result : text.sameResult}</span>` : nothing}
@@ -123,13 +157,16 @@ export function beforeAndAfter(
 
 export function history({ branches, lesson }: RunState, language: Language): TemplateResult {
   const text = labMessages[language];
-  const row = (branch: BranchInfo): TemplateResult =>
-    html`<li aria-current=${branch.current ? "true" : "false"}>
+  const row = (branch: BranchInfo): TemplateResult => {
+    const results = branch.outcome ? countersOf(branch.outcome, language) : [];
+    return html`<li aria-current=${branch.current ? "true" : "false"}>
       <button class="link" @click=${raises({ do: "switch", branch: branch.id })}>
         ${describe(branch, lesson, language) || text.originalRun}
       </button>
-      <div>${(branch.outcome ? countersOf(branch.outcome, language) : []).map((each) => counter(each, language))}</div>
+      <div>${results.map((result) => counter(result, language))}</div>
     </li>`;
+  };
+
   return html`<h3>${text.history}</h3>
     <ol class="history">
       ${branches.map(row)}

@@ -1,4 +1,4 @@
-/** A file's text without what a checkout or a page may change in it. */
+/** Normalizes a file's line endings and outer white space, which a checkout or a page may change. */
 export function comparable(file: string): string {
   return file.replaceAll("\r\n", "\n").trim();
 }

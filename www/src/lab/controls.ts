@@ -40,49 +40,59 @@ export function tabs<View extends string>(
   </div>`;
 }
 
+function knob(info: KnobInfo, index: number, state: RunState, language: Language): TemplateResult {
+  const { name, label, values, value: chosen } = info;
+
+  // A setting with the knob's key overrides the knob.
+  const actions = state.branches.find(({ current }) => current)?.actions ?? [];
+  const setting = actions.findLast((action) => action.kind === "setting" && action.key === name);
+  const effective = setting?.kind === "setting" ? setting.value : chosen;
+
+  const choose = (value: string): ((event: Event) => void) =>
+    value === chosen ? undoChanges(state) : raises({ do: "apply", action: { kind: "knob", name, value } });
+  const buttons = values.map(
+    ({ value, label }) =>
+      html`<button
+        role="radio"
+        aria-checked=${value === effective}
+        tabindex=${value === chosen ? 0 : -1}
+        @click=${value === effective ? nothing : choose(value)}
+      >
+        ${label?.[language] ?? value}
+      </button>`,
+  );
+
+  return html`<div class="knob">
+    <span id="knob-${index}" class=${label ? "" : "key"}>${label?.[language] ?? name}</span>
+    <div role="radiogroup" aria-labelledby="knob-${index}" @keydown=${selectNeighbour}>${buttons}</div>
+  </div>`;
+}
+
 export function knobs(state: RunState, language: Language): TemplateResult {
-  const { lesson, branches } = state;
-  const actions = branches.find(({ current }) => current)?.actions ?? [];
-  const knob = ({ name, label, values, value: chosen }: KnobInfo, index: number): TemplateResult => {
-    // A setting with the knob's key overrides it.
-    const setting = actions.findLast((action) => action.kind === "setting" && action.key === name);
-    const effective = setting?.kind === "setting" ? setting.value : chosen;
-    const choose = (value: string): ((event: Event) => void) =>
-      value === chosen ? undoChanges(state) : raises({ do: "apply", action: { kind: "knob", name, value } });
-    return html`<div class="knob">
-      <span id="knob-${index}" class=${label ? "" : "key"}>${label?.[language] ?? name}</span>
-      <div role="radiogroup" aria-labelledby="knob-${index}" @keydown=${selectNeighbour}>
-        ${values.map(
-          ({ value, label }) =>
-            html`<button
-              role="radio"
-              aria-checked=${value === effective}
-              tabindex=${value === chosen ? 0 : -1}
-              @click=${value === effective ? nothing : choose(value)}
-            >
-              ${label?.[language] ?? value}
-            </button>`,
-        )}
-      </div>
-    </div>`;
-  };
+  const { lesson } = state;
+
   return html`<div class="knobs">
-    ${lesson.knobs.map(knob)}
+    ${lesson.knobs.map((info, index) => knob(info, index, state, language))}
     <button class="link" @click=${opens({ show: "settings" })}>
       ${lesson.knobs.length > 0 ? labMessages[language].moreSettings : labMessages[language].settings}
     </button>
   </div>`;
 }
 
-/** `next` is what the host page offers at the end. */
+function canGoBack({ run, isAtStart, hasLeadIn }: Player): boolean {
+  const { step, position } = run.state;
+  if (step === undefined) return position.us > 0 || Boolean(run.session?.latestMarks().length);
+  return step > 0 || (!isAtStart && hasLeadIn);
+}
+
+/** The row with Back, Next and Play. `next` is what the host page offers at the end of a lesson. */
 export function transport(player: Player, language: Language, next: unknown): TemplateResult {
   const text = labMessages[language];
   const { playback, isAtStart, isAtEnd } = player;
   const { step, lesson, position } = player.run.state;
-  const hasEarlier =
-    step === undefined
-      ? position.us > 0 || Boolean(player.run.session?.latestMarks().length)
-      : step > 0 || (!isAtStart && player.hasLeadIn);
+  const hasEarlier = canGoBack(player);
+  const offersRestart = isAtEnd && step !== undefined;
+
   return html`<div class="transport ${step === undefined ? "" : "steps"}">
     <button aria-disabled=${!hasEarlier} @click=${raises({ do: "move", direction: -1 })}>${text.back}</button>
     ${mainButton(player, language, next)}
@@ -94,29 +104,34 @@ export function transport(player: Player, language: Language, next: unknown): Te
       ${icon(playback.playing ? "pause" : "play")}
     </button>
     ${step === undefined ? scrubber(player, text) : stepper(isAtStart ? -1 : step, lesson.stepCount, text)}
-    ${isAtEnd && step !== undefined ? html`<button @click=${onFirstClick({ do: "first" })}>${text.restart}</button>` : nothing}
+    ${offersRestart ? html`<button @click=${onFirstClick({ do: "first" })}>${text.restart}</button>` : nothing}
     <time>${elapsed(player.earlierShot?.us ?? position.us)}</time>
   </div>`;
 }
 
-/** A lesson ends with its suggested knob, and then with `next`. */
+/** The Next button. At the end of a lesson it offers the suggested knob value, and after that `next`. */
 function mainButton(
   { run: { state }, isAtStart, isAtEnd, nextStep }: Player,
   language: Language,
   next: unknown,
 ): unknown {
   const text = labMessages[language];
+  // A label can be a setting, which may wrap after each `.` or `=`.
   const button = (classes: string, label: string, click: (event: MouseEvent) => void): TemplateResult =>
     html`<button class="next ${classes}" title=${isAtEnd ? label : nothing} @click=${click}>
       ${label.split(/(?<=[.=])/).map((part) => html`${part}<wbr />`)}
     </button>`;
+
   if (!isAtEnd) {
     const label = actionOf(nextStep, state.lesson, language)?.label ?? (isAtStart ? text.start : text.next);
     return button("primary", label, raises({ do: "move", direction: 1 }));
   }
   if (state.step === undefined) return button("", text.restart, onFirstClick({ do: "first" }));
-  const { knob, value = "" } = suggestion(state) ?? {};
-  if (!knob) return next;
+
+  const suggested = suggestion(state);
+  if (!suggested) return next;
+
+  const { knob, value } = suggested;
   const action = { kind: "knob", name: knob.name, value } as const;
   const label = text.tryKnob(choiceText(knob, value, language));
   return button("primary onward", label, onFirstClick({ do: "apply", action, stepsThrough: true }));
@@ -128,7 +143,7 @@ export function nextSlot(language: Language): TemplateResult {
   </slot>`;
 }
 
-/** As `onFirstClick`, for an element of the host page. */
+/** Does the job of `onFirstClick` for an element of the host page. */
 const ignoreRepeatedClicks = {
   capture: true,
   handleEvent(event: MouseEvent): void {
@@ -138,9 +153,14 @@ const ignoreRepeatedClicks = {
   },
 };
 
-/** These buttons take the place of Next, so a burst of clicks must stop at the end. */
+/**
+ * Returns a listener that ignores the repeats of a multiple click. It is for buttons that take the place of Next, so
+ * that a burst of clicks stops at the end of a lesson.
+ */
 function onFirstClick(detail: Command): (event: MouseEvent) => void {
-  return (event) => event.detail <= 1 && raises(detail)(event);
+  return (event) => {
+    if (event.detail <= 1) raises(detail)(event);
+  };
 }
 
 function stepper(current: number, count: number, text: LabMessages): TemplateResult {
@@ -168,6 +188,7 @@ function scrubber(player: Player, text: LabMessages): TemplateResult {
   const choose = ({ target }: Event): void => {
     if (target instanceof HTMLSelectElement) command(target, { do: "step-by", kind: target.value as StepKind });
   };
+
   return html`<div class="scrubber">
     <select aria-label=${text.stepBy} @change=${choose}>
       ${Object.entries(text.stepKinds).map(
@@ -198,6 +219,7 @@ export function fullSizeLink({ fullSize }: LessonInfo, language: Language): Temp
 export function footer(player: Player, language: Language): TemplateResult {
   const text = labMessages[language];
   const { lesson, step } = player.run.state;
+
   return html`<div class="footer">
     ${
       lesson.stepCount > 0

@@ -1,5 +1,5 @@
 // What the popover shows about a record, a frame or the run. This module and the views that it shows load on first use.
-// Whoever opens Share loads <step-share>.
+// The code that opens Share loads <step-share> itself.
 
 import { html, type TemplateResult } from "lit";
 
@@ -44,9 +44,11 @@ export class DetailsView {
     const { details } = this;
     const { session, state } = this.#run;
     const { lesson, timeline, position } = state;
+
     if (details.show === "history") return history(state, language);
     if (details.show === "share") return html`<step-share .subject=${this.#shared} .language=${language}></step-share>`;
     if (!session) return html``;
+
     switch (details.show) {
       case "record":
         this.#why ??= session.why(whyQuery(details.record, scene, details.group));

@@ -3,7 +3,7 @@
 import { html, nothing, type TemplateResult } from "lit";
 
 import { elapsed } from "../basics/format.js";
-import type { ShotMessage, Wait, WaitKind } from "../engine/index.js";
+import type { LessonInfo, ShotMessage, Wait, WaitKind } from "../engine/index.js";
 import type { Language } from "../messages/language.js";
 import { trafficMessages } from "../messages/traffic.js";
 import { keyClass } from "../views/cluster/keys.js";
@@ -14,41 +14,60 @@ import type { Player } from "./player.js";
 import { actionOf } from "./step-action.js";
 import { cardName, waitText } from "./wait-text.js";
 
-/** These count down to an instant, so they leave out the time that passed before the scene. */
+/** The timers of these waits count down to an instant, so they leave out the time that passed before the scene. */
 const COUNTDOWNS: WaitKind[] = ["acquisition-lock", "next-heartbeat", "auto-commit"];
 
 export function doing(player: Player, keys: string[], language: Language): TemplateResult | typeof nothing {
   const { phase } = player.playback;
   if (!phase) return nothing;
-  const { lesson } = player.run.state;
-  const text = trafficMessages[language];
-  const nameOf = (card: string): string => cardName(card, lesson, language);
-  const { messages = [], wait, shot } = phase.latest ?? phase;
 
-  const message = (shown: ShotMessage): TemplateResult => {
-    const { api, isResponse, records, moreRecords, error, isLost, isUnread, ending, delayUs } = shown;
-    return html`<p class="message ${messageClass(shown)}">
-      <span class="note">${nameOf(shown.from)} → ${nameOf(shown.to)}</span>
-      ${isResponse ? text.response(api) : api} ${shown.acknowledgement}
-      ${ending && text.ending(ending[0]) + (lesson.details.includes("epochs") ? text.epoch(ending[1]) : "")}
-      ${records.map((record) => html`<span class="chip ${keyClass(record, { keys })}">${shortLabel(record, lesson.cells)}</span>`)}
-      ${moreRecords > 0 ? `+${moreRecords}` : nothing}
-      ${fails(shown) ? html`<b>✕ ${isLost ? text.lost : error}</b>` : nothing}
-      ${delayUs && html`<b>${text.late(elapsed(delayUs))}</b>`} ${isUnread ? html`<b>${text.unread}</b>` : nothing}
-    </p>`;
-  };
-  const waiting = ({ kind, setting, fromUs, untilUs }: Wait, what: string): TemplateResult =>
-    html`<p class="wait">
-      <span>
-        ${what}
-        <time>${elapsed(untilUs - Math.max(fromUs, COUNTDOWNS.includes(kind) ? shot.us : fromUs))}</time>
-      </span>
-      ${setting ? html`<code>${setting.join("=")}</code>` : nothing}
-      <i class="timer"></i>
-    </p>`;
+  const { lesson } = player.run.state;
+  const { messages = [], wait, shot } = phase.latest ?? phase;
   const action = actionOf(player.step, lesson, language);
+  const hasNoOtherLine = !wait && messages.length === 0;
+
   return html`<div class="doing" aria-hidden="true">
-    ${action || !(wait ?? messages[0]) ? html`<p class="action">${action?.playing}…</p>` : nothing}
-    ${messages.map(message)} ${wait ? waiting(wait, waitText(wait, lesson, language)) : nothing}
+    ${action || hasNoOtherLine ? html`<p class="action">${action?.playing}…</p>` : nothing}
+    ${messages.map((message) => messageLine(message, lesson, keys, language))}
+    ${wait ? waitLine(wait, shot.us, lesson, language) : nothing}
   </div>`;
+}
+
+function messageLine(message: ShotMessage, lesson: LessonInfo, keys: string[], language: Language): TemplateResult {
+  const text = trafficMessages[language];
+  const { api, isResponse, records, moreRecords, error, isLost, isUnread, ending, delayUs } = message;
+  const from = cardName(message.from, lesson, language);
+  const to = cardName(message.to, lesson, language);
+  const chips = records.map(
+    (record) => html`<span class="chip ${keyClass(record, { keys })}">${shortLabel(record, lesson.cells)}</span>`,
+  );
+
+  let transactionEnd: string | undefined;
+  if (ending) {
+    const [result, epoch] = ending;
+    transactionEnd = text.ending(result);
+    if (lesson.details.includes("epochs")) transactionEnd += text.epoch(epoch);
+  }
+
+  return html`<p class="message ${messageClass(message)}">
+    <span class="note">${from} → ${to}</span>
+    ${isResponse ? text.response(api) : api} ${message.acknowledgement} ${transactionEnd} ${chips}
+    ${moreRecords > 0 ? `+${moreRecords}` : nothing}
+    ${fails(message) ? html`<b>✕ ${isLost ? text.lost : error}</b>` : nothing}
+    ${delayUs && html`<b>${text.late(elapsed(delayUs))}</b>`} ${isUnread ? html`<b>${text.unread}</b>` : nothing}
+  </p>`;
+}
+
+function waitLine(wait: Wait, sceneUs: number, lesson: LessonInfo, language: Language): TemplateResult {
+  const { kind, setting, fromUs, untilUs } = wait;
+  const startUs = COUNTDOWNS.includes(kind) ? Math.max(fromUs, sceneUs) : fromUs;
+
+  return html`<p class="wait">
+    <span>
+      ${waitText(wait, lesson, language)}
+      <time>${elapsed(untilUs - startUs)}</time>
+    </span>
+    ${setting ? html`<code>${setting.join("=")}</code>` : nothing}
+    <i class="timer"></i>
+  </p>`;
 }

@@ -1,4 +1,4 @@
-// Fits a scene into the room, and keeps it until the scene or the room changes.
+// Fits a scene into the available space, and caches the result until the scene or the space changes.
 
 import { Memo } from "../basics/memo.js";
 import type { Around, LessonInfo, Scene, SceneOptions, Shot } from "../engine/index.js";
@@ -7,24 +7,26 @@ import { withKeysOf } from "../views/cluster/keys.js";
 import { layoutOf, widestLabels, type LabelWidths, type Layout, type Space } from "../views/cluster/layout.js";
 import { narrow, type Width } from "./narrow.js";
 
-/** Of the first request for a scene, before the labels' width is known. */
+/** The width with which the first scene is requested, before the width of its labels is known. */
 const FIRST_WIDTH: Width = { columns: 12, chips: 12, withoutCells: false };
 const NO_LABELS: LabelWidths = { cell: 1, ruler: 0 };
 
 const widthOf = ({ columns, chips, tiles }: Layout): Width => ({ columns, chips, withoutCells: tiles });
 
-/** Without topics, the experiment decides which are drawn. */
+/** Selects what a scene contains. */
 export interface SceneFilter extends Pick<SceneOptions, "cards" | "toolsSinceUs"> {
+  /** If this is empty, the experiment decides which topics are drawn. */
   topics: string[];
-  /** These are drawn even without a client. */
-  groups?: string[] | undefined;
+  /** Groups that are drawn even without a client. */
 }
 
+/** A scene with as many columns and chips as fit into the space, and the layout of its cards. */
 export interface Drawing {
   scene: Scene;
   layout: Layout;
   /** The scene's instant. */
   us: number;
+  /** The record keys that have a colour. */
   keys: string[];
 }
 
@@ -32,6 +34,7 @@ type SceneOf = (width: Width) => Scene;
 
 export class Drawer {
   readonly #isLive: boolean;
+  /** The offset around which the reader has opened a gap in a log. */
   #around: Around | undefined;
   #groups: string[] | undefined;
   #keys: string[] = [];
@@ -59,7 +62,7 @@ export class Drawer {
     this.#around = undefined;
   }
 
-  /** The scene at the session's position. */
+  /** Fits the scene at the session's position. */
   draw({ state, session }: OpenRun, space: Space, filter: SceneFilter): Drawing {
     this.#groups = filter.groups;
     const around = this.#around;
@@ -68,21 +71,25 @@ export class Drawer {
       const options = { ...width, ...filter, ...(around && { around }) };
       return this.#scene.of([state, JSON.stringify(options)], () => session.scene(options));
     };
-    return this.#drawing.of([state, space, JSON.stringify(filter), around], () => ({
-      us: position.us,
-      ...(storyboard ? this.#inLesson(storyboard, lesson, space, sceneOf) : this.#fit(lesson, space, sceneOf)),
-    }));
+
+    return this.#drawing.of([state, space, JSON.stringify(filter), around], () => {
+      const drawing = storyboard
+        ? this.#withLessonLayout(storyboard, lesson, space, sceneOf)
+        : this.#withOwnLayout(lesson, space, sceneOf);
+      return { us: position.us, ...drawing };
+    });
   }
 
+  /** Fits the scene of a shot, which needs no engine. */
   drawShot(shot: Shot, storyboard: StepShots[], lesson: LessonInfo, space: Space): Drawing {
     return this.#drawing.of([shot, space], () => ({
       us: shot.us,
-      ...this.#inLesson(storyboard, lesson, space, (width) => narrow(shot.scene, width)),
+      ...this.#withLessonLayout(storyboard, lesson, space, (width) => narrow(shot.scene, width)),
     }));
   }
 
-  /** All shots of a storyboard have one layout. */
-  #inLesson(storyboard: StepShots[], lesson: LessonInfo, space: Space, sceneOf: SceneOf): Omit<Drawing, "us"> {
+  /** Uses the layout that all shots of the storyboard share. */
+  #withLessonLayout(storyboard: StepShots[], lesson: LessonInfo, space: Space, sceneOf: SceneOf): Omit<Drawing, "us"> {
     const scenes = this.#lessonScenes.of([storyboard], () => {
       const scenes = storyboard.flatMap(({ shots }) => shots.map(({ scene }) => scene));
       this.#labels = NO_LABELS;
@@ -90,23 +97,26 @@ export class Drawer {
       for (const scene of scenes) this.#addLabels(scene, lesson);
       return scenes;
     });
+
     const layout = this.#lessonLayout.of([scenes, space], () => this.#layout(scenes, lesson, space));
     return { layout, keys: this.#keys, scene: sceneOf(widthOf(layout)) };
   }
 
-  #fit(lesson: LessonInfo, space: Space, sceneOf: SceneOf): Omit<Drawing, "us"> {
-    const first = this.#width;
-    const scene = sceneOf(first);
+  /** Computes the layout from the scene at the previous width, and requests the scene again if the width changes. */
+  #withOwnLayout(lesson: LessonInfo, space: Space, sceneOf: SceneOf): Omit<Drawing, "us"> {
+    const previousWidth = this.#width;
+    const scene = sceneOf(previousWidth);
     this.#addLabels(scene, lesson);
+
     const layout = this.#layout([scene], lesson, space);
-    const width = (this.#width = widthOf(layout));
-    // The labels' width is not known yet.
-    if (first.withoutCells && !layout.tiles) return this.#fit(lesson, space, sceneOf);
-    return {
-      layout,
-      keys: this.#keys,
-      scene: JSON.stringify(width) === JSON.stringify(first) ? scene : sceneOf(width),
-    };
+    const width = widthOf(layout);
+    this.#width = width;
+
+    // A scene without cells has no labels to measure, so a layout that needs cells is computed again.
+    if (previousWidth.withoutCells && !layout.tiles) return this.#withOwnLayout(lesson, space, sceneOf);
+
+    const isSameWidth = JSON.stringify(width) === JSON.stringify(previousWidth);
+    return { layout, keys: this.#keys, scene: isSameWidth ? scene : sceneOf(width) };
   }
 
   /** Cells only grow, so that they do not jump back and forth. */

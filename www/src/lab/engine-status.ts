@@ -18,8 +18,8 @@ export class EngineStatus implements ReactiveController {
   /** Why the last attempt failed. */
   failure: { error: unknown } | undefined;
   readonly #host: ReactiveElement;
-  #waiting = 0;
-  #idle: ReturnType<typeof setTimeout> | undefined;
+  #pendingCount = 0;
+  #idleTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(host: ReactiveElement) {
     this.#host = host;
@@ -28,36 +28,37 @@ export class EngineStatus implements ReactiveController {
 
   /** Whether nothing waits for the engine, and no attempt has failed. */
   get isIdle(): boolean {
-    return this.#waiting === 0 && !this.failure;
+    return this.#pendingCount === 0 && !this.failure;
   }
 
   hostConnected(): void {
-    engineDownload.addEventListener("progress", this.#progressed);
-    // On the host, a move from one control to another is no event.
-    for (const type of ["pointerover", "focusin"]) this.#host.renderRoot.addEventListener(type, this.#pointed);
+    engineDownload.addEventListener("progress", this.#showProgress);
+    // The listeners are on the shadow root, because the host gets no event for a move from one control to another.
+    for (const type of ["pointerover", "focusin"]) this.#host.renderRoot.addEventListener(type, this.#prefetchOnIntent);
   }
 
   hostDisconnected(): void {
-    engineDownload.removeEventListener("progress", this.#progressed);
-    clearTimeout(this.#idle);
+    engineDownload.removeEventListener("progress", this.#showProgress);
+    clearTimeout(this.#idleTimer);
   }
 
   /** Dismisses a failure, and fetches the engine once the reader is idle. */
   readerActed(): void {
     this.failure = undefined;
-    clearTimeout(this.#idle);
-    if (mayPrefetch(this.#host)) this.#idle = setTimeout(prefetch, IDLE_MS);
+    clearTimeout(this.#idleTimer);
+    if (mayPrefetch(this.#host)) this.#idleTimer = setTimeout(prefetch, IDLE_MS);
   }
 
   /** Shows progress until the work is done. */
   async during<T>(work: Promise<T>): Promise<T> {
     this.failure = undefined;
-    this.#waiting = this.#waiting + 1;
+    this.#pendingCount++;
     this.#host.requestUpdate();
+
     try {
       return await work;
     } finally {
-      this.#waiting--;
+      this.#pendingCount--;
       this.#host.requestUpdate();
     }
   }
@@ -69,24 +70,27 @@ export class EngineStatus implements ReactiveController {
         <span>${text.engineFailed} ${messageOf(this.failure.error, language)}</span>
         <button @click=${retry}>${text.retry}</button>
       </p>`;
-    if (this.#waiting === 0) return nothing;
+
+    if (this.#pendingCount === 0) return nothing;
     return html`<p class="engine-status" role="status">
       ${text.loadingEngine}
       <progress max="100" value=${engineDownload.percent} aria-label=${text.loadingEngine}></progress>
     </p>`;
   }
 
-  readonly #progressed = (): void => {
+  readonly #showProgress = (): void => {
     const bar = this.#host.renderRoot.querySelector(".engine-status progress");
     bar?.setAttribute("value", String(engineDownload.percent));
   };
 
-  readonly #pointed = ({ target }: Event): void => {
-    if (target instanceof Element && target.closest("button, .record") && !target.closest(WITHOUT_ENGINE)) prefetch();
+  /** Fetches the engine when the pointer or the focus reaches a control that needs it. */
+  readonly #prefetchOnIntent = ({ target }: Event): void => {
+    if (!(target instanceof Element)) return;
+    if (target.closest("button, .record") && !target.closest(WITHOUT_ENGINE)) prefetch();
   };
 }
 
-/** A failure is reported when something needs the engine, which tries again. */
+/** Ignores a failure: whatever needs the engine later tries again, and reports it. */
 function prefetch(): void {
   loadEngine().catch(() => undefined);
 }

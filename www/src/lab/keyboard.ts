@@ -8,10 +8,14 @@ const STEP_KINDS: Partial<Record<string, StepKind>> = { e: "event", f: "frame", 
 export function shortcut(event: KeyboardEvent, fold: boolean): Command | undefined {
   const [target] = event.composedPath();
   const key = event.key.length === 1 ? event.key.toLowerCase() : event.key;
+
+  // These elements use the key themselves.
   if (target instanceof Element && target.matches("input, select, textarea")) return undefined;
   if (key === " " && target instanceof Element && target.matches("button, summary, a")) return undefined;
+
   const kind = STEP_KINDS[key];
   if (kind) return { do: "step-by", kind };
+
   const commands: Partial<Record<string, Command>> = {
     " ": { do: "play-or-pause" },
     ArrowLeft: { do: "move", direction: -1 },
@@ -27,10 +31,13 @@ export function shortcut(event: KeyboardEvent, fold: boolean): Command | undefin
 export function selectNeighbour(event: KeyboardEvent): void {
   const direction = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
   if (!direction || !(event.currentTarget instanceof Element)) return;
+
   const buttons = [...event.currentTarget.querySelectorAll("button")];
-  const next = buttons.at((buttons.findIndex((button) => button === event.target) + direction) % buttons.length);
+  const current = buttons.findIndex((button) => button === event.target);
+  const next = buttons.at((current + direction) % buttons.length);
   next?.focus();
   next?.click();
+
   event.preventDefault();
   event.stopPropagation();
 }

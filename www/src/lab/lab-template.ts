@@ -28,7 +28,7 @@ export interface Surroundings {
   /** Whether there is room for a second view beside the cluster. */
   split?: boolean;
   notice?: string;
-  /** How the engine's loading goes, while something waits for it. */
+  /** The progress or failure of the engine's download, while something waits for it. */
   engineStatus?: unknown;
   /** The id of the frame whose details are open. */
   frame?: number;
@@ -48,10 +48,15 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
   const { state } = player.run;
   const drawing = player.drawing(space);
   const { scene, keys } = drawing;
+
+  // In a split lab, the cluster is always in view, so it has no tab.
   const views = split ? player.tabs.slice(1) : player.tabs;
   const selected = views.includes(player.view) ? player.view : (views[0] ?? "cluster");
   // The cluster stands in for a view that waits for the engine.
   const shown = player.canDraw(selected) ? selected : "cluster";
+  const isClusterInView = split || shown === "cluster";
+  const showsResults = player.isAtEnd || !player.step;
+
   const heading = html`<h2 id="title">${state.lesson.title[language]}</h2>
     ${tabs(views, selected, text, (view) => raises({ do: "view", view }))}`;
   const body = html`
@@ -64,11 +69,11 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
       ${traffic(player.playback.phase, state.lesson.cells, keys)} ${surroundings.engineStatus ?? nothing}
       ${surroundings.hasRecordOpen ? html`<div class="pane"></div>` : nothing}
     </div>
-    ${beforeAndAfter(state, player.branchBeforeLink, player.isAtEnd || !player.step, language)}
-    ${counters(scene, language)} ${narration(player, drawing, language, split || shown === "cluster")}
-    ${transport(player, language, surroundings.next)} ${footer(player, language)} ${stepList(state.timeline, language)}
-    ${popover ?? nothing}
+    ${beforeAndAfter(state, player.branchBeforeLink, showsResults, language)} ${counters(scene, language)}
+    ${narration(player, drawing, language, isClusterInView)} ${transport(player, language, surroundings.next)}
+    ${footer(player, language)} ${stepList(state.timeline, language)} ${popover ?? nothing}
   `;
+
   const isPlain = state.step !== undefined && !state.lesson.details.includes("controls") && !player.hasExplored;
   return labFrame(heading, body, language, fullScreen, isPlain);
 }
@@ -81,6 +86,7 @@ export function view(
   const { session, state } = player.run;
   const { lesson, timeline, position, step } = state;
   const drawing = player.drawing(space);
+
   switch (tab) {
     case "cluster": {
       const action = player.playback.playing ? undefined : actionOf(player.nextStep, lesson, language);
@@ -99,6 +105,7 @@ export function view(
       return chartView(drawing.scene, lesson, language);
     case "sequence": {
       if (staticSequence) return staticSequence;
+
       const wait = state.shots?.find(({ wait }) => wait?.setting)?.wait;
       return html`<step-sequence
         .language=${language}

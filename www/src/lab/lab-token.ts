@@ -4,18 +4,21 @@ import { readStored, store } from "../dom/storage.js";
 
 const KEY = "steplog:lab-token";
 
-/** For a browser that blocks storage. */
+/** Holds the token in a browser that blocks storage. */
 let unstored = "";
 
-/** For the site's own pages. It removes the token from the URL, so that no share link has it. */
+/** Moves the token from the URL into storage, so that no share link has it. Only the site's own pages call this. */
 export function keepLabToken(): void {
   const url = new URL(location.href);
+
   const token = url.searchParams.get("token");
   if (!token) return;
+
   url.searchParams.delete("token");
   history.replaceState(null, "", url);
+
   if (!store(KEY, token)) unstored = token;
 }
 
-/** Empty if there is none. */
+/** The token, or an empty string if there is none. */
 export const labToken = (): string => unstored || readStored(KEY);

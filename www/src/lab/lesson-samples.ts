@@ -14,46 +14,56 @@ import type { Player } from "./player.js";
 import { tallest } from "./tallest.js";
 
 export interface Samples {
-  /** The samples are the same while these are. */
+  /** The samples stay the same while these values do. */
   inputs: unknown[];
-  /** Likewise for the pictures. */
+  /** The pictures stay the same while this key does. */
   layout: string;
   pictures(): TemplateResult[];
-  /** What stands between the picture and the transport. */
+  /** For the opening and each step, the rows between the picture and the transport. */
   rows(): TemplateResult[];
 }
 
-/** A step begins with the last scene of the step before, unless it draws other topics. */
+/**
+ * Whether a shot differs from the previous one. A step begins with the last scene of the step before, unless it draws
+ * other topics.
+ */
 function isNew({ event, scene }: Shot, index: number, all: Shot[]): boolean {
   const before = all[index - 1];
   return event !== before?.event || partitionNames(scene.partitions) !== partitionNames(before.scene.partitions);
 }
 
-/** Undefined unless the reader is at a step. */
+/** The index that stands for the lesson's opening, before its first step. */
+const OPENING = -1;
+
+/** The samples of the player's lesson, or undefined unless the reader is at a step. */
 export function samplesOf(player: Player, space: Space, language: Language): Samples | undefined {
   const { state } = player.run;
   const { storyboard, timeline } = state;
   if (!storyboard) return undefined;
-  const picture = (shot: Shot): TemplateResult =>
-    clusterView({ ...player.drawing(space, shot), program: [], isSample: true }, state.lesson, language);
-  const rows = (index: number): TemplateResult[] => {
-    const scene = storyboard[Math.max(0, index)]?.shots.at(-1)?.scene;
-    if (!scene) return [];
-    const comparison = beforeAndAfter(state, player.branchBeforeLink, index === storyboard.length - 1, language);
-    return [
-      html`${comparison}${counters(scene, language)}${captionSample(player, timeline.steps[index], scene, language)}`,
-    ];
+
+  const pictures = (): TemplateResult[] => {
+    const shots = storyboard.flatMap(({ shots }) => shots).filter(isNew);
+    const views = shots.map((shot) =>
+      clusterView({ ...player.drawing(space, shot), program: [], isSample: true }, state.lesson, language),
+    );
+    return tallest(views);
   };
+
+  const rowsAt = (step: number): TemplateResult[] => {
+    const scene = storyboard[Math.max(0, step)]?.shots.at(-1)?.scene;
+    if (!scene) return [];
+
+    const isLast = step === storyboard.length - 1;
+    const comparison = beforeAndAfter(state, player.branchBeforeLink, isLast, language);
+    const caption = captionSample(player, timeline.steps[step], scene, language);
+    return [html`${comparison}${counters(scene, language)}${caption}`];
+  };
+
   return {
     inputs: [storyboard, language, state.branches.length],
+    // The measurements determine these three fields, so the key leaves them out.
     layout: JSON.stringify({ ...player.drawing(space).layout, cards: 0, height: 0, spare: 0 }),
-    pictures: () =>
-      tallest(
-        storyboard
-          .flatMap(({ shots }) => shots)
-          .filter(isNew)
-          .map(picture),
-      ),
-    rows: () => [-1, ...storyboard.keys()].flatMap(rows),
+    pictures,
+    rows: () => [OPENING, ...storyboard.keys()].flatMap(rowsAt),
   };
 }

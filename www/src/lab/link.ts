@@ -1,5 +1,5 @@
-// Share links: an experiment, its seed and knobs, the reader's actions and a position. docs/reference/elements.md has the format.
-// The engine writes and reads the actions.
+// Share links: an experiment, its seed and knobs, the reader's actions and a position.
+// docs/reference/elements.md has the format. The engine writes and reads the actions.
 
 import { version1LinkTable } from "../engine/assets.js";
 import { loadPartsFor, type Session } from "../engine/index.js";
@@ -9,15 +9,21 @@ import type { ShownRun } from "../run/run-state.js";
 /** The query parameter that carries a link on a page whose fragment is not ours. */
 const QUERY = "steplog";
 
-/** `extra` holds further or replacing parameters; empty ones are left out. */
+/** The parameters of a link to a run. `extra` adds or replaces parameters, and its empty values are left out. */
 export function linkParameters(name: string, run: ShownRun, extra: Record<string, string | undefined>): string {
   const { lesson, position, step } = run.state;
   const parameters = new URLSearchParams({ lab: name, v: VERSION, seed: lesson.seed });
-  if (lesson.knobs.length > 0) parameters.set("knobs", lesson.knobs.map((k) => `${k.name}=${k.value}`).join(","));
+  const knobs = lesson.knobs.map((knob) => `${knob.name}=${knob.value}`);
+  if (knobs.length > 0) parameters.set("knobs", knobs.join(","));
+
   if (step === undefined) parameters.set("at", position.atEnd ? "end" : String(position.us));
   else parameters.set("step", String(step + 1));
-  for (const [key, value] of Object.entries(extra)) if (value) parameters.set(key, value);
+
+  for (const [key, value] of Object.entries(extra)) {
+    if (value) parameters.set(key, value);
+  }
   for (const action of run.session?.linkActions() ?? []) parameters.append("act", action);
+
   parameters.set(END, "1");
   return parameters.toString();
 }
@@ -45,18 +51,24 @@ export function shareUrl(parameters: string, page = location.href): string {
   return url.href;
 }
 
-/** The link to this experiment in the page's URL, if there is one. Without a name, that to any experiment. */
+/** The link to the named experiment in the page's URL, if there is one. Without a name, any experiment matches. */
 export function linkTo(name?: string): Link | undefined {
-  const found = [location.hash.slice(1), new URLSearchParams(location.search).get(QUERY) ?? ""].find((text) =>
-    new URLSearchParams(text).getAll("lab").some((lab) => lab === (name ?? lab)),
-  );
-  return found === undefined ? undefined : parseLink(found);
+  const fragment = location.hash.slice(1);
+  const query = new URLSearchParams(location.search).get(QUERY) ?? "";
+
+  for (const parameters of [fragment, query]) {
+    const labs = new URLSearchParams(parameters).getAll("lab");
+    const matches = name === undefined ? labs.length > 0 : labs.includes(name);
+    if (matches) return parseLink(parameters);
+  }
+  return undefined;
 }
 
 /** Queues a link's actions on a new session. Returns those that this version cannot read. */
 export async function applyLink(session: Session, name: string, link: Link): Promise<string[]> {
   const { version, hash, actions } = link;
   await loadPartsFor(actions);
+
   if (version === "1") session.openVersion1Link(await version1LinkTable(name), hash, actions);
   else if (version === "2" || version === VERSION) session.openLink(actions);
   else return actions;

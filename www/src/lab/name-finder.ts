@@ -12,7 +12,7 @@ interface Name {
   pattern: string;
   shapes: string[];
   tone: Tone;
-  /** That of its records, if they all have one key. */
+  /** The key of the records with this name, if they all have the same one. */
   key?: string | undefined;
 }
 
@@ -28,15 +28,29 @@ const MARK_TONES: Partial<Record<string, Tone>> = {
   diverged: "plain",
 };
 
-/** An English article is followed by a noun. A record or client called "a" is followed by punctuation or one of these. */
+/**
+ * The words that can follow a record or client called "a". The article "a" is followed by a noun instead.
+ * The last alternative matches a verb, as in "a reads the".
+ */
 const AFTER_NAME =
   "and|or|to|is|was|has|had|in|at|on|from|again|first|twice|before|after|now|still|[a-z]+s(?= (?:the|an?|all|only|its|two|four)\\b)";
 
+/** A label that is blank, a number or "null". A number in a caption is as likely to be a count or an offset. */
+const AMBIGUOUS_LABEL = /^[\d\s]*$|^null$/;
+
+/** A pattern that matches `text` as a name, but not as an ordinary English word. */
 function literal(text: string): string {
   const escaped = escapeRegExp(text);
+
   // In "the first" and "too small", a word is not the record with that value.
-  if (/^[a-z]{2,}$/.test(text)) return `(?<!\\b(?:[Tt]he|an?|its|too|is) )${escaped}`;
-  return /^[aA]$/.test(text) ? `${escaped}(?! +[\\w\`]| *$)|${escaped}(?= (?:${AFTER_NAME})\\b)` : escaped;
+  const isWord = /^[a-z]{2,}$/.test(text);
+  if (isWord) return `(?<!\\b(?:[Tt]he|an?|its|too|is) )${escaped}`;
+
+  // "a" is a name only before punctuation, or before one of `AFTER_NAME`.
+  const isArticle = text === "a" || text === "A";
+  if (isArticle) return `${escaped}(?! +[\\w\`]| *$)|${escaped}(?= (?:${AFTER_NAME})\\b)`;
+
+  return escaped;
 }
 
 function boundaryNames({ partitions, groups }: Scene): Name[] {
@@ -45,9 +59,11 @@ function boundaryNames({ partitions, groups }: Scene): Name[] {
     tone,
     shapes: isDrawn ? [shape.boundary(kind)] : [],
   });
+
   const isReplicated = partitions.some(({ replicas }) => replicas.length > 1);
   const hasTransactions = partitions.some(({ lastStableOffset }) => lastStableOffset !== undefined);
   const hasCommit = groups.some(({ offsets }) => offsets.some(({ committed }) => committed !== undefined));
+
   return [
     name("highWatermark", "accent", "[Hh]igh watermarks?|高水位", isReplicated),
     name("lastStableOffset", "warn", "[Ll]ast stable offset|LSO|最后稳定位移", hasTransactions),
@@ -67,8 +83,11 @@ function nodeNames({ nodes, partitions }: Scene): Name[] {
     shapes: [shape.card(node.id)],
     tone: nodeTone(node, partitions),
   }));
+
+  // "The leader" is unambiguous only if exactly one partition is replicated.
   const [partition, ...others] = partitions.filter(({ replicas }) => replicas.length > 1);
   if (!partition || others.length > 0) return names;
+
   const { leader, replicas } = partition;
   const followers = replicas.filter(({ node }) => node !== leader).map(({ node }) => shape.card(node));
   return [
@@ -84,22 +103,24 @@ function nodeNames({ nodes, partitions }: Scene): Name[] {
   ];
 }
 
+function clientTone(client: ClientView, scene: Scene): Tone {
+  if (troubleOf(client.status) === "down") return "bad";
+  if (client.assignment.length > 0 && client.group) return memberTone(client, scene);
+  return "plain";
+}
+
 function clientNames(scene: Scene, lesson: LessonInfo): Name[] {
-  const tone = (client: ClientView): Tone =>
-    troubleOf(client.status) === "down"
-      ? "bad"
-      : client.assignment.length > 0 && client.group
-        ? memberTone(client, scene)
-        : "plain";
   const name = (pattern: string, client: ClientView): Name => ({
     pattern,
     shapes: [shape.card(client.name)],
-    tone: tone(client),
+    tone: clientTone(client, scene),
   });
-  const only = (pattern: string, role: ClientView["role"]): Name[] => {
+  // A role, as in "the producer", names a client only if no other client has that role.
+  const byRole = (pattern: string, role: ClientView["role"]): Name[] => {
     const [client, ...others] = scene.clients.filter((client) => client.role === role);
     return client && others.length === 0 ? [name(pattern, client)] : [];
   };
+
   const spellings = scene.clients.flatMap((client) => {
     const label = lesson.clients.find(({ name }) => name === client.name)?.label;
     const labels = label ? [label.en, label.en.toLowerCase(), label.zh] : [];
@@ -108,20 +129,25 @@ function clientNames(scene: Scene, lesson: LessonInfo): Name[] {
     return [literal(client.name), ...patterns].map((pattern) => ({ pattern, client }));
   });
   // "Billing 2" is tried before "Billing".
-  spellings.sort((one, other) => other.pattern.length - one.pattern.length);
+  spellings.sort((a, b) => b.pattern.length - a.pattern.length);
+
   return [
     ...spellings.map(({ pattern, client }) => name(pattern, client)),
-    ...only("(?<=[Tt]he )producer(?! id| epoch)|生产者(?!纪元| ID)", "producer"),
-    ...only("(?<=[Tt]he )consumer(?! group)|消费者", "consumer"),
+    ...byRole("(?<=[Tt]he )producer(?! id| epoch)|生产者(?!纪元| ID)", "producer"),
+    ...byRole("(?<=[Tt]he )consumer(?! group)|消费者", "consumer"),
   ];
 }
 
 function recordNames(scene: Scene, cells: CellText): Name[] {
   const names = new Map<string, Name>();
-  for (const record of recordsOf(scene).filter((record) => !isMarker(record))) {
-    // A number in a caption is as likely to be a count or an offset.
+  for (const record of recordsOf(scene)) {
+    if (isMarker(record)) continue;
+
     const labels = cells === "both" ? [record.key, record.value] : [recordLabel(record, cells)];
-    for (const label of labels.flatMap((label) => (label && !/^[\d\s]*$|^null$/.test(label) ? label : []))) {
+    for (const label of labels) {
+      if (!label || AMBIGUOUS_LABEL.test(label)) continue;
+
+      // Records with the same label share one name.
       const { shapes = [], tone = "good", key } = names.get(label) ?? {};
       names.set(label, {
         pattern: literal(label),
@@ -150,18 +176,20 @@ export function nameFinder(
     ...clientNames(scene, lesson),
     ...recordNames(scene, lesson.cells),
   ].filter(({ shapes }) => shapes.length > 0);
-  const any = new RegExp(
-    `(?<![\\w'’.=-])(?:${names.map(({ pattern }) => `(${pattern})`).join("|")})(?![\\w-]|\\.\\w)`,
-    "g",
-  );
+
+  // Each name is one capturing group. A name does not match inside a longer word, such as a setting's key.
+  const alternatives = names.map(({ pattern }) => `(${pattern})`).join("|");
+  const anyName = new RegExp(`(?<![\\w'’.=-])(?:${alternatives})(?![\\w-]|\\.\\w)`, "g");
+
   return (text) =>
-    [...text.matchAll(any)].flatMap((match) => {
-      const name = names[match.findIndex((group, index) => index > 0 && group !== undefined) - 1];
+    [...text.matchAll(anyName)].flatMap((match) => {
+      const [, ...groups] = match;
+      const name = names[groups.findIndex((group) => group !== undefined)];
       return name ? { name, match } : [];
     });
 }
 
-/** What a caption would mean by a name. */
+/** The shapes that a name would refer to in a caption. */
 export function shapesNamed(name: string, scene: Scene, lesson: LessonInfo): string[] {
   const find = nameFinder(scene, lesson);
   // The comma tells the record "a" from the article, and "the" makes "producer" mean the only one.

@@ -18,30 +18,36 @@ export function nameMarker(
     const parts: (TemplateResult | string)[] = [];
     let end = 0;
     for (const { name, match } of find(text)) {
+      // A record without an anomaly has the colour of its key, if the key has one.
+      const keyColour = name.tone === "good" ? keyClass(name, { keys }) : "";
       parts.push(
         text.slice(end, match.index),
         html`<span
-          class="name ${(name.tone === "good" && keyClass(name, { keys })) || name.tone}"
-          @pointerenter=${highlights(name.shapes, true)}
-          @pointerleave=${highlights(name.shapes, false)}
+          class="name ${keyColour || name.tone}"
+          @pointerenter=${(event: PointerEvent) => highlightOnly(event, name.shapes)}
+          @pointerleave=${endHighlight}
           >${match[0]}</span
         >`,
       );
       end = match.index + match[0].length;
     }
+
     return [...parts, text.slice(end)];
   };
 }
 
-/** A finger leaves as soon as it is lifted, so its highlight stays until the next one. */
-function highlights(shapes: string[], on: boolean): (event: PointerEvent) => void {
-  return ({ currentTarget, pointerType }) => {
-    if (!on && pointerType === "touch") return;
-    const lab = (currentTarget as Element).closest(".lab");
-    if (!lab) return;
-    clearHighlights(lab);
-    if (on) highlight(lab, shapes);
-  };
+/** Replaces the highlights in the lab in which the event happened. */
+function highlightOnly({ currentTarget }: PointerEvent, shapes: string[]): void {
+  const lab = (currentTarget as Element).closest(".lab");
+  if (!lab) return;
+
+  clearHighlights(lab);
+  highlight(lab, shapes);
+}
+
+function endHighlight(event: PointerEvent): void {
+  // A finger leaves as soon as it is lifted, so its highlight stays until the next one.
+  if (event.pointerType !== "touch") highlightOnly(event, []);
 }
 
 function highlight(root: ParentNode, shapes: string[]): Element[] {
@@ -56,7 +62,7 @@ export function highlightNamed(root: ParentNode, names: string[], scene: Scene, 
   return names.filter((name) => highlight(root, shapesNamed(name, scene, lesson)).length === 0);
 }
 
-/** A name that is removed under the pointer gets no `pointerleave`. */
+/** Removes all highlights. A move needs this, because a name that is removed under the pointer gets no `pointerleave`. */
 export function clearHighlights(root: ParentNode): void {
   for (const element of root.querySelectorAll(".highlighted")) element.classList.remove("highlighted");
 }

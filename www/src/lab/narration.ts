@@ -21,7 +21,7 @@ import type { Player } from "./player.js";
 
 type Parts = (TemplateResult | string)[];
 
-/** `plain` is applied to the text outside code, and to code that is one word. */
+/** Renders a caption's bold text and code. `plain` is applied to the text outside code, and to code that is one word. */
 export function markup(text: string, plain = (part: string): Parts => [part]): Parts {
   const marked = (parts: Parts): Parts => parts.flatMap((part) => (typeof part === "string" ? plain(part) : part));
   return marked(
@@ -32,7 +32,7 @@ export function markup(text: string, plain = (part: string): Parts => [part]): P
   );
 }
 
-/** `namesShapes` says whether the cluster is in view. */
+/** The caption. If `namesShapes` is set, the cluster is in view, and names get the colours of their shapes. */
 export function narration(
   player: Player,
   { scene, keys }: Drawing,
@@ -43,10 +43,12 @@ export function narration(
   const { shots, lesson } = player.run.state;
   const stepScene = namesShapes ? shots?.at(-1)?.scene : undefined;
   const marked = (text: string): Parts => markup(text, stepScene && nameMarker(stepScene, lesson, keys));
+
   let content: TemplateResult;
   if (player.isAtStart) content = html`<p class="about">${marked(lesson.about[language])}</p>`;
   else if (step) content = stepText(marked(step.text[language]), step, player, scene, language);
   else content = eventText(player, scene, language);
+
   // The caption keeps its room while it is hidden, so that the picture does not move when it appears.
   return html`<div class="caption">
     <div class="narration" aria-live=${playback.playing && !step ? "off" : "polite"}>
@@ -56,7 +58,7 @@ export function narration(
   </div>`;
 }
 
-/** A caption as high as this step's, or the opening's. */
+/** A caption for measuring, as high as that of `step`. Without a step, it is the lesson's opening. */
 export function captionSample(
   player: Player,
   step: StepView | undefined,
@@ -74,17 +76,27 @@ export function captionSample(
 /** All steps, for paper and for readers without script. */
 export function stepList({ steps }: TimelineInfo, language: Language): TemplateResult | typeof nothing {
   if (steps.length === 0) return nothing;
+
+  const items = steps.map(({ text, frame, question }) => {
+    const questionText = question ? markup(question.text[language]) : nothing;
+    const fields = frame ? html`<div>${stepFields(frame)}</div>` : nothing;
+    return html`<li>${markup(text[language])} ${questionText} ${fields}</li>`;
+  });
   return html`<ol class="step-list">
-    ${steps.map(({ text, frame, question }) => html`<li>${markup(text[language])} ${question ? markup(question.text[language]) : nothing} ${frame ? html`<div>${stepFields(frame)}</div>` : nothing}</li>`)}
+    ${items}
   </ol>`;
 }
 
 function stepText(text: Parts, step: StepView, player: Player, scene: Scene, language: Language): TemplateResult {
   const { question } = step;
   const { lesson, timeline } = player.run.state;
-  if (!question)
+
+  if (!question) {
+    const isLast = step === timeline.steps[lesson.stepCount - 1];
     return html`<p>${text} ${whyLink(player, scene, language)}</p>
-      ${step === timeline.steps[lesson.stepCount - 1] ? verdict(player, language) : nothing}`;
+      ${isLast ? verdict(player, language) : nothing}`;
+  }
+
   return html`<p>${text}</p>
     <div class="question" role="group" aria-labelledby="question">
       <p id="question">${markup(question.text[language])}</p>
@@ -100,23 +112,28 @@ function stepText(text: Parts, step: StepView, player: Player, scene: Scene, lan
     </div>`;
 }
 
+/** Says whether the reader's prediction was right. */
 function verdict({ prediction, run }: Player, language: Language): TemplateResult | typeof nothing {
   const text = labMessages[language];
   const { steps, answer } = run.state.timeline;
   if (prediction === undefined || answer === undefined) return nothing;
+
   const question = steps.find((step) => step.question)?.question;
   const choices = question?.choices ?? [];
   const guess = choices[prediction]?.[language] ?? "";
   const right = choices[answer]?.[language] ?? "";
+
   return html`<p class="verdict ${prediction === answer ? "right" : ""}">
     <span>${markup(question?.text[language] ?? "")}</span>
     ${prediction === answer ? text.predictionRight(right) : text.predictionWrong(guess, right)}
   </p>`;
 }
 
+/** A link such as "Why was it lost?", for the first record with an anomaly. */
 function whyLink({ run }: Player, scene: Scene, language: Language): TemplateResult | typeof nothing {
   const ofShareGroup = shares?.whyLink(scene, run.state.lesson.cells, language);
   if (ofShareGroup) return ofShareGroup;
+
   const { why } = labMessages[language];
   const records = recordsOf(scene);
   for (const anomaly of ["lost", "skipped", "missed", "duplicate", "reordered"] as const) {
@@ -133,28 +150,29 @@ function eventText(player: Player, scene: Scene, language: Language): TemplateRe
   const text = labMessages[language];
   const { session, state } = player.run;
   const { lesson, position, timeline, opening } = state;
-  const isPlain = lesson.scripted && lesson.stepCount === 0;
-  const isAsWritten = isPlain && lesson.knobs.every(({ value, default: usual }) => value === usual);
+
+  const isWithoutSteps = lesson.scripted && lesson.stepCount === 0;
+  const isAsWritten = isWithoutSteps && lesson.knobs.every((knob) => knob.value === knob.default);
   if (opening && isAsWritten) return html`<p>${lesson.opening?.question[language] || lesson.about[language]}</p>`;
   if (position.atEnd && isAsWritten) return conclusion(player, scene, language);
+
   const latest = position.atEnd ? text.runEnds : captions?.caption(session?.latestMarks() ?? [], timeline, language);
+  const changeNotice = lesson.scripted
+    ? nothing
+    : html`<p class="aside">
+        ${text.changed}
+        <button class="link" @click=${undoChanges(state)}>${text.reset}</button>
+      </p>`;
   return html`<p>${latest || text.runStarts} ${whyLink(player, scene, language)}</p>
-    ${position.atEnd && isPlain ? failedFacts(player, language) : nothing}
-    ${
-      !lesson.scripted
-        ? html`<p class="aside">
-            ${text.changed}
-            <button class="link" @click=${undoChanges(state)}>${text.reset}</button>
-          </p>`
-        : nothing
-    }`;
+    ${position.atEnd && isWithoutSteps ? failedFacts(player, language) : nothing} ${changeNotice}`;
 }
 
-/** Only for an author's own file. */
+/** A link to the facts that do not hold. It is shown only for an author's own file. */
 function failedFacts({ run }: Player, language: Language): TemplateResult | typeof nothing {
   const facts = run.session?.checks().facts ?? [];
   const count = facts.filter(({ holds }) => holds === false).length;
   if (count === 0 || areRecorded(run.state.lesson, facts)) return nothing;
+
   return html`<p class="verdict">
     ✗ <button class="link" @click=${opens({ show: "checks" })}>${labMessages[language].factsFail(count)}</button>
   </p>`;
@@ -164,16 +182,12 @@ function failedFacts({ run }: Player, language: Language): TemplateResult | type
 function conclusion(player: Player, scene: Scene, language: Language): TemplateResult {
   const { about, opening } = player.run.state.lesson;
   const facts = player.run.session?.checks().facts ?? [];
+  const answers = opening?.asks.map(({ label, fact }) => {
+    const value = valueText(facts.find(({ name }) => name === fact)?.value);
+    return html`<span>${label[language]}${labMessages[language].colon}<b>${value}</b></span>`;
+  });
+
   return html`${failedFacts(player, language)}
     <p class="about">${about[language]} ${whyLink(player, scene, language)}</p>
-    <p class="aside">
-      ${opening?.asks.map(
-        ({ label, fact }) =>
-          html`<span
-            >${label[language]}${labMessages[language].colon}<b
-              >${valueText(facts.find(({ name }) => name === fact)?.value)}</b
-            ></span
-          >`,
-      )}
-    </p>`;
+    <p class="aside">${answers}</p>`;
 }

@@ -4,7 +4,7 @@ import type { ListItem, PartitionView, RecordList, RecordMark, Scene, SceneOptio
 
 export type Width = Pick<SceneOptions, "columns" | "chips" | "withoutCells">;
 
-/** The width of the first entry of `narrower`. */
+/** `narrower` lists, for each width from this one up, the index at which each group of items starts. */
 const WIDTH_MIN = 4;
 
 export function narrow(scene: Scene, { columns, chips }: Width): Scene {
@@ -23,10 +23,15 @@ export function narrow(scene: Scene, { columns, chips }: Width): Scene {
   };
 }
 
-/** Each group of more than one item becomes a gap. */
-function groups<T>(items: T[], narrower: number[][] | undefined, width: number): [T, ...T[]][] {
+type Group<T> = [T, ...T[]];
+type Replica = PartitionView["replicas"][number];
+/** A column of a partition, with its index before narrowing. */
+type Column = PartitionView["columns"][number] & { index: number };
+
+/** Divides items into the groups that the engine has chosen for a width. A group of several items becomes a gap. */
+function groups<T>(items: T[], narrower: number[][] | undefined, width: number): Group<T>[] {
   const starts = narrower?.[width - WIDTH_MIN] ?? [...items.keys()];
-  return starts.map((start, index) => items.slice(start, starts[index + 1]) as [T, ...T[]]);
+  return starts.map((start, index) => items.slice(start, starts[index + 1]) as Group<T>);
 }
 
 function sharedMark([first, ...others]: (RecordMark | undefined)[]): RecordMark | undefined {
@@ -35,35 +40,44 @@ function sharedMark([first, ...others]: (RecordMark | undefined)[]): RecordMark 
 
 function narrowPartition({ narrower, ...partition }: PartitionView, width: number): PartitionView {
   const indexed = partition.columns.map((column, index) => ({ ...column, index }));
+
   const columns = groups(indexed, narrower, width);
   return {
     ...partition,
     columns: columns.map((group) => ({ from: group[0].from, to: (group.at(-1) ?? group[0]).to })),
-    replicas: partition.replicas.map((replica) => {
-      // In a stored storyboard, JSON has turned undefined items into null.
-      const markAt = (index: number): RecordMark | undefined =>
-        replica.cells[index]?.mark ?? replica.gapMarks[index] ?? undefined;
-      const gapMark = (group: typeof indexed): RecordMark | undefined => {
-        const held = group.filter(
-          ({ from, to, index }) => markAt(index) ?? (from < replica.logEnd && to > replica.logStart),
-        );
-        return sharedMark(held.map(({ index }) => markAt(index)));
-      };
-      const isCell = ([first, ...others]: (typeof columns)[number]): boolean =>
-        others.length === 0 && first.to - first.from === 1;
-      return {
-        ...replica,
-        cells: columns.map((group) => (isCell(group) ? (replica.cells[group[0].index] ?? undefined) : undefined)),
-        gapMarks: columns.map((group) => (isCell(group) ? undefined : gapMark(group))),
-      };
-    }),
+    replicas: partition.replicas.map((replica) => narrowReplica(replica, columns)),
+  };
+}
+
+function isCell([first, ...others]: Group<Column>): boolean {
+  return others.length === 0 && first.to - first.from === 1;
+}
+
+function narrowReplica(replica: Replica, columns: Group<Column>[]): Replica {
+  // `?? undefined` is needed because JSON has turned a stored storyboard's undefined items into null.
+  const cellOf = ({ index }: Column): Replica["cells"][number] => replica.cells[index] ?? undefined;
+  const markOf = (column: Column): RecordMark | undefined =>
+    cellOf(column)?.mark ?? replica.gapMarks[column.index] ?? undefined;
+
+  const gapMark = (group: Group<Column>): RecordMark | undefined => {
+    const isInLog = ({ from, to }: Column): boolean => from < replica.logEnd && to > replica.logStart;
+    const relevant = group.filter((column) => markOf(column) ?? isInLog(column));
+    return sharedMark(relevant.map(markOf));
+  };
+
+  return {
+    ...replica,
+    cells: columns.map((group) => (isCell(group) ? cellOf(group[0]) : undefined)),
+    gapMarks: columns.map((group) => (isCell(group) ? undefined : gapMark(group))),
   };
 }
 
 function narrowList({ total, items, narrower }: RecordList, width: number): RecordList {
   const gap = (group: ListItem[]): ListItem => {
     const mark = sharedMark(group.map((item) => ("gap" in item ? item.mark : item.record.mark)));
-    return { gap: group.reduce((sum, item) => sum + ("gap" in item ? item.gap : 1), 0), ...(mark && { mark }) };
+    const count = group.reduce((sum, item) => sum + ("gap" in item ? item.gap : 1), 0);
+    return { gap: count, ...(mark && { mark }) };
   };
+
   return { total, items: groups(items, narrower, width).map((group) => (group.length > 1 ? gap(group) : group[0])) };
 }

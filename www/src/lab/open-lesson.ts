@@ -10,7 +10,7 @@ import type { Source } from "./source.js";
 import { StoredRun } from "./stored-run.js";
 import type { Knobs } from "./storyboards.js";
 
-interface Wanted {
+interface LessonRequest {
   source: Source;
   seed: bigint | undefined;
   knobs: Knobs;
@@ -33,20 +33,27 @@ export interface OpenLesson {
   startEngine?: () => Promise<Run | undefined>;
 }
 
-/** Resolves to undefined if it is closed meanwhile, or if the run has reported a failure. */
-export async function openLesson(wanted: Wanted, opener: Opener): Promise<OpenLesson | undefined> {
-  const { source, seed, knobs, link, start } = wanted;
+/** Resolves to undefined if the run is closed meanwhile, or has reported a failure. */
+export async function openLesson(request: LessonRequest, opener: Opener): Promise<OpenLesson | undefined> {
+  const { source, seed, knobs, link, start } = request;
   const { signal } = opener;
   const storyboards = await source.storyboards?.(seed);
   if (signal.aborted) return undefined;
+
   const openRun = async (): Promise<Run | undefined> => {
-    const run = new Run(await opener.whileLoading(openSession(source.load(), seed, knobs)), opener, storyboards);
-    if (signal.aborted) return void run.close();
+    const session = await opener.whileLoading(openSession(source.load(), seed, knobs));
+    const run = new Run(session, opener, storyboards);
+    if (signal.aborted) {
+      run.close();
+      return undefined;
+    }
+
     signal.addEventListener("abort", () => run.close());
     return run;
   };
 
-  const storyboard = !link?.actions.length && StoredRun.canReach(start) ? storyboards?.find(knobs) : undefined;
+  const needsEngine = Boolean(link?.actions.length) || !StoredRun.canReach(start);
+  const storyboard = needsEngine ? undefined : storyboards?.find(knobs);
   if (storyboards && storyboard) {
     const stored = new StoredRun(storyboards, storyboard, opener.changed);
     await stored.go(start);
@@ -56,6 +63,7 @@ export async function openLesson(wanted: Wanted, opener: Opener): Promise<OpenLe
     });
     return { run: stored, unread: [], startEngine };
   }
+
   const run = await openRun();
   if (!run) return undefined;
   const unread = link ? await applyLink(run.session, source.name, link) : [];

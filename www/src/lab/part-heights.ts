@@ -8,10 +8,17 @@ import type { Samples } from "./lesson-samples.js";
 /** About two rows of records. In a live run, a card that has held a burst of them does not stay that tall. */
 const EMPTY_HEIGHT_MAX = 64;
 
-/** sizes.css.ts uses it. */
+/** The attribute of a part whose height is reserved. sizes.css.ts uses it. */
 const RESERVED = "data-reserved";
 
+/** Heights in pixels, by the value of `data-part`. */
 type Heights = Map<string | undefined, number>;
+
+interface Measurement {
+  heights: Heights;
+  /** The samples that remain to be measured. This is undefined until the measuring begins. */
+  unmeasured?: TemplateResult[];
+}
 
 const partsIn = (root: Element): HTMLElement[] => [...root.querySelectorAll<HTMLElement>("[data-part]")];
 
@@ -20,7 +27,7 @@ function contentHeight(card: HTMLElement): number {
   return Math.max(...bottoms) - card.getBoundingClientRect().top;
 }
 
-/** Renders each template in turn over `parent`. The browser never paints them. */
+/** Renders each template in turn over `parent`, and measures it. The browser never paints them. */
 export function measureEach<Result>(
   parent: Element,
   templates: Iterable<TemplateResult>,
@@ -28,10 +35,12 @@ export function measureEach<Result>(
 ): Result[] {
   const box = parent.appendChild(Object.assign(document.createElement("div"), { className: "sample" }));
   const sample = box.appendChild(document.createElement("div"));
+
   const results = Array.from(templates, (template) => {
     render(template, sample);
     return measure(sample);
   });
+
   box.remove();
   return results;
 }
@@ -39,36 +48,41 @@ export function measureEach<Result>(
 /** Removes and yields the first of `items`, and more until `budgetMs` have passed. */
 function* takeFor<Item>(budgetMs: number, items: Item[]): Generator<Item> {
   const end = performance.now() + budgetMs;
-  do yield* items.splice(0, 1);
-  while (items.length > 0 && performance.now() < end);
+  do {
+    yield* items.splice(0, 1);
+  } while (items.length > 0 && performance.now() < end);
 }
 
 /** The greatest height that each part has in a lesson. */
 export class ReservedHeights {
-  readonly #lesson = new Memo<{ heights: Heights; unmeasured?: TemplateResult[] }>();
+  readonly #measurement = new Memo<Measurement>();
 
-  #of(cluster: Element, { inputs, layout }: Samples) {
-    return this.#lesson.of([...inputs, layout, cluster.clientWidth], () => ({ heights: new Map() }));
+  #measurementOf(cluster: Element, { inputs, layout }: Samples): Measurement {
+    return this.#measurement.of([...inputs, layout, cluster.clientWidth], () => ({ heights: new Map() }));
   }
 
-  /** Goes on where the last call has stopped. Returns whether anything was left. */
+  /** Measures further samples for up to `budgetMs`. Returns false if none was left. */
   measure(cluster: Element, samples: Samples, budgetMs = Infinity): boolean {
-    const lesson = this.#of(cluster, samples);
-    if ((lesson.unmeasured ??= samples.pictures()).length === 0) return false;
-    measureEach(cluster, takeFor(budgetMs, lesson.unmeasured), (sample) => {
+    const measurement = this.#measurementOf(cluster, samples);
+    measurement.unmeasured ??= samples.pictures();
+    const { heights, unmeasured } = measurement;
+    if (unmeasured.length === 0) return false;
+
+    measureEach(cluster, takeFor(budgetMs, unmeasured), (sample) => {
       for (const part of partsIn(sample)) {
         const name = part.dataset["part"];
         const { height } = part.getBoundingClientRect();
-        lesson.heights.set(name, Math.max(lesson.heights.get(name) ?? 0, Math.ceil(height)));
+        heights.set(name, Math.max(heights.get(name) ?? 0, Math.ceil(height)));
       }
     });
     return true;
   }
 
-  /** Returns false, and changes nothing, until all samples are measured. */
+  /** Gives each part its greatest height. Returns false, and changes nothing, until all samples are measured. */
   apply(cluster: Element, samples: Samples): boolean {
-    const { heights, unmeasured } = this.#of(cluster, samples);
+    const { heights, unmeasured } = this.#measurementOf(cluster, samples);
     if (unmeasured?.length !== 0) return false;
+
     for (const part of partsIn(cluster)) {
       part.style.minHeight = `${heights.get(part.dataset["part"]) ?? 0}px`;
       part.toggleAttribute(RESERVED, true);
@@ -77,7 +91,7 @@ export class ReservedHeights {
   }
 }
 
-/** For a run whose future is unknown. */
+/** The heights that the parts had in the previous render. A run whose future is unknown uses these instead. */
 export class KeptHeights {
   readonly #heights = new Memo<Heights>();
 
@@ -86,13 +100,16 @@ export class KeptHeights {
     const heights = this.#heights.of([...period, cluster.clientWidth, cluster.className], () => new Map());
     const parts = partsIn(cluster);
     for (const part of parts) part.toggleAttribute(RESERVED, false);
-    const kept = parts.map((part) =>
-      part.matches(selector)
-        ? `${Math.min(heights.get(part.dataset["part"]) ?? 0, Math.ceil(contentHeight(part)) + EMPTY_HEIGHT_MAX)}px`
-        : "",
-    );
-    // The layout is computed again only if a value differs from the last render's.
-    for (const [index, part] of parts.entries()) part.style.minHeight = kept[index] ?? "";
+
+    // All parts are read before any is written, so the layout is computed again only if a height has changed.
+    const minHeights = parts.map((part) => {
+      if (!part.matches(selector)) return "";
+      const previous = heights.get(part.dataset["part"]) ?? 0;
+      const limit = Math.ceil(contentHeight(part)) + EMPTY_HEIGHT_MAX;
+      return `${Math.min(previous, limit)}px`;
+    });
+    for (const [index, part] of parts.entries()) part.style.minHeight = minHeights[index] ?? "";
+
     for (const part of parts) heights.set(part.dataset["part"], part.offsetHeight);
   }
 }

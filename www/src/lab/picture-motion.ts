@@ -1,4 +1,4 @@
-// Starts the motion in a lab's picture after each render: a storyboard's phases at a step, flying records elsewhere.
+// Starts the motion in a lab's picture after each render: a step's animation, or else the flights of records.
 
 import type { RunState } from "../run/run-state.js";
 import { Emphasis } from "../views/cluster/emphasis.js";
@@ -14,24 +14,32 @@ export class PictureMotion {
   #traffic: Animation[] = [];
   #shown: { state: RunState; phase: Phase | undefined } | undefined;
 
-  update(root: ParentNode, { run: { state }, playback: { phase, playing } }: Player): void {
+  update(root: ParentNode, { run, playback }: Player): void {
+    const { state } = run;
+    const { phase, playing } = playback;
     const before = this.#shown;
     this.#shown = { state, phase };
+
     const hasMoved = !before || !isSamePlace(before.state, state);
+    if (hasMoved) clearHighlights(root);
+
     if (hasMoved || before.phase !== phase) {
-      if (hasMoved) clearHighlights(root);
       const isForward = before?.state.lesson === state.lesson && before.state.position.event < state.position.event;
       this.#flights.update(root, state.step === undefined && isForward);
-      this.#emphasis.update(root, phase !== undefined || (!hasMoved && before.phase !== undefined));
+
+      const hasAnimationJustEnded = !hasMoved && before.phase !== undefined;
+      this.#emphasis.update(root, phase !== undefined || hasAnimationJustEnded);
+
       for (const animation of this.#traffic) animation.cancel();
       this.#traffic = phase ? moveTraffic(root, phase) : [];
     }
+
     for (const animation of this.#traffic) animation.playbackRate = playing ? 1 : 0;
   }
 }
 
-/** Also if one is from a storyboard and the other from the engine. */
-export function isSamePlace(one: RunState, other: RunState): boolean {
+/** Whether two states are at the same place of the same branch, even if only one of them is from the engine. */
+export function isSamePlace(a: RunState, b: RunState): boolean {
   const branch = ({ branches }: RunState): number | undefined => branches.find(({ current }) => current)?.id;
-  return branch(one) === branch(other) && one.position.event === other.position.event && one.step === other.step;
+  return branch(a) === branch(b) && a.position.event === b.position.event && a.step === b.step;
 }

@@ -3,6 +3,7 @@
 import { computePosition, flip, offset, shift, size } from "@floating-ui/dom";
 
 const MARGIN = 8;
+const ANCHOR_GAP = 6;
 
 /** Lays an element over a pane of the lab. */
 export function dock(element: HTMLElement, pane: Element, lab: Element): void {
@@ -21,12 +22,14 @@ export function dock(element: HTMLElement, pane: Element, lab: Element): void {
 /** Puts an element above or below `anchor`, which is relative to the lab, and keeps it in the visible part of the lab. */
 export async function place(element: HTMLElement, anchor: DOMRect, lab: Element): Promise<void> {
   Object.assign(element.style, { width: "", height: "", maxHeight: "" });
+
   const origin = lab.getBoundingClientRect();
   const bounds = new DOMRect(anchor.x + origin.x, anchor.y + origin.y, anchor.width, anchor.height);
   const inside = { boundary: lab, padding: MARGIN } as const;
+
   const position = await computePosition({ getBoundingClientRect: () => bounds }, element, {
     middleware: [
-      offset(6),
+      offset(ANCHOR_GAP),
       flip({ ...inside, crossAxis: false }),
       // Without room beside its anchor, the popover covers the anchor.
       shift({ ...inside, crossAxis: true }),
@@ -36,5 +39,6 @@ export async function place(element: HTMLElement, anchor: DOMRect, lab: Element)
       }),
     ],
   });
+
   Object.assign(element.style, { left: `${position.x}px`, top: `${position.y}px` });
 }

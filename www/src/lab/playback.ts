@@ -6,7 +6,7 @@ import type { Run } from "./run.js";
 import type { StoredRun } from "./stored-run.js";
 
 const SPEEDS = [1, 4, 0.25];
-/** After a step's animation. A replay only passes by the steps that the reader has seen. */
+/** The time to read a caption after its step's animation. A replay passes quickly over steps that the reader has seen. */
 const READING_MS = { base: 1000, perCharacter: 30, inReplay: 1500 };
 /** A run plays in about this time, but never slower than the minimum rate. */
 const RUN_SECONDS = 30;
@@ -14,9 +14,10 @@ const BEATS_PER_SECOND_MIN = 4;
 /** After a hidden tab or a slow frame, playback continues instead of jumping ahead. */
 const FRAME_MS_MAX = 100;
 
+/** What a playback needs of its player. */
 interface Played {
   readonly run: Run | StoredRun;
-  /** The way to the current step. Empty if it is not to be shown. */
+  /** The animation that leads to the current step. It is empty if it is not to be shown. */
   phases(): Phase[];
 }
 
@@ -28,7 +29,7 @@ export class Playback {
   /** The step at which the current replay stops. */
   #replayEnd: number | undefined;
   #frameTime = 0;
-  /** What remains of the way to the current step. */
+  /** What remains of the current step's animation. */
   #phases: Phase[] = [];
   #phaseElapsedMs = 0;
 
@@ -41,7 +42,7 @@ export class Playback {
     return this.#playing !== undefined;
   }
 
-  /** Undefined once the step's own scene is reached. */
+  /** The part of the animation that is shown now, or undefined once the step's own scene is reached. */
   get phase(): Phase | undefined {
     return this.#phases[0];
   }
@@ -50,10 +51,11 @@ export class Playback {
     this.speed = SPEEDS[(SPEEDS.indexOf(this.speed) + 1) % SPEEDS.length] ?? 1;
   }
 
-  /** The picture stays as it is. */
+  /** Stops playing, and leaves the picture as it is. */
   pause(): void {
     this.#playing?.abort();
-    this.#playing = this.#replayEnd = undefined;
+    this.#playing = undefined;
+    this.#replayEnd = undefined;
   }
 
   /** Whether a replay has further steps to play. */
@@ -61,7 +63,7 @@ export class Playback {
     return this.#replayEnd !== undefined && this.#replayEnd !== this.#played.run.state.step;
   }
 
-  /** The picture moves to the end of the step, or of the replay. */
+  /** Stops playing, and moves the picture to the end of the step, or of the replay. */
   async stop(): Promise<void> {
     const step = this.isReplaying ? this.#replayEnd : undefined;
     this.pause();
@@ -69,76 +71,89 @@ export class Playback {
     if (step !== undefined) await this.#played.run.go({ step });
   }
 
-  /** Shows one phase of the way to the current step, or the step's own scene. */
+  /** Shows one interval of the current step's animation. Without one, it shows the step's own scene. */
   hold(phase: Phase | undefined): void {
     this.#phases = phase ? [phase] : [];
   }
 
-  /** Plays the steps from `first` to `last`. `isNew` says whose text the reader has not seen. */
+  /** Plays the steps from `first` to `last`. `isNew` says whether the reader has yet to see a step's text. */
   replay(first: number, last: number, isNew?: (step: number) => boolean): void {
+    const readingMs = (step: number): number => (isNew?.(step) ? this.#readingMs(step) : READING_MS.inReplay);
     void this.#play(async (signal) => {
       this.#replayEnd = last;
       await this.#enter(first, signal);
-      await this.#continue(first, last, signal, (step) =>
-        isNew?.(step) ? this.#readingMs(step) : READING_MS.inReplay,
-      );
+      await this.#continue(first, last, signal, readingMs);
     });
   }
 
-  /** From the current step, or from the first if the lesson has ended. */
+  /** Plays a lesson from the current step, or from the first if the lesson has ended. */
   playSteps(): void {
     void this.#play(async (signal) => {
       const { step: current = 0, lesson } = this.#played.run.state;
-      const hasEnded = !this.phase && current === lesson.stepCount - 1;
+      const last = lesson.stepCount - 1;
+      const hasEnded = !this.phase && current === last;
+
       if (hasEnded) await this.#enter(0, signal);
-      else if (!this.phase) this.#begin();
-      await this.#continue(hasEnded ? 0 : current, lesson.stepCount - 1, signal, (step) => this.#readingMs(step));
+      else if (!this.phase) this.#beginAnimation();
+      await this.#continue(hasEnded ? 0 : current, last, signal, (step) => this.#readingMs(step));
     });
   }
 
   #readingMs(step: number): number {
     const { text, question } = this.#played.run.state.timeline.steps[step] ?? {};
-    return READING_MS.base + ((text?.en.length ?? 0) + (question?.text.en.length ?? 0)) * READING_MS.perCharacter;
+    const characters = (text?.en.length ?? 0) + (question?.text.en.length ?? 0);
+    return READING_MS.base + characters * READING_MS.perCharacter;
   }
 
-  /** `first` has been entered. */
+  /** Animates each step up to `last`, with a pause for reading between steps. The run must be at `first` already. */
   async #continue(
     first: number,
     last: number,
     signal: AbortSignal,
     readingMs: (step: number) => number,
   ): Promise<void> {
-    for (let step = first; !signal.aborted;) {
+    let step = first;
+    while (!signal.aborted) {
       await this.#animate(signal);
       if (step >= last) return;
-      for (let ms = readingMs(step); ms > 0 && !signal.aborted;) ms -= await this.#nextFrame();
-      if (!signal.aborted) await this.#enter(++step, signal);
+
+      let remainingMs = readingMs(step);
+      while (remainingMs > 0 && !signal.aborted) remainingMs -= await this.#nextFrame();
+      if (signal.aborted) return;
+
+      step++;
+      await this.#enter(step, signal);
     }
   }
 
-  /** `beats` gives the instants at which something is drawn. */
+  /** Plays a run outside a lesson's steps, giving each beat the same time. */
   playEvents(beats: () => Float64Array): void {
     void this.#play(async (signal) => {
       const { run } = this.#played;
       if (run.state.position.atEnd) await run.go(START);
       if (signal.aborted) return;
+
       let beat = beatAt(beats(), run.state.position.us);
       while (!signal.aborted && !run.state.position.atEnd) {
         const elapsedMs = await this.#nextFrame();
         if (signal.aborted) return;
-        const before = Math.floor(beat);
-        beat += (Math.max(BEATS_PER_SECOND_MIN, beats().length / RUN_SECONDS) * this.speed * elapsedMs) / 1000;
-        if (Math.floor(beat) > before) await run.go({ us: beats()[Math.floor(beat)] ?? Infinity });
+
+        const previousBeat = Math.floor(beat);
+        const beatsPerSecond = Math.max(BEATS_PER_SECOND_MIN, beats().length / RUN_SECONDS) * this.speed;
+        beat += (beatsPerSecond * elapsedMs) / 1000;
+        if (Math.floor(beat) > previousBeat) await run.go({ us: beats()[Math.floor(beat)] ?? Infinity });
       }
     });
   }
 
-  /** The step's own scene is not drawn before its animation. */
+  /** Moves to a step. Its animation begins before the move is reported, so that its own scene is not drawn first. */
   #enter(step: number, signal: AbortSignal): Promise<boolean> {
-    return this.#played.run.go({ step }, () => signal.aborted || this.#begin());
+    return this.#played.run.go({ step }, () => {
+      if (!signal.aborted) this.#beginAnimation();
+    });
   }
 
-  #begin(): void {
+  #beginAnimation(): void {
     this.#phases = this.#played.phases();
     this.#phaseElapsedMs = 0;
   }
@@ -148,8 +163,10 @@ export class Playback {
     while (this.phase) {
       const elapsedMs = await this.#nextFrame();
       if (signal.aborted) return;
+
       this.#phaseElapsedMs += elapsedMs;
       if (this.#phaseElapsedMs < this.phase.ms) continue;
+
       this.#phases = this.#phases.slice(1);
       this.#phaseElapsedMs = 0;
       this.#changed();
@@ -165,18 +182,21 @@ export class Playback {
 
   async #play(loop: (signal: AbortSignal) => Promise<void>): Promise<void> {
     this.pause();
-    const playing = (this.#playing = new AbortController());
+    const playing = new AbortController();
+    this.#playing = playing;
+
     await loop(playing.signal);
+    // A pause, or a later playback, has taken over.
     if (this.#playing !== playing) return;
-    this.#playing = this.#replayEnd = undefined;
+
+    this.#playing = undefined;
+    this.#replayEnd = undefined;
     this.#changed();
   }
 }
 
 /** The index of the last beat at or before an instant. */
 export function beatAt(beats: Float64Array, us: number): number {
-  return Math.max(
-    0,
-    beats.findLastIndex((beat) => beat <= us),
-  );
+  const index = beats.findLastIndex((beat) => beat <= us);
+  return Math.max(0, index);
 }

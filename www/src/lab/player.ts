@@ -19,6 +19,16 @@ const SCENE_VIEWS: readonly Tab[] = ["cluster", "output", "chart"];
 /** Steps that are closer in time are the same moment of two runs. */
 const SAME_STEP_US = 50_000;
 
+const ENGINE_COMMANDS: readonly Command["do"][] = [
+  "seek",
+  "seek-event",
+  "toggle-events",
+  "open-gap",
+  "open-playground",
+  "fold",
+  "inspect-frame",
+];
+
 export const isSceneView = (view: Tab): boolean => SCENE_VIEWS.includes(view);
 
 export class Player {
@@ -46,7 +56,7 @@ export class Player {
   readonly #program = new Memo<string[]>();
   readonly #beats = new Memo<Float64Array>();
 
-  /** `animatedView` is the view that shows the way to a step now, if any does. */
+  /** `animatedView` returns the view in which a step's animation is shown now, if there is one. */
   constructor(run: Run | StoredRun, changed: () => void, animatedView = (): Tab | undefined => undefined) {
     this.run = run;
     this.#animatedView = animatedView;
@@ -69,9 +79,10 @@ export class Player {
     return this.holdsFirstStep && this.run.state.step === 0 && this.hasLeadIn;
   }
 
-  /** The scene on the way to the step, until the step's own is shown. */
+  /** The shot that is shown on the way to the step, or undefined once the step's own scene is shown. */
   get earlierShot(): Shot | undefined {
-    return this.playback.phase?.shot ?? (this.isAtStart ? this.run.state.shots?.[0] : undefined);
+    if (this.playback.phase) return this.playback.phase.shot;
+    return this.isAtStart ? this.run.state.shots?.[0] : undefined;
   }
 
   /** The step that the main button plays. */
@@ -88,7 +99,8 @@ export class Player {
 
   /** Whether the reader has reached the end, or has changed the view or the run. */
   get hasExplored(): boolean {
-    return (this.#hasExplored ||= this.isAtEnd || this.chosenView !== undefined || this.run.state.branches.length > 1);
+    this.#hasExplored ||= this.isAtEnd || this.chosenView !== undefined || this.run.state.branches.length > 1;
+    return this.#hasExplored;
   }
 
   get tabs(): Tab[] {
@@ -115,17 +127,21 @@ export class Player {
     });
   }
 
-  /** The scene that is shown now, or another shot of the lesson, laid out for this much room. */
+  /** The scene that is shown now, or that of another shot of the lesson, fitted into `space`. */
   drawing(space: Space, shot?: Shot): Drawing & { program: string[] } {
     const drawing = this.#draw(space, shot);
     return { ...drawing, program: this.#programOf(drawing.scene) };
   }
 
-  #draw(space: Space, other: Shot | undefined): Drawing {
+  #draw(space: Space, otherShot: Shot | undefined): Drawing {
     const { run } = this;
     const { lesson, timeline, position, shots, storyboard } = run.state;
-    const shot = other ?? (this.#drawer.hasOpenGap ? undefined : (this.earlierShot ?? shots?.at(-1)));
+
+    // A shot does not have the records inside a gap, so an open gap needs the session's scene.
+    const currentShot = this.#drawer.hasOpenGap ? undefined : (this.earlierShot ?? shots?.at(-1));
+    const shot = otherShot ?? currentShot;
     if (shot && storyboard) return this.#drawer.drawShot(shot, storyboard, lesson, space);
+
     if (!run.session) throw new Error("a stored run is always at a step");
     const reached = this.step ?? timeline.steps.findLast(({ event }) => event <= position.event);
     return this.#drawer.draw(run, space, { topics: reached?.topics ?? this.topics });
@@ -137,6 +153,7 @@ export class Player {
     return client === undefined ? [] : this.#program.of([lesson, client], () => this.run.program(client));
   }
 
+  /** The animation that leads to the current step. */
   phases(): Phase[] {
     const { shots = [] } = this.run.state;
     const view = this.#animatedView();
@@ -148,14 +165,13 @@ export class Player {
     if (this.run.session) return false;
     if (command.do === "apply") return !this.run.canApply(command.action);
     if (command.do === "open") return !["history", "share"].includes(command.details.show);
-    return ["seek", "seek-event", "toggle-events", "open-gap", "open-playground", "fold", "inspect-frame"].includes(
-      command.do,
-    );
+    return ENGINE_COMMANDS.includes(command.do);
   }
 
-  /** Rejects if Kafka refuses a setting. */
+  /** Carries out a command. Rejects if Kafka refuses a setting. */
   async handle(command: Command): Promise<void> {
     if (this.run.replaying && command.do !== "apply") return;
+
     switch (command.do) {
       case "play-or-pause":
         return this.#playOrPause();
@@ -169,7 +185,8 @@ export class Player {
         return;
       case "view":
         this.chosenView = command.view;
-        return this.playback.isReplaying ? this.playback.stop() : undefined;
+        if (this.playback.isReplaying) await this.playback.stop();
+        return;
       case "predict":
         this.prediction = command.choice;
         this.playback.pause();
@@ -177,17 +194,23 @@ export class Player {
       case "open-gap":
         await this.showStepResult();
         return this.#drawer.openGap(command);
-      default: {
-        // Next and Back count from the step that is shown, not from the end of a replay.
-        if (command.do === "move") this.playback.pause();
-        const { phase, isReplaying } = this.playback;
-        const skips = command.do === "move" && command.direction > 0 && phase !== undefined;
-        const stopped = this.playback.stop();
-        this.#drawer.closeGap();
-        if (isReplaying) await stopped;
-        if (!skips) await this.#navigate(command);
-      }
+      default:
+        return this.#stopAndNavigate(command);
     }
+  }
+
+  async #stopAndNavigate(command: Command): Promise<void> {
+    // Next and Back count from the step that is shown, not from the end of a replay.
+    if (command.do === "move") this.playback.pause();
+
+    const { phase, isReplaying } = this.playback;
+    const stopped = this.playback.stop();
+    this.#drawer.closeGap();
+    if (isReplaying) await stopped;
+
+    // During an animation, Next only skips to the end of that animation.
+    const skipsAnimation = command.do === "move" && command.direction > 0 && phase !== undefined;
+    if (!skipsAnimation) await this.#navigate(command);
   }
 
   /** Shows the scene at the run's position, which is what the session describes. */
@@ -206,23 +229,19 @@ export class Player {
 
   async #navigate(command: Command): Promise<unknown> {
     const { run } = this;
-    const { step, lesson, timeline, position } = run.state;
-    const inEvents = step === undefined && lesson.stepCount > 0;
-    const { isAtStart } = this;
+    const { step, lesson, timeline } = run.state;
+    const isInEventMode = step === undefined && lesson.stepCount > 0;
+    // `isAtStart` depends on `holdsFirstStep`, so it is read first.
+    const wasAtStart = this.isAtStart;
     if (command.do !== "apply" && command.do !== "switch") this.holdsFirstStep = command.do === "first";
+
     switch (command.do) {
-      case "move": {
-        if (step === undefined) return run.session && run.stepBy(this.stepBy, command.direction, this.fold);
-        const next = isAtStart && command.direction > 0 ? 0 : step + command.direction;
-        this.holdsFirstStep = next < 0;
-        if (command.direction < 0 || next >= lesson.stepCount) return this.#goToStep(Math.max(0, next));
-        this.#followViewOf(next);
-        return this.playback.replay(next, next);
-      }
+      case "move":
+        return this.#move(command.direction, wasAtStart);
       case "first":
-        return run.go(inEvents ? START : "first");
+        return run.go(isInEventMode ? START : "first");
       case "last":
-        return run.go(inEvents ? { us: Infinity } : "last");
+        return run.go(isInEventMode ? { us: Infinity } : "last");
       case "step":
         return this.#goToStep(command.step);
       case "seek":
@@ -233,32 +252,67 @@ export class Player {
         return run.go({ event: command.event });
       case "seek-event":
         return run.go({ event: command.event });
-      case "toggle-events": {
-        if (step !== undefined) this.stepBy = "event";
-        const latest = timeline.steps.findLastIndex(({ event }) => event <= position.event);
-        return run.go(step === undefined ? { step: Math.max(0, latest) } : isAtStart ? START : "here");
-      }
+      case "toggle-events":
+        return this.#toggleEventMode(wasAtStart);
       case "apply":
-        this.prediction = this.branchBeforeLink = undefined;
+        this.#forgetBranchState();
         await run.apply(command.action);
-        return command.action.kind === "knob" && this.#replayDifference(timeline.steps, command.stepsThrough);
+        if (command.action.kind === "knob") this.#replayDifference(timeline.steps, command.stepsThrough);
+        return undefined;
       case "switch":
-        this.prediction = this.branchBeforeLink = undefined;
+        this.#forgetBranchState();
         return run.switchTo(command.branch);
       default:
         return undefined;
     }
   }
 
-  /** Plays the steps up to the current one again, from the first that differs from those of the previous run. */
+  /** Next or Back. Only a move to a later step is animated. */
+  #move(direction: 1 | -1, wasAtStart: boolean): Promise<void> | undefined {
+    const { run } = this;
+    const { step, lesson } = run.state;
+    if (step === undefined) return run.session ? run.stepBy(this.stepBy, direction, this.fold) : undefined;
+
+    const next = wasAtStart && direction > 0 ? 0 : step + direction;
+    this.holdsFirstStep = next < 0;
+    if (direction < 0 || next >= lesson.stepCount) return this.#goToStep(Math.max(0, next));
+
+    this.#followViewOf(next);
+    this.playback.replay(next, next);
+    return undefined;
+  }
+
+  #toggleEventMode(wasAtStart: boolean): Promise<boolean> {
+    const { step, timeline, position } = this.run.state;
+    if (step === undefined) {
+      const latestStep = timeline.steps.findLastIndex(({ event }) => event <= position.event);
+      return this.run.go({ step: Math.max(0, latestStep) });
+    }
+
+    this.stepBy = "event";
+    return this.run.go(wasAtStart ? START : "here");
+  }
+
+  #forgetBranchState(): void {
+    this.prediction = undefined;
+    this.branchBeforeLink = undefined;
+  }
+
+  /**
+   * Plays the steps up to the current one again, from the first that differs from those of the previous run.
+   * With `stepsThrough`, only that first step is played, and the reader continues from there.
+   */
   #replayDifference(previous: StepView[], stepsThrough = false): void {
     const { step, timeline } = this.run.state;
-    if (step === undefined || this.run.replaying || this.isAtStart || !(stepsThrough || this.#animatedView())) return;
+    if (step === undefined || this.run.replaying || this.isAtStart) return;
+    if (!stepsThrough && !this.#animatedView()) return;
+
     const isNew = (index: number): boolean => timeline.steps[index]?.text.en !== previous[index]?.text.en;
     const differs = ({ us }: StepView, index: number): boolean =>
       isNew(index) || Math.abs(us - (previous[index]?.us ?? 0)) > SAME_STEP_US;
-    const found = timeline.steps.findIndex(differs);
-    const first = found < 0 ? step : Math.min(found, step);
+    const firstDifferent = timeline.steps.findIndex(differs);
+    const first = firstDifferent < 0 ? step : Math.min(firstDifferent, step);
+
     if (stepsThrough) this.#followViewOf(first);
     this.playback.replay(first, stepsThrough ? first : step, isNew);
   }
@@ -268,7 +322,7 @@ export class Player {
     await this.run.go({ step });
   }
 
-  /** A step that names a tab is about what that tab shows. */
+  /** A step that names a tab is about what that tab shows, so it overrides the reader's choice. */
   #followViewOf(step: number): void {
     if (this.run.state.timeline.steps[step]?.view) this.chosenView = undefined;
   }

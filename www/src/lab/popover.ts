@@ -32,48 +32,59 @@ export class Popover<Content> implements ReactiveController {
   }
 
   hostConnected(): void {
-    addEventListener("pointerdown", this.#pointerdown);
+    addEventListener("pointerdown", this.#closeOnOutsideClick);
   }
 
   hostDisconnected(): void {
-    removeEventListener("pointerdown", this.#pointerdown);
+    removeEventListener("pointerdown", this.#closeOnOutsideClick);
   }
 
-  /** Without an anchor, the popover stays where it is. */
+  /** Shows `content` beside `anchor`, and focuses it. Without an anchor, the popover stays where it is. */
   async open(content: Content, anchor = this.#opened?.anchor): Promise<void> {
     const lab = this.#host.renderRoot.querySelector(".lab");
     if (!anchor || !lab) return;
+
     const bounds = anchor === this.#opened?.anchor ? this.#opened.bounds : boundsWithin(anchor, lab);
     const { dock, place } = await loadChunk(import("./placement.js"));
     if (!lab.isConnected) return;
-    const opened = (this.#opened = { content, anchor, bounds });
+
+    const opened = { content, anchor, bounds };
+    this.#opened = opened;
     this.#host.requestUpdate();
     await this.#host.updateComplete;
+
     const element = lab.querySelector<HTMLElement>(".popover");
     if (!element) return;
-    // A record's story must not cover the picture that it is about.
+    // A record's details must not cover the picture that they are about.
     const pane = element.matches(".record") ? lab.querySelector(".pane:not(.picture)") : null;
     const move = async (): Promise<void> => (pane ? dock(element, pane, lab) : place(element, bounds, lab));
+
     // Its content renders in later microtasks and may change size afterwards.
     const observer = new ResizeObserver(() => {
       if (this.#opened === opened) requestAnimationFrame(() => void move());
       else observer.disconnect();
     });
     observer.observe(pane ?? element);
+
     await move();
     if (pane) element.scrollIntoView({ block: "nearest" });
+
     if (this.hasFocus) return;
-    (element.querySelector<HTMLElement>("[data-focus]") ?? element).focus({ preventScroll: true });
+    const focused = element.querySelector<HTMLElement>("[data-focus]") ?? element;
+    focused.focus({ preventScroll: true });
   }
 
-  /** Returns the focus to where the popover was opened from. */
+  /** Closes the popover, and returns the focus to where it was opened from. */
   close(): void {
     if (!this.#opened) return;
+
     const { anchor } = this.#opened;
     if (this.hasFocus) {
+      // The lab keeps the focus if the anchor cannot take it.
       this.#host.renderRoot.querySelector<HTMLElement>(".lab")?.focus({ preventScroll: true });
       if (anchor instanceof HTMLElement || anchor instanceof SVGElement) anchor.focus({ preventScroll: true });
     }
+
     this.#opened = undefined;
     this.#host.requestUpdate();
   }
@@ -87,7 +98,7 @@ export class Popover<Content> implements ReactiveController {
     </div>`;
   }
 
-  readonly #pointerdown = (event: Event): void => {
+  readonly #closeOnOutsideClick = (event: Event): void => {
     const element = this.#host.renderRoot.querySelector(".popover");
     if (!element || event.composedPath().includes(element)) return;
     this.#opened = undefined;

@@ -14,21 +14,27 @@ interface LabeledReading {
 }
 
 export interface Outcome extends EngineOutcome {
-  /** Only equal content suggests their duplicates. */
+  /** Real clients' duplicates are only inferred from equal content. */
   hasRealClients?: boolean;
 }
 
 type Total = keyof LabMessages["totals"];
 const ALARMS: Total[] = ["lost", "lostWithAcksAll", "duplicates", "skipped", "missed", "repeated", "failed"];
 
+/** The totals to show, in order. Alarms displace the usual totals, except for the first. */
 function totalsShown(totals: Totals): Total[] {
   const alarms = ALARMS.filter((name) => (totals[name] ?? 0) > 0);
-  const consumed: Total[] = totals.processed > 0 ? ["processed"] : [];
-  // Without it, the difference between the other two would read as lost.
-  const deleted: Total[] = totals.deleted ? ["deleted"] : [];
-  const produced: Total[] = totals.sent > 0 ? ["acknowledged", ...deleted, "inLog"] : [];
-  const lag: Total[] = totals.lag === undefined ? [] : ["lag"];
-  const usual = [...produced, ...consumed, ...lag];
+
+  const usual: Total[] = [];
+  if (totals.sent > 0) {
+    usual.push("acknowledged");
+    // Without this total, the difference between its two neighbours would read as lost.
+    if (totals.deleted) usual.push("deleted");
+    usual.push("inLog");
+  }
+  if (totals.processed > 0) usual.push("processed");
+  if (totals.lag !== undefined) usual.push("lag");
+
   const room = Math.max(1, COUNTERS_MAX - alarms.length);
   return [...usual.slice(0, room), ...alarms].slice(0, COUNTERS_MAX);
 }
@@ -40,17 +46,21 @@ export function readingsOf(
   also?: Outcome,
 ): LabeledReading[] {
   const text = labMessages[language];
-  // A reader can set acks=0 in any lesson, so this applies to an author's label too.
+
+  // With acks=0 nothing is acknowledged. A reader can set that in any lesson, so an author's label is corrected too.
   const hasAcksZero = totals.hasAcksZero || also?.totals.hasAcksZero;
   const corrected = (label: string): string =>
     hasAcksZero && label === text.totals.acknowledged ? clusterMessages[language].reportedAsSent : label;
+
   if (counters.length > 0)
     return counters.map(({ label, value, labeled, alarm }) => ({
       label: corrected(label[language]),
       value: labeled?.[language] ?? value,
       alarm: alarm && typeof value === "number" && value > 0,
     }));
-  return [...new Set([...totalsShown(totals), ...(also ? totalsShown(also.totals) : [])])].map((name) => ({
+
+  const names = new Set([...totalsShown(totals), ...(also ? totalsShown(also.totals) : [])]);
+  return [...names].map((name) => ({
     label: hasRealClients && name === "duplicates" ? text.possiblyDuplicated : corrected(text.totals[name]),
     value: totals[name],
     alarm: ALARMS.includes(name) && (totals[name] ?? 0) > 0,

@@ -13,7 +13,7 @@ import { KeptHeights, ReservedHeights, measureEach } from "./part-heights.js";
 export const DEFAULT_SPACE: Space = { width: 324, height: 350 };
 /** From this width, full screen shows two views. */
 const SPLIT_WIDTH_MIN = 1100;
-/** Of the cluster view. */
+/** The cluster view's padding: at the top, and in all. */
 const PADDING_TOP = 10;
 const PADDING = PADDING_TOP + 2;
 const LEGEND_HEIGHT = 26;
@@ -25,18 +25,41 @@ const heightOf = (element: Element | null | undefined): number => element?.getBo
 const isStacked = (brokers: Element): boolean =>
   getComputedStyle(brokers.parentElement ?? brokers).flexDirection === "column";
 
+/** The elements of the cluster view that are measured. */
+interface PictureElements {
+  cluster: HTMLElement;
+  brokers: Element;
+}
+
+/** The height that the picture of a lesson has, without its padding. */
+interface LessonHeights {
+  /** The height beside the tallest caption and counters. */
+  least: number;
+  /** The height at the lesson's opening, with its bottom padding. */
+  opening: number;
+}
+
+/** Centres the picture as the stylesheet centres the book's static picture of the opening, as far as there is room. */
+function setTopOffset(cluster: HTMLElement, heights: LessonHeights, estimated: number, actual: number): void {
+  const centred = (heights.opening - estimated) / 2;
+  const spare = Math.floor(heights.least - Math.max(estimated, actual));
+  cluster.style.setProperty("--top", `${Math.max(0, Math.min(centred, spare))}px`);
+}
+
 export class Room implements ReactiveController {
   space: Space = DEFAULT_SPACE;
   readonly #host: ReactiveElement;
   readonly #kept = new KeptHeights();
   readonly #reserved = new ReservedHeights();
   readonly #rowHeights = new Memo<number[]>();
+  /** The sides whose cards were too tall for this lesson in this room. */
   readonly #lessonFit = new Memo<{ tight: Side[] }>();
   #observer: ResizeObserver | undefined;
+  /** The state for which `space` was last computed. */
   #measured: unknown;
   /** The picture, once its first layout is complete. */
   #shown: Element | undefined;
-  /** No sample is measured before the next frame. */
+  /** While this is set, no sample is measured before the next frame. */
   #isPaused = false;
 
   constructor(host: ReactiveElement) {
@@ -70,73 +93,106 @@ export class Room implements ReactiveController {
     this.fullScreen = false;
   }
 
-  /** Call after each render. `state` changes with the position. Cards do not shrink while `period` has the same items. */
+  /**
+   * Fits the picture into its room. Call this after each render.
+   * `state` changes with the position. Cards do not shrink while `period` has the same items.
+   */
   measure(state: unknown, ...period: unknown[]): void {
-    const [cluster, brokers] = this.#picture ?? [];
-    if (!cluster || !brokers) return;
+    const picture = this.#picture;
+    if (!picture) return;
+
+    const { cluster, brokers } = picture;
+
     this.#shown = cluster;
     // Below the brokers, a card that shrinks moves no log, and room is short.
     this.#kept.keep(cluster, isStacked(brokers) ? ".producer" : ".client", period);
     cluster.style.removeProperty("--top");
-    this.#fit(state, cluster, brokers, cluster.clientHeight - PADDING - LEGEND_HEIGHT, []);
+    this.#fit(state, picture, cluster.clientHeight - PADDING - LEGEND_HEIGHT, []);
   }
 
-  /** As `measure`, at a step. The picture gets the room that the longest caption leaves, and one place in it. */
+  /**
+   * Does the job of `measure` at a lesson's step. The picture gets the room that the longest caption leaves, and
+   * keeps one place in it.
+   */
   measureLesson(samples: Samples, isPlaying: boolean): void {
-    const [cluster, brokers] = this.#picture ?? [];
-    const lab = cluster?.closest(".lab");
+    const picture = this.#picture;
+    const lab = picture?.cluster.closest(".lab");
     // On paper the picture decides the height.
-    if (!cluster || !brokers || !lab || matchMedia("print").matches) return;
-    const rows = [...lab.querySelectorAll(".comparison, .counters, .caption")].reduce(
-      (sum, row) => sum + heightOf(row),
-      0,
-    );
-    const rowHeights = this.#rowHeights.of([...samples.inputs, lab.clientWidth], () =>
-      measureEach(lab, samples.rows(), heightOf),
-    );
-    const rowsMax = Math.max(...rowHeights);
-    const openingRows = rowHeights[0] ?? 0;
-    // A record's details can take the place of the caption.
-    const hasCaption = heightOf(lab.querySelector(".caption")) > 0;
-    const height = Math.round(heightOf(cluster) + (hasCaption ? rows - rowsMax : 0)) - PADDING;
-    const fit = this.#lessonFit.of([...samples.inputs, cluster.offsetWidth, height], () => ({ tight: [] }));
+    if (!picture || !lab || matchMedia("print").matches) return;
+
+    const { cluster, brokers } = picture;
+    const heights = this.#lessonHeights(lab, cluster, samples);
+    const fit = this.#lessonFit.of([...samples.inputs, cluster.offsetWidth, heights.least], () => ({ tight: [] }));
+
+    // The samples are measured only once the room has settled, because they depend on its layout.
     const isSettled = fit === this.#measured && brokers.clientWidth >= this.space.width;
     // A first render is a long task already. Stacked cards cannot wait, since they move the logs.
     const canWait = cluster !== this.#shown && !isPlaying && !isStacked(brokers);
     if (!isSettled && canWait) this.#pause(cluster);
-    if (isSettled && !this.#reserve(cluster, samples, canWait)) return placeLines(cluster);
-    const [estimate = 0, drawing = 0, legend = 0] = [".space", ".drawing", ".legend"].map((part) =>
-      heightOf(cluster.querySelector(part)),
-    );
-    // The stylesheet centres the book's static picture of the opening there.
-    const centred = (heightOf(cluster) + (hasCaption ? rows - openingRows : 0) - PADDING_TOP - estimate) / 2;
-    cluster.style.setProperty(
-      "--top",
-      `${Math.max(0, Math.min(centred, Math.floor(height - Math.max(estimate, drawing))))}px`,
-    );
-    const isTight = (side: Side): boolean =>
-      isStacked(brokers)
-        ? drawing > height && cluster.matches(".dense")
-        : heightOf(cluster.querySelector(`.${side}`)) + legend > height;
+    if (isSettled && !this.#reserve(cluster, samples, canWait)) {
+      placeLines(cluster);
+      return;
+    }
+
+    const partHeight = (selector: string): number => heightOf(cluster.querySelector(selector));
+    const contentHeight = partHeight(".drawing");
+    const legendHeight = partHeight(".legend");
+    setTopOffset(cluster, heights, partHeight(".space"), contentHeight);
+
+    const isTight = (side: Side): boolean => {
+      if (isStacked(brokers)) return contentHeight > heights.least && cluster.matches(".dense");
+      return partHeight(`.${side}`) + legendHeight > heights.least;
+    };
     const tight = SIDES.filter((side) => fit.tight.includes(side) || (isSettled && isTight(side)));
-    if (tight.length > fit.tight.length) [fit.tight, this.#measured] = [tight, undefined];
-    this.#fit(fit, cluster, brokers, height - legend, fit.tight);
+    if (tight.length > fit.tight.length) {
+      fit.tight = tight;
+      this.#measured = undefined;
+    }
+
+    this.#fit(fit, picture, heights.least - legendHeight, fit.tight);
     if (!isSettled) this.#host.requestUpdate();
     if (!this.#host.isUpdatePending) this.#shown = cluster;
   }
 
-  /** Measuring a lesson takes tens of milliseconds. Returns false while some of that is left for a later render. */
+  /** The picture shares the lab's height with the rows below it, whose height differs from step to step. */
+  #lessonHeights(lab: Element, cluster: Element, samples: Samples): LessonHeights {
+    const rows = [...lab.querySelectorAll(".comparison, .counters, .caption")];
+    const currentRows = rows.reduce((sum, row) => sum + heightOf(row), 0);
+    const rowsByStep = this.#rowHeights.of([...samples.inputs, lab.clientWidth], () =>
+      measureEach(lab, samples.rows(), heightOf),
+    );
+
+    // A record's details can take the place of the caption.
+    const hasCaption = heightOf(lab.querySelector(".caption")) > 0;
+    const heightWith = (otherRows: number): number => heightOf(cluster) + (hasCaption ? currentRows - otherRows : 0);
+    return {
+      least: Math.round(heightWith(Math.max(...rowsByStep))) - PADDING,
+      opening: heightWith(rowsByStep[0] ?? 0) - PADDING_TOP,
+    };
+  }
+
+  /**
+   * Measures the samples, and reserves the heights that they need. That takes tens of milliseconds, so with `canWait`
+   * it is done in slices. Returns false while some are left for a later render.
+   */
   #reserve(cluster: Element, samples: Samples, canWait: boolean): boolean {
-    if (!canWait) this.#reserved.measure(cluster, samples);
-    else if (!this.#isPaused && this.#reserved.measure(cluster, samples, MEASURING_SLICE_MS)) this.#pause(cluster);
+    if (!canWait) {
+      this.#reserved.measure(cluster, samples);
+    } else if (!this.#isPaused) {
+      const hasMeasured = this.#reserved.measure(cluster, samples, MEASURING_SLICE_MS);
+      if (hasMeasured) this.#pause(cluster);
+    }
     return this.#reserved.apply(cluster, samples);
   }
 
+  /** Marks the picture as busy until the browser has painted a frame, and then renders again. */
   #pause(cluster: Element): void {
     if (this.#isPaused) return;
+
     this.#isPaused = true;
     cluster.ariaBusy = "true";
     cluster.toggleAttribute("data-replaces-picture", this.#host.querySelector(":scope > .picture") !== null);
+
     void new Promise(requestAnimationFrame).then(nextTask).then(() => {
       this.#isPaused = false;
       cluster.ariaBusy = null;
@@ -144,18 +200,23 @@ export class Room implements ReactiveController {
     });
   }
 
-  get #picture(): [cluster: HTMLElement, brokers: Element] | undefined {
+  get #picture(): PictureElements | undefined {
     const cluster = this.#host.renderRoot.querySelector<HTMLElement>(".cluster");
     const brokers = cluster?.querySelector(".brokers");
-    return cluster && brokers?.clientWidth ? [cluster, brokers] : undefined;
+    return cluster && brokers?.clientWidth ? { cluster, brokers } : undefined;
   }
 
-  /** For one state the room only shrinks, so that wrapping or a scrollbar cannot make the layout oscillate. */
-  #fit(state: unknown, cluster: Element, brokers: Element, height: number, tight: Side[]): void {
+  /**
+   * Updates `space`, and renders again if it has changed. For one state the room only shrinks, so that wrapping or a
+   * scrollbar cannot make the layout oscillate.
+   */
+  #fit(state: unknown, { cluster, brokers }: PictureElements, height: number, tight: Side[]): void {
     placeLines(cluster);
-    const clients = isStacked(brokers) ? heightOf(brokers.parentElement) - heightOf(brokers) : 0;
-    const space = { width: brokers.clientWidth, height: Math.round(height - clients), tight };
+
+    const clientsHeight = isStacked(brokers) ? heightOf(brokers.parentElement) - heightOf(brokers) : 0;
+    const space = { width: brokers.clientWidth, height: Math.round(height - clientsHeight), tight };
     const excess = brokers.clientHeight - space.height;
+
     if (state === this.#measured) {
       space.width = Math.min(space.width, this.space.width);
       space.height = Math.min(space.height, this.space.height);
@@ -164,6 +225,7 @@ export class Room implements ReactiveController {
     } else if (excess > 0) {
       this.#host.requestUpdate();
     }
+
     this.#measured = state;
     if (JSON.stringify(space) === JSON.stringify(this.space)) return;
     this.space = space;

@@ -27,12 +27,13 @@ export class Run implements OpenRun {
   /** While true, the session is between two branches and cannot be read. */
   replaying = true;
   readonly #listener: RunListener;
-  /** They save computing what the build has computed. */
+  /** The storyboards that the build has computed, which the engine then need not compute. */
   readonly #storyboards: Storyboards | undefined;
   #state: RunState | undefined;
   #move = new AbortController();
-  #computed = false;
-  /** Of the current branch. */
+  /** Whether the current branch has been simulated to its end. */
+  #isComplete = false;
+  /** The storyboard of the current branch. */
   #storyboard: StepShots[] | undefined;
   #closed = false;
 
@@ -58,14 +59,20 @@ export class Run implements OpenRun {
     return this.session.code(client).program;
   }
 
-  /** Repeats what the reader has done without the engine, also meanwhile. Resolves to false if the run was closed. */
+  /**
+   * Repeats what the reader has done without the engine, including what they do meanwhile.
+   * Resolves to false if the run was closed.
+   */
   async catchUpWith(stored: StoredRun): Promise<boolean> {
-    for (let repeated = 0, reached: RunState | undefined; reached !== stored.state;) {
+    let repeated = 0;
+    let reached: RunState | undefined;
+    while (reached !== stored.state) {
       for (const change of stored.changes.slice(repeated)) {
         if ("action" in change) this.session.apply(change.action);
         else this.session.switchTo(change.branch);
         this.replaying = true;
       }
+
       repeated = stored.changes.length;
       reached = stored.state;
       if (!(await this.go({ step: reached.step ?? 0 }))) return false;
@@ -87,54 +94,75 @@ export class Run implements OpenRun {
     if (this.#closed) return false;
     const { session } = this;
     const signal = this.#restart();
-    // Replaying a link can change the knobs, and with them the steps.
-    if (this.replaying && (!(await workUntil(session, () => true, signal)) || signal.aborted)) return false;
+
+    // Replaying a link can change the knobs, and with them the steps, so the lesson is read after the replay.
+    if (this.replaying) {
+      const replayed = await workUntil(session, () => true, signal);
+      if (!replayed || signal.aborted) return false;
+    }
     const lesson = this.replaying ? session.lesson() : this.state.lesson;
     const target = resolve(destination, lesson);
+
     if (this.replaying) this.#storyboard = this.#storyboards?.find(knobsOf(lesson))?.steps;
-    if (!this.#storyboard && typeof target === "object" && "step" in target) await this.#makeStoryboard(lesson, signal);
+    if (!this.#storyboard && isStep(target)) await this.#makeStoryboard(lesson, signal);
+
     const progress = await workUntil(session, ({ computedUs }) => this.#covers(target, computedUs), signal);
     if (!progress || signal.aborted) return false;
-    const isUnchanged = this.#computed && !this.replaying;
-    const timeline = isUnchanged ? this.state.timeline : session.timeline();
-    const branches = isUnchanged ? this.state.branches : this.#branches();
-    const step = this.#seek(target, timeline);
-    const opening = step === undefined && isOpening(destination);
-    const storyboard = step === undefined ? undefined : this.#storyboard;
-    const shots = storyboard?.[step ?? 0]?.shots;
-    this.#state = { lesson, timeline, branches, step, shots, storyboard, opening, position: session.position() };
+
+    this.#state = this.#seekState(lesson, target, isOpening(destination));
     this.unapplied = progress.unapplied;
     this.replaying = false;
-    this.#computed = progress.done;
+    this.#isComplete = progress.done;
+
     arrived?.();
     this.#listener.changed();
     if (!progress.done) void this.#computeRest(signal);
     return true;
   }
 
-  /** To the next or previous event of a kind. Past the last one it goes to the end, and before the first to the start. */
+  /** Moves the session to a target that has been simulated, and returns the state there. */
+  #seekState(lesson: LessonInfo, target: Target, isOpening: boolean): RunState {
+    const isUnchanged = this.#isComplete && !this.replaying;
+    const timeline = isUnchanged ? this.state.timeline : this.session.timeline();
+    const branches = isUnchanged ? this.state.branches : this.#branches();
+
+    const step = this.#seek(target, timeline);
+    const opening = step === undefined && isOpening;
+    const storyboard = step === undefined ? undefined : this.#storyboard;
+    const shots = storyboard?.[step ?? 0]?.shots;
+    return { lesson, timeline, branches, step, shots, storyboard, opening, position: this.session.position() };
+  }
+
+  /** Moves to the next or previous event of a kind. If there is none, it moves to the end or to the start. */
   async stepBy(kind: StepKind, direction: 1 | -1, fold: boolean): Promise<void> {
     if (this.replaying) return;
     const signal = this.#restart();
     const from = this.state.position.event;
-    const moved = (): boolean => {
+
+    const tryToMove = (): boolean => {
       if (this.session.position().event === from) this.session.step(kind, direction, fold);
       return this.session.position().event !== from;
     };
-    if (direction > 0 && !(await workUntil(this.session, moved, signal))) return;
+
+    // The next event may not have been simulated yet.
+    if (direction > 0 && !(await workUntil(this.session, tryToMove, signal))) return;
     if (signal.aborted) return;
-    await this.go(moved() ? "here" : direction > 0 ? { us: Infinity } : START);
+
+    const boundary = direction > 0 ? { us: Infinity } : START;
+    await this.go(tryToMove() ? "here" : boundary);
   }
 
   /** Starts a new branch. Rejects, and changes nothing, if Kafka refuses the setting. */
   async apply(action: UserAction): Promise<void> {
     if ("value" in action && action.value) await loadPartsFor([action.value]);
     if (this.#closed) return;
+
     const here = counterpart(this.state);
     this.session.apply(action);
     this.replaying = true;
+
     try {
-      await this.#go(action.kind === "knob" ? here : action.kind === "setting" ? "last" : "here");
+      await this.#go(destinationAfter(action, here));
     } catch (error) {
       // The cluster did not start with this setting, and the session has returned to the previous branch.
       await this.go(here);
@@ -149,11 +177,12 @@ export class Run implements OpenRun {
     await this.go(destination);
   }
 
-  /** A step's layout depends on all steps. This moves the session. */
+  /** Computes the shots of all steps, because each step's layout depends on all of them. This moves the session. */
   async #makeStoryboard({ stepCount }: LessonInfo, signal: AbortSignal): Promise<void> {
     const { session } = this;
     const steps = new Array<StepShots>();
     await workUntil(session, () => this.#covers({ step: stepCount - 1 }, 0), signal);
+
     while (!signal.aborted && steps.length < session.timeline().steps.length) {
       steps.push({ shots: session.shots(steps.length) });
       await nextTask();
@@ -161,46 +190,55 @@ export class Run implements OpenRun {
     if (!signal.aborted) this.#storyboard = steps;
   }
 
-  /** The session has no outcome for a branch that the reader left before the engine arrived. */
+  /**
+   * The session's branches. It has no outcome for one that the reader left before the engine arrived, so that comes
+   * from the storyboard.
+   */
   #branches(): BranchInfo[] {
     return this.session.branches().map((branch) => {
-      const outcome =
-        branch.outcome ?? (branch.actions.length > 0 ? undefined : this.#storyboards?.find(branch.knobs)?.outcome);
+      if (branch.outcome || branch.actions.length > 0) return branch;
+      const outcome = this.#storyboards?.find(branch.knobs)?.outcome;
       return { ...branch, ...(outcome && { outcome }) };
     });
   }
 
+  /** Cancels the current move, and returns the signal of the next one. */
   #restart(): AbortSignal {
     this.#move.abort();
     this.#move = new AbortController();
     return this.#move.signal;
   }
 
+  /** Whether the simulation has got as far as the target. */
   #covers(target: Target, computedUs: number): boolean {
     if (target === "here" || "event" in target) return true;
     return "us" in target ? computedUs > target.us : this.session.timeline().steps.length > target.step;
   }
 
-  /** Returns the narration step that it arrives at. */
+  /** Moves the session. Returns the narration step at which it arrives, if the target is a step. */
   #seek(target: Target, { steps, endUs }: TimelineInfo): number | undefined {
     if (target === "here") return undefined;
-    if ("event" in target) this.session.seekEvent(target.event);
-    else if ("us" in target && target.us < endUs) this.session.seek(target.us);
-    else if ("us" in target || steps.length === 0) this.session.seekEnd();
-    else {
+
+    if ("step" in target && steps.length > 0) {
       const step = Math.min(target.step, steps.length - 1);
       this.session.seekStep(step);
       return step;
     }
+
+    if ("event" in target) this.session.seekEvent(target.event);
+    else if ("us" in target && target.us < endUs) this.session.seek(target.us);
+    else this.session.seekEnd();
     return undefined;
   }
 
-  /** The scrubber, the checks and the comparison with the previous branch need the end of the run. */
+  /** Simulates to the end of the run, which the scrubber, the checks and the comparison of branches need. */
   async #computeRest(signal: AbortSignal): Promise<void> {
     try {
-      if (!(await workUntil(this.session, () => false, signal)) || signal.aborted) return;
       const { session } = this;
-      this.#computed = true;
+      const progress = await workUntil(session, () => false, signal);
+      if (!progress || signal.aborted) return;
+
+      this.#isComplete = true;
       this.#state = {
         ...this.state,
         timeline: session.timeline(),
@@ -216,16 +254,24 @@ export class Run implements OpenRun {
 
 type Target = Exclude<Destination, "first" | "last">;
 
-/** In an experiment without narration, every step is its opening. */
+function isStep(destination: Destination): destination is Extract<Destination, { step: number }> {
+  return typeof destination === "object" && "step" in destination;
+}
+
+/** Whether a destination means the opening, in an experiment without narration. Every step does. */
 function isOpening(destination: Destination): boolean {
-  return destination === "first" || (typeof destination === "object" && "step" in destination);
+  return destination === "first" || isStep(destination);
+}
+
+/** Where the new branch is shown. `samePlace` corresponds to the reader's place in the previous branch. */
+function destinationAfter(action: UserAction, samePlace: Destination): Destination {
+  if (action.kind === "knob") return samePlace;
+  return action.kind === "setting" ? "last" : "here";
 }
 
 function resolve(destination: Destination, { stepCount, opening }: LessonInfo): Target {
   if (stepCount === 0 && isOpening(destination)) return opening?.us ? { us: opening.us } : START;
   if (destination === "first") return { step: 0 };
   if (destination === "last") return stepCount > 0 ? { step: stepCount - 1 } : { us: Infinity };
-  return typeof destination === "object" && "step" in destination
-    ? { step: Math.min(destination.step, stepCount - 1) }
-    : destination;
+  return isStep(destination) ? { step: Math.min(destination.step, stepCount - 1) } : destination;
 }

@@ -3,21 +3,26 @@
 
 import { readStored, store, storedKeys } from "../dom/storage.js";
 
-/** For each name. A browser gives a whole site about 5 MB. */
+/** The most backups that one name has. A browser gives a whole site about 5 MB. */
 const BACKUPS_MAX = 10;
+
+/** The suffixes of the two storage keys. */
+const TEXTS = "";
+const BACKUPS = ":backups";
 
 /** What the browser has refused to store, by key. It lasts while the page is open. */
 const unstored = new Map<string, string>();
 
 export class SavedTexts {
   readonly #key: string;
-  /** As this tab has read or written them. */
+  /** The texts as this tab has read or written them. */
   readonly #texts: URLSearchParams;
   #backups: URLSearchParams;
 
   constructor(key: string) {
     this.#key = key;
-    [this.#texts, this.#backups] = [this.#read(""), this.#read(":backups")];
+    this.#texts = this.#read(TEXTS);
+    this.#backups = this.#read(BACKUPS);
   }
 
   /** The keys with this prefix that have texts or backups, without the prefix. */
@@ -34,6 +39,7 @@ export class SavedTexts {
     return [...this.#texts, ...this.#backups].length === 0;
   }
 
+  /** Whether the browser has refused to store the texts. */
   get isRefused(): boolean {
     return unstored.has(this.#key);
   }
@@ -42,15 +48,19 @@ export class SavedTexts {
     return this.#texts.get(name) ?? undefined;
   }
 
-  /** An empty text removes the name. */
+  /** Stores a text. An empty text removes the name. */
   set(name: string, text: string): void {
     if (text === (this.get(name) ?? "")) return;
-    const stored = this.#read("");
+
+    // Another tab may have changed the text.
+    const stored = this.#read(TEXTS);
     if (stored.get(name) !== this.#texts.get(name)) this.#backUp(name, stored.get(name) ?? "");
-    for (const texts of [this.#texts, stored])
+
+    for (const texts of [this.#texts, stored]) {
       if (text) texts.set(name, text);
       else texts.delete(name);
-    this.#write("", stored);
+    }
+    this.#write(TEXTS, stored);
   }
 
   /** Removes the text, and keeps it as the newest backup. */
@@ -68,12 +78,16 @@ export class SavedTexts {
     return this.#backups.getAll(name).some((backup) => backup !== this.get(name));
   }
 
-  /** Returns the newest backup, which becomes the text. The text becomes the oldest, so repeating this visits each. */
+  /**
+   * Makes the newest backup the text, and returns it. The previous text becomes the oldest backup, so repeated calls
+   * visit every backup.
+   */
   restore(name: string): string {
     const current = this.get(name) ?? "";
     const others = this.#backupsExcept(name, current);
     const newest = others.pop();
     if (newest === undefined) return current;
+
     this.#setBackups(name, [current, ...others]);
     this.set(name, newest);
     return newest;
@@ -84,14 +98,14 @@ export class SavedTexts {
   }
 
   #backupsExcept(name: string, text: string): string[] {
-    this.#backups = this.#read(":backups");
+    this.#backups = this.#read(BACKUPS);
     return this.#backups.getAll(name).filter((backup) => backup !== text);
   }
 
   #setBackups(name: string, texts: string[]): void {
     this.#backups.delete(name);
     for (const text of texts.filter(Boolean).slice(-BACKUPS_MAX)) this.#backups.append(name, text);
-    this.#write(":backups", this.#backups);
+    this.#write(BACKUPS, this.#backups);
   }
 
   #read(part: string): URLSearchParams {

@@ -10,41 +10,49 @@ export class SavedWork {
   readonly #key: string;
   /** The link that the page was opened with. Work on it is kept apart from the reader's own. */
   readonly origin: Link | undefined;
-  /** By program: the Java in the editor, whether or not it has run. No change of the run removes it. */
+  /** The Java in the editor by program, whether or not it has run. No change of the run removes it. */
   readonly java: SavedTexts;
-  /** Under `FILE_NAME`: the experiment file in the editor, until it is run. */
+  /** The experiment file in the editor, under `FILE_NAME`, until it is run. */
   readonly files: SavedTexts;
 
   constructor(name: string, origin?: Link) {
     this.#key = savedWorkKey(name) + (origin ? ":link" : "");
     this.origin = origin;
+
     // Up to release 0.3.0, all links shared their texts, and the file had a key of its own.
     const draft = this.#read(":draft");
     if (draft) this.#migrate(":draft", ":files", new URLSearchParams({ [FILE_NAME]: draft }).toString());
     if (origin) this.#migrate(":java", ":java", this.#read(":java"));
-    this.java = new SavedTexts(`${this.#key}:java${this.#origin}`);
-    this.files = new SavedTexts(`${this.#key}:files${this.#origin}`);
+
+    this.java = new SavedTexts(`${this.#key}:java${this.#originText}`);
+    this.files = new SavedTexts(`${this.#key}:files${this.#originText}`);
   }
 
-  get #origin(): string {
+  get #originText(): string {
     return this.origin?.text ?? "";
   }
 
+  /** Moves texts from an old key to that of the link to which they belong. */
   #migrate(from: string, to: string, texts: string): void {
-    if (texts && this.#write(to + (this.#read(":origin") || this.#origin), texts)) this.#write(from, "");
+    if (!texts) return;
+
+    const origin = this.#read(":origin") || this.#originText;
+    const isCopied = this.#write(to + origin, texts);
+    if (isCopied) this.#write(from, "");
   }
 
+  /** The saved scenario, unless it was saved for another origin. */
   get link(): Link | undefined {
     const saved = this.#read("");
-    return saved && this.#read(":origin") === this.#origin ? parseLink(saved) : undefined;
+    return saved && this.#read(":origin") === this.#originText ? parseLink(saved) : undefined;
   }
 
-  /** False if the browser has no room or allows no storage. */
+  /** Returns false if the browser has no room or allows no storage. */
   save(link: string): boolean {
-    return this.#write(":origin", this.#origin) && this.#write("", link);
+    return this.#write(":origin", this.#originText) && this.#write("", link);
   }
 
-  /** What the reader has typed stays. */
+  /** Removes the saved scenario, but not what the reader has typed. */
   clearScenario(): void {
     for (const part of ["", ":origin"]) this.#write(part, "");
   }

@@ -46,22 +46,30 @@ export async function openScenario(
   const { source } = opening;
   const link = base ? undefined : opening.link;
   const { preset = "", file = "" } = base ?? link ?? {};
+
   const compiled = file
     ? decompressFile(file, language).then((toml) => compile(source.name, FILE_NAME, toml))
     : (preset ? builtIn(preset, text) : source).load();
   await Promise.all([compiled, loadEngine()]);
+
   // The codecs download while the cluster starts, instead of delaying the engine. Only a link's commands need them
   // sooner, and the caller reports a failure.
   if (link) await loadCodecs();
   else loadCodecs().catch(() => undefined);
+
   // The first call of each function compiles it, so starting the engine, the session and the run are each a long task.
   await nextTask();
-  const own = preset || file ? undefined : opening;
-  const seed = parseSeed(link?.seed || own?.seed || "", text);
-  const session = await openSession(compiled, seed, parseKnobs(link?.knobs || own?.knobs || "", text));
+
+  // The lab's seed and knobs apply only to the lab's own experiment.
+  const attributes = preset || file ? undefined : opening;
+  const seed = parseSeed(link?.seed || attributes?.seed || "", text);
+  const knobs = parseKnobs(link?.knobs || attributes?.knobs || "", text);
+  const session = await openSession(compiled, seed, knobs);
+
   // From now on the run is computed only as far as it is shown.
   session.runUntil(0);
   await nextTask();
+
   const unread = link ? await applyLink(session, source.name, { ...link, playground: true }) : [];
   return { session, base: { preset, file }, unread };
 }
@@ -70,7 +78,7 @@ export function downloadExperiment(toml: string): void {
   download(new File([toml], FILE_NAME, { type: "application/toml" }));
 }
 
-/** Deflate, then URL-safe base64. */
+/** Encodes a file for a link: deflate, then URL-safe base64. */
 export async function compressFile(toml: string): Promise<string> {
   const stream = new Blob([toml]).stream().pipeThrough(new CompressionStream("deflate-raw"));
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
@@ -81,7 +89,8 @@ export async function compressFile(toml: string): Promise<string> {
 export async function decompressFile(file: string, language: Language): Promise<string> {
   let toml = "";
   try {
-    const bytes = Uint8Array.from(atob(file.replaceAll("-", "+").replaceAll("_", "/")), (c) => c.charCodeAt(0));
+    const binary = atob(file.replaceAll("-", "+").replaceAll("_", "/"));
+    const bytes = Uint8Array.from(binary, (character) => character.charCodeAt(0));
     const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw"));
     const reader = stream.pipeThrough(new TextDecoderStream()).getReader();
     for (let part = await reader.read(); !part.done; part = await reader.read()) {
@@ -91,6 +100,7 @@ export async function decompressFile(file: string, language: Language): Promise<
   } catch (error) {
     throw new Error(playgroundMessages[language].damagedFile, { cause: error });
   }
+
   if (toml.length > FILE_CHARACTERS_MAX)
     throw new Error(labMessages[language].errors.tooLarge(FILE_NAME, FILE_CHARACTERS_MAX));
   return toml;

@@ -20,16 +20,19 @@ const SCRIPT_NAME = "<script>";
 const CODE_BLOCK_NAME = "<code>";
 
 export interface Source {
-  /** What links call it. */
+  /** The experiment's name in links. */
   name: string;
-  /** Equal for sources with the same content. */
+  /** A key that is equal for sources with the same content. */
   key: string;
-  /** How a <step-lab> gets it. */
+  /** How the source is written in a <step-lab>. */
   written: { experiment: string } | { src: string } | { inline: string };
   storyboards?(seed: bigint | undefined): Promise<Storyboards | undefined>;
-  /** Without `listings`, a lab's own file gets the author's listings from the page. */
+  /** The compiled experiment. Without `listings`, a lab's own file gets the author's listings from the page. */
   load(listings?: Listing[]): Promise<Uint8Array>;
-  /** What `steplog run` needs besides a built-in experiment's name. Without `listings`, with the page's as they are edited. */
+  /**
+   * The files that `steplog run` needs besides a built-in experiment's name. Without `listings`, they include the
+   * page's listings as the reader has edited them.
+   */
   files?(listings?: Listing[]): Promise<TextFile[]>;
 }
 
@@ -44,33 +47,38 @@ export function writtenSource(lab: SourceAttributes, text: LabMessages): Source 
   const { src } = lab;
   const script = inlineScript(lab);
   // Beside another source, a code block is only what the lab shows while it loads.
-  const inline = script || (lab.experiment || src ? "" : inlineCodeBlock(lab));
-  if (!inline && !lab.experiment && !src && hasUnrenderedFence(lab)) throw new Error(text.errors.unrenderedFence);
+  const hasOtherSource = Boolean(lab.experiment || src);
+  const inline = script || (hasOtherSource ? "" : inlineCodeBlock(lab));
+  if (!inline && !hasOtherSource && hasUnrenderedFence(lab)) throw new Error(text.errors.unrenderedFence);
+
   const experiment = builtInName(lab, inline, text);
+
   const storyboard = lab.storyboard ? new URL(lab.storyboard, lab.baseURI) : undefined;
-  // Our own pages set it for a watched or inlined file: the name that its author knows.
+  // For a watched or inlined file, our own pages give the name that its author knows.
   const file = lab.getAttribute("data-file-name");
+
   if (inline) {
     const name = lab.id || "inline";
+    const nameInErrors = file ?? (script ? SCRIPT_NAME : CODE_BLOCK_NAME);
     const hint = hasMarkdownOutput(script) ? text.errors.markdown : undefined;
     return {
       name,
       key: inline,
       written: { inline },
       storyboards: async (seed) => storyboard && Storyboards.ofFile(storyboard, Promise.resolve(inline), seed),
-      load: (listings) =>
-        compileFile(name, file ?? (script ? SCRIPT_NAME : CODE_BLOCK_NAME), inline, text, listings, hint),
+      load: (listings) => compileFile(name, nameInErrors, inline, text, listings, hint),
       files: async (listings) => [
         { name: file?.split("/").at(-1) ?? `${name}.toml`, text: inline },
         ...javaFiles(listings),
       ],
     };
   }
+
   if (src) return fileSource(new URL(src, lab.baseURI), file ?? src, text, storyboard);
   return builtIn(experiment, text);
 }
 
-/** `file` is what errors call it. */
+/** The source of an experiment at a URL. `file` is its name in errors. */
 export function fileSource(url: URL, file: string, text: LabMessages, storyboard?: URL): Source {
   const name = fileName(url);
   const toml = once(async () => {
@@ -79,6 +87,7 @@ export function fileSource(url: URL, file: string, text: LabMessages, storyboard
     });
     return response.text();
   });
+
   return {
     name,
     key: url.href,
@@ -99,6 +108,7 @@ async function compileFile(
   hint?: string,
 ): Promise<Uint8Array> {
   if (toml.length > FILE_CHARACTERS_MAX) throw new Error(text.errors.tooLarge(file, FILE_CHARACTERS_MAX));
+
   await loadEngine();
   return compile(name, file, toml, listings).catch((cause: unknown) => {
     throw hint ? new LocalizedError((language) => `${hint}\n\n${messageOf(cause, language)}`, { cause }) : cause;
@@ -115,8 +125,10 @@ export function builtIn(name: string, text: LabMessages): Source {
       load: async (listings) => withListings(await compiledExperiment(name), listings),
       files: async (listings) => javaFiles(listings),
     };
+
   const typed = name.slice(0, NAME_CHARACTERS_MAX);
   const nearest = closest(typed, experimentNames);
-  const near = distance(typed, nearest) <= 1 + typed.length / 3 ? nearest : undefined;
-  throw new Error(text.errors.experiment(typed, near, landingPage() ?? "`steplog list`"));
+  const isLikelyTypo = distance(typed, nearest) <= 1 + typed.length / 3;
+  const suggestion = isLikelyTypo ? nearest : undefined;
+  throw new Error(text.errors.experiment(typed, suggestion, landingPage() ?? "`steplog list`"));
 }

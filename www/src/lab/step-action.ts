@@ -1,4 +1,4 @@
-// The words for what a step begins with.
+// Names the action with which a step begins, such as "Crash broker 1".
 
 import type { LessonInfo, StepView } from "../engine/index.js";
 import { actionMessages } from "../messages/actions.js";
@@ -11,32 +11,44 @@ const LIST_COLUMNS_MAX = 14;
 
 export interface NamedAction {
   cards: string[];
-  /** For a button. */
+  /** The text of the button that plays the step. */
   label: string;
-  /** While the step plays. */
+  /** The text that is shown while the step plays. */
   playing: string;
+}
+
+type Action = NonNullable<StepView["action"]>;
+
+/** The records that the action sends, or else the brokers or clients that it affects. */
+function subjectOf(action: Action, lesson: LessonInfo, language: Language): string {
+  const text = actionMessages[language];
+  const listOrCount = (items: string[], count: string): string => {
+    const fits = items.length > 0 && columnsOf(text.list(items)) <= LIST_COLUMNS_MAX;
+    return fits ? text.list(items) : count;
+  };
+
+  if (action.kind === "send") {
+    const listed = action.count > action.records.length ? [] : action.records;
+    const labels = listed.map((record) => shortLabel(record, lesson.cells));
+    return listOrCount(labels, text.records(action.count));
+  }
+
+  const { cards } = action;
+  const hasClient = lesson.clients.some(({ name }) => cards.includes(name));
+  if (!hasClient) return text.brokers(cards);
+
+  const labels = cards.map(clientLabels(lesson.clients, language));
+  return labels.length > 1 ? listOrCount(labels, text.clients(cards.length)) : text.list(labels);
 }
 
 export function actionOf(step: StepView | undefined, lesson: LessonInfo, language: Language): NamedAction | undefined {
   const action = step?.action;
   if (!action) return undefined;
+
+  // Each form has an underscore in the place of its subject.
   const text = actionMessages[language];
   const forms = action.kind === "fault" ? text.faults[action.verb] : text[action.kind];
-  const { cards } = action;
-  const isBrokers = cards.every((card) => !lesson.clients.some(({ name }) => name === card));
-  const labels = cards.map(clientLabels(lesson.clients, language));
-  const short = (items: string[], counted: string): string =>
-    items.length > 0 && columnsOf(text.list(items)) <= LIST_COLUMNS_MAX ? text.list(items) : counted;
-  let subject = isBrokers
-    ? text.brokers(cards)
-    : short(labels, labels[1] ? text.clients(cards.length) : text.list(labels));
-  if (action.kind === "send") {
-    const listed = action.count > action.records.length ? [] : action.records;
-    subject = short(
-      listed.map((record) => shortLabel(record, lesson.cells)),
-      text.records(action.count),
-    );
-  }
+  const subject = subjectOf(action, lesson, language);
   const [label, playing] = forms?.map((form) => fixSpacing(form.replace("_", () => subject))) ?? [];
-  return label && playing ? { cards, label, playing } : undefined;
+  return label && playing ? { cards: action.cards, label, playing } : undefined;
 }

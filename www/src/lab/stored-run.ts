@@ -21,23 +21,25 @@ export class StoredRun {
   constructor(storyboards: Storyboards, first: Storyboard, changed: () => void) {
     this.storyboards = storyboards;
     this.#changed = changed;
-    this.#branches = [(this.#current = first)];
+    this.#current = first;
+    this.#branches = [first];
     this.state = this.#stateAt(0);
   }
 
+  /** Whether a destination is a step. Any other needs the engine. */
   static canReach(destination: Destination): boolean {
     return typeof destination === "object" ? "step" in destination : destination !== "here";
   }
 
   canApply(action: UserAction): boolean {
-    return this.#after(action) !== undefined;
+    return this.#storyboardAfter(action) !== undefined;
   }
 
   program(client: string): string[] {
     return this.#current.programs[client] ?? [];
   }
 
-  /** `arrived` is called before the new state is reported. */
+  /** Moves to a step. `arrived` is called before the new state is reported. */
   async go(destination: Destination, arrived?: () => void): Promise<boolean> {
     const step = typeof destination === "object" && "step" in destination ? destination.step : 0;
     this.state = this.#stateAt(destination === "last" ? Infinity : step);
@@ -47,12 +49,14 @@ export class StoredRun {
   }
 
   async apply(action: UserAction): Promise<void> {
-    const next = this.#after(action);
+    const next = this.#storyboardAfter(action);
     if (!next || next === this.#current) return;
+
     this.changes.push({ action });
     if (!this.#branches.includes(next)) this.#branches.push(next);
     this.#previous = this.#current;
     this.#current = next;
+
     await this.go(counterpart(this.state));
   }
 
@@ -62,7 +66,7 @@ export class StoredRun {
     await this.go(counterpart(this.state));
   }
 
-  #after(action: UserAction): Storyboard | undefined {
+  #storyboardAfter(action: UserAction): Storyboard | undefined {
     if (action.kind !== "knob") return undefined;
     return this.storyboards.find({ ...knobsOf(this.#current.lesson), [action.name]: action.value });
   }
@@ -78,6 +82,7 @@ export class StoredRun {
       actions: [],
       ...(storyboard.outcome && { outcome: storyboard.outcome }),
     });
+
     const found = steps[step];
     if (!found) throw new Error(`the storyboard of ${lesson.name} has no steps`);
     return {

@@ -6,7 +6,7 @@ import { fetchFile } from "../engine/load.js";
 import { loadShares } from "../views/cluster/load-shares.js";
 import { comparable } from "./comparable.js";
 
-/** Defined in vite.config.ts. */
+/** vite.config.ts defines this constant. */
 declare const STORYBOARDS: StoryboardIndex;
 
 export interface StoryboardIndex {
@@ -17,7 +17,10 @@ export interface StoryboardIndex {
 
 export type Knobs = Record<string, string>;
 
-/** A file is lines of JSON: this, then a storyboard for each variant. The first variant has the default knobs. */
+/**
+ * The first line of a storyboard file, which is lines of JSON. A storyboard for each variant follows. The first
+ * variant has the default knobs.
+ */
 export interface StoryboardsHeader {
   version: string;
   /** For an author's lesson: its file, as `comparable` gives it. */
@@ -37,7 +40,7 @@ export interface Storyboard {
 
 export class Storyboards {
   readonly #header: StoryboardsHeader;
-  /** Each is parsed on first use. */
+  /** Each variant stays a line of JSON until its first use. */
   readonly #variants: (string | Storyboard)[];
   readonly #seed: bigint | undefined;
 
@@ -49,13 +52,13 @@ export class Storyboards {
     this.#seed = seed;
   }
 
-  /** Undefined if the lesson has none, or they cannot be used. The engine then makes them. */
+  /** Resolves to undefined if the lesson has no usable storyboards. The engine then makes them. */
   static async ofBuiltIn(name: string, seed: bigint | undefined): Promise<Storyboards | undefined> {
     if (!STORYBOARDS.lessons.includes(name)) return undefined;
     return Storyboards.#read(fetchGzippedText(`storyboards/${name}.bin`), seed).catch(() => undefined);
   }
 
-  /** As `ofBuiltIn`. The console tells the author why they cannot be used. */
+  /** Loads the storyboards of an author's lesson. If they cannot be used, the browser's console says why. */
   static async ofFile(url: URL, file: Promise<string>, seed: bigint | undefined): Promise<Storyboards | undefined> {
     try {
       const [storyboards, text] = await Promise.all([Storyboards.#read(fetchFile(url).then(gunzip), seed), file]);
@@ -74,17 +77,21 @@ export class Storyboards {
     return storyboards;
   }
 
-  /** A knob that is not named has its default. */
+  /** The storyboard for these knob values. A knob that is not named has its default. */
   find(knobs: Knobs): Storyboard | undefined {
     const { variants } = this.#header;
     const wanted = Object.entries({ ...variants[0]?.knobs, ...knobs });
-    const index = variants.findIndex(
-      (variant) =>
-        wanted.every(([name, value]) => variant.knobs[name] === value) &&
-        (this.#seed === undefined || String(this.#seed) === variant.seed),
-    );
-    const found = this.#variants[index];
-    return typeof found === "string" ? (this.#variants[index] = JSON.parse(found) as Storyboard) : found;
+    const index = variants.findIndex((variant) => {
+      const hasSeed = this.#seed === undefined || String(this.#seed) === variant.seed;
+      return hasSeed && wanted.every(([name, value]) => variant.knobs[name] === value);
+    });
+
+    const variant = this.#variants[index];
+    if (typeof variant !== "string") return variant;
+
+    const storyboard = JSON.parse(variant) as Storyboard;
+    this.#variants[index] = storyboard;
+    return storyboard;
   }
 }
 

@@ -7,11 +7,12 @@ import { isTemplateResult } from "lit/directive-helpers.js";
 import { sum } from "../basics/sum.js";
 import { columnsOf } from "../views/cluster/labels.js";
 
-/** What a value of a template is. Other attributes than the height take no room. */
+/** The place of a value in its template. Attributes other than `height` take no room. */
 type Slot = "content" | "height" | "attribute";
 
 /** One template, which is one kind of row. */
 interface Kind {
+  /** Whether the template is a part of the picture whose height is reserved. */
   isPart: boolean;
   slots: Slot[];
 }
@@ -20,11 +21,13 @@ interface Kind {
 interface Row {
   kind: Kind;
   slot?: number;
+  /** Columns of text, or the value of a `height` attribute. */
   size: number;
 }
 
 const kinds = new Map<TemplateStringsArray, Kind>();
 
+/** The slot of the value that follows this markup. */
 function slotAfter(markup: string): Slot {
   if (/\sheight=$/.test(markup)) return "height";
   return markup.lastIndexOf("<") > markup.lastIndexOf(">") ? "attribute" : "content";
@@ -39,18 +42,21 @@ function kindOf({ strings }: TemplateResult): Kind {
   return kind;
 }
 
-/** By a part's path in the templates, which is the same in all pictures of a lesson. */
+/** The rows of each part of a picture, by the part's path in the templates. Paths are the same in all pictures. */
 function partsOf(picture: TemplateResult): Map<string, Row[]> {
   const parts = new Map<string, Row[]>();
-  /** Returns the columns of its text, and one more for each template. */
+
+  /** Adds a value's rows to `outer`. Returns the columns of its text, and one more for each template. */
   function add(value: unknown, path: string, outer: Row[]): number {
     if (typeof value === "number" || typeof value === "string") return columnsOf(String(value));
     if (Array.isArray(value)) return sum(value.map((item, index) => add(item, `${path} ${index}`, outer)));
     if (!isTemplateResult(value)) return 0;
+
     const template = value as TemplateResult;
     const kind = kindOf(template);
     const rows = kind.isPart ? [] : outer;
     if (kind.isPart) parts.set(path, rows);
+
     let total = 1;
     for (const [slot, item] of template.values.entries()) {
       if (kind.slots[slot] === "attribute") continue;
@@ -58,9 +64,11 @@ function partsOf(picture: TemplateResult): Map<string, Row[]> {
       if (size > 0) rows.push({ kind, slot, size });
       total += size;
     }
+
     rows.push({ kind, size: total });
     return total;
   }
+
   add(picture, "", []);
   return parts;
 }
@@ -75,13 +83,13 @@ function fitsInto(rows: Row[], room: Row[] = []): boolean {
   return found === rows.length;
 }
 
-/** Leaves a picture out if each of its parts has more and longer rows in another. */
+/** The pictures to measure. A picture is left out if each of its parts has more and longer rows in another. */
 export function tallest(pictures: TemplateResult[]): TemplateResult[] {
   const kept = new Map(pictures.map((picture) => [picture, partsOf(picture)]));
   for (const [picture, parts] of kept) {
     const others = [...kept.values()].filter((other) => other !== parts);
-    if ([...parts].every(([path, rows]) => others.some((other) => fitsInto(rows, other.get(path)))))
-      kept.delete(picture);
+    const isCovered = [...parts].every(([path, rows]) => others.some((other) => fitsInto(rows, other.get(path))));
+    if (isCovered) kept.delete(picture);
   }
   return [...kept.keys()];
 }

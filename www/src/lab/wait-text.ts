@@ -6,10 +6,10 @@ import { clusterMessages } from "../messages/cluster.js";
 import type { Language } from "../messages/language.js";
 import { trafficMessages } from "../messages/traffic.js";
 
-/** The subject of these is a broker, a transaction or a topic, which may have the same name as a client. */
+/** The subject of these waits is a broker, a transaction or a topic, which may have the same name as a client. */
 const WITHOUT_CLIENT: WaitKind[] = ["broker-heartbeat", "follower", "transaction", "retention"];
 
-/** Of a client's name or a node id. */
+/** The displayed name of a card, which is identified by a client's name or a node id. */
 export function cardName(card: string, { clients }: LessonInfo, language: Language): string {
   const isNode = /^\d+$/.test(card) && clients.every(({ name }) => name !== card);
   return isNode ? clusterMessages[language].broker(Number(card)) : clientLabels(clients, language)(card);

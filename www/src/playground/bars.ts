@@ -26,27 +26,23 @@ export function clusterControls(
 ): TemplateResult {
   const text = playgroundMessages[language];
   const { topics } = controls;
-  const forms = [
-    "topic",
-    ...(topics.length > 0 ? (["partitions"] as const) : []),
-    "producer",
-    "consumer",
-    "shareConsumer",
-  ] as const;
+  const forms = (["topic", "partitions", "producer", "consumer", "shareConsumer"] as const).filter(
+    (form) => form !== "partitions" || topics.length > 0,
+  );
+  const formButtons = (canAct ? forms : []).map(
+    (form) => html`<button @click=${opensMenu({ menu: "form", form })}>+ ${text.toolbar[form]}</button>`,
+  );
+
   const choose = ({ currentTarget }: Event): void => {
     if (currentTarget instanceof HTMLSelectElement)
       request(currentTarget, { do: "show-topic", topic: currentTarget.value });
   };
-  return html`${(canAct ? forms : []).map((form) => html`<button @click=${opensMenu({ menu: "form", form })}>+ ${text.toolbar[form]}</button>`)}
-  ${more}
-  ${
-    topics.length > 1
-      ? html`<select aria-label=${text.shownTopics} @change=${choose}>
-          <option value="" .selected=${shownTopic === ""}>${text.allTopics}</option>
-          ${topics.map(({ name }) => html`<option .selected=${name === shownTopic}>${name}</option>`)}
-        </select>`
-      : nothing
-  }`;
+  const topicChoice = html`<select aria-label=${text.shownTopics} @change=${choose}>
+    <option value="" .selected=${shownTopic === ""}>${text.allTopics}</option>
+    ${topics.map(({ name }) => html`<option .selected=${name === shownTopic}>${name}</option>`)}
+  </select>`;
+
+  return html`${formButtons} ${more} ${topics.length > 1 ? topicChoice : nothing}`;
 }
 
 export function toolbar(
@@ -55,9 +51,11 @@ export function toolbar(
   language: Language,
 ): TemplateResult {
   const text = playgroundMessages[language];
+  const addJava = html`<button @click=${requests({ do: "show-java" })}>+ ${javaMessages[language].add}</button>`;
+
   return html`<div class="toolbar">
     <button @click=${raises({ do: "apply", action: { kind: "add-broker" } })}>+ ${text.toolbar.broker}</button>
-    ${clusterControls(run, shownTopic, language, html`<button @click=${requests({ do: "show-java" })}>+ ${javaMessages[language].add}</button>`)}
+    ${clusterControls(run, shownTopic, language, addJava)}
     <span class="others">
       <button @click=${opensMenu({ menu: "presets" })}>${text.presets}</button>
       <button @click=${requests({ do: "panel", panel: "editor" })}>${text.edit}</button>
@@ -67,7 +65,7 @@ export function toolbar(
   </div>`;
 }
 
-/** `marked` are the instants that have a dot. */
+/** The slider of the position. `marked` are the instants that have a dot. */
 export function timeSlider(
   { fromUs, toUs, stepUs }: TimeRange,
   nowUs: number,
@@ -76,22 +74,25 @@ export function timeSlider(
 ): TemplateResult {
   const min = Math.floor(fromUs / stepUs);
   const max = Math.ceil(toUs / stepUs);
+  const value = nowUs >= toUs ? max : Math.round(nowUs / stepUs);
   const seek = ({ currentTarget: slider }: Event): void => {
-    if (slider instanceof HTMLInputElement)
-      command(slider, { do: "seek", us: Math.max(fromUs, Math.min(toUs, slider.valueAsNumber * stepUs)) });
+    if (!(slider instanceof HTMLInputElement)) return;
+    const us = Math.max(fromUs, Math.min(toUs, slider.valueAsNumber * stepUs));
+    command(slider, { do: "seek", us });
   };
+
   const markers = marked.filter(({ us }) => us >= fromUs && us <= toUs).slice(-MARKERS_MAX);
+  const percentOf = (us: number): number => (100 * (us - fromUs)) / (toUs - fromUs);
+
   return html`<div class="slider">
-    <svg aria-hidden="true">
-      ${markers.map(({ us }) => svg`<circle cx="${(100 * (us - fromUs)) / (toUs - fromUs)}%" cy="3" r="2.5" />`)}
-    </svg>
+    <svg aria-hidden="true">${markers.map(({ us }) => svg`<circle cx="${percentOf(us)}%" cy="3" r="2.5" />`)}</svg>
     <input
       type="range"
       aria-label=${labMessages[language].position}
       aria-valuetext=${elapsed(nowUs)}
       min=${min}
       max=${max}
-      .value=${live(String(nowUs >= toUs ? max : Math.round(nowUs / stepUs)))}
+      .value=${live(String(value))}
       @input=${seek}
     />
   </div>`;
@@ -104,6 +105,7 @@ export function timeControls(run: LiveRun, marked: { us: number }[], language: L
   const chooseSpeed = ({ currentTarget: select }: Event): void => {
     if (select instanceof HTMLSelectElement) request(select, { do: "speed", speed: Number(select.value) });
   };
+
   return html`<button class="primary toggle" @click=${raises({ do: "play-or-pause" })}>
       ${icon(run.playing ? "pause" : "play")} ${run.playing ? lab.pause : lab.play}
     </button>

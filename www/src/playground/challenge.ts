@@ -16,7 +16,7 @@ export class ChallengeBanner {
   /** A challenge stays solved from this instant of this branch on, whatever happens later. */
   #solved: { branch: number | undefined; us: number; view: ChallengeView } | undefined;
 
-  /** As of the last `render`. */
+  /** Whether the challenge was solved at the last `render`. */
   get isSolved(): boolean {
     return this.#solved !== undefined;
   }
@@ -24,6 +24,7 @@ export class ChallengeBanner {
   #read({ session, state: { branches, position } }: LiveRun): ChallengeView | undefined {
     const branch = branches.find(({ current }) => current)?.id;
     if (this.#solved && this.#solved.branch === branch && this.#solved.us <= position.us) return this.#solved.view;
+
     const view = session.challenge();
     this.#solved = view?.state === "solved" ? { branch, us: position.us, view } : undefined;
     return view;
@@ -32,31 +33,35 @@ export class ChallengeBanner {
   render(run: LiveRun, catalog: Catalog | undefined, language: Language): TemplateResult | typeof nothing {
     const challenge = this.#read(run);
     if (!challenge) return nothing;
+
     const text = playgroundMessages[language].challenge;
     const { state, solution, timed } = challenge;
     const hint = challenge.hint[language];
     const next = nextChallenge(run.state.lesson.name, catalog);
+    const waitsForPlay = timed && !run.playing && run.journal.length === 0;
     const status = {
-      open: timed && !run.playing && run.journal.length === 0 ? text.paused : nothing,
+      open: waitsForPlay ? text.paused : nothing,
       solved: html`<b>${text.solved}</b> ${challenge.explanation[language]}`,
       failed: html`<b>${text.failed}</b> ${challenge.failure?.[language]}`,
     };
+
+    const tryAgainButton = html`<button class="primary" @click=${requests({ do: "try-again" })}>
+      ${text.tryAgain}
+    </button>`;
+    const toggleHint = requests({ do: "toggle-hint" });
+    const hintButton = html`<button aria-expanded=${this.showsHint} @click=${toggleHint}>${text.hint}</button>`;
+    const showSolution = requests({ do: "show-solution", actions: solution });
+    const solutionButton = html`<button @click=${showSolution}>${text.showSolution}</button>`;
+    const nextButton = (preset: string): TemplateResult =>
+      html`<button class=${state === "solved" ? "primary" : ""} @click=${requests({ do: "open-preset", preset })}>
+        ${text.next}
+      </button>`;
+
     return html`<div class="challenge ${state}">
       <p class="task">${challenge.task[language]}</p>
       <span class="challenge-buttons">
-        ${state === "failed" ? html`<button class="primary" @click=${requests({ do: "try-again" })}>${text.tryAgain}</button>` : nothing}
-        ${hint ? html`<button aria-expanded=${this.showsHint} @click=${requests({ do: "toggle-hint" })}>${text.hint}</button>` : nothing}
-        ${solution.length > 0 ? html`<button @click=${requests({ do: "show-solution", actions: solution })}>${text.showSolution}</button>` : nothing}
-        ${
-          next
-            ? html`<button
-                class=${state === "solved" ? "primary" : ""}
-                @click=${requests({ do: "open-preset", preset: next })}
-              >
-                ${text.next}
-              </button>`
-            : nothing
-        }
+        ${state === "failed" ? tryAgainButton : nothing} ${hint ? hintButton : nothing}
+        ${solution.length > 0 ? solutionButton : nothing} ${next ? nextButton(next) : nothing}
       </span>
       ${this.showsHint ? html`<p class="challenge-hint">${hint}</p>` : nothing}
       <p role="status">${status[state]}</p>
@@ -65,7 +70,7 @@ export class ChallengeBanner {
   }
 }
 
-/** For the author of a file that has no solution yet. A JSON array of strings is valid TOML. */
+/** Shows the reader's actions as a `solution` line, for an author whose file has none. A JSON array is valid TOML. */
 function ownSolution({ session }: LiveRun, text: string): TemplateResult {
   return html`<details class="own-solution">
     <summary>${text}</summary>
@@ -74,7 +79,8 @@ function ownSolution({ session }: LiveRun, text: string): TemplateResult {
 }
 
 function nextChallenge(name: string, catalog: Catalog | undefined): string | undefined {
-  const names = (catalog?.experiments ?? []).map((entry) => entry.name).filter((n) => n.startsWith(CHALLENGE_PREFIX));
+  const experiments = (catalog?.experiments ?? []).map((entry) => entry.name);
+  const names = experiments.filter((experiment) => experiment.startsWith(CHALLENGE_PREFIX));
   return names.includes(name) ? names[names.indexOf(name) + 1] : undefined;
 }
 

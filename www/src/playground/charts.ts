@@ -23,19 +23,21 @@ export function chartsPanel({ session, state }: LiveRun, text: PlaygroundMessage
   const points = Math.min(POINTS, toUs / POINT_US);
   const fromUs = toUs - points * POINT_US;
   const { produced, consumed, lag } = session.series(fromUs, toUs, points);
+
   const span: [string, string] = [elapsed(fromUs), elapsed(fromUs + POINTS * POINT_US)];
   const throughput = [
     { label: text.charts.produced, values: produced },
     { label: text.charts.consumed, values: consumed },
   ];
   const lags = lag.map(({ group, values }) => ({ label: group, values }));
+
   return html`<div class="charts" tabindex="0">
     ${plot(text.charts.throughput, throughput, span)}
     ${lags.length > 0 ? plot(text.charts.lag, lags, span) : html`<p class="note">${text.charts.noGroups}</p>`}
   </div>`;
 }
 
-/** The next of 1, 2, 5, 10, 20… */
+/** The first of 1, 2, 5, 10, 20… that is greater than `value`. */
 function roundUp(value: number): number {
   const power = 10 ** Math.floor(Math.log10(Math.max(1, value)));
   return power * ([1, 2, 5].find((factor) => factor * power > value) ?? 10);
@@ -45,6 +47,7 @@ function plot(title: string, lines: Line[], [from, to]: [string, string]): Templ
   const top = roundUp(Math.max(...lines.flatMap(({ values }) => values)));
   const tone = (index: number): string => `${TONES[index % TONES.length]} ${index % 2 === 1 ? "dashed" : ""}`;
   const points = (values: number[]): string => values.map((value, x) => `${x},${HEIGHT * (1 - value / top)}`).join(" ");
+
   return html`<figure>
     <figcaption>
       <h3>${title}</h3>

@@ -15,6 +15,9 @@ import { playgroundMessages } from "../messages/playground.js";
 
 const LINT_DELAY_MS = 300;
 
+/** Matches the identifier at the start of a text, or else its first character. */
+const FIRST_TOKEN = /^[\p{L}\p{N}_$]+|^./u;
+
 const highlighting = HighlightStyle.define([
   { tag: tags.string, color: "var(--_data)" },
   { tag: [tags.number, tags.bool], color: "var(--_fetch)" },
@@ -62,13 +65,16 @@ interface Options {
   label: string;
   syntax: StreamParser<unknown>;
   complete?: CompletionSource;
-  /** After a pause in typing. */
+  /** Finds the errors. It is called after a pause in typing. */
   check(): Diagnostic[];
   run(): void;
   changed(): void;
 }
 
-/** Chromium would give the new text the color of the old one in a style attribute, which a strict CSP reports. */
+/**
+ * Replaces the selection with typed text, in place of the browser. Chromium would give the new text the color of the
+ * old one in a style attribute, which a strict CSP reports.
+ */
 function replaceSelection({ inputType, data }: InputEvent, view: EditorView): boolean {
   if (inputType !== "insertText" || data === null || view.composing || view.state.selection.main.empty) return false;
   view.dispatch(view.state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true });
@@ -79,7 +85,11 @@ export class CodeEditor {
   readonly #view: EditorView;
 
   constructor(options: Options) {
-    const run = (): boolean => (options.run(), true);
+    const run = (): boolean => {
+      options.run();
+      return true;
+    };
+
     this.#view = new EditorView({
       parent: options.parent,
       root: options.root,
@@ -97,7 +107,9 @@ export class CodeEditor {
         EditorView.lineWrapping,
         EditorView.domEventHandlers({ beforeinput: replaceSelection }),
         EditorView.contentAttributes.of({ "aria-label": options.label, tabindex: "0" }),
-        EditorView.updateListener.of(({ docChanged }) => docChanged && options.changed()),
+        EditorView.updateListener.of(({ docChanged }) => {
+          if (docChanged) options.changed();
+        }),
       ],
     });
   }
@@ -114,15 +126,18 @@ export class CodeEditor {
     if (insert !== this.text) this.#view.dispatch({ changes: { from: 0, to: this.doc.length, insert } });
   }
 
-  /** It covers the word at the error, or else the start of the text if the error is in another. */
+  /** A diagnostic that covers the word at the error. An error in another source is put at the start of the text. */
   diagnosticAt({ source, line, column }: CompileError, message: string): Diagnostic {
-    const shown = source === 0 && line <= this.doc.lines ? this.doc.line(line) : { from: 0, text: "" };
-    const before = Array.from(shown.text)
+    const isInThisText = source === 0 && line <= this.doc.lines;
+    const { from: lineStart, text } = isInThisText ? this.doc.line(line) : { from: 0, text: "" };
+
+    // The column counts code points, and CodeMirror counts UTF-16 units.
+    const before = Array.from(text)
       .slice(0, column - 1)
       .join("");
-    const from = shown.from + before.length;
-    const to = from + (/^[\p{L}\p{N}_$]+|^./u.exec(shown.text.slice(before.length))?.[0].length ?? 0);
-    return { from, to, severity: "error", message };
+    const token = FIRST_TOKEN.exec(text.slice(before.length))?.[0] ?? "";
+    const from = lineStart + before.length;
+    return { from, to: from + token.length, severity: "error", message };
   }
 
   mark(diagnostics: Diagnostic[]): void {
@@ -141,24 +156,23 @@ export class CodeEditor {
 
 export interface ListedError {
   from: number;
-  /** Such as "Line 3:". */
+  /** The error's place, such as "Line 3:". */
   where: string;
   message: string;
-  /** Drawn after the message. */
+  /** A fix, which is drawn after the message. */
   offer?: unknown;
 }
 
 export function errorList(errors: ListedError[], editor: CodeEditor | undefined, language: Language): unknown {
+  if (errors.length === 0) return nothing;
+
   const item = ({ from, where, message, offer }: ListedError): unknown =>
     html`<li>
       <button class="link" @click=${() => editor?.goTo(from)}>${where} ${withInlineCode(message)}</button> ${offer}
     </li>`;
-  const label = playgroundMessages[language].editor.errors;
-  return errors.length > 0
-    ? html`<ul aria-label=${label}>
-        ${errors.map(item)}
-      </ul>`
-    : nothing;
+  return html`<ul aria-label=${playgroundMessages[language].editor.errors}>
+    ${errors.map(item)}
+  </ul>`;
 }
 
 export const editorStyles = css`

@@ -14,14 +14,25 @@ import { consoleStyles } from "./console.css.js";
 import { fileEditor, fileEditorStyles } from "./file-editor.js";
 import { terminalLines, terminalStyles } from "./terminal-lines.js";
 
-/** As many as the engine has. */
+/** The number of terminals that the engine has. */
 const TERMINALS_MAX = 8;
 const BOOTSTRAP = "--bootstrap-server localhost:9092";
 /** Within this distance of the end, the view follows new output. */
 const FOLLOW_PX = 24;
+/** Matches a command that continues on the next line: with `\` in a shell, or `^` on Windows. */
 const CONTINUED = /[\\^]\s*$/;
+/** The key code that Safari reports while an input method composes. */
+const COMPOSING_KEY_CODE = 229;
 
 type Signal = "interrupt" | "end-of-input";
+
+function commonPrefix(texts: string[]): string {
+  let prefix = texts[0] ?? "";
+  for (const text of texts) {
+    while (!text.startsWith(prefix)) prefix = prefix.slice(0, -1);
+  }
+  return prefix;
+}
 
 @customElement("step-console")
 export class StepConsole extends LitElement {
@@ -46,28 +57,36 @@ export class StepConsole extends LitElement {
   /** The line that is on its way, with the number of actions before it. */
   #sent: { terminal: number; actions: number } | undefined;
   readonly #history: string[] = [];
+  /** The index of the history's entry that is in the field. */
   #recalled = 0;
-  #follows = true;
-  /** It takes the focus once, when it opens. */
+  #followsOutput = true;
+  /** The open file editor, which takes the focus once, when it opens. */
   #editor: HTMLElement | null = null;
 
   static override styles = [shared, terminalStyles, consoleStyles, fileEditorStyles];
 
   protected override willUpdate(changed: PropertyValues): void {
-    if (changed.has("session"))
-      [this.selected, this.count, this.#waiting, this.#sent] = [0, 1, new LineQueue(), undefined];
+    if (changed.has("session")) {
+      this.selected = 0;
+      this.count = 1;
+      this.discardWaiting();
+    }
     if (!changed.has("position") && !changed.has("session")) return;
+
     this.#views = Array.from({ length: TERMINALS_MAX }, (_, id) => this.session.terminal(id));
-    this.count = Math.max(this.count, this.#views.findLastIndex(({ lines }) => lines.length > 0) + 1);
+    const lastUsed = this.#views.findLastIndex(({ lines }) => lines.length > 0);
+    this.count = Math.max(this.count, lastUsed + 1);
     if (this.#sent?.actions !== this.actions) this.#sent = undefined;
   }
 
   protected override updated(): void {
-    if (this.screen && this.#follows) this.screen.scrollTop = this.screen.scrollHeight;
+    if (this.screen && this.#followsOutput) this.screen.scrollTop = this.screen.scrollHeight;
+
     const editor = this.renderRoot.querySelector<HTMLElement>(".file-editor textarea");
-    if (editor !== this.#editor && this.shadowRoot?.activeElement === this.field)
-      editor?.focus({ preventScroll: true });
+    const hasFieldFocus = this.shadowRoot?.activeElement === this.field;
+    if (editor !== this.#editor && hasFieldFocus) editor?.focus({ preventScroll: true });
     this.#editor = editor;
+
     this.#sendWaiting();
   }
 
@@ -76,7 +95,7 @@ export class StepConsole extends LitElement {
     return this.#sent?.terminal === terminal || this.#waiting.of(terminal).length > 0;
   }
 
-  /** Each line is sent once the terminal reads. */
+  /** Queues the lines of a text. Each is sent once the terminal reads. */
   #send(terminal: number, text: string, origin: Origin): void {
     const view = this.#views[terminal];
     if (view) this.#waiting.add(terminal, view, text, origin);
@@ -84,21 +103,27 @@ export class StepConsole extends LitElement {
     this.requestUpdate();
   }
 
-  /** Runs commands in a terminal that has nothing to do, and shows it. False if there is none. */
+  /** Runs commands in an idle terminal, and shows that terminal. Returns false if there is none. */
   runInFreeTerminal(commands: string): boolean {
     const terminal = this.#freeTerminal;
     if (terminal === undefined) return false;
-    [this.selected, this.count, this.#follows] = [terminal, Math.max(this.count, terminal + 1), true];
+
+    this.selected = terminal;
+    this.count = Math.max(this.count, terminal + 1);
+    this.#followsOutput = true;
     this.#send(terminal, commands, "reader");
     return true;
   }
 
-  #isFree(terminal: number): boolean {
-    return this.#views[terminal]?.state === "ready" && !this.#views[terminal].editing && !this.#hasPending(terminal);
+  /** Whether the terminal is at its prompt. */
+  #isIdle(terminal: number): boolean {
+    const view = this.#views[terminal];
+    return view?.state === "ready" && !view.editing;
   }
 
   get #freeTerminal(): number | undefined {
-    return [this.selected, ...this.#views.keys()].find((id) => this.#isFree(id));
+    const candidates = [this.selected, ...this.#views.keys()];
+    return candidates.find((terminal) => this.#isIdle(terminal) && !this.#hasPending(terminal));
   }
 
   #discard(terminal: number): void {
@@ -107,11 +132,10 @@ export class StepConsole extends LitElement {
   }
 
   #signal(terminal: number, signal: Signal): void {
-    if (this.#views[terminal]?.state !== "ready" || this.#views[terminal].editing)
-      command(this, { do: "apply", action: { kind: "signal", terminal, signal } });
+    if (!this.#isIdle(terminal)) command(this, { do: "apply", action: { kind: "signal", terminal, signal } });
   }
 
-  /** The engine refused a line, so those after it are dropped. */
+  /** Drops all waiting lines. The playground calls this when the engine has refused a line. */
   discardWaiting(): void {
     this.#waiting = new LineQueue();
     this.#sent = undefined;
@@ -121,24 +145,29 @@ export class StepConsole extends LitElement {
     const text = playgroundMessages[this.language].console;
     const { running = false, prompt = "", lines = [], editing } = this.#views[this.selected] ?? {};
     const status = this.candidates.join("  ") || (this.skipped > 0 ? text.skipped(this.skipped) : "");
+
+    const showsWelcome = !this.readOnly && (lines.length === 0 || this.suggested.length > 0);
+    const canAddTerminal = this.count < TERMINALS_MAX && !this.readOnly;
+
+    const terminalButtons = this.#views
+      .slice(0, this.count)
+      .map(
+        (view, id) =>
+          html`<button aria-pressed=${id === this.selected} @click=${() => this.#select(id)}>
+            ${text.terminal(id + 1)}${view.running ? html`<i title=${text.running}></i>` : nothing}
+          </button>`,
+      );
+    const addButton = html`<button aria-label=${text.newTerminal} @click=${() => this.#select(this.count++)}>
+      +
+    </button>`;
+    const interruptButton = html`<button class="interrupt" @click=${() => this.#pressKey("interrupt")}>Ctrl-C</button>`;
+
     return html`<div class="terminals">
-        ${this.#views
-          .slice(0, this.count)
-          .map(
-            (view, id) =>
-              html`<button aria-pressed=${id === this.selected} @click=${() => this.#select(id)}>
-                ${text.terminal(id + 1)}${view.running ? html`<i title=${text.running}></i>` : nothing}
-              </button>`,
-          )}
-        ${
-          this.count < TERMINALS_MAX && !this.readOnly
-            ? html`<button aria-label=${text.newTerminal} @click=${() => this.#select(this.count++)}>+</button>`
-            : nothing
-        }
-        ${running && !this.readOnly ? html`<button class="interrupt" @click=${() => this.#pressKey("interrupt")}>Ctrl-C</button>` : nothing}
+        ${terminalButtons} ${canAddTerminal ? addButton : nothing}
+        ${running && !this.readOnly ? interruptButton : nothing}
       </div>
       <div class="screen" @click=${this.#focusField} @scroll=${this.#scrolled}>
-        ${!this.readOnly && (lines.length === 0 || this.suggested.length > 0) ? this.#welcome() : nothing}
+        ${showsWelcome ? this.#welcome() : nothing}
         <div class=${this.readOnly ? "read-only" : ""} role="log" aria-label=${text.output}>
           ${terminalLines(lines, this.language, this.#runOffer)}
         </div>
@@ -162,6 +191,7 @@ export class StepConsole extends LitElement {
       </div>`;
   }
 
+  /** The lines that cannot be sent yet, with the reason and what the reader can do about it. */
   #waitingLines(): unknown {
     const text = playgroundMessages[this.language].console;
     const terminal = this.selected;
@@ -169,25 +199,31 @@ export class StepConsole extends LitElement {
     const lines = this.#waiting.of(terminal);
     const obstacle = view && this.#waiting.obstacle(terminal, view);
     if (!obstacle || lines.every((line) => line.trim() === "")) return nothing;
+
     const button = (label: string, act: () => void): TemplateResult => html`<button @click=${act}>${label}</button>`;
-    const move = (): void => void this.runInFreeTerminal(this.#waiting.take(terminal).join("\n"));
+    const canMove = obstacle !== "no-producer" && this.#freeTerminal !== undefined;
+    const move = (): void => {
+      this.runInFreeTerminal(this.#waiting.take(terminal).join("\n"));
+    };
     const release = (): void => {
       this.#waiting.release(terminal);
       this.#sendWaiting();
     };
+
     return html`<div class="held" role="status">
       <pre>${lines.join("\n")}</pre>
       <p>${text.held[obstacle]}</p>
-      ${obstacle === "no-producer" || this.#freeTerminal === undefined ? nothing : button(text.runInNew, move)}
+      ${canMove ? button(text.runInNew, move) : nothing}
       ${obstacle === "producer" ? button(text.sendAsRecord, release) : nothing}
       ${button(text.discard, () => this.#discard(terminal))}
     </div>`;
   }
 
+  /** Runs a command that the output has offered. If this terminal is busy, a free one is preferred. */
   readonly #runOffer = (line: string): void => {
     this.#remember(line);
-    if (!this.#views[this.selected]?.running || !this.runInFreeTerminal(line))
-      this.#send(this.selected, line, "reader");
+    if (this.#views[this.selected]?.running && this.runInFreeTerminal(line)) return;
+    this.#send(this.selected, line, "reader");
   };
 
   readonly #closeEditor = (line: string): void => {
@@ -204,15 +240,17 @@ export class StepConsole extends LitElement {
       `kafka-console-consumer.sh ${BOOTSTRAP} ${topic} --from-beginning`,
       "help",
     ];
+    const lines = this.suggested.length > 0 ? this.suggested : examples;
+
     return html`<div class="welcome">
       <p>${text.welcome}</p>
-      ${(this.suggested.length > 0 ? this.suggested : examples).map((line) => html`<button @click=${() => this.#enter(line)}>${line}</button>`)}
+      ${lines.map((line) => html`<button @click=${() => this.#enter(line)}>${line}</button>`)}
     </div>`;
   }
 
   #select(terminal: number): void {
     this.selected = terminal;
-    this.#follows = true;
+    this.#followsOutput = true;
     this.field.focus({ preventScroll: true });
   }
 
@@ -223,7 +261,7 @@ export class StepConsole extends LitElement {
 
   readonly #scrolled = (): void => {
     const { scrollHeight = 0, scrollTop = 0, clientHeight = 0 } = this.screen ?? {};
-    this.#follows = scrollHeight - scrollTop - clientHeight < FOLLOW_PX;
+    this.#followsOutput = scrollHeight - scrollTop - clientHeight < FOLLOW_PX;
   };
 
   readonly #edited = (): void => {
@@ -231,7 +269,7 @@ export class StepConsole extends LitElement {
     style.height = "auto";
     style.height = `${this.field.scrollHeight}px`;
     this.candidates = [];
-    this.#follows = true;
+    this.#followsOutput = true;
   };
 
   #setField(value: string): void {
@@ -240,19 +278,25 @@ export class StepConsole extends LitElement {
   }
 
   readonly #keydown = (event: KeyboardEvent): void => {
-    // Enter and the arrow keys belong to the input method while it composes. Safari only says so with key code 229.
-    if (event.isComposing || event.keyCode === 229) return;
+    // Enter and the arrow keys belong to the input method while it composes.
+    if (event.isComposing || event.keyCode === COMPOSING_KEY_CODE) return;
+
     const { value, selectionStart, selectionEnd } = this.field;
     const key = event.ctrlKey ? `Ctrl-${event.key.toLowerCase()}` : event.key;
     const isCommand = !this.#views[this.selected]?.running;
-    if (key === "Enter" && !event.shiftKey && !(isCommand && CONTINUED.test(value))) this.#enter(value);
-    else if (key === "Ctrl-c" && selectionStart === selectionEnd && !getSelection()?.toString())
-      this.#pressKey("interrupt");
+    const addsLine = event.shiftKey || (isCommand && CONTINUED.test(value));
+    const hasSelection = (): boolean => selectionStart !== selectionEnd || Boolean(getSelection()?.toString());
+    // In an empty field Tab moves the focus, so that the keyboard is not trapped.
+    const canComplete = !event.shiftKey && isCommand && value.trim() !== "";
+    const isOnFirstLine = !value.slice(0, selectionStart).includes("\n");
+    const isOnLastLine = !value.slice(selectionEnd).includes("\n");
+
+    if (key === "Enter" && !addsLine) this.#enter(value);
+    else if (key === "Ctrl-c" && !hasSelection()) this.#pressKey("interrupt");
     else if (key === "Ctrl-d" && value === "") this.#pressKey("end-of-input");
-    // In an empty field Tab moves on, so that the keyboard is not trapped.
-    else if (key === "Tab" && !event.shiftKey && isCommand && value.trim() !== "") this.#complete(value);
-    else if (key === "ArrowUp" && !value.slice(0, selectionStart).includes("\n")) this.#recall(-1);
-    else if (key === "ArrowDown" && !value.slice(selectionEnd).includes("\n")) this.#recall(1);
+    else if (key === "Tab" && canComplete) this.#complete(value);
+    else if (key === "ArrowUp" && isOnFirstLine) this.#recall(-1);
+    else if (key === "ArrowDown" && isOnLastLine) this.#recall(1);
     else return;
     event.preventDefault();
   };
@@ -264,13 +308,14 @@ export class StepConsole extends LitElement {
 
   #complete(line: string): void {
     const candidates = this.session.complete(line);
-    const [first] = candidates;
-    if (first === undefined) return;
-    let common = first;
-    for (const candidate of candidates) while (!candidate.startsWith(common)) common = common.slice(0, -1);
-    const start = line.search(/\S*$/);
-    const isComplete = candidates.length === 1 && !common.endsWith("/");
-    if (common.length >= line.length - start) this.#setField(line.slice(0, start) + common + (isComplete ? " " : ""));
+    if (candidates.length === 0) return;
+
+    const prefix = commonPrefix(candidates);
+    const wordStart = line.search(/\S*$/);
+    const isComplete = candidates.length === 1 && !prefix.endsWith("/");
+    if (prefix.length >= line.length - wordStart) {
+      this.#setField(line.slice(0, wordStart) + prefix + (isComplete ? " " : ""));
+    }
     if (candidates.length > 1) this.candidates = candidates;
   }
 

@@ -9,7 +9,10 @@ import { playgroundMessages } from "../messages/playground.js";
 import type { LiveRun } from "../run/live-run.js";
 import { actionText } from "./history.js";
 
-/** A controller that has lost its majority stays active for some seconds, but commits nothing. */
+/**
+ * Says that the controllers have no quorum, or returns undefined if they have one. An active controller is not enough:
+ * one that has lost its majority stays active for some seconds, but commits nothing.
+ */
 export function noQuorumSentence({ nodes }: Scene, language: Language): string | undefined {
   const controllers = nodes.filter(({ controller }) => controller);
   const running = controllers.filter(({ status }) => status === "running");
@@ -17,7 +20,7 @@ export function noQuorumSentence({ nodes }: Scene, language: Language): string |
   return hasQuorum ? undefined : playgroundMessages[language].noQuorum(running.length, controllers.length);
 }
 
-/** The admin client retries such a request for a minute, without a mark. */
+/** A notice of the request that waits for a controller. The admin client retries it for a minute, without a mark. */
 export function controllerWait(
   { controls: { pendingRequest }, state }: LiveRun,
   scene: Scene,

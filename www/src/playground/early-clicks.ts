@@ -10,7 +10,7 @@ declare global {
 }
 
 export function collectClicks(picture: ParentNode, clicked: Element[]): void {
-  // What is typed or chosen there would be lost.
+  // Fields are disabled, because what is typed or chosen there would be lost.
   for (const field of picture.querySelectorAll<HTMLElement>("form, select")) field.inert = true;
   picture.addEventListener(
     "click",
@@ -35,18 +35,25 @@ export function removeStaticOpening(): Element[] {
 
 const labelOf = (button: Element): string => (button.ariaLabel ?? button.textContent).replace(/\s/g, "");
 
+function buttonsLabelled(root: ParentNode | null, label: string): HTMLElement[] {
+  const buttons = [...(root?.querySelectorAll("button") ?? [])];
+  return buttons.filter((button) => labelOf(button) === label);
+}
+
 /**
- * Buttons with one label, such as a record in each replica, are told apart by their order. Resolves to false at the
- * first that is gone, since later clicks may depend on it.
+ * Clicks the live counterpart of each button. Resolves to false at the first that has none, since later clicks may
+ * depend on it.
  */
 export async function repeatClicks(clicked: Element[], live: LitElement): Promise<boolean> {
   for (const button of clicked) {
     await nextTask();
-    const alike = (root: ParentNode | null): HTMLElement[] =>
-      [...(root?.querySelectorAll("button") ?? [])].filter((other) => labelOf(other) === labelOf(button));
-    const same = alike(live.renderRoot)[alike(button.closest(".lab")).findIndex((other) => other === button)];
-    if (!same) return false;
-    same.click();
+
+    // Buttons with the same label, such as a record in each replica, are told apart by their order.
+    const label = labelOf(button);
+    const index = buttonsLabelled(button.closest(".lab"), label).findIndex((other) => other === button);
+    const counterpart = buttonsLabelled(live.renderRoot, label)[index];
+    if (!counterpart) return false;
+    counterpart.click();
   }
   return true;
 }

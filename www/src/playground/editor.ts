@@ -17,6 +17,26 @@ import { playgroundMessages } from "../messages/playground.js";
 import { request } from "../views/playground-commands.js";
 import { CodeEditor, editorStyles, errorList, type ListedError } from "./code-editor.js";
 
+/** Matches a table's header, such as `[[topic]]`, and captures its name. */
+const TABLE_HEADER = /^\s*\[+([\w.]+)\]/gm;
+
+/** The words that can follow `before`, which is the file's text up to the word being typed. */
+function completionsAfter(before: string): string[] {
+  const { tables, statements, functions } = vocabulary();
+  const line = before.slice(before.lastIndexOf("\n") + 1);
+
+  const opensHeader = /^\s*\[+$/.test(line);
+  if (opensHeader) return Object.keys(tables).filter(Boolean);
+  if (line.trim() !== "") return functions;
+
+  // A program is a multi-line string, so an odd number of triple quotes precedes it.
+  const isInProgram = before.split(/"""|'''/).length % 2 === 0;
+  if (isInProgram) return statements;
+
+  const table = [...before.matchAll(TABLE_HEADER)].at(-1)?.[1] ?? "";
+  return tables[table] ?? [];
+}
+
 @customElement("step-editor")
 export class StepEditor extends LitElement {
   /** Another scenario replaces the text. */
@@ -49,6 +69,7 @@ export class StepEditor extends LitElement {
     const parent = this.renderRoot.querySelector(".text");
     this.#original = await this.currentFile();
     if (!parent || !this.shadowRoot || !this.isConnected) return;
+
     const draft = this.saved.files.get(FILE_NAME) ?? "";
     this.hasDraft = draft !== "";
     this.#editor = new CodeEditor({
@@ -74,28 +95,26 @@ export class StepEditor extends LitElement {
   }
 
   #check(): Diagnostic[] {
-    const found = diagnose(this.#text).map(({ from, to, text: texts, isWarning }): Diagnostic => {
+    const diagnostics = diagnose(this.#text).map(({ from, to, text: texts, isWarning }): Diagnostic => {
       const text = texts[this.language];
       return isWarning
         ? { from, to, message: labMessages[this.language].warning(text), severity: "warning" }
         : { from, to, message: text, severity: "error" };
     });
+
     const { line } = playgroundMessages[this.language].editor;
-    this.errors = found.map((error) => ({ ...error, where: line(this.#editor?.doc.lineAt(error.from).number ?? 1) }));
-    return found;
+    this.errors = diagnostics.map((diagnostic) => {
+      const lineNumber = this.#editor?.doc.lineAt(diagnostic.from).number ?? 1;
+      return { ...diagnostic, where: line(lineNumber) };
+    });
+    return diagnostics;
   }
 
-  /** Table names after `[`, statements and functions in a string, and otherwise the keys of the current table. */
   #completions(context: CompletionContext): CompletionResult | null {
     const word = context.matchBefore(/[\w.]*/);
     if (!word || (word.text === "" && !context.explicit)) return null;
-    const { tables, statements, functions } = vocabulary();
-    const before = context.state.sliceDoc(0, word.from);
-    const line = before.slice(before.lastIndexOf("\n") + 1);
-    const isInProgram = before.split(/"""|'''/).length % 2 === 0;
-    const table = [...before.matchAll(/^\s*\[+([\w.]+)\]/gm)].at(-1)?.[1] ?? "";
-    let labels = line.trim() === "" ? (isInProgram ? statements : (tables[table] ?? [])) : functions;
-    if (/^\s*\[+$/.test(line)) labels = Object.keys(tables).filter(Boolean);
+
+    const labels = completionsAfter(context.state.sliceDoc(0, word.from));
     return { from: word.from, options: labels.map((label) => ({ label })), validFor: /^[\w.]*$/ };
   }
 
@@ -112,7 +131,7 @@ export class StepEditor extends LitElement {
     this.#show(this.#original);
   }
 
-  /** It stays a draft even if it is the file that is running, or the next scenario would drop it. */
+  /** Restores a backup. It stays a draft even if it equals the running file, or the next scenario would drop it. */
   #restore(): void {
     const text = this.saved.files.restore(FILE_NAME);
     if (text === this.#original) this.#original = "";
@@ -128,6 +147,8 @@ export class StepEditor extends LitElement {
   override render(): TemplateResult {
     const text = playgroundMessages[this.language].editor;
     const { files } = this.saved;
+    const restoreButton = html`<button @click=${() => this.#restore()}>${text.restore}</button>`;
+
     return html`<div class="text"></div>
       ${errorList(this.errors, this.#editor, this.language)}
       <div class="actions">
@@ -135,7 +156,7 @@ export class StepEditor extends LitElement {
         <button class="primary" @click=${() => this.#run()}>${text.run}</button>
         <button @click=${() => downloadExperiment(this.#text)}>${text.download}</button>
         <button @click=${() => void this.#reload()}>${this.hasDraft ? text.discard : text.refresh}</button>
-        ${files.canRestore(FILE_NAME) ? html`<button @click=${() => this.#restore()}>${text.restore}</button>` : nothing}
+        ${files.canRestore(FILE_NAME) ? restoreButton : nothing}
       </div>`;
   }
 }

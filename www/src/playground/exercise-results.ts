@@ -4,55 +4,90 @@ import { css, html, nothing, type TemplateResult } from "lit";
 
 import type { Button } from "../dom/button.js";
 import { withInlineCode } from "../dom/inline-code.js";
-import type { Failure } from "../engine/index.js";
+import type { CheckProgress, ExerciseView, Failure } from "../engine/index.js";
 import { exerciseMessages } from "../messages/exercise.js";
 import type { Language } from "../messages/language.js";
 import type { Exercise } from "./exercise.js";
 
 interface Editing {
-  /** The editor's. */
+  /** The code in the editor. */
   text: string | undefined;
+  /** The code of the run in the picture. */
   runText: string | undefined;
   button: Button;
   showRun(text: string, failure: Failure): unknown;
 }
 
+type CheckResult = NonNullable<Exercise["result"]>;
+
 export function verdictView(exercise: Exercise, editing: Editing, language: Language): TemplateResult | typeof nothing {
-  const text = exerciseMessages[language];
-  const { progress, result, showsResult, view, replacedActions } = exercise;
-  if (progress)
-    return html`<div class="verdict">
-      <progress aria-label=${text.checking} value=${progress.runs} max=${progress.total}></progress>
-      ${progress.runs > 0 ? text.progress(progress.runs + 1, progress.total) : text.checking}
-      ${view.faults.length > 0 && progress.survived.length >= view.faults.length ? html`<span>${text.furtherRuns}</span>` : nothing}
-    </div>`;
+  const { progress, result, view } = exercise;
+  if (progress) return progressView(progress, view, language);
   if (!result) return nothing;
-  const { failure, summary } = result.verdict;
-  const isEdited = result.text !== editing.text;
-  if (!failure) {
-    if (isEdited) return html`<div class="verdict other">${text.passedBeforeEdit}</div>`;
-    if (!showsResult)
-      return html`<div class="verdict other">
-        ${editing.runText === result.text ? text.passedOtherRuns : text.passedOtherCode}
-      </div>`;
-    return html`<div class="verdict passed" tabindex="0">
-      <p><b>${text.passed}</b> ${withInlineCode(summary[language])}</p>
-      <p>${withInlineCode(view.explanation[language])}</p>
+
+  const { failure } = result.verdict;
+  if (failure) return failureView(exercise, result, failure, editing, language);
+  return passView(exercise, result, editing, language);
+}
+
+function progressView(
+  { runs, total, survived }: CheckProgress,
+  view: ExerciseView,
+  language: Language,
+): TemplateResult {
+  const text = exerciseMessages[language];
+  const hasSurvivedAllKinds = view.faults.length > 0 && survived.length >= view.faults.length;
+  return html`<div class="verdict">
+    <progress aria-label=${text.checking} value=${runs} max=${total}></progress>
+    ${runs > 0 ? text.progress(runs + 1, total) : text.checking}
+    ${hasSurvivedAllKinds ? html`<span>${text.furtherRuns}</span>` : nothing}
+  </div>`;
+}
+
+function passView(exercise: Exercise, result: CheckResult, editing: Editing, language: Language): TemplateResult {
+  const text = exerciseMessages[language];
+  if (result.text !== editing.text) return html`<div class="verdict other">${text.passedBeforeEdit}</div>`;
+  if (!exercise.showsResult)
+    return html`<div class="verdict other">
+      ${editing.runText === result.text ? text.passedOtherRuns : text.passedOtherCode}
     </div>`;
-  }
+
+  return html`<div class="verdict passed" tabindex="0">
+    <p><b>${text.passed}</b> ${withInlineCode(result.verdict.summary[language])}</p>
+    <p>${withInlineCode(exercise.view.explanation[language])}</p>
+  </div>`;
+}
+
+function failureView(
+  exercise: Exercise,
+  result: CheckResult,
+  failure: Failure,
+  editing: Editing,
+  language: Language,
+): TemplateResult {
+  const text = exerciseMessages[language];
   const show = (): unknown => editing.showRun(result.text, failure);
-  if (!showsResult)
+  if (!exercise.showsResult)
     return html`<div class="verdict other">${text.failedOtherRun} ${editing.button(text.showFailingRun, show)}</div>`;
+
+  const { replacedActions } = exercise;
   const label = failure.line === undefined ? text.showRun : text.showRunAt(failure.line);
+  const causes = failure.causes.map((cause) => cause[language]).join(language === "zh" ? "" : " ");
+
+  let note: unknown;
+  if (result.text !== editing.text) note = text.edited;
+  else if (replacedActions) note = text.foundAgain;
+  else note = withInlineCode(result.verdict.summary[language]);
+
   return html`<div class="verdict failed" tabindex="0">
     <p>
       <b>${withInlineCode(failure.problem[language])}</b>
-      ${withInlineCode(failure.causes.map((cause) => cause[language]).join(language === "zh" ? "" : " "))}
+      ${withInlineCode(causes)}
     </p>
     <p>
       ${editing.button(label, show)}
       ${replacedActions ? editing.button(text.replayLink, () => exercise.replayLink(replacedActions), "link") : nothing}
-      <span>${isEdited ? text.edited : replacedActions ? text.foundAgain : withInlineCode(summary[language])}</span>
+      <span>${note}</span>
     </p>
     <ol>
       ${failure.history.map((sentence) => html`<li>${withInlineCode(sentence[language])}</li>`)}

@@ -25,15 +25,31 @@ interface Listener {
   showCode(): void;
 }
 
-/** In the book's order. An author's own exercise has none. */
+/** The URL of the next exercise in the book's order. An author's own exercise has none. */
 function nextExercise(name: string, catalog: Catalog | undefined, language: Language): string | undefined {
   const names = catalog ? exercisesOf(catalog, catalog.experiments).map((entry) => entry.name) : [];
-  const next = names.includes(name) && names[names.indexOf(name) + 1];
+  const next = names.includes(name) ? names[names.indexOf(name) + 1] : undefined;
   const page = landingPage();
   return next && page !== undefined ? page + experimentUrl(next, language) : undefined;
 }
 
-/** Each kind has a tick or a cross once it has been tried. */
+const FAULT_STATES = {
+  failed: { tone: "bad", sign: "✗" },
+  passed: { tone: "good", sign: "✓" },
+  untried: { tone: "", sign: "○" },
+};
+
+function faultItem(
+  label: string,
+  result: { hasFailed: boolean | undefined; hasPassed: boolean | undefined },
+): TemplateResult {
+  let state = FAULT_STATES.untried;
+  if (result.hasFailed) state = FAULT_STATES.failed;
+  else if (result.hasPassed) state = FAULT_STATES.passed;
+  return html`<span class=${state.tone}>${state.sign} ${label}</span> `;
+}
+
+/** The kinds of fault that the check injects. Each has a tick or a cross once it has been tried. */
 function faultList(
   { faults, checkedWith }: ExerciseView,
   { verdict, progress }: { verdict: Verdict | undefined; progress: CheckProgress | undefined },
@@ -41,24 +57,27 @@ function faultList(
 ): TemplateResult {
   const text = exerciseMessages[language];
   const failed = verdict?.failure?.faults;
-  const item = (label: string, hasFailed?: boolean, hasPassed?: boolean): TemplateResult =>
-    html`<span class=${hasFailed ? "bad" : hasPassed ? "good" : ""}
-      >${hasFailed ? "✗" : hasPassed ? "✓" : "○"} ${label}</span
-    > `;
+  const survived = (verdict ?? progress)?.survived;
+
+  const withoutFault = faultItem(text.noFault, {
+    hasFailed: failed?.length === 0,
+    hasPassed: verdict !== undefined || Boolean(progress?.runs),
+  });
+  const items = faults.map((fault) =>
+    faultItem(text.faults[fault], { hasFailed: failed?.includes(fault), hasPassed: survived?.includes(fault) }),
+  );
+
   return html`<details class="faults">
-    <summary title=${text.checkedWith}>
-      ${item(text.noFault, failed?.length === 0, verdict !== undefined || Boolean(progress?.runs))}
-      ${faults.map((fault) => item(text.faults[fault], failed?.includes(fault), (verdict ?? progress)?.survived.includes(fault)))}
-    </summary>
+    <summary title=${text.checkedWith}>${withoutFault} ${items}</summary>
     ${checkedWith[language]}
   </details>`;
 }
 
 export class Exercise {
   readonly view: ExerciseView;
-  /** While a check is running. */
+  /** The progress of the check that is running. */
   progress: CheckProgress | undefined;
-  /** Of the last check that has ended, with the code that it checked and the journal of its run. */
+  /** The verdict of the last check that has ended, with the code that it checked and the journal of its run. */
   result: { verdict: Verdict; text: string; journal: string | undefined } | undefined;
   showsSolution = false;
   /** The actions of the link that was opened, if the result has another run. */
@@ -68,7 +87,8 @@ export class Exercise {
   readonly #listener: Listener;
   /** The failure that an opened link states, with the journal of its run, until a check has a verdict. */
   #stated: { faults: string[]; journal: string } | undefined;
-  #hints = 0;
+  /** The number of the hint that is shown, from 1. Zero means none. */
+  #hintNumber = 0;
   /** A failure folds the task, so that its history has room. */
   #isTaskReopened = false;
   #checking = new AbortController();
@@ -89,13 +109,13 @@ export class Exercise {
     return JSON.stringify(this.#run.journal.map(({ us, action }) => [us, action]));
   }
 
-  /** For a link: the kinds of fault under which the picture's run fails. Undefined if it is no failing run. */
+  /** The kinds of fault under which the picture's run fails, for a link. Undefined if that run does not fail. */
   get failingFaults(): string[] | undefined {
     if (this.showsResult) return this.result?.verdict.failure?.faults;
     return this.#stated?.journal === this.#journal ? this.#stated.faults : undefined;
   }
 
-  /** Ends by opening the result's run. Rejects if the text does not compile. */
+  /** Checks the reader's code, and then opens the result's run. Rejects if the text does not compile. */
   async check(text: string): Promise<void> {
     const verdict = await this.#check(text, [], async ({ failure }) => {
       await this.#programs.load(this.view.program, text, failure?.actions, failure?.us);
@@ -105,67 +125,85 @@ export class Exercise {
   }
 
   /**
-   * A fault at one microsecond may hit another line in another release, so a link to a failing run is checked again.
+   * Checks a link to a failing run again, because a fault at one microsecond may hit another line in another release.
    * `origin` is the link that the reader followed, and `link` is that or the saved work.
    */
   async checkLink(link: Link, origin: Link | undefined): Promise<void> {
     const run = this.#run;
     const { program } = this.view;
-    // In saved work that does not state a failure, the faults may be the only copy of what the reader has tried.
-    const found = link.text === origin?.text ? run.session.linkedFaults(link.actions) : [];
-    const faults = link.failure ?? (found.length > 0 && found);
-    // The run of a check always has its program, even the starter.
+    const faults = this.#linkedFailure(link, origin);
+    // The run of a check always has its program in the journal, even if that is the starter.
     const [text] = run.journal.flatMap(({ action }) =>
       action.kind === "program" && action.client === program ? action.text : [],
     );
     if (!faults || text === undefined || link.truncated) return;
+
     this.#stated = { faults, journal: this.#journal };
     await this.#check(text, faults, async ({ failure }) => {
       this.#stated = undefined;
       if (!failure) return undefined;
       await this.#programs.load(program, text, failure.actions, run.state.position.us);
-      // After a reload, the saved work may be a failure of the reader's own program.
+
+      // After a reload, the saved work may be a failure of the reader's own program, and not that of `origin`.
       const programAction = run.session.programActions(program, text).at(-1) ?? "";
-      const { actions } = origin?.failure !== false && origin?.actions.includes(programAction) ? origin : link;
+      const isOriginsFailure = origin && origin.failure !== false && origin.actions.includes(programAction);
+      const { actions } = isOriginsFailure ? origin : link;
       if (JSON.stringify(actions) !== JSON.stringify(run.session.linkActions())) this.replacedActions = actions;
       return this.#journal;
     });
   }
 
-  /** Its faults may have been placed by hand. */
+  /** The kinds of fault under which a link's run fails, or false if it is no link to a failing run. */
+  #linkedFailure(link: Link, origin: Link | undefined): string[] | false {
+    // In saved work that does not state a failure, the faults may be the only copy of what the reader has tried.
+    const injected = link.text === origin?.text ? this.#run.session.linkedFaults(link.actions) : [];
+    if (link.failure !== undefined) return link.failure;
+    return injected.length > 0 ? injected : false;
+  }
+
+  /** Opens a link's own run instead of the check's. Its faults may have been placed by hand. */
   async replayLink(actions: string[]): Promise<void> {
     await this.#run.openLink(actions, this.#run.state.position.us);
     this.#listener.linkChanged();
   }
 
-  /** `open` resolves to the journal of the verdict's run, if it has opened that. Undefined after `cancel`. */
+  /**
+   * Runs a check in slices, and resolves to its verdict, or to undefined after `cancel`.
+   * `open` resolves to the journal of the verdict's run, if it has opened that run.
+   */
   async #check(
     text: string,
     firstFaults: string[],
     open: (verdict: Verdict) => Promise<string | undefined>,
   ): Promise<Verdict | undefined> {
     this.cancel();
+    this.#checking = new AbortController();
+    const { signal } = this.#checking;
+    const isCancelled = (): boolean => signal.aborted || this.#run.isClosed;
+
     this.replacedActions = undefined;
     this.#isTaskReopened = false;
-    const { signal } = (this.#checking = new AbortController());
     this.#show({ runs: 0, total: 1, survived: [] });
     this.result = undefined;
     this.showsSolution = false;
+
     await nextTask();
-    if (signal.aborted || this.#run.isClosed) return undefined;
+    if (isCancelled()) return undefined;
+
     let checker;
     try {
       checker = this.#run.session.checker(text);
       checker.tryFirst(firstFaults);
-      while (!signal.aborted && !this.#run.isClosed) {
+      while (!isCancelled()) {
         const progress = checker.work(SLICE_MS);
         if (progress.verdict) {
           const journal = await open(progress.verdict);
-          if (signal.aborted || this.#run.isClosed) break;
+          if (isCancelled()) break;
           this.result = { verdict: progress.verdict, text, journal };
           this.#listener.linkChanged();
           return progress.verdict;
         }
+
         if (progress.runs !== this.progress?.runs) this.#show(progress);
         await nextTask();
       }
@@ -189,43 +227,50 @@ export class Exercise {
   #toggleSolution(): void {
     this.showsSolution = !this.showsSolution;
     this.#listener.showCode();
+    this.#listener.changed();
+  }
+
+  /** Shows the next hint, or none after the last. */
+  #cycleHints(): void {
+    this.#hintNumber = (this.#hintNumber + 1) % (this.view.hints.length + 1);
+    this.#listener.changed();
+  }
+
+  #hintButton(language: Language): TemplateResult | typeof nothing {
+    const text = exerciseMessages[language];
+    const count = this.view.hints.length;
+    if (count === 0) return nothing;
+
+    const isOpen = this.#hintNumber > 0;
+    let label = text.hint;
+    if (isOpen) label = this.#hintNumber < count ? text.nextHint : text.hideHint;
+    return html`<button aria-expanded=${isOpen} @click=${() => this.#cycleHints()}>${label}</button>`;
   }
 
   banner(catalog: Catalog | undefined, language: Language): TemplateResult {
     const text = exerciseMessages[language];
     const { task, hints, solution } = this.view;
-    const changes = (change: () => void) => (): void => {
-      change();
-      this.#listener.changed();
-    };
-    const hasNext = this.#hints > 0 && this.#hints < hints.length;
-    const hint = hints[this.#hints - 1];
+    const hint = hints[this.#hintNumber - 1];
     const verdict = this.result?.verdict;
     const isFolded = verdict?.failure !== undefined && !this.#isTaskReopened;
-    const next = verdict && !verdict.failure && nextExercise(this.#run.state.lesson.name, catalog, language);
+    const hasPassed = verdict !== undefined && !verdict.failure;
+    const next = hasPassed ? nextExercise(this.#run.state.lesson.name, catalog, language) : undefined;
+
+    const toggleTask = (): void => {
+      this.#isTaskReopened = isFolded;
+      this.#listener.changed();
+    };
+    const taskButton = html`<button aria-expanded=${!isFolded} @click=${toggleTask}>${text.showTask}</button>`;
+    const solutionButton = html`<button aria-expanded=${this.showsSolution} @click=${() => this.#toggleSolution()}>
+      ${text.solution}
+    </button>`;
+
     return html`<div class="challenge">
       <p class="task" tabindex="0" ?hidden=${isFolded}>${withInlineCode(task[language])}</p>
       ${faultList(this.view, { verdict, progress: this.progress }, language)}
       <span class="challenge-buttons">
-        ${next ? html`<a href=${next}>${text.next}</a>` : nothing}
-        ${verdict?.failure ? html`<button aria-expanded=${!isFolded} @click=${changes(() => (this.#isTaskReopened = isFolded))}>${text.showTask}</button>` : nothing}
-        ${
-          hints.length > 0
-            ? html`<button
-                aria-expanded=${hint !== undefined}
-                @click=${changes(() => (this.#hints = (this.#hints + 1) % (hints.length + 1)))}
-              >
-                ${hasNext ? text.nextHint : hint ? text.hideHint : text.hint}
-              </button>`
-            : nothing
-        }
-        ${
-          solution
-            ? html`<button aria-expanded=${this.showsSolution} @click=${changes(() => this.#toggleSolution())}>
-                ${text.solution}
-              </button>`
-            : nothing
-        }
+        ${next ? html`<a href=${next}>${text.next}</a>` : nothing} ${verdict?.failure ? taskButton : nothing}
+        ${this.#hintButton(language)} ${solution ? solutionButton : nothing}
       </span>
       ${hint ? html`<p class="challenge-hint" role="status">${withInlineCode(hint[language])}</p>` : nothing}
     </div>`;

@@ -12,28 +12,38 @@ type EditedFile = NonNullable<TerminalView["editing"]>;
 /** The engine's limit for one line, less the rest of the command. */
 const BYTES_MAX = 9_500;
 
+/** The command that writes `text` to the file, as a here-document. */
 function writeCommand({ word }: EditedFile, text: string): string {
   let marker = "EOF";
   while (text.includes(marker)) marker += "_";
-  return `cat > ${word} <<'${marker}'\n${text.replace(/(?<=[^\n])$/, "\n")}${marker}`;
+
+  const lines = text === "" || text.endsWith("\n") ? text : `${text}\n`;
+  return `cat > ${word} <<'${marker}'\n${lines}${marker}`;
 }
 
-/** `close` takes the command that saves the text, or an empty line. */
+/** The editor's form. `close` takes the command that saves the text, or an empty line to discard it. */
 export function fileEditor(file: EditedFile, language: Language, close: (line: string) => void): unknown {
   const text = playgroundMessages[language].console;
+
   const save = (event: SubmitEvent): void => {
     event.preventDefault();
     const field = (event.currentTarget as HTMLFormElement).querySelector("textarea");
     if (!field) return;
-    field.setCustomValidity(new Blob([field.value]).size > BYTES_MAX ? text.tooLong(BYTES_MAX) : "");
+
+    const isTooLong = new Blob([field.value]).size > BYTES_MAX;
+    field.setCustomValidity(isTooLong ? text.tooLong(BYTES_MAX) : "");
     if (field.reportValidity()) close(writeCommand(file, field.value));
   };
+
   const keydown = (event: KeyboardEvent): void => {
     event.stopPropagation();
-    if (!(event.ctrlKey || event.metaKey) || !["s", "Enter"].includes(event.key)) return;
+    const isSaveShortcut = (event.ctrlKey || event.metaKey) && ["s", "Enter"].includes(event.key);
+    if (!isSaveShortcut) return;
+
     event.preventDefault();
     (event.currentTarget as HTMLFormElement).requestSubmit();
   };
+
   const form: TemplateResult = html`<form class="file-editor" novalidate @submit=${save} @keydown=${keydown}>
     <label>
       <textarea rows="6" autocomplete="off" autocapitalize="off" spellcheck="false" .value=${file.text}></textarea>

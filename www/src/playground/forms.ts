@@ -8,6 +8,7 @@ import type { PlaygroundMessages } from "../messages/playground.js";
 import { command } from "../views/commands.js";
 import type { FormName } from "../views/playground-commands.js";
 
+/** Returns what was entered in the field with this name. */
 type Values = (name: string) => string;
 type ClientControls = Controls["clients"][number];
 
@@ -21,6 +22,12 @@ const QUICK_SHARE_CONSUMER = "max.poll.records=1\nshare.acquire.mode=record_limi
 const QUICK_LOCK = { "share.record.lock.duration.ms": "15000" };
 const PROCESSING_MS = { usual: 2000, max: 3_600_000 };
 
+/**
+ * Matches `key: value`, also with a Chinese colon. JSON and URLs do not match: the key has no bracket or quote, and no
+ * `//` follows the colon.
+ */
+const KEY_AND_VALUE = /^([^{["]+?)\s*[:：](?!\/\/)\s*(.*)$/;
+
 function form(
   title: string,
   submit: string,
@@ -33,6 +40,7 @@ function form(
     const data = new FormData(element);
     command(element, { do: "apply", action: toAction((name) => (data.get(name) as string | null) ?? "") });
   };
+
   return html`<form class="fields" @submit=${submitted}>
     <h3>${fixSpacing(title)}</h3>
     ${fields}
@@ -73,10 +81,13 @@ function choiceField(
   chosen = values[0],
   labels: Partial<Record<string, string>> = {},
 ): TemplateResult {
+  const options = values.map(
+    (value) => html`<option value=${value} ?selected=${value === chosen}>${labels[value] ?? value}</option>`,
+  );
   return html`<label
     ><span>${label}</span>
     <select name=${name} required>
-      ${values.map((value) => html`<option value=${value} ?selected=${value === chosen}>${labels[value] ?? value}</option>`)}
+      ${options}
     </select></label
   >`;
 }
@@ -95,7 +106,7 @@ function settingsField(text: PlaygroundMessages, example: string, initial = ""):
   </label>`;
 }
 
-/** One `key=value` a line. A line without `=` is a key without a value, which the engine then names. */
+/** Parses one `key=value` a line. A line without `=` is a key without a value, which the engine's error then names. */
 function parseSettings(lines: string): Record<string, string> {
   const pairs = lines
     .split("\n")
@@ -113,7 +124,7 @@ export function freeName(prefix: string, taken: { name: string }[]): string {
   return `${prefix}${number}`;
 }
 
-/** Without any topic it is a text field, since a broker creates a topic on first use. */
+/** The choice of a topic. Without any topic it is a text field, since a broker creates a topic on first use. */
 function topicField(text: PlaygroundMessages, { topics }: Controls, chosen = topics[0]?.name): TemplateResult {
   if (topics.length === 0) return textField(text.fields.topic, "topic", "orders");
   const names = topics.map(({ name }) => name);
@@ -126,117 +137,129 @@ export function addForm(
   groups: string[],
   text: PlaygroundMessages,
 ): TemplateResult {
-  const { fields, forms } = text;
-  const { topics, clients, nodes } = controls;
-  const nameField = (value: string): TemplateResult => textField(fields.name, "name", value, { first: true });
   switch (name) {
-    case "topic": {
-      const brokers = nodes.filter(({ broker }) => broker).length;
-      return form(
-        forms.topic,
-        text.add,
-        [
-          nameField(freeName("topic-", topics)),
-          numberField(fields.partitions, "partitions", 1, 1, 1000),
-          numberField(fields.replicationFactor, "replicas", Math.min(REPLICATION_FACTOR, brokers), 1, 100),
-          settingsField(text, "min.insync.replicas=2"),
-        ],
-        (value) => ({
-          kind: "create-topic",
-          name: value("name").trim(),
-          partitions: Number(value("partitions")),
-          replicationFactor: Number(value("replicas")),
-          config: parseSettings(value("config")),
-        }),
-      );
-    }
+    case "topic":
+      return topicForm(controls, text);
     case "partitions":
-      return form(
-        forms.partitions,
-        text.add,
-        [
-          topicField(text, controls),
-          numberField(fields.total, "total", (topics[0]?.partitions ?? 0) + 1, 1, 1000),
-          html`<p class="wide note">${text.newPartitions}</p>`,
-        ],
-        (value) => ({ kind: "add-partitions", topic: value("topic"), total: Number(value("total")) }),
-      );
+      return partitionsForm(controls, text);
     case "producer":
-      return form(
-        forms.producer,
-        text.add,
-        [
-          nameField(freeName(text.namePrefixes.producer, clients)),
-          choiceField("acks", "acks", ["all", "1", "0"]),
-          textField("transactional.id", "transactional", "", { required: false }),
-          settingsField(text, "linger.ms=100"),
-        ],
-        (value) => ({
-          kind: "add-producer",
-          name: value("name").trim(),
-          config: {
-            acks: value("acks"),
-            ...(value("transactional").trim() && { "transactional.id": value("transactional").trim() }),
-            ...parseSettings(value("config")),
-          },
-        }),
-      );
+      return producerForm(controls, text);
     case "consumer":
-      return form(
-        forms.consumer,
-        text.add,
-        [
-          nameField(freeName(text.namePrefixes.consumer, clients)),
-          topicField(text, controls),
-          textField(fields.group, "group", groups[0] ?? "readers"),
-          choiceField("auto.offset.reset", "reset", ["earliest", "latest"]),
-          settingsField(text, "isolation.level=read_committed", QUICK_CONSUMER),
-        ],
-        (value) => ({
-          kind: "add-consumer",
-          name: value("name").trim(),
-          topics: [value("topic").trim()],
-          group: value("group").trim(),
-          config: { "auto.offset.reset": value("reset"), ...parseSettings(value("config")) },
-        }),
-      );
+      return consumerForm(controls, groups, text);
     case "shareConsumer":
-      return form(
-        forms.shareConsumer,
-        text.add,
-        [
-          nameField(freeName(text.namePrefixes.shareConsumer, clients)),
-          topicField(text, controls),
-          textField(fields.shareGroup, "group", groups[0] ?? "workers"),
-          choiceField("share.auto.offset.reset", "reset", ["earliest", "latest"]),
-          choiceField(
-            fields.acknowledgement,
-            "acknowledgement",
-            Object.keys(text.acknowledgements),
-            "accept",
-            text.acknowledgements,
-          ),
-          numberField(fields.processingMs, "ms", PROCESSING_MS.usual, 0, PROCESSING_MS.max),
-          settingsField(text, "share.delivery.count.limit=2", QUICK_SHARE_CONSUMER),
-          html`<p class="wide note">${text.newShareGroup}</p>`,
-        ],
-        (value) => ({
-          kind: "add-share-consumer",
-          name: value("name").trim(),
-          topics: [value("topic").trim()],
-          group: value("group").trim(),
-          acknowledgement: value("acknowledgement") as Acknowledgement,
-          processingMs: Number(value("ms")),
-          config: {
-            ...(!groups.includes(value("group").trim()) && {
-              "share.auto.offset.reset": value("reset"),
-              ...QUICK_LOCK,
-            }),
-            ...parseSettings(value("config")),
-          },
-        }),
-      );
+      return shareConsumerForm(controls, groups, text);
   }
+}
+
+function nameField(text: PlaygroundMessages, prefix: string, taken: { name: string }[]): TemplateResult {
+  return textField(text.fields.name, "name", freeName(prefix, taken), { first: true });
+}
+
+function topicForm({ topics, nodes }: Controls, text: PlaygroundMessages): TemplateResult {
+  const brokers = nodes.filter(({ broker }) => broker).length;
+  const fields = [
+    nameField(text, "topic-", topics),
+    numberField(text.fields.partitions, "partitions", 1, 1, 1000),
+    numberField(text.fields.replicationFactor, "replicas", Math.min(REPLICATION_FACTOR, brokers), 1, 100),
+    settingsField(text, "min.insync.replicas=2"),
+  ];
+
+  return form(text.forms.topic, text.add, fields, (value) => ({
+    kind: "create-topic",
+    name: value("name").trim(),
+    partitions: Number(value("partitions")),
+    replicationFactor: Number(value("replicas")),
+    config: parseSettings(value("config")),
+  }));
+}
+
+function partitionsForm(controls: Controls, text: PlaygroundMessages): TemplateResult {
+  const fields = [
+    topicField(text, controls),
+    numberField(text.fields.total, "total", (controls.topics[0]?.partitions ?? 0) + 1, 1, 1000),
+    html`<p class="wide note">${text.newPartitions}</p>`,
+  ];
+
+  return form(text.forms.partitions, text.add, fields, (value) => ({
+    kind: "add-partitions",
+    topic: value("topic"),
+    total: Number(value("total")),
+  }));
+}
+
+function producerForm({ clients }: Controls, text: PlaygroundMessages): TemplateResult {
+  const fields = [
+    nameField(text, text.namePrefixes.producer, clients),
+    choiceField("acks", "acks", ["all", "1", "0"]),
+    textField("transactional.id", "transactional", "", { required: false }),
+    settingsField(text, "linger.ms=100"),
+  ];
+
+  return form(text.forms.producer, text.add, fields, (value) => {
+    const transactionalId = value("transactional").trim();
+    return {
+      kind: "add-producer",
+      name: value("name").trim(),
+      config: {
+        acks: value("acks"),
+        ...(transactionalId && { "transactional.id": transactionalId }),
+        ...parseSettings(value("config")),
+      },
+    };
+  });
+}
+
+function consumerForm(controls: Controls, groups: string[], text: PlaygroundMessages): TemplateResult {
+  const fields = [
+    nameField(text, text.namePrefixes.consumer, controls.clients),
+    topicField(text, controls),
+    textField(text.fields.group, "group", groups[0] ?? "readers"),
+    choiceField("auto.offset.reset", "reset", ["earliest", "latest"]),
+    settingsField(text, "isolation.level=read_committed", QUICK_CONSUMER),
+  ];
+
+  return form(text.forms.consumer, text.add, fields, (value) => ({
+    kind: "add-consumer",
+    name: value("name").trim(),
+    topics: [value("topic").trim()],
+    group: value("group").trim(),
+    config: { "auto.offset.reset": value("reset"), ...parseSettings(value("config")) },
+  }));
+}
+
+function shareConsumerForm(controls: Controls, groups: string[], text: PlaygroundMessages): TemplateResult {
+  const { acknowledgements } = text;
+  const fields = [
+    nameField(text, text.namePrefixes.shareConsumer, controls.clients),
+    topicField(text, controls),
+    textField(text.fields.shareGroup, "group", groups[0] ?? "workers"),
+    choiceField("share.auto.offset.reset", "reset", ["earliest", "latest"]),
+    choiceField(
+      text.fields.acknowledgement,
+      "acknowledgement",
+      Object.keys(acknowledgements),
+      "accept",
+      acknowledgements,
+    ),
+    numberField(text.fields.processingMs, "ms", PROCESSING_MS.usual, 0, PROCESSING_MS.max),
+    settingsField(text, "share.delivery.count.limit=2", QUICK_SHARE_CONSUMER),
+    html`<p class="wide note">${text.newShareGroup}</p>`,
+  ];
+
+  return form(text.forms.shareConsumer, text.add, fields, (value) => {
+    const group = value("group").trim();
+    // These are settings of the group, so only the member that creates it sets them.
+    const groupConfig = { "share.auto.offset.reset": value("reset"), ...QUICK_LOCK };
+    return {
+      kind: "add-share-consumer",
+      name: value("name").trim(),
+      topics: [value("topic").trim()],
+      group,
+      acknowledgement: value("acknowledgement") as Acknowledgement,
+      processingMs: Number(value("ms")),
+      config: { ...(!groups.includes(group) && groupConfig), ...parseSettings(value("config")) },
+    };
+  });
 }
 
 export function sendForm(
@@ -245,26 +268,22 @@ export function sendForm(
   controls: Controls,
   text: PlaygroundMessages,
 ): TemplateResult {
-  const { fields } = text;
-  return form(
-    text.forms.send(label),
-    text.send,
-    [
-      topicField(text, controls, topics.at(-1)),
-      numberField(fields.partition, "partition", "", 0, 1000),
-      textField(fields.key, "key", "", { required: false, first: true }),
-      textField(fields.value, "value", "", { required: false }),
-      html`<label class="wide check"><input type="checkbox" name="tombstone" /> ${fields.tombstone}</label>`,
-    ],
-    (value) => ({
-      kind: "send",
-      client: name,
-      topic: value("topic").trim(),
-      ...(value("key") && { key: value("key") }),
-      ...(!value("tombstone") && { value: value("value") }),
-      ...(value("partition") && { partition: Number(value("partition")) }),
-    }),
-  );
+  const fields = [
+    topicField(text, controls, topics.at(-1)),
+    numberField(text.fields.partition, "partition", "", 0, 1000),
+    textField(text.fields.key, "key", "", { required: false, first: true }),
+    textField(text.fields.value, "value", "", { required: false }),
+    html`<label class="wide check"><input type="checkbox" name="tombstone" /> ${text.fields.tombstone}</label>`,
+  ];
+
+  return form(text.forms.send(label), text.send, fields, (value) => ({
+    kind: "send",
+    client: name,
+    topic: value("topic").trim(),
+    ...(value("key") && { key: value("key") }),
+    ...(!value("tombstone") && { value: value("value") }),
+    ...(value("partition") && { partition: Number(value("partition")) }),
+  }));
 }
 
 export function streamForm(
@@ -274,22 +293,19 @@ export function streamForm(
   text: PlaygroundMessages,
 ): TemplateResult {
   const { name, stream, topics } = client;
-  return form(
-    text.forms.stream(label),
-    text.apply,
-    [
-      topicField(text, controls, stream?.topic ?? topics.at(-1)),
-      numberField(text.fields.perSecond, "rate", stream?.perSecond ?? 1, 0, 1000),
-      numberField(text.fields.keys, "keys", stream?.keys ?? 4, 0, 1000),
-    ],
-    (value) => ({
-      kind: "stream",
-      client: name,
-      topic: value("topic").trim(),
-      perSecond: Number(value("rate")),
-      keys: Number(value("keys")),
-    }),
-  );
+  const fields = [
+    topicField(text, controls, stream?.topic ?? topics.at(-1)),
+    numberField(text.fields.perSecond, "rate", stream?.perSecond ?? 1, 0, 1000),
+    numberField(text.fields.keys, "keys", stream?.keys ?? 4, 0, 1000),
+  ];
+
+  return form(text.forms.stream(label), text.apply, fields, (value) => ({
+    kind: "stream",
+    client: name,
+    topic: value("topic").trim(),
+    perSecond: Number(value("rate")),
+    keys: Number(value("keys")),
+  }));
 }
 
 export function processingForm(
@@ -297,26 +313,28 @@ export function processingForm(
   label: string,
   text: PlaygroundMessages,
 ): TemplateResult {
-  return form(
-    text.forms.processing(label),
-    text.apply,
-    [numberField(text.fields.processingMs, "ms", processingMs || PROCESSING_MS.usual, 0, PROCESSING_MS.max)],
-    (value) => ({ kind: "processing-time", client: name, ms: Number(value("ms")) }),
-  );
+  const field = numberField(text.fields.processingMs, "ms", processingMs || PROCESSING_MS.usual, 0, PROCESSING_MS.max);
+  return form(text.forms.processing(label), text.apply, [field], (value) => ({
+    kind: "processing-time",
+    client: name,
+    ms: Number(value("ms")),
+  }));
 }
 
 /** The field on a producer's card. Text before the first colon is the key, except in JSON or a URL. */
 export function quickSend(client: ClientControls, controls: Controls, text: PlaygroundMessages): unknown {
   const topic = client.topics.at(-1) ?? controls.topics[0]?.name;
   if (!client.canSend || !topic) return nothing;
+
   const submitted = (event: SubmitEvent): void => {
     event.preventDefault();
     const element = event.currentTarget as HTMLFormElement;
     const typed = (new FormData(element).get("record") as string | null) ?? "";
-    const [, key, value = typed] = /^([^{["]+?)\s*[:：](?!\/\/)\s*(.*)$/.exec(typed) ?? [];
+    const [, key, value = typed] = KEY_AND_VALUE.exec(typed) ?? [];
     command(element, { do: "apply", action: { kind: "send", client: client.name, topic, value, ...(key && { key }) } });
     element.reset();
   };
+
   return html`<form class="quick-send" @submit=${submitted}>
     <span class="note">${text.sendsTo(topic)}</span>
     <input

@@ -20,7 +20,8 @@ const ROWS_MAX = 200;
 export function actionText(action: UserAction, labelOf: LabelOf, language: Language): string {
   const text = playgroundMessages[language];
   const { broker } = clusterMessages[language];
-  const of = labMessages[language].choice;
+  const about = labMessages[language].choice;
+
   switch (action.kind) {
     case "add-broker":
       return text.actions.addBroker;
@@ -37,32 +38,31 @@ export function actionText(action: UserAction, labelOf: LabelOf, language: Langu
     case "add-share-consumer":
       return text.actions.addShareConsumer(action.name, action.group);
     case "acknowledge":
-      return of(labelOf(action.client), text.acknowledgements[action.acknowledgement]);
+      return about(labelOf(action.client), text.acknowledgements[action.acknowledgement]);
     case "client":
-      return of(labelOf(action.name), text.client[action.command]);
-    case "send":
-      return of(
-        labelOf(action.client),
-        `${text.send} ${action.key === undefined ? "" : `${action.key}:`}${action.value ?? "null"}`,
-      );
+      return about(labelOf(action.name), text.client[action.command]);
+    case "send": {
+      const key = action.key === undefined ? "" : `${action.key}:`;
+      return about(labelOf(action.client), `${text.send} ${key}${action.value ?? "null"}`);
+    }
     case "stream":
-      return of(labelOf(action.client), action.perSecond > 0 ? text.streaming(action.perSecond) : text.stopStream);
+      return about(labelOf(action.client), action.perSecond > 0 ? text.streaming(action.perSecond) : text.stopStream);
     case "processing-time":
-      return of(labelOf(action.client), text.perRecord(action.ms));
+      return about(labelOf(action.client), text.perRecord(action.ms));
     case "transaction":
-      return of(labelOf(action.client), text.actions.transaction(text.transaction[action.command]));
+      return about(labelOf(action.client), text.actions.transaction(text.transaction[action.command]));
     case "node":
-      return of(broker(action.node), text.node[action.command]);
+      return about(broker(action.node), text.node[action.command]);
     case "lose-response":
-      return of(broker(action.node), text.loseResponse);
+      return about(broker(action.node), text.loseResponse);
     case "configure":
-      return of(targetText(action.target, labelOf, language), `${action.key}=${action.value}`);
+      return about(targetText(action.target, labelOf, language), `${action.key}=${action.value}`);
     case "run-java":
-      return of(labelOf(action.name), javaMessages[language].run);
+      return about(labelOf(action.name), javaMessages[language].run);
     case "add-instance":
-      return of(labelOf(action.of), javaMessages[language].instance(action.name));
+      return about(labelOf(action.of), javaMessages[language].instance(action.name));
     case "java":
-      return of(labelOf(action.name), javaMessages[language].faults[action.fault]);
+      return about(labelOf(action.name), javaMessages[language].faults[action.fault]);
     case "console":
     case "console-without-delays":
       return `$ ${action.line}`;
@@ -79,7 +79,7 @@ interface Row {
   error?: string | undefined;
 }
 
-/** `others` are actions that the journal lacks. */
+/** The History panel. `others` are actions that the journal lacks. */
 export function historyPanel(
   { journal, state, range }: LiveRun,
   hint: string,
@@ -89,41 +89,45 @@ export function historyPanel(
   const text = playgroundMessages[language];
   const { position, branches } = state;
   const labelOf = clientLabels(state.lesson.clients, language);
-  const own = journal
+
+  const journalRows = journal
     .slice(-ROWS_MAX)
     .map(({ us, action, error }) => ({ us, label: actionText(action, labelOf, language), error }));
-  const rows = [...own, ...others].sort((one, other) => one.us - other.us).slice(-ROWS_MAX);
-  const branch = ({ id, current, actions }: BranchInfo, index: number): TemplateResult => {
-    const last = actions.at(-1);
-    return html`<li aria-current=${current}>
-      <button @click=${raises({ do: "switch", branch: id })}>
-        <b>${index + 1}</b>
-        <span
-          >${last ? text.branch(actions.length, actionText(last, labelOf, language)) : labMessages[language].originalRun}</span
-        >
+  const rows = [...journalRows, ...others].sort((a, b) => a.us - b.us).slice(-ROWS_MAX);
+  const rowItem = ({ us, label, error }: Row): TemplateResult =>
+    html`<li class=${us > position.us ? "future" : ""}>
+      <button ?disabled=${us < range.fromUs} @click=${raises({ do: "seek", us })}>
+        <time>${elapsed(us)}</time>
+        <span>${label} ${error ? html`<em>${error}</em>` : nothing}</span>
       </button>
     </li>`;
-  };
+
   return html`<div class="journal" tabindex="0">
     <p class="note">${rows.length > 0 ? hint : text.noHistory}</p>
     <ol>
-      ${rows.map(
-        ({ us, label, error }) =>
-          html`<li class=${us > position.us ? "future" : ""}>
-            <button ?disabled=${us < range.fromUs} @click=${raises({ do: "seek", us })}>
-              <time>${elapsed(us)}</time>
-              <span>${label} ${error ? html`<em>${error}</em>` : nothing}</span>
-            </button>
-          </li>`,
-      )}
+      ${rows.map(rowItem)}
     </ol>
-    ${
-      branches.length > 1
-        ? html`<h3>${text.branches}</h3>
-            <ol>
-              ${branches.map(branch)}
-            </ol>`
-        : nothing
-    }
+    ${branches.length > 1 ? branchList(branches, labelOf, language) : nothing}
   </div>`;
+}
+
+function branchList(branches: BranchInfo[], labelOf: LabelOf, language: Language): TemplateResult {
+  const text = playgroundMessages[language];
+  const items = branches.map(({ id, current, actions }, index) => {
+    const last = actions.at(-1);
+    const label = last
+      ? text.branch(actions.length, actionText(last, labelOf, language))
+      : labMessages[language].originalRun;
+    return html`<li aria-current=${current}>
+      <button @click=${raises({ do: "switch", branch: id })}>
+        <b>${index + 1}</b>
+        <span>${label}</span>
+      </button>
+    </li>`;
+  });
+
+  return html`<h3>${text.branches}</h3>
+    <ol>
+      ${items}
+    </ol>`;
 }

@@ -45,22 +45,23 @@ try (var producer = new KafkaProducer<String, String>(props)) {
 
 @customElement("step-java-panel")
 export class StepJavaPanel extends LitElement {
-  /** It changes in place, so each of the playground's updates is one of the panel. */
+  /** This object changes in place, so every update of the playground updates the panel too. */
   @property({ attribute: false, hasChanged: () => true }) programs!: JavaPrograms;
   /** The program that is shown. It need not have been run. */
   @property() name = "";
-  /** Like `programs`, it changes in place. */
+  /** This object changes in place too. */
   @property({ attribute: false }) exercise: Exercise | undefined;
   @property({ attribute: false }) saved!: SavedWork;
   @property() language: Language = "en";
   @state() private errors: ListedError[] = [];
-  /** Of the last compilation. */
+  /** The result of the last compilation. */
   @state() private check: JavaCheck | undefined;
+  /** The complete files for a JVM, while they are shown in place of the editor. */
   @state() private files: Source[] | undefined;
   readonly #buttons = new ChangingButtons(this, ".actions button");
   #editor: CodeEditor | undefined;
   #args: string[] = [];
-  /** Whose text the editor has. */
+  /** The program whose text is in the editor. */
   #edited: { programs: JavaPrograms; name: string } | undefined;
 
   static override styles = [
@@ -160,7 +161,7 @@ export class StepJavaPanel extends LitElement {
     this.#editor?.destroy();
   }
 
-  /** Creating the editor would make the task of the playground's render too long. */
+  /** Delays the first update, because creating the editor would make the task of the playground's render too long. */
   protected override async scheduleUpdate(): Promise<void> {
     if (!this.hasUpdated) await nextTask();
     await super.scheduleUpdate();
@@ -169,7 +170,9 @@ export class StepJavaPanel extends LitElement {
   protected override updated(): void {
     const { programs, name, shadowRoot: root } = this;
     const parent = root?.querySelector(".text");
-    if (!root || !parent || (this.#edited?.programs === programs && this.#edited.name === name)) return;
+    const isOpen = this.#edited?.programs === programs && this.#edited.name === name;
+    if (!root || !parent || isOpen) return;
+
     this.#edited = { programs, name };
     this.#args = [...(programs.process(name)?.files[0]?.arguments ?? [])];
     this.#editor?.destroy();
@@ -181,17 +184,24 @@ export class StepJavaPanel extends LitElement {
       syntax: java,
       complete: (context) => this.#completions(context),
       check: () => this.#diagnostics(this.#checkText()),
-      run: () => void this.#attempt(() => (this.exercise ? this.#check(this.exercise) : this.#start(false))),
+      run: () => void this.#attempt(() => this.#runMainAction()),
       changed: () => this.#saveText(),
     });
+
     // The verdict and the buttons depend on the editor's text.
     this.requestUpdate();
   }
 
+  /** What Ctrl-Enter does. */
+  #runMainAction(): Promise<void> {
+    return this.exercise ? this.#checkExercise(this.exercise) : this.#start(false);
+  }
+
   /** The edited text, and the files whose classes its last start used. */
   get #sources(): Source[] {
-    const [own, ...others] = this.programs.process(this.name)?.files ?? [];
-    return [{ name: `${this.name}.java`, ...own, text: this.#editor?.text ?? "", arguments: this.#args }, ...others];
+    const [main, ...others] = this.programs.process(this.name)?.files ?? [];
+    const edited = { name: `${this.name}.java`, ...main, text: this.#editor?.text ?? "", arguments: this.#args };
+    return [edited, ...others];
   }
 
   /** The program's text at the position of the run. */
@@ -205,14 +215,16 @@ export class StepJavaPanel extends LitElement {
     this.requestUpdate();
   }
 
-  /** A program of the experiment gets only the customary names. */
+  /** Compiles the edited text. A program of the experiment gets only the customary names. */
   #checkText(): JavaCheck {
-    return (this.check = checkJava(this.#sources, this.programs.reruns(this.name) ? undefined : 0));
+    this.check = checkJava(this.#sources, this.programs.reruns(this.name) ? undefined : 0);
+    return this.check;
   }
 
   #preparation(button: Button): unknown {
     const { check, programs, name, language } = this;
     if (!check) return nothing;
+
     const actions = {
       button,
       compile: () => this.#compile(),
@@ -227,6 +239,7 @@ export class StepJavaPanel extends LitElement {
     const editor = this.#editor;
     const text = javaMessages[this.language];
     if (!editor) return [];
+
     const diagnose = (error: CompileError): Diagnostic & ListedError => {
       const { source, message, correction } = error;
       const offer =
@@ -238,7 +251,10 @@ export class StepJavaPanel extends LitElement {
       const where = `${positionText(error, sources, text)}:`;
       return { ...editor.diagnosticAt(error, message[this.language]), where, offer };
     };
-    return (this.errors = errors.map(diagnose));
+
+    const listed = errors.map(diagnose);
+    this.errors = listed;
+    return listed;
   }
 
   #completions(context: CompletionContext): CompletionResult | null {
@@ -248,12 +264,14 @@ export class StepJavaPanel extends LitElement {
     return { from: word.from, options: completeJava(this.#sources, context.pos), validFor: /^[\w$]*$/ };
   }
 
-  /** Undefined if it has errors. */
+  /** Compiles the edited text. If it has errors, this moves the cursor to the first, and returns undefined. */
   #compile(): JavaCheck | undefined {
     const check = this.#checkText();
-    const [first] = this.#diagnostics(check);
-    if (first) this.#editor?.goTo(first.from);
-    return first ? undefined : check;
+    const [firstError] = this.#diagnostics(check);
+    if (!firstError) return check;
+
+    this.#editor?.goTo(firstError.from);
+    return undefined;
   }
 
   async #start(steps: boolean): Promise<void> {
@@ -263,7 +281,7 @@ export class StepJavaPanel extends LitElement {
     this.files = undefined;
   }
 
-  /** Makes the editor's text the run's, and so that of its link. Undefined if it has errors. */
+  /** Puts the editor's text into the run, and so into its link. Resolves to the text, or undefined if it has errors. */
   async #load(): Promise<string | undefined> {
     const text = this.#compile()?.sources[0]?.text;
     if (text !== undefined) await this.programs.load(this.name, text);
@@ -271,7 +289,7 @@ export class StepJavaPanel extends LitElement {
     return text;
   }
 
-  async #check(exercise: Exercise): Promise<void> {
+  async #checkExercise(exercise: Exercise): Promise<void> {
     const text = await this.#load();
     if (text !== undefined) await exercise.check(text);
   }
@@ -283,57 +301,118 @@ export class StepJavaPanel extends LitElement {
   }
 
   async #share(): Promise<void> {
-    if (this.#editor?.text === this.#runText || (await this.#load()) !== undefined)
-      request(this, { do: "menu", menu: { menu: "share" }, anchor: this });
+    const isLoaded = this.#editor?.text === this.#runText || (await this.#load()) !== undefined;
+    if (isLoaded) request(this, { do: "menu", menu: { menu: "share" }, anchor: this });
   }
 
   #toggleFiles(): void {
+    if (this.files) {
+      this.files = undefined;
+      return;
+    }
+
+    const sources = this.#compile()?.sources;
+    if (!sources) return;
+
     const { programs, name } = this;
-    const sources = this.files ? undefined : this.#compile()?.sources;
-    this.files =
-      sources &&
-      (programs.reruns(name) ? programs.jvmFiles(name, sources[0]?.text ?? "") : jvmFiles(sources, programs.topics));
+    this.files = programs.reruns(name)
+      ? programs.jvmFiles(name, sources[0]?.text ?? "")
+      : jvmFiles(sources, programs.topics);
   }
 
-  /** Without a text, it restores a backup. Only the reader's own text becomes one. */
+  /** Replaces the editor's text with `text`, or else with a backup. */
   #replaceText(text?: string): void {
     const { exercise, name } = this;
     const saved = this.saved.java;
-    const old = this.#editor?.text ?? "";
-    saved.set(name, [text, exercise?.view.starter, exercise?.view.solution].includes(old) ? "" : old);
+
+    // Only the reader's own text becomes a backup.
+    const previous = this.#editor?.text ?? "";
+    const needsNoBackup = [text, exercise?.view.starter, exercise?.view.solution].includes(previous);
+    saved.set(name, needsNoBackup ? "" : previous);
+
     if (text === undefined) text = saved.restore(name);
     else saved.discard(name);
     saved.set(name, text);
+
     if (exercise) exercise.showsSolution = false;
-    for (const one of this.#shownNames) this.programs.leaveSteps(one);
+    for (const shown of this.#shownNames) this.programs.leaveSteps(shown);
     if (this.#editor) this.#editor.text = text;
     request(this, { do: "panel", panel: "java" });
   }
 
-  /** Check takes the place of Run as the main button. */
+  /** The buttons of an exercise. Check takes the place of Run as the main button. */
   #exerciseActions(exercise: Exercise, stepped: string | undefined, button: Button): TemplateResult {
     const { programs, name, language } = this;
     const text = exerciseMessages[language];
     const start = (steps: boolean): Promise<void> => this.#start(steps);
     if (stepped !== undefined) return programs.buttons(stepped, start, button, language);
-    const plain: Button = (label, act) => button(label, act);
-    return html`${exercise.progress ? button(text.cancel, () => exercise.cancel()) : button(text.check, () => this.#check(exercise), "primary")}
-    ${programs.buttons(name, start, plain, language)}
-    ${button(html`<span title=${text.resetHint}>${text.reset}</span>`, () => this.#replaceText(exercise.view.starter), "link")}
+
+    const checkButton = exercise.progress
+      ? button(text.cancel, () => exercise.cancel())
+      : button(text.check, () => this.#checkExercise(exercise), "primary");
+    const unstyledButton: Button = (label, act) => button(label, act);
+    const resetLabel = html`<span title=${text.resetHint}>${text.reset}</span>`;
+
+    return html`${checkButton} ${programs.buttons(name, start, unstyledButton, language)}
+    ${button(resetLabel, () => this.#replaceText(exercise.view.starter), "link")}
     ${button(labMessages[language].share, () => this.#share(), "link")}`;
   }
 
-  /** A failing run may be about a second instance of the exercise's program. */
+  /** The choice of a program and its buttons, outside an exercise. */
+  #programActions(button: Button): TemplateResult {
+    const { programs, name, language } = this;
+    const names = [...new Set([...programs.names, ...this.saved.java.names, name])];
+    const choose = ({ currentTarget: select }: Event): void => {
+      if (select instanceof HTMLSelectElement) request(select, { do: "show-java", name: select.value });
+    };
+
+    return html`<select aria-label=${javaMessages[language].program} @change=${choose}>
+        ${names.map((other) => html`<option .selected=${other === name}>${other}</option>`)}
+      </select>
+      ${programs.buttons(name, (steps) => this.#start(steps), button, language)}`;
+  }
+
+  #actions(stepped: string | undefined, button: Button): TemplateResult {
+    const { name, language, exercise } = this;
+    const canRestore = this.saved.java.canRestore(name) && stepped === undefined;
+    const restoreLabel = playgroundMessages[language].editor.restore;
+
+    return html`<div class="actions">
+      ${exercise ? this.#exerciseActions(exercise, stepped, button) : this.#programActions(button)}
+      ${canRestore ? button(restoreLabel, () => this.#replaceText(), "link") : nothing}
+      ${button(javaMessages[language].completeFile, () => this.#toggleFiles(), "link")}
+    </div>`;
+  }
+
+  #verdicts(exercise: Exercise, button: Button): TemplateResult {
+    const editing = { text: this.#editor?.text, runText: this.#runText, button, showRun: this.#showFailure.bind(this) };
+    const verdict = exercise.showsSolution ? nothing : verdictView(exercise, editing, this.language);
+    return html`<div class="verdicts" role="status">${verdict}</div>`;
+  }
+
+  /** What is shown in place of the editor: the solution or the complete files. */
+  #overlay(button: Button): unknown {
+    const { exercise, files, language } = this;
+    if (exercise?.showsSolution) {
+      return solutionView(exercise, button, () => this.#replaceText(exercise.view.solution), language);
+    }
+    return files ? completeFiles(files, language) : undefined;
+  }
+
+  /** The programs that can be stepped here. A failing run may be about a second instance of the exercise's program. */
   get #shownNames(): string[] {
     return this.exercise ? this.programs.names : [this.name];
   }
 
+  /** Says that the editor's text has not been run, if so. */
   #draftNote(button: Button): TemplateResult | typeof nothing {
     const text = javaMessages[this.language];
-    const ran = this.#runText;
-    if (ran !== undefined && ran === (this.#editor?.text ?? ran)) return nothing;
+    const runText = this.#runText;
+    const hasRun = runText !== undefined;
+    if (hasRun && (!this.#editor || this.#editor.text === runText)) return nothing;
+
     return html`<p class="interpreter">
-      ${text.draft} ${ran === undefined ? nothing : button(text.showRunText, () => this.#replaceText(ran), "link")}
+      ${text.draft} ${hasRun ? button(text.showRunText, () => this.#replaceText(runText), "link") : nothing}
     </p>`;
   }
 
@@ -346,47 +425,31 @@ export class StepJavaPanel extends LitElement {
   }
 
   override render(): TemplateResult {
-    const { programs, name, language, files, exercise } = this;
-    const stepped = this.#shownNames.find((one) => programs.isStepped(one) && programs.process(one));
-    const text = javaMessages[language];
+    const { programs, name, language, exercise } = this;
+    const stepped = this.#shownNames.find((shown) => programs.isStepped(shown) && programs.process(shown));
+    const isStepping = stepped !== undefined;
     const process = programs.process(stepped ?? name);
     const button: Button = (label, act, style = "") =>
       html`<button class=${style} @click=${this.#buttons.onClick(() => this.#attempt(act))}>${label}</button>`;
-    const choose = ({ currentTarget: select }: Event): void => {
-      if (select instanceof HTMLSelectElement) request(select, { do: "show-java", name: select.value });
-    };
-    const names = [...new Set([...programs.names, ...this.saved.java.names, name])];
-    const covering = exercise?.showsSolution
-      ? solutionView(exercise, button, () => this.#replaceText(exercise.view.solution), language)
-      : files && completeFiles(files, language);
-    const editing = { text: this.#editor?.text, runText: this.#runText, button, showRun: this.#showFailure.bind(this) };
-    const hasOutput = process && !(exercise && process.output.length === 0 && isAlive(process));
-    return html`<div class="actions">
-        ${
-          exercise
-            ? this.#exerciseActions(exercise, stepped, button)
-            : html`<select aria-label=${text.program} @change=${choose}>
-                  ${names.map((other) => html`<option .selected=${other === name}>${other}</option>`)}
-                </select>
-                ${programs.buttons(name, (steps) => this.#start(steps), button, language)}`
-        }
-        ${this.saved.java.canRestore(name) && stepped === undefined ? button(playgroundMessages[language].editor.restore, () => this.#replaceText(), "link") : nothing}
-        ${button(text.completeFile, () => this.#toggleFiles(), "link")}
-      </div>
-      ${exercise ? html`<div class="verdicts" role="status">${exercise.showsSolution ? nothing : verdictView(exercise, editing, language)}</div>` : nothing}
-      ${covering ?? nothing}
-      <div class="text" ?hidden=${stepped !== undefined || covering !== undefined}></div>
-      ${
-        stepped !== undefined && !covering
-          ? html`<step-java
-              .process=${process}
-              .breakpoints=${programs.breakpoints(stepped)}
-              .language=${language}
-            ></step-java>`
-          : nothing
-      }
-      ${errorList(this.errors, this.#editor, language)} ${stepped === undefined ? this.#preparation(button) : nothing}
-      ${exercise ? nothing : this.#draftNote(button)}
-      ${hasOutput ? javaOutput(process, programs.isPlaying, language) : html`<p class="interpreter">${text.interpreter}</p>`}`;
+
+    const overlay = this.#overlay(button);
+    const stepper = (program: string): TemplateResult =>
+      html`<step-java
+        .process=${process}
+        .breakpoints=${programs.breakpoints(program)}
+        .language=${language}
+      ></step-java>`;
+
+    const isSilentExercise = exercise && process?.output.length === 0 && isAlive(process);
+    const output =
+      process && !isSilentExercise
+        ? javaOutput(process, programs.isPlaying, language)
+        : html`<p class="interpreter">${javaMessages[language].interpreter}</p>`;
+
+    return html`${this.#actions(stepped, button)} ${exercise ? this.#verdicts(exercise, button) : nothing}
+      ${overlay ?? nothing}
+      <div class="text" ?hidden=${isStepping || overlay !== undefined}></div>
+      ${isStepping && !overlay ? stepper(stepped) : nothing} ${errorList(this.errors, this.#editor, language)}
+      ${isStepping ? nothing : this.#preparation(button)} ${exercise ? nothing : this.#draftNote(button)} ${output}`;
   }
 }

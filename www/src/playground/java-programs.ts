@@ -14,17 +14,27 @@ import type { RunState } from "../run/run-state.js";
 import { samplesProgram, takesSamples, topicActions } from "../run/sample-records.js";
 import type { Breakpoints } from "../views/java/process-view.js";
 
-/** Longer than a group takes to remove a crashed member, by default. */
+/** The time that Skip passes. It is longer than a group takes to remove a crashed member, by default. */
 const SKIP_S = 60;
-/** A pattern finds a new topic after `metadata.max.age.ms`, which is five minutes by default. */
+/** The longest wait for an assignment. A pattern finds a new topic after `metadata.max.age.ms`, five minutes by default. */
 const ASSIGNMENT_US_MAX = 320e6;
 const ASSIGNMENT_STEP_US_MIN = 0.5e6;
+
+/** Compiles a program and starts it. With `steps`, it pauses before its first line. */
+type Start = (steps: boolean) => unknown;
+
+interface CachedProcess {
+  state: RunState;
+  withThreads: boolean;
+  process: JavaProcess | undefined;
+}
 
 export class JavaPrograms {
   readonly #run: LiveRun;
   readonly #changed: () => void;
+  /** Whether the experiment's own programs are run from t = 0. See `reruns`. */
   readonly #rerunsDeclared: boolean;
-  readonly #read = new Map<string, { state: RunState; withThreads: boolean; process: JavaProcess | undefined }>();
+  readonly #processes = new Map<string, CachedProcess>();
   #isSendingSamples = false;
 
   constructor(run: LiveRun, changed: () => void, rerunsDeclared: boolean) {
@@ -45,24 +55,30 @@ export class JavaPrograms {
     return this.#run.controls.topics.map(({ name }) => name);
   }
 
-  /** As it is drawn. Undefined before the program's first start. */
+  /** A program's process as it is drawn, or undefined before its first start. */
   process(name: string): JavaProcess | undefined {
     const { state, session, progress, playing, isClosed } = this.#run;
-    const read = this.#read.get(name);
     const withThreads = this.isStepped(name) && !playing;
-    if (isClosed || progress !== undefined || (read?.state === state && read.withThreads === withThreads))
-      return read?.process;
+
+    const cached = this.#processes.get(name);
+    const isCurrent = cached?.state === state && cached.withThreads === withThreads;
+    const canReadSession = !isClosed && progress === undefined;
+    if (isCurrent || !canReadSession) return cached?.process;
+
     const process = session.javaProcess(name, withThreads);
-    this.#read.set(name, { state, withThreads, process });
+    this.#processes.set(name, { state, withThreads, process });
     return process;
   }
 
-  /** In a lesson or an exercise, its own programs run from t = 0, so that they meet its records and faults. */
+  /**
+   * Whether starting a program replaces the run. The own programs of a lesson or an exercise run from t = 0, so that
+   * they meet its records and faults.
+   */
   reruns(name: string): boolean {
     return this.#isOfScenario(name) && !this.#isAddedBy("add-instance", name);
   }
 
-  /** One of those, or another instance of it. */
+  /** Whether a program is one of the experiment's own, or another instance of one. */
   #isOfScenario(name: string): boolean {
     return this.#rerunsDeclared && this.names.includes(name) && !this.#isAddedBy("run-java", name);
   }
@@ -90,15 +106,18 @@ export class JavaPrograms {
     return this.#run.session.jvmFiles(name, text);
   }
 
-  /** Replaces a program of that name. With `steps`, it pauses before its first line. */
+  /** Starts a program, replacing any of that name. With `steps`, it pauses before its first line. */
   async start(name: string, files: Source[], steps: boolean): Promise<void> {
     const run = this.#run;
     if (this.reruns(name)) {
       await this.load(name, files[0]?.text ?? "");
       return this.begin(name, steps);
     }
+
     const earlier = this.process(name);
-    if (!hasFiles(earlier, files) || !steps) run.breakpoints.delete(name);
+    const keepsBreakpoints = steps && hasFiles(earlier, files);
+    if (!keepsBreakpoints) run.breakpoints.delete(name);
+
     const plays = !steps && !this.isHeld;
     if (steps) this.showSteps(name);
     run.pause();
@@ -106,18 +125,18 @@ export class JavaPrograms {
     if (steps || plays) await this.begin(name, steps);
   }
 
-  /** For a program that has just been started, or that the run starts by itself. */
+  /** Plays, or steps to the first line of, a program that has just been started or that the run starts by itself. */
   async begin(name: string, steps: boolean): Promise<void> {
     if (!steps) return this.resume();
     this.showSteps(name);
     await this.#run.stepProgram(name, "first");
   }
 
-  /** Until its group has removed the crashed member, a consumer would step through empty polls. */
   #restartButton(name: string, button: Button, language: Language): TemplateResult {
     const text = javaMessages[language];
     const run = this.#run;
-    const waits = hasConsumer(this.#run.controls, name);
+    // Until its group has removed the crashed member, a consumer would step through empty polls.
+    const waits = hasConsumer(run.controls, name);
     const restart = async (): Promise<void> => {
       if (waits) await run.skip(SKIP_S * 1e6);
       await run.apply({ kind: "client", name, command: "restart" }, false);
@@ -126,10 +145,10 @@ export class JavaPrograms {
     return button(waits ? text.startLater(SKIP_S) : text.startAgain, restart, "primary");
   }
 
-  /** Ctrl-C, or after that a kill. */
+  /** Sends Ctrl-C to a program, or kills it if it has had one already. */
   async stop(name: string): Promise<void> {
     const plays = !this.isHeld;
-    // It may have ended since it was drawn.
+    // The program may have ended since it was drawn.
     this.#run.pause();
     const process = this.process(name);
     const command = process?.state.kind === "stopping" ? "crash" : "close";
@@ -137,29 +156,40 @@ export class JavaPrograms {
     if (plays) this.resume();
   }
 
-  /** In a group, the member that has the partitions. */
+  /** The consumer for which sample records can be sent. In a group, it is the member that has the partitions. */
   #consumerForSamples(name: string): WaitingConsumer | undefined {
     const waiting = this.process(name)?.waitingConsumers.filter(takesSamples) ?? [];
     return waiting.find(({ subscription }) => subscription.hasPositions) ?? waiting[0];
   }
 
-  /** Time is skipped until the consumer has its positions, or with `latest` it would start after the records. */
+  /** Skips time until the program's consumer has its positions. With `latest`, it would otherwise miss the records. */
+  async #skipUntilPositioned(name: string, first: WaitingConsumer): Promise<WaitingConsumer> {
+    let consumer = first;
+    let skippedUs = 0;
+    while (!consumer.subscription.hasPositions && skippedUs < ASSIGNMENT_US_MAX) {
+      // The steps grow, so that a long wait takes few of them.
+      const stepUs = Math.max(ASSIGNMENT_STEP_US_MIN, Math.round(skippedUs / 8));
+      await this.#run.skip(stepUs);
+      skippedUs += stepUs;
+
+      const waiting = this.#consumerForSamples(name);
+      if (!waiting) break;
+      consumer = waiting;
+    }
+    return consumer;
+  }
+
   async #sendSamples(name: string): Promise<void> {
     const run = this.#run;
-    let consumer = this.#consumerForSamples(name);
-    if (!consumer || this.#isSendingSamples) return;
+    const waiting = this.#consumerForSamples(name);
+    if (!waiting || this.#isSendingSamples) return;
+
     this.#isSendingSamples = true;
     try {
-      for (const action of topicActions(consumer.subscription, run.controls.topics)) await run.apply(action);
-      for (let us = 0; !consumer.subscription.hasPositions && us < ASSIGNMENT_US_MAX;) {
-        const stepUs = Math.max(ASSIGNMENT_STEP_US_MIN, Math.round(us / 8));
-        await run.skip(stepUs);
-        us += stepUs;
-        const waiting = this.#consumerForSamples(name);
-        if (!waiting) break;
-        consumer = waiting;
-      }
+      for (const action of topicActions(waiting.subscription, run.controls.topics)) await run.apply(action);
+      const consumer = await this.#skipUntilPositioned(name, waiting);
       await this.start(SAMPLES_PROGRAM, [samplesProgram(consumer)], false);
+
       if (this.isStepped(name) && !run.playing) await run.stepProgram(name, "next");
     } finally {
       this.#isSendingSamples = false;
@@ -198,58 +228,88 @@ export class JavaPrograms {
       all.findIndex(({ source, line }) => source === at.source && line === at.line);
     return {
       has: (at) => indexOf(at) >= 0,
-      toggle: (at) => void (indexOf(at) >= 0 ? all.splice(indexOf(at), 1) : all.push(at)),
+      toggle: (at) => {
+        const index = indexOf(at);
+        if (index >= 0) all.splice(index, 1);
+        else all.push(at);
+      },
     };
   }
 
-  /** `start` compiles the program and starts it. */
-  buttons(
-    name: string,
-    start: (steps: boolean) => unknown,
-    button: Button,
-    language: Language,
-    hasEditor = true,
-  ): TemplateResult {
+  /** The buttons for a program's current state. A page's code block has no editor. */
+  buttons(name: string, start: Start, button: Button, language: Language, hasEditor = true): TemplateResult {
+    const process = this.process(name);
+    const options = { start, button, language, hasEditor };
+    if (process && this.isStepped(name)) return this.#steppingButtons(name, process, options);
+    if (process && isAlive(process) && !this.reruns(name)) return this.#runningButtons(name, process, options);
+    return startButtons(start, button, language);
+  }
+
+  #samplesButton(name: string, { button, language }: ButtonOptions): unknown {
+    if (!this.#consumerForSamples(name) || this.reruns(name)) return nothing;
+    return button(javaMessages[language].sendSamples, () => this.#sendSamples(name));
+  }
+
+  #runningButtons(name: string, process: JavaProcess, options: ButtonOptions): TemplateResult {
+    const { start, button, language, hasEditor } = options;
     const text = javaMessages[language];
     const run = this.#run;
-    const process = this.process(name);
-    const stopLabel = process?.state.kind === "stopping" ? text.kill : text.stop;
-    const samples =
-      this.#consumerForSamples(name) && !this.reruns(name)
-        ? button(text.sendSamples, () => this.#sendSamples(name))
-        : nothing;
-    // Once a block's consumer has read its records, stepping on would show only empty polls.
-    const stepThrough = (): unknown =>
-      !hasEditor && !process?.idle.length && hasConsumer(run.controls, name) ? start(true) : this.showSteps(name);
-    if (!process || !this.isStepped(name))
-      return isAlive(process) && !this.reruns(name)
-        ? html`${button(stopLabel, () => this.stop(name), "primary")} ${samples}
-          ${button(text.stepThrough, stepThrough)} ${run.playing ? nothing : button(text.resume, () => this.resume())}
-          ${process?.idle.length ? button(text.skip(SKIP_S), () => run.skip(SKIP_S * 1e6)) : nothing}`
-        : startButtons(start, button, language);
-    const step = (direction: "next" | "previous") => () => run.stepProgram(name, direction);
-    const play = (style?: string): TemplateResult =>
-      button(run.playing ? text.pause : text.resume, () => (run.playing ? this.showSteps(name) : this.resume()), style);
-    const hasSteps = isAlive(process) || process.willRestart;
+    const stopLabel = process.state.kind === "stopping" ? text.kill : text.stop;
+    const isIdle = process.idle.length > 0;
+
+    const stepThrough = (): unknown => {
+      // Once a block's consumer has read its records, stepping on would show only empty polls.
+      const startsAgain = !hasEditor && !isIdle && hasConsumer(run.controls, name);
+      return startsAgain ? start(true) : this.showSteps(name);
+    };
+
+    return html`${button(stopLabel, () => this.stop(name), "primary")} ${this.#samplesButton(name, options)}
+    ${button(text.stepThrough, stepThrough)} ${run.playing ? nothing : button(text.resume, () => this.resume())}
+    ${isIdle ? button(text.skip(SKIP_S), () => run.skip(SKIP_S * 1e6)) : nothing}`;
+  }
+
+  #steppingButtons(name: string, process: JavaProcess, options: ButtonOptions): TemplateResult {
+    const { start, button, language, hasEditor } = options;
+    const text = javaMessages[language];
+    const run = this.#run;
+    const { isExercise } = run.state.lesson;
     const isOfScenario = this.#isOfScenario(name);
-    const canCrash = !run.state.lesson.isExercise && isAlive(process) && !run.playing;
+    const hasSteps = isAlive(process) || process.willRestart;
+    const canCrash = !isExercise && isAlive(process) && !run.playing;
+
+    const togglePlay = (): void => (run.playing ? this.showSteps(name) : this.resume());
+    const playButton = (style?: string): TemplateResult =>
+      button(run.playing ? text.pause : text.resume, togglePlay, style);
     const crash = (): Promise<void> => run.apply({ kind: "client", name, command: "crash" }, false);
-    // Starting a scenario's program again would replace the run, and with it the faults that the reader is following.
-    const atEnd =
-      process.state.kind === "killed" && !run.state.lesson.isExercise
-        ? this.#restartButton(name, button, language)
-        : isOfScenario
-          ? play("primary")
-          : button(text.stepThrough, () => start(true), "primary");
-    return html`${hasSteps ? button(text.step, step("next"), "primary") : atEnd}
-    ${button(text.stepBack, step("previous"))} ${hasSteps ? play() : nothing}
-    ${canCrash ? button(text.crash, crash) : nothing}
-    ${button(isOfScenario && hasEditor ? text.edit : text.leave, () => this.leaveSteps(name), "link")} ${samples}`;
+
+    let mainButton: TemplateResult;
+    if (hasSteps) {
+      mainButton = button(text.step, () => run.stepProgram(name, "next"), "primary");
+    } else if (process.state.kind === "killed" && !isExercise) {
+      mainButton = this.#restartButton(name, button, language);
+    } else if (isOfScenario) {
+      // Starting a scenario's program again would replace the run, and with it the faults that the reader is following.
+      mainButton = playButton("primary");
+    } else {
+      mainButton = button(text.stepThrough, () => start(true), "primary");
+    }
+
+    const leaveLabel = isOfScenario && hasEditor ? text.edit : text.leave;
+    return html`${mainButton} ${button(text.stepBack, () => run.stepProgram(name, "previous"))}
+    ${hasSteps ? playButton() : nothing} ${canCrash ? button(text.crash, crash) : nothing}
+    ${button(leaveLabel, () => this.leaveSteps(name), "link")} ${this.#samplesButton(name, options)}`;
   }
 }
 
-/** For a program that is not running. */
-export function startButtons(start: (steps: boolean) => unknown, button: Button, language: Language): TemplateResult {
+interface ButtonOptions {
+  start: Start;
+  button: Button;
+  language: Language;
+  hasEditor: boolean;
+}
+
+/** The buttons of a program that is not running. */
+export function startButtons(start: Start, button: Button, language: Language): TemplateResult {
   const text = javaMessages[language];
   return html`${button(html`${icon("play")}${text.run}`, () => start(false), "primary")}
   ${button(text.stepThrough, () => start(true))}`;

@@ -29,7 +29,10 @@ export function liveCluster(
   return clusterView({ ...drawing, live }, lesson, language);
 }
 
-/** Most of a first render is compiling the templates and the engine's functions. This trial off the page does that. */
+/**
+ * Renders a run once, off the page. Most of a first render is compiling the templates and the engine's functions, and
+ * this does that in a task of its own.
+ */
 export function renderTrial(run: LiveRun, language: Language): void {
   const drawing = new Drawer({ isLive: true }).draw(run, DEFAULT_SPACE, { topics: [] });
   render(liveCluster(drawing, run.state.lesson, run.controls, language), new DocumentFragment());

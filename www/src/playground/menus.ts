@@ -25,8 +25,10 @@ export function itemList(title: string, items: unknown[]): TemplateResult {
 function moveInList(event: KeyboardEvent): void {
   const direction = { ArrowUp: -1, ArrowDown: 1 }[event.key];
   if (!direction) return;
+
   const items = [...(event.currentTarget as Element).querySelectorAll("button")];
-  items.at((items.findIndex((button) => button === event.target) + direction) % items.length)?.focus();
+  const current = items.findIndex((button) => button === event.target);
+  items.at((current + direction) % items.length)?.focus();
   event.preventDefault();
 }
 
@@ -38,6 +40,7 @@ function settingsItem(target: Target, language: Language): TemplateResult {
   });
 }
 
+/** The menu of a node or a client. Without `hasPanels`, it lacks the items that open a panel. */
 export function cardMenu(
   card: Card,
   controls: Controls,
@@ -45,49 +48,72 @@ export function cardMenu(
   language: Language,
   hasPanels = true,
 ): TemplateResult {
+  if ("node" in card) return nodeMenu(card.node, controls, language, hasPanels);
+
+  const title = labelWithName(card.client, labelOf);
+  const client = controls.clients.find(({ name }) => name === card.client);
+  if (!client) return itemList(title, [html`<p>${playgroundMessages[language].noActions}</p>`]);
+  return itemList(title, clientItems(client, language, hasPanels));
+}
+
+function nodeMenu(node: number, controls: Controls, language: Language, hasPanels: boolean): TemplateResult {
   const text = playgroundMessages[language];
-  if ("node" in card) {
-    const { node } = card;
-    const { broker = true, commands = [], reassignment } = controls.nodes.find(({ id }) => id === node) ?? {};
-    return itemList(clusterMessages[language][broker ? "broker" : "controller"](node), [
-      commands.map((command) =>
-        item(text.node[command], applies({ kind: "node", node, command }), text.nodeHints[command]),
-      ),
-      broker && commands.includes("pause")
-        ? item(text.loseResponse, applies({ kind: "lose-response", node }), text.loseResponseHint)
-        : nothing,
-      reassignment && hasPanels
-        ? item(text.moveReplicas, requests({ do: "reassign", commands: reassignment }), "kafka-reassign-partitions")
-        : nothing,
-      settingsItem({ kind: "node", id: node }, language),
-    ]);
-  }
-  const name = card.client;
-  const title = labelWithName(name, labelOf);
-  const client = controls.clients.find((candidate) => candidate.name === name);
-  if (!client) return itemList(title, [html`<p>${text.noActions}</p>`]);
+  const { broker = true, commands = [], reassignment } = controls.nodes.find(({ id }) => id === node) ?? {};
+  const title = clusterMessages[language][broker ? "broker" : "controller"](node);
+  const isRunningBroker = broker && commands.includes("pause");
+
+  return itemList(title, [
+    commands.map((command) =>
+      item(text.node[command], applies({ kind: "node", node, command }), text.nodeHints[command]),
+    ),
+    isRunningBroker
+      ? item(text.loseResponse, applies({ kind: "lose-response", node }), text.loseResponseHint)
+      : nothing,
+    reassignment && hasPanels
+      ? item(text.moveReplicas, requests({ do: "reassign", commands: reassignment }), "kafka-reassign-partitions")
+      : nothing,
+    settingsItem({ kind: "node", id: node }, language),
+  ]);
+}
+
+function clientItems(client: Controls["clients"][number], language: Language, hasPanels: boolean): unknown[] {
+  const text = playgroundMessages[language];
+  const { name, stream, javaProgram, acknowledgement: current = "implicit" } = client;
   const opens = (menu: "send" | "stream" | "processing"): ((event: Event) => void) =>
     requests({ do: "menu", menu: { menu, client: name } });
-  const { stream, javaProgram, acknowledgement: current = "implicit" } = client;
   const hints = { ...text.clientHints, ...(javaProgram !== undefined && { close: javaMessages[language].ctrlC }) };
-  const acknowledgements =
+  const otherAcknowledgements =
     current === "implicit" ? [] : (["accept", "release", "reject"] as const).filter((other) => other !== current);
-  return itemList(title, [
+
+  // A Java client has its settings in its code.
+  let lastItem: unknown = nothing;
+  if (javaProgram === undefined) {
+    lastItem = settingsItem({ kind: "client", name }, language);
+  } else if (hasPanels) {
+    lastItem = item(javaMessages[language].showCode, requests({ do: "show-java", name: javaProgram }));
+  }
+
+  return [
     client.canSend ? [item(text.sendRecord, opens("send")), item(text.stream, opens("stream"))] : nothing,
     stream ? item(text.stopStream, applies({ kind: "stream", client: name, ...stream, perSecond: 0 })) : nothing,
     client.processingMs === undefined ? nothing : item(text.processing, opens("processing")),
-    acknowledgements.map((acknowledgement) =>
+    otherAcknowledgements.map((acknowledgement) =>
       item(text.acknowledgements[acknowledgement], applies({ kind: "acknowledge", client: name, acknowledgement })),
     ),
     client.commands.map((command) =>
       item(text.client[command], applies({ kind: "client", name, command }), hints[command]),
     ),
-    javaProgram === undefined
-      ? settingsItem({ kind: "client", name }, language)
-      : hasPanels
-        ? item(javaMessages[language].showCode, requests({ do: "show-java", name: javaProgram }))
-        : nothing,
-  ]);
+    lastItem,
+  ];
+}
+
+/** A stream's rate: in records a second if that is a whole number, and otherwise as an interval. */
+function rateText({ stream, streamIntervalUs = 0 }: Controls["clients"][number], language: Language): string {
+  if (!stream) return "";
+
+  const text = playgroundMessages[language];
+  const isWholeRate = Math.floor(1e6 / stream.perSecond) === streamIntervalUs;
+  return isWholeRate ? text.streaming(stream.perSecond) : text.streamingEvery(streamIntervalUs / 1000);
 }
 
 /** What a client's card offers without its menu. */
@@ -95,20 +121,18 @@ export function clientControls({ name }: ClientView, controls: Controls, languag
   const text = playgroundMessages[language];
   const client = controls.clients.find((candidate) => candidate.name === name);
   if (!client) return nothing;
-  const { stream, streamIntervalUs = 0, processingMs, transactionCommands, acknowledgement } = client;
-  const isWholeRate = stream && Math.floor(1e6 / stream.perSecond) === streamIntervalUs;
-  const rate = isWholeRate ? text.streaming(stream.perSecond) : stream && text.streamingEvery(streamIntervalUs / 1000);
+
+  const { processingMs, transactionCommands, acknowledgement } = client;
+  const rate = rateText(client, language);
+  const showsProcessing = processingMs !== undefined && controls.clients.some((other) => other.processingMs);
+  const refusesRecords = acknowledgement === "release" || acknowledgement === "reject";
+  const transactionItems = transactionCommands.map((command) =>
+    item(text.transaction[command], applies({ kind: "transaction", client: name, command })),
+  );
+
   return html`${rate ? html`<p class="note">${rate}</p>` : nothing}
-  ${processingMs !== undefined && controls.clients.some((other) => other.processingMs) ? html`<p class="note">${text.perRecord(processingMs)}</p>` : nothing}
-  ${acknowledgement === "release" || acknowledgement === "reject" ? html`<p class="note mono">${acknowledgement.toUpperCase()}</p>` : nothing}
+  ${showsProcessing ? html`<p class="note">${text.perRecord(processingMs)}</p>` : nothing}
+  ${refusesRecords ? html`<p class="note mono">${acknowledgement.toUpperCase()}</p>` : nothing}
   ${quickSend(client, controls, text)}
-  ${
-    transactionCommands.length > 0
-      ? html`<div class="transaction-commands">
-          ${transactionCommands.map((command) =>
-            item(text.transaction[command], applies({ kind: "transaction", client: name, command })),
-          )}
-        </div>`
-      : nothing
-  }`;
+  ${transactionItems.length > 0 ? html`<div class="transaction-commands">${transactionItems}</div>` : nothing}`;
 }

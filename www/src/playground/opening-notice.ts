@@ -5,15 +5,16 @@ import type { Language } from "../messages/language.js";
 import type { LiveRun } from "../run/live-run.js";
 import { type Link } from "../run/parse-link.js";
 
-/** Of the actions of a link that could not be applied. */
+/** The most actions that the notice lists, of those that could not be applied. */
 const SKIPPED_SHOWN = 5;
 
-/** `unread` are the link's actions that this version cannot read. */
+/** The notice's text, which is empty if nothing is wrong. `unread` are the link's actions that this version cannot read. */
 export function openingNotice(run: LiveRun, link: Link | undefined, unread: string[], language: Language): string {
   const text = labMessages[language];
   const skipped = [...unread, ...run.unapplied];
   const { session, state } = run;
   if (link?.truncated) return text.linkTruncated;
+
   const problems =
     skipped.length > 0
       ? [session.linkError()?.[language], text.linkUnapplied(skipped.slice(0, SKIPPED_SHOWN))]

@@ -23,12 +23,15 @@ import { liveCluster } from "./live-cluster.js";
 import { needsConsole } from "./panels.js";
 import { Viewer } from "./viewer.js";
 
-/** Defined in vite.config.ts. */
+/** vite.config.ts defines this constant. */
 declare const STORYBOARDS: StoryboardIndex;
 
-/** Undefined if none shows this opening, or it cannot be used. The playground then opens without it. */
+/** Resolves to undefined if no usable picture shows this opening. The playground then opens without one. */
 export async function loadStoredOpening({ source, link, seed, knobs }: Opening): Promise<StoredOpening | undefined> {
-  if (link || seed || knobs || !("experiment" in source.written) || !isPlayground(source.name)) return undefined;
+  const isBuiltIn = "experiment" in source.written && isPlayground(source.name);
+  const isChanged = Boolean(link || seed || knobs);
+  if (!isBuiltIn || isChanged) return undefined;
+
   try {
     const stored = JSON.parse(await fetchGzippedText(openingFile(source.name))) as StoredOpening;
     if (stored.version !== STORYBOARDS.version) return undefined;
@@ -42,12 +45,12 @@ export async function loadStoredOpening({ source, link, seed, knobs }: Opening):
 @customElement("step-opening-picture")
 export class OpeningPicture extends LitElement {
   @property({ attribute: false }) stored!: StoredOpening;
-  /** It adds the buttons that the reader clicks. */
+  /** The picture appends each button that the reader clicks to this array. */
   @property({ attribute: false }) clicked: Element[] = [];
   @property() language: Language = "en";
   readonly #room = new Room(this);
 
-  /** Closed, so that a script that searches the lab finds only the controls that work. */
+  /** The shadow root is closed, so that a script that searches the lab finds only the controls that work. */
   static override shadowRootOptions: ShadowRootInit = { mode: "closed" };
 
   static override styles = [

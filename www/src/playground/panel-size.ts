@@ -48,6 +48,7 @@ export class PanelSize implements ReactiveController {
     const stage = this.#stage;
     if (!stage) return;
     stage.style.setProperty("--_chosen-share", String(this.#chosen.share ?? ""));
+
     const style = getComputedStyle(stage);
     const styled = {
       share: Number(style.getPropertyValue("--_default-share")),
@@ -63,6 +64,12 @@ export class PanelSize implements ReactiveController {
     this.setFolded(false);
   }
 
+  #toggleFolded(): void {
+    // An enlarged panel has no separator, so the focus would be lost.
+    this.#chosen.isEnlarged = false;
+    this.setFolded(!this.#isFolded);
+  }
+
   readonly #toggleEnlarged = (): void => {
     this.#chosen.isEnlarged = this.mode !== "enlarged";
     this.#host.requestUpdate();
@@ -75,21 +82,21 @@ export class PanelSize implements ReactiveController {
   readonly #drag = ({ target, pointerId, clientX, clientY }: PointerEvent): void => {
     const stage = this.#stage;
     if (!stage || !(target instanceof Element) || !target.hasPointerCapture(pointerId)) return;
+
     const { right, bottom, width, height } = stage.getBoundingClientRect();
     const share = 100 * (this.#styled.isStacked ? (bottom - clientY) / height : (right - clientX) / width);
+    // Dragging far past the minimum folds the panel.
     if (share < SHARE.min / 2) this.setFolded(true);
     else this.#resize(share);
   };
 
-  /** The keys of WAI-ARIA's window splitter. */
+  /** Handles the keys of WAI-ARIA's window splitter. */
   readonly #keydown = (event: KeyboardEvent): void => {
     const [grow, shrink] = this.#styled.isStacked ? ["ArrowUp", "ArrowDown"] : ["ArrowLeft", "ArrowRight"];
     const { key } = event;
-    if (key === "Enter") {
-      // An enlarged panel has no separator, so the focus would be lost.
-      this.#chosen.isEnlarged = false;
-      this.setFolded(!this.#isFolded);
-    } else if (key === "Home") this.#resize(SHARE.min);
+
+    if (key === "Enter") this.#toggleFolded();
+    else if (key === "Home") this.#resize(SHARE.min);
     else if (key === "End") this.#resize(SHARE.max);
     else if (key === grow) this.#resize(this.#isFolded ? SHARE.min : this.share + SHARE.step);
     else if (key === shrink && !this.#isFolded) this.#resize(this.share - SHARE.step);
@@ -113,12 +120,13 @@ export class PanelSize implements ReactiveController {
     ></div>`;
   }
 
-  /** While the picture is hidden, the button that folds the panel is named after it. */
+  /** The buttons that enlarge and fold the panel. While the cluster is hidden, the second is labelled "Cluster". */
   buttons(language: Language): TemplateResult {
     const text = playgroundMessages[language].panelSize;
     const isFolded = this.#isFolded;
     const isEnlarged = this.mode === "enlarged";
     const label = isFolded ? text.unfold : text.fold;
+
     return html`<span class="size-buttons">
       <button
         class="expand"

@@ -34,7 +34,8 @@ export interface Panels {
 
 /** Whether a run opens with its console unfolded: it suggests commands, has run some, or has no client to act on. */
 export function needsConsole({ commands }: LessonInfo, { clients }: Controls, journal: JournalEntry[] = []): boolean {
-  return commands.length > 0 || clients.length === 0 || journal.some(({ action }) => action.kind.startsWith("console"));
+  const hasRunCommands = journal.some(({ action }) => action.kind.startsWith("console"));
+  return commands.length > 0 || clients.length === 0 || hasRunCommands;
 }
 
 function consoleOf(run: LiveRun, language: Language, isHidden: boolean): TemplateResult {
@@ -68,8 +69,13 @@ export function panelPane(
   language: Language,
 ): TemplateResult {
   const text = { views: labMessages[language].views, tabs: labels };
+
+  // The body is drawn again only when one of these inputs changes.
   const instant = isBusy ? Math.floor(performance.now() / BUSY_REFRESH_MS) : run.state;
   const inputs = [run, run.playing, instant, panel, fold, JSON.stringify(scope), language];
+  const sharedBody =
+    size.mode === "folded" ? nothing : guard(inputs, () => panelBody({ panel, fold, scope }, run, language));
+
   // The console stays in the page, so that its history and a half-typed line survive a look at another tab.
   return html`${size.separator(language)}
     <div class="pane panel">
@@ -78,8 +84,7 @@ export function panelPane(
         ${size.buttons(language)}
       </div>
       <div class="view" id="view" role="tabpanel" aria-label=${text.tabs[panel]}>
-        ${consoleOf(run, language, panel !== "console")}
-        ${own[panel]?.() ?? (size.mode === "folded" ? nothing : guard(inputs, () => panelBody({ panel, fold, scope }, run, language)))}
+        ${consoleOf(run, language, panel !== "console")} ${own[panel]?.() ?? sharedBody}
       </div>
     </div>`;
 }

@@ -47,12 +47,19 @@ import { startUs } from "./start.js";
 import { UndoneWork, keepUndoneJava } from "./undo.js";
 import { Viewer, type Parts } from "./viewer.js";
 
+/** A run that has opened, with what belongs to it. */
+interface OpenPlayground {
+  run: LiveRun;
+  scenario: Scenario;
+  java: JavaPrograms;
+  exercise: Exercise | undefined;
+}
+
 @customElement("step-playground")
 export class StepPlayground extends Viewer<LiveRun> {
   @property({ attribute: false }) opening!: Opening;
-  @state() private open:
-    { run: LiveRun; scenario: Scenario; java: JavaPrograms; exercise: Exercise | undefined } | undefined;
-  /** Shown until the first run has opened. */
+  @state() private open: OpenPlayground | undefined;
+  /** The picture that is shown until the first run has opened. */
   @state() private storedOpening: StoredOpening | undefined;
   /** The Java program in the panel. */
   @state() private shownJava: string | undefined;
@@ -62,7 +69,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   readonly #engine = new EngineStatus(this);
   readonly #earlyClicks: Element[] = [];
   #challenge = new ChallengeBanner();
-  /** Offered back until the journal changes in another way than by Undo. */
+  /** What Undo has removed. It is offered back until the journal changes in another way. */
   #undone: UndoneWork | undefined;
   #loading = new AbortController();
   #loaded: Promise<void> | undefined;
@@ -83,14 +90,20 @@ export class StepPlayground extends Viewer<LiveRun> {
 
   override connectedCallback(): void {
     super.connectedCallback();
-    const { signal } = (this.#connection = new AbortController());
+    this.#connection = new AbortController();
+    const { signal } = this.#connection;
+
     const visibility = new IntersectionObserver((entries) => {
       this.#isVisible = entries.at(-1)?.isIntersecting ?? true;
       this.#suspendIfUnseen();
     });
     visibility.observe(this);
     signal.addEventListener("abort", () => visibility.disconnect());
-    addEventListener("pagehide", () => this.open?.run.journal.length && this.#save(), { signal });
+
+    const saveWork = (): void => {
+      if (this.open?.run.journal.length) this.#save();
+    };
+    addEventListener("pagehide", saveWork, { signal });
   }
 
   override disconnectedCallback(): void {
@@ -100,13 +113,16 @@ export class StepPlayground extends Viewer<LiveRun> {
     this.open = undefined;
   }
 
-  /** A code block of the page shows the run too. */
+  /** Pauses the run while neither the playground nor a code block of the page shows it, and resumes it afterwards. */
   #suspendIfUnseen(): void {
     const run = this.open?.run;
-    const isSeen = this.#isVisible || (run?.isWatched ?? false);
-    if (isSeen && this.#suspended) run?.play();
-    this.#suspended = !isSeen && (this.#suspended || (run?.playing ?? false));
-    if (!isSeen) run?.pause();
+    if (this.#isVisible || run?.isWatched) {
+      if (this.#suspended) run?.play();
+      this.#suspended = false;
+    } else {
+      if (run?.playing) this.#suspended = true;
+      run?.pause();
+    }
   }
 
   // ---- the code blocks of the page ----
@@ -136,21 +152,28 @@ export class StepPlayground extends Viewer<LiveRun> {
   async #showOpeningPicture(opening: Opening): Promise<void> {
     const stored = await loadStoredOpening(opening);
     // The page's own picture can stay for the short rest of the start.
-    if (stored && globalThis.steplogOpening?.picture.isConnected && engineDownload.percent === 100) return;
+    const keepsStaticPicture = globalThis.steplogOpening?.picture.isConnected && engineDownload.percent === 100;
+    if (stored && keepsStaticPicture) return;
+
     if (this.opening === opening) this.storedOpening = stored;
     this.#earlyClicks.push(...removeStaticOpening());
   }
 
-  /** The current scenario stays until the new one has started. */
+  /** Opens `base`, or else the scenario of `opening`. The current scenario stays until the new one has started. */
   async #load(base?: Base): Promise<void> {
     // Lit also updates an element that was removed while the update was pending.
     if (!this.isConnected) return;
+
     this.#loading.abort();
-    const { signal } = (this.#loading = new AbortController());
+    this.#loading = new AbortController();
+    const { signal } = this.#loading;
     const { opening, language } = this;
+    const isNew = base !== undefined;
+
     let run: LiveRun | undefined;
     const cancel = (): void => run?.close();
     signal.addEventListener("abort", cancel);
+
     try {
       const [scenario] = await Promise.all([openScenario(opening, language, base), PANEL_MODULES.console?.()]);
       run = new LiveRun(scenario.session, {
@@ -159,86 +182,121 @@ export class StepPlayground extends Viewer<LiveRun> {
         acted: () => this.#acted(),
         progressed: (fraction) => this.showProgress(fraction),
       });
-      if (!signal.aborted) await run.seek(startUs(run.session, base ? undefined : opening));
+      if (!signal.aborted) await run.seek(startUs(run.session, isNew ? undefined : opening));
       if (signal.aborted) return cancel();
-      // A check of Java is no action, and may need a codec.
-      const showsJava = this.#programToShow(run, base !== undefined) !== undefined;
+
+      // A check of Java is no action, so `beforeAction` does not load the codecs that it may need.
+      const showsJava = this.#programToShow(run, isNew) !== undefined;
       await Promise.all([showsJava && loadCodecs(), nextTask(), showsJava && PANEL_MODULES.java?.()]);
       if (!signal.aborted && !this.open) renderTrial(run, language);
       await nextTask();
       if (signal.aborted) return cancel();
+
       // The banner links to the next challenge or exercise, and works without that link.
       const { name } = run.state.lesson;
-      if (name.startsWith(CHALLENGE_PREFIX) || exerciseNames.includes(name))
-        this.catalog = await loadCatalog().catch(() => undefined);
+      const hasBanner = name.startsWith(CHALLENGE_PREFIX) || exerciseNames.includes(name);
+      if (hasBanner) this.catalog = await loadCatalog().catch(() => undefined);
       if (signal.aborted) return;
+
       signal.removeEventListener("abort", cancel);
-      this.#show(run, scenario, base !== undefined);
+      this.#show(run, scenario, isNew);
     } catch (error) {
       cancel();
-      if (signal.aborted) return;
-      if (this.open) return this.showError(messageOf(error, language));
-      this.failure = messageOf(error, language);
-      this.#emit("step-error", { message: this.failure });
+      if (!signal.aborted) this.#showLoadFailure(messageOf(error, language));
     }
   }
 
-  /** A run opens on an exercise's program, or on one that the reader has edited or wants to. */
+  #showLoadFailure(message: string): void {
+    if (this.open) return this.showError(message);
+    this.failure = message;
+    this.#emit("step-error", { message });
+  }
+
+  /** The program on which a run opens: an exercise's, or one that the reader has edited or wants to edit. */
   #programToShow({ session, journal }: LiveRun, isNew: boolean): string | undefined {
     const [edited] = journal.flatMap(({ action }) => (action.kind === "program" ? action.client : []));
     const [added] = journal.flatMap(({ action }) => (action.kind === "run-java" ? action.name : []));
-    return session.exercise()?.program ?? edited ?? (isNew ? undefined : (this.opening.program ?? added));
+    const requested = isNew ? undefined : (this.opening.program ?? added);
+    return session.exercise()?.program ?? edited ?? requested;
   }
 
+  /** Replaces the current run. `isNew` says that the scenario is not that of `opening`, but one chosen since. */
   #show(run: LiveRun, scenario: Scenario, isNew: boolean): void {
-    const { link, saved } = this.opening;
+    const { saved } = this.opening;
+    const link = isNew ? undefined : this.opening.link;
     const isFirst = !this.open;
     this.dialog.close();
     this.open?.run.close();
+
+    this.open = this.#openPlayground(run, scenario, isNew);
+    const { exercise } = this.open;
+    this.shownJava = this.#programToShow(run, isNew);
+    this.#choosePanel(run);
+    this.toggleAttribute("exercise", exercise !== undefined);
+    this.#resetView(run);
+    this.notice = openingNotice(run, link, scenario.unread, this.language);
+
+    // A link or a lesson shows one instant, and a timed challenge would fail by itself, so time waits for the reader.
+    const isInstant = link !== undefined && saved.link?.text !== link.text;
+    const waits = isInstant || exercise !== undefined || run.session.challenge()?.timed;
+    if (!waits && !prefersReducedMotion()) run.play();
+
+    if (isNew) {
+      saved.files.discard(FILE_NAME);
+      this.#acted();
+    }
+    if (link && exercise) {
+      exercise.checkLink(link, saved.origin).catch((error: unknown) => this.showError(messageOf(error, this.language)));
+    }
+    if (isFirst) this.#emit("step-ready", this.#status(run));
+    void this.#repeatEarlyClicks();
+  }
+
+  #openPlayground(run: LiveRun, scenario: Scenario, isNew: boolean): OpenPlayground {
     const changed = (): void => this.requestUpdate();
     const view = run.session.exercise();
-    const checked = ({ failure }: Verdict): void =>
-      this.#emit("step-verdict", { experiment: run.state.lesson.name, passed: failure === undefined });
-    const linkChanged = (): void => {
-      this.notice = openingNotice(run, undefined, [], this.language);
-      this.#acted();
-    };
-    const java = new JavaPrograms(run, changed, view !== undefined || (this.opening.isLesson && !isNew));
-    const exercise =
-      view && new Exercise(view, run, java, { changed, checked, linkChanged, showCode: () => this.showPanel("java") });
-    this.open = { run, scenario, java, exercise };
-    this.shownJava = this.#programToShow(run, isNew);
+    const rerunsDeclared = view !== undefined || (this.opening.isLesson && !isNew);
+    const java = new JavaPrograms(run, changed, rerunsDeclared);
+    if (!view) return { run, scenario, java, exercise: undefined };
+
+    const exercise = new Exercise(view, run, java, {
+      changed,
+      checked: ({ failure }: Verdict) => {
+        this.#emit("step-verdict", { experiment: run.state.lesson.name, passed: failure === undefined });
+      },
+      linkChanged: () => {
+        this.notice = openingNotice(run, undefined, [], this.language);
+        this.#acted();
+      },
+      showCode: () => this.showPanel("java"),
+    });
+    return { run, scenario, java, exercise };
+  }
+
+  #choosePanel(run: LiveRun): void {
+    if (this.shownJava !== undefined) return this.showPanel("java");
+    if (this.panel === "editor") return;
+
     // A challenge's banner already takes room from the picture.
     const opensConsole = !run.session.challenge() && needsConsole(run.state.lesson, run.controls, run.journal);
-    if (this.shownJava !== undefined) this.showPanel("java");
-    else if (this.panel !== "editor") {
-      this.panel = "console";
-      this.panelSize.setFolded(!opensConsole);
-    }
-    this.toggleAttribute("exercise", exercise !== undefined);
+    this.panel = "console";
+    this.panelSize.setFolded(!opensConsole);
+  }
+
+  /** Forgets what was shown of the previous run. */
+  #resetView(run: LiveRun): void {
     this.failure = "";
     this.shownTopic = "";
     this.drawer = new Drawer({ isLive: true });
     this.#challenge = new ChallengeBanner();
     this.#undone = undefined;
     this.reportedErrors = run.journal.filter(({ error }) => error).length;
-    this.notice = openingNotice(run, isNew ? undefined : link, scenario.unread, this.language);
-    // A link or a lesson shows one instant, and a timed challenge would fail by itself, so time waits for the reader.
-    const isInstant = !isNew && link !== undefined && saved.link?.text !== link.text;
-    const waits = isInstant || exercise !== undefined || run.session.challenge()?.timed;
-    if (!waits && !prefersReducedMotion()) run.play();
-    if (isNew) {
-      saved.files.discard(FILE_NAME);
-      this.#acted();
-    }
-    if (link && !isNew)
-      exercise
-        ?.checkLink(link, saved.origin)
-        .catch((error: unknown) => this.showError(messageOf(error, this.language)));
-    if (isFirst) this.#emit("step-ready", this.#status(run));
-    void repeatClicks([...removeStaticOpening(), ...this.#earlyClicks.splice(0)], this).then((isComplete) => {
-      if (!isComplete) this.notice = playgroundMessages[this.language].clickNotRepeated;
-    });
+  }
+
+  async #repeatEarlyClicks(): Promise<void> {
+    const clicked = [...removeStaticOpening(), ...this.#earlyClicks.splice(0)];
+    const isComplete = await repeatClicks(clicked, this);
+    if (!isComplete) this.notice = playgroundMessages[this.language].clickNotRepeated;
   }
 
   #acted(): void {
@@ -287,7 +345,8 @@ export class StepPlayground extends Viewer<LiveRun> {
       case "try-again":
         // The failed attempt stays in the history, and an edited file stays as it is.
         await run.openLink([], startUs(run.session, undefined));
-        return void (run.session.challenge()?.timed || prefersReducedMotion() || run.play());
+        if (!run.session.challenge()?.timed && !prefersReducedMotion()) run.play();
+        return;
       case "open-preset":
         return this.#replace({ preset: command.preset });
       case "run-file":
@@ -326,9 +385,11 @@ export class StepPlayground extends Viewer<LiveRun> {
   protected override async moveInTime(command: Command | PlaygroundCommand, run: LiveRun): Promise<void> {
     if (command.do !== "switch" && command.do !== "undo" && command.do !== "restore")
       return super.moveInTime(command, run);
+
     run.pause();
     if (command.do === "switch") return run.switchTo(command.branch);
     if (command.do === "restore") return this.#undone?.restore(run);
+
     const undone = UndoneWork.of(run) ?? this.#undone;
     keepUndoneJava(run, this.opening.saved.java);
     await run.undo();
@@ -336,7 +397,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     this.#undone = undone;
   }
 
-  /** The program of the Java panel. Without one there is no such panel. */
+  /** The program of the Java panel. Without a program there is no such panel. */
   get #javaName(): string | undefined {
     return (
       this.open?.exercise?.view.program ?? this.shownJava ?? this.java?.names[0] ?? this.opening.saved.java.names[0]
@@ -354,7 +415,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     return freeName("App", [...state.lesson.clients, ...drafts]);
   }
 
-  /** The solution is a branch, so the reader's own attempt stays in the history. */
+  /** Plays a challenge's solution as a new branch, so that the reader's own attempt stays in the history. */
   async #playSolution(run: LiveRun, actions: string[]): Promise<void> {
     if (run.progress !== undefined) return;
     this.drawer.closeGap();
@@ -366,7 +427,8 @@ export class StepPlayground extends Viewer<LiveRun> {
 
   async #replace(base: Base): Promise<void> {
     this.dialog.close();
-    await (this.#loaded = this.#load(base));
+    this.#loaded = this.#load(base);
+    await this.#loaded;
   }
 
   readonly #shared = (): Subject => {
@@ -375,7 +437,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     return { source: this.opening.source, link: parseLink(link), url: shareUrl(link), topics };
   };
 
-  /** The reader's own text, with its comments, until an action makes it out of date. */
+  /** The scenario as a file. That is the reader's own text, with its comments, until an action makes it out of date. */
   readonly #currentFile = async (): Promise<string> => {
     if (!this.open) return "";
     const { run, scenario } = this.open;
@@ -396,21 +458,71 @@ export class StepPlayground extends Viewer<LiveRun> {
         <button @click=${() => void this.#load()}>${lab.retry}</button>
         <button @click=${() => void this.startOver()}>${text.startOver}</button>
       </div>`;
+
     if (this.open) return this.renderRun(this.open.run);
+
     const stored = this.storedOpening;
-    return this.renderWaiting(
-      text.loading,
-      html`${stored && html`<step-opening-picture .clicked=${this.#earlyClicks} .stored=${stored} .language=${language}></step-opening-picture>`}
-      ${this.#engine.render(language, () => undefined)}`,
-    );
+    const picture =
+      stored &&
+      html`<step-opening-picture
+        .clicked=${this.#earlyClicks}
+        .stored=${stored}
+        .language=${language}
+      ></step-opening-picture>`;
+    return this.renderWaiting(text.loading, html`${picture} ${this.#engine.render(language, () => undefined)}`);
   }
 
   protected override parts(run: LiveRun, scene: Scene): Parts {
     const { language, catalog } = this;
-    const text = playgroundMessages[language];
-    const { lesson, timeline } = run.state;
     const exercise = this.open?.exercise;
     this.#slowMotion.follow(run, scene);
+
+    const canLeave = this.opening.isLesson && !exercise;
+    const leaveButton = html`<button class="link" @click=${raises({ do: "leave-playground" })}>
+      ${labMessages[language].lessonMode}
+    </button>`;
+    const bars =
+      exercise?.banner(catalog, language) ??
+      html`${toolbar(run, this.shownTopic, language)} ${this.#challenge.render(run, catalog, language)}`;
+    const menuContext = { language, catalog, subject: this.#shared, currentFile: this.#currentFile };
+
+    return {
+      heading: html`<h2 id="title">${run.state.lesson.title[language]}</h2>
+        ${canLeave ? leaveButton : nothing}`,
+      bars,
+      // A lesson's counters describe its script, and leave out what the reader sends.
+      counters: scene.counters.length > 0 && run.session.challenge() ? scene.counters : [],
+      activity: this.#activity(run),
+      panels: this.#panels(run),
+      clock: html`${this.#undone?.render(run, language)} ${controllerWait(run, scene, language)}
+      ${clockBar(run, language)}`,
+      popover: (shown) => ("menu" in shown ? scenarioMenu(shown, menuContext) : undefined),
+    };
+  }
+
+  /** The sentence below the picture. Call this after the challenge's banner has been rendered. */
+  #activity(run: LiveRun): string {
+    const text = playgroundMessages[this.language];
+    if (this.#challenge.isSolved) return text.challenge.solved;
+    if (run.journal.length > 0) return caption(run.marks, run.state.timeline, this.language);
+
+    const hasBanner = this.open?.exercise || run.session.challenge();
+    return hasBanner ? "" : text.hint;
+  }
+
+  #panels(run: LiveRun): Panels {
+    const { language } = this;
+    const text = playgroundMessages[language];
+    const exercise = this.open?.exercise;
+    const javaName = this.#javaName;
+
+    const labels: Panels["labels"] = {
+      ...(javaName !== undefined && { java: javaMessages[language].panel }),
+      ...text.panels,
+    };
+    // The file would hold the solution, and cannot express a check.
+    if (exercise) delete labels.editor;
+
     const editor = (): TemplateResult =>
       html`<step-editor
         .scenario=${this.open?.scenario}
@@ -418,7 +530,6 @@ export class StepPlayground extends Viewer<LiveRun> {
         .saved=${this.opening.saved}
         .language=${language}
       ></step-editor>`;
-    const javaName = this.#javaName;
     const java = (): TemplateResult =>
       html`<step-java-panel
         .programs=${this.java}
@@ -427,41 +538,8 @@ export class StepPlayground extends Viewer<LiveRun> {
         .saved=${this.opening.saved}
         .language=${language}
       ></step-java-panel>`;
-    const labels: Panels["labels"] = {
-      ...(javaName !== undefined && { java: javaMessages[language].panel }),
-      ...text.panels,
-    };
-    // The file would hold the solution, and cannot express a check.
-    if (exercise) delete labels.editor;
-    return {
-      heading: html`<h2 id="title">${lesson.title[language]}</h2>
-        ${
-          this.opening.isLesson && !exercise
-            ? html`<button class="link" @click=${raises({ do: "leave-playground" })}>
-                ${labMessages[language].lessonMode}
-              </button>`
-            : nothing
-        }`,
-      bars:
-        exercise?.banner(catalog, language) ??
-        html`${toolbar(run, this.shownTopic, language)} ${this.#challenge.render(run, catalog, language)}`,
-      // A lesson's counters describe its script, and leave out what the reader sends.
-      counters: scene.counters.length > 0 && run.session.challenge() ? scene.counters : [],
-      activity: this.#challenge.isSolved
-        ? text.challenge.solved
-        : run.journal.length > 0
-          ? caption(run.marks, timeline, language)
-          : exercise || run.session.challenge()
-            ? ""
-            : text.hint,
-      panels: { labels, own: { editor, java, history: () => historyPanel(run, text.historyHint, language) } },
-      clock: html`${this.#undone?.render(run, language)} ${controllerWait(run, scene, language)}
-      ${clockBar(run, language)}`,
-      popover: (shown) =>
-        "menu" in shown
-          ? scenarioMenu(shown, { language, catalog, subject: this.#shared, currentFile: this.#currentFile })
-          : undefined,
-    };
+    const history = (): TemplateResult => historyPanel(run, text.historyHint, language);
+    return { labels, own: { editor, java, history } };
   }
 
   protected override updated(): void {

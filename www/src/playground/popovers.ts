@@ -18,7 +18,7 @@ export interface Content {
   error: string;
 }
 
-/** The content that only one kind of viewer has. Undefined for any other. */
+/** Renders the content that only one kind of viewer has. It returns undefined for any other content. */
 export type OwnContent = (shown: Content["shown"]) => TemplateResult | undefined;
 
 interface Context {
@@ -30,12 +30,12 @@ interface Context {
 /** The popover's class and its body. */
 export function popoverContent({ shown, error }: Content, own: OwnContent, context: Context): [string, TemplateResult] {
   const { run, scene, language } = context;
-  if (!(shown instanceof DetailsView))
-    return [
-      `menu-${shown.menu}`,
-      html`${own(shown) ?? menuBody(shown, context)}
-      ${error ? html`<p class="alarm" role="alert">${error}</p>` : nothing}`,
-    ];
+  if (!(shown instanceof DetailsView)) {
+    const body = own(shown) ?? menuBody(shown, context);
+    const alert = error ? html`<p class="alarm" role="alert">${error}</p>` : nothing;
+    return [`menu-${shown.menu}`, html`${body} ${alert}`];
+  }
+
   const { details } = shown;
   if (details.show !== "settings") return [details.show, own(shown) ?? shown.render(scene, language)];
   return [
@@ -66,17 +66,21 @@ function menuBody(menu: Menu, context: Context): unknown {
     case "processing": {
       const client = controls.clients.find(({ name }) => name === menu.client);
       if (!client) return nothing;
-      if (menu.menu === "processing") return processingForm(client, labelOf(client.name), text);
-      return (menu.menu === "send" ? sendForm : streamForm)(client, labelOf(client.name), controls, text);
+
+      const label = labelOf(client.name);
+      if (menu.menu === "processing") return processingForm(client, label, text);
+      if (menu.menu === "send") return sendForm(client, label, controls, text);
+      return streamForm(client, label, controls, text);
     }
     default:
       return nothing;
   }
 }
 
-/** Includes the groups of consumers that have not joined yet. */
+/** The ids of the share groups or of the consumer groups, including those whose consumers have not joined yet. */
 function groupIds({ groups }: Scene, { clients }: Controls, isShare: boolean): string[] {
   const existing = groups.filter(({ protocol }) => (protocol === "share") === isShare).map(({ id }) => id);
   const members = clients.filter(({ kind }) => kind === (isShare ? "share-consumer" : "consumer"));
-  return [...existing, ...members.flatMap(({ config }) => config.find(([key]) => key === "group.id")?.[1] ?? [])];
+  const configured = members.flatMap(({ config }) => config.find(([key]) => key === "group.id")?.[1] ?? []);
+  return [...existing, ...configured];
 }

@@ -12,30 +12,41 @@ import { level } from "../views/cluster/gauge.js";
 const WAIT_US_MIN = 500_000;
 
 export class LastingReasons {
-  /** When each was first seen. */
+  /** When each reason was first seen. */
   #sinceUs = new Map<string, number>();
 
+  /** The scene's reasons that have lasted long enough. In a paused run, that is all of them. */
   lasting({ reasons = [] }: Scene, us: number, isPlaying: boolean): Reason[] {
-    const keyOf = ({ subject, why }: Reason): string => `${subject} ${why.en}`;
-    const since = (key: string): number => (isPlaying ? (this.#sinceUs.get(key) ?? us) : -Infinity);
-    this.#sinceUs = new Map(reasons.map(keyOf).map((key) => [key, since(key)]));
-    return reasons.filter((reason) => us - since(keyOf(reason)) >= WAIT_US_MIN);
+    const previous = this.#sinceUs;
+    this.#sinceUs = new Map();
+
+    const lasting: Reason[] = [];
+    for (const reason of reasons) {
+      const key = `${reason.subject} ${reason.why.en}`;
+      const sinceUs = isPlaying ? (previous.get(key) ?? us) : -Infinity;
+      this.#sinceUs.set(key, sinceUs);
+      if (us - sinceUs >= WAIT_US_MIN) lasting.push(reason);
+    }
+    return lasting;
   }
 }
 
-/** Those with the same reason share a row. */
+/** Lists the reasons. Subjects that wait for the same reason share a row. */
 export function reasonsView(reasons: Reason[], labelOf: LabelOf, language: Language): unknown {
+  if (reasons.length === 0) return nothing;
+
   const { colon, enumeration } = PUNCTUATION[language];
-  const row = (reason: Reason): TemplateResult | [] => {
-    const same = reasons.filter(({ why }) => why.en === reason.why.en);
-    if (same[0] !== reason) return [];
-    const names = same.map(({ subject, isTopic }) => (isTopic ? subject : labelOf(subject)));
+  const sameAs = (reason: Reason): Reason[] => reasons.filter(({ why }) => why.en === reason.why.en);
+  const row = (reason: Reason): TemplateResult => {
+    const names = sameAs(reason).map(({ subject, isTopic }) => (isTopic ? subject : labelOf(subject)));
     return html`<div class="reason">
       <p><b>${names.join(enumeration)}</b>${colon}${withInlineCode(reason.why[language])}</p>
-      ${reason.bytes.map((each) => level(each, "B"))} ${reason.ms && level(reason.ms, "ms")}
+      ${reason.bytes.map((bytes) => level(bytes, "B"))} ${reason.ms && level(reason.ms, "ms")}
     </div>`;
   };
-  return reasons.length > 0 ? html`<div class="reasons" tabindex="0">${reasons.flatMap(row)}</div>` : nothing;
+
+  const distinct = reasons.filter((reason) => sameAs(reason)[0] === reason);
+  return html`<div class="reasons" tabindex="0">${distinct.map(row)}</div>`;
 }
 
 export const reasonStyles = css`

@@ -79,18 +79,16 @@ export class StepRunForReal extends LitElement {
   override render(): TemplateResult {
     const { runForReal, real: text } = playgroundMessages[this.language];
     const token = labToken();
+    const start = html`<p>${text.explanation}</p>
+      <button class="primary" ?disabled=${this.running} @click=${() => void this.#run(token)}>
+        ${this.running ? text.running : text.start}
+      </button>`;
+    const showsSteps = !token || this.error !== "";
+
     return html`<h3>${runForReal}</h3>
-      ${
-        token
-          ? html`<p>${text.explanation}</p>
-              <button class="primary" ?disabled=${this.running} @click=${() => void this.#run(token)}>
-                ${this.running ? text.running : text.start}
-              </button>`
-          : nothing
-      }
-      ${this.error ? html`<pre role="alert">${this.error}</pre>` : nothing}
+      ${token ? start : nothing} ${this.error ? html`<pre role="alert">${this.error}</pre>` : nothing}
       ${this.results ? this.#table(this.results) : nothing}
-      ${token && !this.error ? nothing : guard([this.language], () => until(this.#steps()))}`;
+      ${showsSteps ? guard([this.language], () => until(this.#steps())) : nothing}`;
   }
 
   async #steps(): Promise<TemplateResult> {
@@ -109,8 +107,10 @@ export class StepRunForReal extends LitElement {
 
   #table({ simulated, real }: { simulated: Result; real: Result }): TemplateResult {
     const text = playgroundMessages[this.language].real;
-    const valueOf = ({ report }: Result, fact: string): string =>
-      JSON.stringify(report?.facts.find(({ name }) => name === fact)?.value ?? undefined) ?? "–";
+    const valueOf = ({ report }: Result, fact: string): string => {
+      const value = report?.facts.find(({ name }) => name === fact)?.value;
+      return value === undefined || value === null ? "–" : JSON.stringify(value);
+    };
     const row = (label: string, left: string, right: string): TemplateResult =>
       html`<tr class=${left === right ? "" : "differs"}>
         <th scope="row">${label}</th>
@@ -119,6 +119,8 @@ export class StepRunForReal extends LitElement {
       </tr>`;
     const outcome = ({ report }: Result): string => (report?.ok ? text.completed : text.failed);
     const facts = (simulated.report ?? real.report)?.facts ?? [];
+    const outputs = [...new Set([simulated.messages, real.messages])];
+
     return html`<table>
         <thead>
           <tr>
@@ -132,21 +134,26 @@ export class StepRunForReal extends LitElement {
           ${facts.map(({ name }) => row(name, valueOf(simulated, name), valueOf(real, name)))}
         </tbody>
       </table>
-      ${[...new Set([simulated.messages, real.messages])].map((messages) => (messages ? html`<pre>${messages}</pre>` : nothing))}`;
+      ${outputs.map((output) => (output ? html`<pre>${output}</pre>` : nothing))}`;
   }
 
   async #run(token: string): Promise<void> {
     this.running = true;
     this.error = "";
     this.results = undefined;
+
     try {
       const headers = { Authorization: `Bearer ${token}` };
       const url = siteUrl(`api/run?lang=${this.language}`);
       const response = await fetch(url, { method: "POST", headers, body: await this.currentFile() });
+
+      // Any other server responds with a page or with 404.
       const type = response.headers.get("Content-Type") ?? "";
-      const isLab = type.startsWith("text/plain") && response.status !== 404;
-      if (response.ok && !type.startsWith("text/html")) this.results = (await response.json()) as typeof this.results;
-      else this.error = isLab ? await response.text() : playgroundMessages[this.language].real.noLab;
+      const isResult = response.ok && !type.startsWith("text/html");
+      const isErrorOfLab = type.startsWith("text/plain") && response.status !== 404;
+      if (isResult) this.results = (await response.json()) as typeof this.results;
+      else if (isErrorOfLab) this.error = await response.text();
+      else this.error = playgroundMessages[this.language].real.noLab;
     } catch (error) {
       this.error = messageOf(error, this.language);
     }

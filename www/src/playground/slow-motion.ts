@@ -1,4 +1,5 @@
-// Slows time down for a reassignment. A small replica moves within milliseconds, so at normal speed no frame would show it.
+// Slows time down for a reassignment. A small replica moves within milliseconds, so at normal speed no frame would
+// show it.
 
 import type { Scene } from "../engine/index.js";
 import type { LiveRun } from "../run/live-run.js";
@@ -10,25 +11,32 @@ const SPAN_US = 25_000;
 export class SlowMotion {
   /** The broker that a replica is moving to. */
   target: number | undefined;
-  #state: { run: LiveRun; untilUs: number; normal: number; current: number } | undefined;
+  #state: { run: LiveRun; untilUs: number; normalSpeed: number; currentSpeed: number } | undefined;
 
   start(run: LiveRun): void {
-    const normal = this.#state?.normal ?? run.speed;
+    const normalSpeed = this.#state?.normalSpeed ?? run.speed;
     // Only a paused run's position is exact. The command starts it again.
     run.pause();
     run.speed = SPEED.before;
-    this.#state = { run, untilUs: run.state.position.us + SPAN_US, normal, current: run.speed };
+    this.#state = { run, untilUs: run.state.position.us + SPAN_US, normalSpeed, currentSpeed: run.speed };
   }
 
-  /** It ends with the move, or when the reader chooses a speed. */
+  /** Sets the speed for this scene. Slow motion ends with the move, or when the reader chooses a speed. */
   follow(run: LiveRun, { partitions }: Scene): void {
     const state = this.#state;
-    this.#state = this.target = undefined;
-    if (state?.run !== run || state.current !== run.speed) return;
-    [this.target] = partitions.flatMap(({ reassignment }) => reassignment?.adding ?? []);
+    this.#state = undefined;
+    this.target = undefined;
+    if (state?.run !== run || state.currentSpeed !== run.speed) return;
+
+    this.target = partitions.flatMap(({ reassignment }) => reassignment?.adding ?? [])[0];
     const isMoving = this.target !== undefined;
-    const hasEnded = run.state.position.us >= state.untilUs || (state.current === SPEED.moving && !isMoving);
-    run.speed = hasEnded ? state.normal : isMoving ? SPEED.moving : SPEED.before;
-    if (!hasEnded) this.#state = { ...state, current: run.speed };
+    const hasArrived = state.currentSpeed === SPEED.moving && !isMoving;
+    if (hasArrived || run.state.position.us >= state.untilUs) {
+      run.speed = state.normalSpeed;
+      return;
+    }
+
+    run.speed = isMoving ? SPEED.moving : SPEED.before;
+    this.#state = { ...state, currentSpeed: run.speed };
   }
 }

@@ -14,13 +14,16 @@ type Line = TerminalView["lines"][number];
 const COLUMNS = /\S {2,}\S.* {2,}\S/;
 /** What the tools print on stderr when all is well. */
 const ROUTINE = /^(The consumer rebalance protocol|Processed a total|% (?!ERROR|Delivery))/;
-/** As kafka-topics describes a partition. */
+/** A row of `Label: value` cells between tabs, as kafka-topics describes a partition. */
 const LABELLED = /^\t?\w+: .*\t\w+: /;
+/** A table's cell may wrap if it is longer than the first length. From the second on, it is styled as an id. */
+const CELL_LENGTH = { unwrapped: 8, name: 36 };
 
-/** `run` takes the command of an offer. */
+/** Draws a terminal's output. `run` is called with a command that the output offers, when the reader clicks it. */
 export function terminalLines(lines: Line[], language: Language, run: (command: string) => void): TemplateResult[] {
   const drawn = [];
-  for (let index = 0; index < lines.length;) {
+  let index = 0;
+  while (index < lines.length) {
     const rows = tableAt(lines, index);
     const line = lines[index];
     if (line) drawn.push(rows ? table(rows) : terminalLine(line, language, run));
@@ -43,12 +46,14 @@ function terminalLine(line: Line, language: Language, run: (command: string) => 
   return html`<pre class="${kind} ${COLUMNS.test(text) ? "columns" : ""}">${text}</pre>`;
 }
 
-/** Its cells wrap, so that it fits any width. Numbers and short names stay whole. */
+function cell(text: string): TemplateResult {
+  const wraps = text.length > CELL_LENGTH.unwrapped && /\D/.test(text);
+  const isId = text.length > CELL_LENGTH.name;
+  return html`<td>${wraps ? html`<div class=${isId ? "id" : ""}>${text}</div>` : text}${" "}</td>`;
+}
+
+/** Draws a table whose cells wrap, so that it fits any width. Numbers and short names stay whole. */
 function table([headings = [], ...rows]: string[][]): TemplateResult {
-  const cell = (text: string): TemplateResult =>
-    html`<td>
-      ${text.length > 8 && /\D/.test(text) ? html`<div class=${text.length > 36 ? "id" : ""}>${text}</div>` : text}${" "}
-    </td>`;
   return html`<table class="stdout">
     <tr>
       ${headings.map((heading) => html`<th>${heading}${" "}</th>`)}

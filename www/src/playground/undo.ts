@@ -18,12 +18,16 @@ function removedByUndo({ journal, state }: LiveRun): JournalEntry[] {
   return first < 0 ? [] : journal.slice(first);
 }
 
-/** Call before the run's `undo`. A program from a link or from earlier saved work is only in the journal. */
+/**
+ * Saves the Java that Undo is about to remove, so call this before the run's `undo`. A program from a link or from
+ * earlier saved work is only in the journal.
+ */
 export function keepUndoneJava(run: LiveRun, saved: SavedTexts): void {
   const keep = (name: string, text = ""): void => saved.set(name, saved.get(name) ?? text);
-  for (const { action } of removedByUndo(run).toReversed())
+  for (const { action } of removedByUndo(run).toReversed()) {
     if (action.kind === "run-java") keep(action.name, action.files[0]?.text);
     else if (action.kind === "program") keep(action.client, action.text);
+  }
 }
 
 function removedText([first, ...later]: JournalEntry[], { state }: LiveRun, language: Language): string | undefined {
@@ -31,7 +35,7 @@ function removedText([first, ...later]: JournalEntry[], { state }: LiveRun, lang
   return first && playgroundMessages[language].undoScope(actionText(first.action, labelOf, language), later.length);
 }
 
-/** The count is a badge, because a wider button would move the slider while it is dragged. */
+/** The Undo button. Its count is a badge, because a wider button would move the slider while that is dragged. */
 export function undoButton(run: LiveRun, language: Language): TemplateResult {
   const text = playgroundMessages[language];
   const removed = removedByUndo(run);
@@ -52,7 +56,7 @@ export class UndoneWork {
   readonly #branch: number;
   readonly #endUs: number;
 
-  /** Call before the run's `undo`. */
+  /** What the run's next `undo` removes, if that is more than one action. */
   static of(run: LiveRun): UndoneWork | undefined {
     const removed = removedByUndo(run);
     const branch = run.state.branches.find(({ current }) => current);
@@ -65,7 +69,7 @@ export class UndoneWork {
     this.#endUs = endUs;
   }
 
-  /** Also returns to where the reader was before the rewind, so that the work is in the picture. */
+  /** Restores the actions, and returns to where the reader was before the rewind, so that they are in the picture. */
   async restore(run: LiveRun): Promise<void> {
     await run.switchTo(this.#branch, Math.max(this.#endUs, this.#removed.at(-1)?.us ?? 0));
   }

@@ -39,19 +39,19 @@ import { stageStyles } from "./stage.css.js";
 
 /** What a subclass draws. */
 export interface Parts {
-  /** With an element whose id is `title`. */
+  /** The heading, which has an element whose id is `title`. */
   heading: TemplateResult;
-  /** Between the heading and the picture. */
+  /** The rows between the heading and the picture. */
   bars: TemplateResult;
-  /** Above the picture, whose id is `picture`. */
+  /** The row above the picture. The picture's id is `picture`. */
   pictureHeading?: unknown;
-  /** Replaces the cluster view. */
+  /** A picture that replaces the cluster view. */
   picture?: TemplateResult | undefined;
-  /** If there are any, they replace the totals. */
+  /** Counters that replace the totals, if there are any. */
   counters?: Scene["counters"];
   /** The sentence below the picture, unless the cluster's state needs one. */
   activity: string;
-  /** It replaces the scene's reasons for waiting. */
+  /** A reason for waiting that replaces those of the scene. */
   reason?: Reason | undefined;
   panels?: Panels;
   clock: TemplateResult;
@@ -77,19 +77,23 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   protected drawer = new Drawer({ isLive: true });
   /** How many of the journal's errors the reader has seen. */
   protected reportedErrors = 0;
-  /** Whether a render reads more than the scene. It cannot wait for the next frame then, when the session is further. */
+  /**
+   * Whether a render reads the session, and not only the scene. Such a render cannot wait for the next frame, by which
+   * the session has moved on.
+   */
   protected readonly rendersFromSession: boolean = false;
   protected readonly ownsRun: boolean = true;
   readonly #room = new Room(this);
   readonly #motion = new Motion();
   readonly #rate = new RecordRate();
   readonly #reasons = new LastingReasons();
-  /** The panel is unfolded only for the details of a record. */
+  /** Whether the panel was unfolded only for the details of a record. */
   #foldsAfterDetails = false;
+  /** Whether the last move was time passing, and not a jump. */
   #continuous = false;
-  /** It stays in view until the reader's next input, since the cards above it grow when it joins its group. */
+  /** The card that was added last. It is kept in view until the reader's next input, since the cards above it grow. */
   #addedCard: string | number | undefined;
-  /** In the last render. */
+  /** What the last render showed. */
   #shown: ShownPart | undefined;
 
   static override styles: CSSResultGroup = [
@@ -107,16 +111,15 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
 
   constructor() {
     super();
-    for (const type of [COMMAND, PLAYGROUND_COMMAND])
-      this.addEventListener(type, (event) => {
-        const { detail } = event as CustomEvent<Command | PlaygroundCommand>;
-        if (detail.do === "leave-playground") return;
-        event.stopPropagation();
-        this.#execute(detail);
-      });
+    for (const type of [COMMAND, PLAYGROUND_COMMAND]) this.addEventListener(type, this.#commanded);
     this.addEventListener("keydown", this.#keydown);
-    for (const type of ["pointerdown", "wheel", "keydown"])
-      this.addEventListener(type, () => (this.#addedCard = undefined), { capture: true, passive: true });
+
+    const releaseCard = (): void => {
+      this.#addedCard = undefined;
+    };
+    for (const type of ["pointerdown", "wheel", "keydown"]) {
+      this.addEventListener(type, releaseCard, { capture: true, passive: true });
+    }
   }
 
   override disconnectedCallback(): void {
@@ -137,7 +140,9 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
 
   protected showProgress(fraction: number | undefined): void {
     const bar = this.renderRoot.querySelector<HTMLProgressElement>(":is(.lab, .waiting) > progress");
-    if (bar) [bar.hidden, bar.value] = [!fraction, fraction ?? 0];
+    if (!bar) return;
+    bar.hidden = !fraction;
+    bar.value = fraction ?? 0;
   }
 
   protected moved(continuous: boolean): void {
@@ -145,16 +150,19 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     this.#continuous = continuous;
     if (run) this.#reportFailedAction(run);
     if (this.rendersFromSession || !continuous || !run?.playing) return this.requestUpdate();
-    // Reading a large scene and laying it out each take most of a frame. The drawer keeps the scene until the next one.
+
+    // Reading a large scene and laying it out each take most of a frame. So the scene is read and cached now, and
+    // rendered in the next frame.
     this.#draw(run, this.shownPart(run));
     requestAnimationFrame(() => this.requestUpdate());
   }
 
-  /** It may have been taken a minute ago, so the notice names it. */
+  /** Shows a new error of the journal. The action may be a minute old, so the notice names it. */
   #reportFailedAction({ journal, state }: Run): void {
     const { language } = this;
     const failed = journal.filter(({ error }) => error);
     const last = failed.at(-1);
+
     if (last && failed.length > this.reportedErrors) {
       const action = actionText(last.action, clientLabels(state.lesson.clients, language), language);
       this.notice = playgroundMessages[language].actionFailed(action, messageOf(last.error, language));
@@ -163,7 +171,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   }
 
   protected shownPart(run: Run): ShownPart {
-    return { topics: run.controls.topics.some(({ name }) => name === this.shownTopic) ? [this.shownTopic] : [] };
+    const exists = run.controls.topics.some(({ name }) => name === this.shownTopic);
+    return { topics: exists ? [this.shownTopic] : [] };
   }
 
   #draw(run: Run, { topics, cards, toolsSinceUs, groups }: ShownPart): Drawing {
@@ -171,6 +180,15 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   }
 
   // ---- commands ----
+
+  readonly #commanded = (event: Event): void => {
+    const { detail } = event as CustomEvent<Command | PlaygroundCommand>;
+    // <step-lab> handles this command.
+    if (detail.do === "leave-playground") return;
+
+    event.stopPropagation();
+    this.#execute(detail);
+  };
 
   #execute(command: Command | PlaygroundCommand): void {
     if (!this.run) return;
@@ -229,15 +247,25 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   }
 
   protected async moveInTime(command: Command | PlaygroundCommand, run: Run): Promise<void> {
-    if (command.do === "play-or-pause") return run.playing ? run.pause() : run.play();
-    if (command.do === "skip") return run.skip(command.us);
-    if (command.do === "speed") return void (run.speed = command.speed);
-    if (command.do !== "seek" && command.do !== "seek-event") return;
-    run.pause();
-    await (command.do === "seek" ? run.seek(command.us) : run.seekEvent(command.event));
+    switch (command.do) {
+      case "play-or-pause":
+        return run.playing ? run.pause() : run.play();
+      case "skip":
+        return run.skip(command.us);
+      case "speed":
+        run.speed = command.speed;
+        return;
+      case "seek":
+        run.pause();
+        await run.seek(command.us);
+        return;
+      case "seek-event":
+        run.pause();
+        await run.seekEvent(command.event);
+    }
   }
 
-  /** Most actions need some time to show their effect. */
+  /** Whether time runs after an action. Most actions need some time to show their effect. */
   protected get playsAfterAction(): boolean {
     return true;
   }
@@ -245,19 +273,22 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   async #apply(run: Run, action: UserAction): Promise<void> {
     this.drawer.closeGap();
     this.notice = "";
+
     const before = cardsOf(run);
     const { playsAfterAction } = this;
     await run.apply(action, playsAfterAction);
+
     this.dialog.close();
     if (playsAfterAction && !run.problem) run.play();
     this.#addedCard = cardsOf(run).find((card) => !before.includes(card));
   }
 
-  /** Only the picture scrolls, never the page. */
+  /** Scrolls a card into view. Only the picture scrolls, never the page. */
   protected revealCard(name: string | number): void {
     const [card] = shapesIn(this.renderRoot, shape.card(name));
     const picture = card?.closest(".cluster");
     if (!card || !picture || picture.scrollHeight === picture.clientHeight) return;
+
     const inner = card.getBoundingClientRect();
     const outer = picture.getBoundingClientRect();
     picture.scrollTop += Math.min(inner.top - outer.top, Math.max(0, inner.bottom - outer.bottom));
@@ -266,9 +297,11 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   async #openDetails(run: Run, details: Details, anchor: Element | undefined): Promise<void> {
     if (run.progress !== undefined) return;
     if (details.show !== "settings") run.pause();
+
     // A record's details cover the panel.
     const unfolds = details.show === "record" && this.panelSize.mode === "folded";
     if (unfolds) this.panelSize.setFolded(false);
+
     await this.dialog.open({ shown: new DetailsView(details, run), error: "" }, anchor);
     this.#foldsAfterDetails ||= unfolds;
   }
@@ -277,18 +310,25 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     if (event.key === "Tab") return;
     // A host such as mdBook turns pages and opens its search on plain keys, also those typed into our fields.
     if (!event.ctrlKey && !event.metaKey) event.stopPropagation();
-    const [target] = event.composedPath();
-    const isTyping = target instanceof Element && target.matches("input, select, textarea, [contenteditable]");
-    const isOnControl = isTyping || (target instanceof Element && target.matches("button, a"));
-    let command: Command | PlaygroundCommand | undefined;
-    if (event.key === "Escape" && this.dialog.content) command = { do: "close" };
-    else if (event.key === "Escape" && this.#room.fullScreen && !isTyping) command = { do: "toggle-full-screen" };
-    else if (event.key === " " && !isOnControl) command = { do: "play-or-pause" };
-    else if (event.key === "z" && (event.ctrlKey || event.metaKey) && !isTyping) command = { do: "undo" };
+
+    const command = this.#shortcut(event);
+
     if (!command) return;
     event.preventDefault();
     this.#execute(command);
   };
+
+  #shortcut(event: KeyboardEvent): Command | PlaygroundCommand | undefined {
+    const [target] = event.composedPath();
+    const isTyping = target instanceof Element && target.matches("input, select, textarea, [contenteditable]");
+    const isOnControl = isTyping || (target instanceof Element && target.matches("button, a"));
+
+    if (event.key === "Escape" && this.dialog.content) return { do: "close" };
+    if (event.key === "Escape" && this.#room.fullScreen && !isTyping) return { do: "toggle-full-screen" };
+    if (event.key === " " && !isOnControl) return { do: "play-or-pause" };
+    if (event.key === "z" && (event.ctrlKey || event.metaKey) && !isTyping) return { do: "undo" };
+    return undefined;
+  }
 
   // ---- rendering ----
 
@@ -303,81 +343,108 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   }
 
   protected renderRun(run: Run): TemplateResult {
-    const { language } = this;
-    const lab = labMessages[language];
-    const shown = (this.#shown = this.shownPart(run));
+    const { language, panel, panelSize: size, fold } = this;
+    const shown = this.shownPart(run);
+    this.#shown = shown;
     const drawing = this.#draw(run, shown);
-    const { scene } = drawing;
+    const { scene, layout } = drawing;
+
     if (run.playing) this.#rate.sample(scene.totals);
     else this.#rate.reset();
-    const { panel, panelSize: size, fold } = this;
     const isBusy = this.#rate.isHigh;
+
     const parts = this.parts(run, scene, shown);
-    // The totals cover the whole cluster, so a part of it has none.
-    const { scope } = shown;
-    const notice = messageOf(run.problem ?? this.notice, language);
     const controls = run.hasCurrentControls ? run.controls : undefined;
-    // A reader who has done nothing yet is not waiting for anything.
-    const hasReasons = !parts.picture && (run.journal.length > 0 || !this.ownsRun);
-    const lasting = hasReasons ? this.#reasons.lasting(scene, drawing.us, run.playing) : [];
-    const reasons = reasonsView(
-      parts.reason ? [parts.reason] : lasting,
-      clientLabels(run.state.lesson.clients, language, scene.clients),
-      language,
+    const picture =
+      parts.picture ??
+      liveCluster({ ...drawing, ...parts.excerpt }, run.state.lesson, controls, language, parts.clientBody);
+    const reasons = this.#reasonsView(run, drawing, parts);
+    const isCrowded = layout.followerTiles && layout.density === "dense";
+    const activity = noQuorumSentence(scene, language) ?? reassignmentSentence(scene, language) ?? parts.activity;
+    const panelState = { panel, size, fold, isBusy, scope: shown.scope };
+    const popover = this.dialog.render(labMessages[language], (content) =>
+      popoverContent(content, parts.popover, { run, scene, language }),
     );
-    const omitsTopics = shown.topics.length > 0 && shown.topics.length < run.controls.topics.length;
-    const countsMore = omitsTopics && !parts.counters?.length && scene.totals.sent > 0;
-    const isCrowded = drawing.layout.followerTiles && drawing.layout.density === "dense";
+
     const body = html`
       ${parts.bars}
       <div class="stage ${size.mode}">
         <div class="pane picture">
           ${parts.pictureHeading}
-          <div id="picture" class="view ${run.canAct ? "" : "read-only"} ${isBusy ? "busy" : ""}">
-            ${parts.picture ?? liveCluster({ ...drawing, ...parts.excerpt }, run.state.lesson, controls, language, parts.clientBody)}
-          </div>
+          <div id="picture" class="view ${run.canAct ? "" : "read-only"} ${isBusy ? "busy" : ""}">${picture}</div>
           ${isCrowded ? nothing : reasons}
           <div class="readout">
-            ${scope ? nothing : counters({ counters: parts.counters ?? [], totals: scene.totals, hasRealClients: run.state.timeline.lanes.some(({ real }) => real) }, language, countsMore ? html`<p><span>${lab.inAllTopics}</span></p>` : undefined)}
-            <p class="activity">
-              ${noQuorumSentence(scene, language) ?? reassignmentSentence(scene, language) ?? parts.activity}
-            </p>
+            ${this.#counters(run, scene, shown, parts)}
+            <p class="activity">${activity}</p>
             ${isCrowded ? reasons : nothing}
           </div>
         </div>
-        ${parts.panels && panelPane({ panel, size, fold, isBusy, scope }, parts.panels, run, language)}
+        ${parts.panels && panelPane(panelState, parts.panels, run, language)}
       </div>
-      ${
-        notice
-          ? html`<p class="notice" role="alert">
-              <span>${notice}</span> <button class="link" @click=${requests({ do: "dismiss" })}>${lab.close}</button>
-            </p>`
-          : nothing
-      }
+      ${this.#noticeView(run)}
       <progress aria-label=${playgroundMessages[language].computing} hidden></progress>
-      ${parts.clock}
-      ${this.dialog.render(lab, (content) => popoverContent(content, parts.popover, { run, scene, language }))}
+      ${parts.clock} ${popover}
     `;
     return labFrame(parts.heading, body, language, this.#room.fullScreen);
+  }
+
+  #reasonsView(run: Run, { scene, us }: Drawing, parts: Parts): unknown {
+    // A reader who has done nothing yet is not waiting for anything.
+    const hasReasons = !parts.picture && (run.journal.length > 0 || !this.ownsRun);
+    const lasting = hasReasons ? this.#reasons.lasting(scene, us, run.playing) : [];
+    const labelOf = clientLabels(run.state.lesson.clients, this.language, scene.clients);
+    return reasonsView(parts.reason ? [parts.reason] : lasting, labelOf, this.language);
+  }
+
+  #counters(run: Run, { totals }: Scene, shown: ShownPart, parts: Parts): unknown {
+    // The totals cover the whole cluster, so a part of it has none.
+    if (shown.scope) return nothing;
+
+    const omitsTopics = shown.topics.length > 0 && shown.topics.length < run.controls.topics.length;
+    const countsHiddenTopics = omitsTopics && !parts.counters?.length && totals.sent > 0;
+    const note = countsHiddenTopics ? html`<p><span>${labMessages[this.language].inAllTopics}</span></p>` : undefined;
+
+    const hasRealClients = run.state.timeline.lanes.some(({ real }) => real);
+    return counters({ counters: parts.counters ?? [], totals, hasRealClients }, this.language, note);
+  }
+
+  #noticeView(run: Run): unknown {
+    const notice = messageOf(run.problem ?? this.notice, this.language);
+    if (!notice) return nothing;
+
+    const { close } = labMessages[this.language];
+    return html`<p class="notice" role="alert">
+      <span>${notice}</span> <button class="link" @click=${requests({ do: "dismiss" })}>${close}</button>
+    </p>`;
   }
 
   protected override updated(): void {
     const { run } = this;
     if (!run) return;
+
     if (this.#foldsAfterDetails && !this.dialog.content) {
       this.#foldsAfterDetails = false;
       this.panelSize.setFolded(true);
     }
-    // The cards change with every refresh, so the room is measured again only for another cluster or panel size.
+
+    const shown = JSON.stringify(this.#shown);
+    this.#room.measure(this.#layoutKey(run, shown), this.drawer, shown);
+    if (this.#addedCard !== undefined) this.revealCard(this.#addedCard);
+
+    const animates = this.#continuous && run.speed <= 1 && !this.#rate.isHigh;
+    this.#motion.follow(this.renderRoot, animates);
+  }
+
+  /** A key for measuring the room. Cards change with every refresh, so it changes only with their number and the panel. */
+  #layoutKey(run: Run, shown: string): string {
     const { nodes, clients, topics } = run.controls;
     const realClients = run.state.timeline.lanes.filter(({ real }) => real);
     const drawn = this.renderRoot.querySelectorAll(".card, .reason");
     const counts = [nodes, clients, realClients, drawn].map(({ length }) => length);
-    const shown = JSON.stringify(this.#shown);
+    const partitions = topics.map((topic) => topic.partitions);
+
     const { mode, share } = this.panelSize;
-    this.#room.measure([...counts, shown, mode, share, ...topics.map((t) => t.partitions)].join(), this.drawer, shown);
-    if (this.#addedCard !== undefined) this.revealCard(this.#addedCard);
-    this.#motion.follow(this.renderRoot, this.#continuous && run.speed <= 1 && !this.#rate.isHigh);
+    return [...counts, shown, mode, share, ...partitions].join();
   }
 }
 

@@ -23,6 +23,7 @@ export function chartView(scene: Scene, { details }: LessonInfo, language: Langu
       </dd>
       <dd><b>${valueText(bar.value)}</b> ${bar.value === undefined ? "" : bar.unit}</dd>`;
   };
+
   return html`<div class="chart" tabindex="0">
     ${details.includes("repeated-text") ? repeatedText(scene, clusterMessages[language]) : nothing}
     <dl>${bars.map(row)}</dl>
