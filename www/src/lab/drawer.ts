@@ -18,6 +18,7 @@ export interface SceneFilter extends Pick<SceneOptions, "cards" | "toolsSinceUs"
   /** If this is empty, the experiment decides which topics are drawn. */
   topics: string[];
   /** Groups that are drawn even without a client. */
+  groups?: string[] | undefined;
 }
 
 /** A scene with as many columns and chips as fit into the space, and the layout of its cards. */

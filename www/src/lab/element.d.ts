@@ -1,10 +1,11 @@
-// The public types of <step-lab> and of the elements in the text around it. The npm package ships this file for "steplog/step-lab".
+// The public types of <step-lab> and of the elements in the text around it.
+// The npm package ships this file for "steplog/step-lab".
 
 /** The `detail` of `step-ready` and `step-change`. */
 export interface LabStatus {
   experiment: string;
   mode: "lesson" | "playground";
-  /** From 1; undefined between steps and in an experiment that has none. */
+  /** The narration step, from 1. It is undefined between steps and in an experiment that has none. */
   step: number | undefined;
   stepCount: number;
   us: number;
@@ -36,7 +37,7 @@ export interface StepLabProperties {
   experiment: string;
   /** The URL of an experiment file, relative to the page. */
   src: string;
-  /** Such as `acks=all, min.insync.replicas=2`. */
+  /** The values of knobs, such as `acks=all, min.insync.replicas=2`. */
   knobs: string;
   /** A narration step from 1, or `last`. */
   step: string;
@@ -70,7 +71,7 @@ export interface StepFactProperties {
   name: string;
 }
 
-/** In place of `experiment`. With none of the three, a fact is of the nearest lab. */
+/** The alternatives to `experiment`. If none of the three is given, a fact is of the nearest lab. */
 export interface StepFactSource {
   /** The URL of an experiment file, relative to the page. */
   src: string;
@@ -84,7 +85,7 @@ export interface StepFactElement extends HTMLElement, StepFactProperties, StepFa
 export interface StepLinkProperties {
   /** The id of a lab, or the name of its experiment. By default the nearest lab. */
   for: string;
-  /** The other knobs get the values that the lab starts with. */
+  /** The knobs to set. The others get the values that the lab starts with. */
   knobs: string | undefined;
   /** A narration step from 1, or `last`. */
   step: string;

@@ -19,7 +19,7 @@ export interface Samples {
   /** The pictures stay the same while this key does. */
   layout: string;
   pictures(): TemplateResult[];
-  /** For the opening and each step, the rows between the picture and the transport. */
+  /** The rows between the picture and the transport, for the opening and for each step. */
   rows(): TemplateResult[];
 }
 

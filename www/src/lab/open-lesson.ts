@@ -29,7 +29,7 @@ export interface OpenLesson {
   run: Run | StoredRun;
   /** Actions of the link that this version cannot read. */
   unread: string[];
-  /** For a stored run: loads the engine, and resolves to a run that has caught up with it, unless it is closed. */
+  /** Loads the engine, and resolves to a run that has caught up with the stored one, unless that is closed. */
   startEngine?: () => Promise<Run | undefined>;
 }
 

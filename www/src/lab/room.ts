@@ -11,7 +11,7 @@ import { KeptHeights, ReservedHeights, measureEach } from "./part-heights.js";
 
 /** The brokers' room in a 720 px column, until it has been measured. */
 export const DEFAULT_SPACE: Space = { width: 324, height: 350 };
-/** From this width, full screen shows two views. */
+/** Full screen shows two views if it is at least this wide. */
 const SPLIT_WIDTH_MIN = 1100;
 /** The cluster view's padding: at the top, and in all. */
 const PADDING_TOP = 10;

@@ -23,7 +23,7 @@ export type Knobs = Record<string, string>;
  */
 export interface StoryboardsHeader {
   version: string;
-  /** For an author's lesson: its file, as `comparable` gives it. */
+  /** The file of an author's lesson, as `comparable` gives it. */
   file?: string;
   hasShareConsumers: boolean;
   variants: { knobs: Knobs; seed: string }[];

@@ -13,10 +13,10 @@ type Values = (name: string) => string;
 type ClientControls = Controls["clients"][number];
 
 const REPLICATION_FACTOR = 3;
-/** With Kafka's defaults, a group notices a crash only after 45 s. */
+/** A new consumer's settings. With Kafka's defaults, a group would notice a crash only after 45 s. */
 const QUICK_CONSUMER = "session.timeout.ms=6000\nheartbeat.interval.ms=1000\nauto.commit.interval.ms=1000";
 
-/** One record at a time, so that several members get some. */
+/** A new share consumer takes one record at a time, so that several members get some. */
 const QUICK_SHARE_CONSUMER = "max.poll.records=1\nshare.acquire.mode=record_limit";
 /** The shortest lock that Kafka's brokers allow by default. */
 const QUICK_LOCK = { "share.record.lock.duration.ms": "15000" };

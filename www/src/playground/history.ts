@@ -3,7 +3,7 @@
 import { html, nothing, type TemplateResult } from "lit";
 
 import { elapsed } from "../basics/format.js";
-import type { BranchInfo, UserAction } from "../engine/index.js";
+import type { BranchInfo, JournalEntry, UserAction } from "../engine/index.js";
 import { actionText as lessonActionText, targetText } from "../lab/branches.js";
 import { clientLabels, type LabelOf } from "../messages/client-labels.js";
 import { clusterMessages } from "../messages/cluster.js";
@@ -76,7 +76,7 @@ export function actionText(action: UserAction, labelOf: LabelOf, language: Langu
 interface Row {
   us: number;
   label: string;
-  error?: string | undefined;
+  error?: JournalEntry["error"] | string;
 }
 
 /** The History panel. `others` are actions that the journal lacks. */

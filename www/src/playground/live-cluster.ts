@@ -13,7 +13,7 @@ import { clientControls } from "./menus.js";
 
 export type ClientBody = NonNullable<Picture["live"]>["clientBody"];
 
-/** Without `controls`, the clients have no buttons. */
+/** Draws the cluster with its menus. Without `controls`, the clients have no buttons. */
 export function liveCluster(
   drawing: Drawing,
   lesson: LessonInfo,

@@ -3,7 +3,7 @@
 import type { Totals } from "../engine/index.js";
 
 const WINDOW_MS = 1000;
-/** With more records in the window, a record leaves the picture before its animation has ended. */
+/** The most records in one window. With more, a record leaves the picture before its animation has ended. */
 const RECORDS_MAX = 12;
 
 export class RecordRate {

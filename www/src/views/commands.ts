@@ -40,10 +40,14 @@ export function command(from: EventTarget, detail: Command): void {
 
 /** An event listener that raises a command. */
 export function raises(detail: Command): (event: Event) => void {
-  return ({ currentTarget }) => currentTarget && command(currentTarget, detail);
+  return ({ currentTarget }) => {
+    if (currentTarget) command(currentTarget, detail);
+  };
 }
 
 /** An event listener that opens the popover beside its element. */
 export function opens(details: Details): (event: Event) => void {
-  return ({ currentTarget: anchor }) => anchor instanceof Element && command(anchor, { do: "open", details, anchor });
+  return ({ currentTarget: anchor }) => {
+    if (anchor instanceof Element) command(anchor, { do: "open", details, anchor });
+  };
 }

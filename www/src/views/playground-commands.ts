@@ -6,7 +6,7 @@ import type { NodeId } from "./flow/graph.js";
 
 export type Panel =
   "console" | "sequence" | "files" | "charts" | "history" | "editor" | "java" | "findings" | "faults" | "records";
-/** For a node of the flow, the brokers' picture with only that node. */
+/** A node of the flow names the brokers' picture with only what belongs to that node. */
 export type PictureName = "flow" | "brokers" | NodeId;
 export type FormName = "topic" | "partitions" | "producer" | "consumer" | "shareConsumer";
 
@@ -24,7 +24,7 @@ export type PlaygroundCommand =
   | { do: "undo" | "restore" | "start-over" | "try-again" | "download-file" | "dismiss" | "toggle-hint" }
   | { do: "show-solution"; actions: string[] }
   | { do: "reassign"; commands: string }
-  /** Without a name, a new program. */
+  /** Without a name, this shows a new program. */
   | { do: "show-java"; name?: string }
   | { do: "skip"; us: number }
   | { do: "speed"; speed: number }
@@ -45,10 +45,14 @@ export function request(from: EventTarget, detail: PlaygroundCommand): void {
 
 /** An event listener that raises a command. */
 export function requests(detail: PlaygroundCommand): (event: Event) => void {
-  return ({ currentTarget }) => currentTarget && request(currentTarget, detail);
+  return ({ currentTarget }) => {
+    if (currentTarget) request(currentTarget, detail);
+  };
 }
 
 /** An event listener that opens a menu beside its element. */
 export function opensMenu(menu: Menu): (event: Event) => void {
-  return ({ currentTarget: anchor }) => anchor instanceof Element && request(anchor, { do: "menu", menu, anchor });
+  return ({ currentTarget: anchor }) => {
+    if (anchor instanceof Element) request(anchor, { do: "menu", menu, anchor });
+  };
 }

@@ -114,39 +114,41 @@ export class StepChecks extends LitElement {
     const text = checksMessages[language];
     const labelOf = clientLabels(lesson.clients, language);
     const hidden = lesson.clients.filter(({ drawn }) => !drawn).map(({ name }) => labelOf(name));
+    const violations = checks.violations.map((violation) => this.#violation(violation));
+    const failures = checks.failures.map((failure) => failure[language]);
+
     return html`
       <h3>${text.heading}</h3>
       <p>${lesson.about[language]}</p>
       ${hidden.length > 0 ? html`<p class="note">${fixSpacing(text.measuringClients(hidden))}</p>` : nothing}
-      ${lesson.scripted ? nothing : html`<p>${text.changed}</p>`}
-      ${
-        checks.facts.length > 0
-          ? html`<h4>${text.facts}</h4>
-              <p class="note">${areRecorded(lesson, checks.facts) ? text.factsNote : text.ownFactsNote}</p>
-              <ul>
-                ${checks.facts.map((fact) => this.#fact(fact))}
-              </ul>`
-          : html`<p>${lesson.fullSize === undefined ? text.noFacts : text.smallVariant}</p>`
-      }
+      ${lesson.scripted ? nothing : html`<p>${text.changed}</p>`} ${this.#facts()}
       <slot></slot>
-      ${section(
-        text.violations,
-        checks.violations.map(
-          (violation) =>
-            html`<button class="link" @click=${() => command(this, { do: "seek-event", event: violation.event })}>
-                ${seconds(violation.us)}
-              </button>
-              ${textOf<ViolationEvent, Violation>(text.violation, violation.what, violation)}`,
-        ),
-      )}
-      ${section(
-        text.failures,
-        checks.failures.map((failure) => failure[this.language]),
-      )}
+      ${section(text.violations, violations)} ${section(text.failures, failures)}
       <h4>${text.commands}</h4>
       ${guard([this.session, JSON.stringify(lesson), language], () => until(this.#steps()))}
       <dl class="values identity">${term(text.seed, this.seed)} ${term(text.hash, this.hash)}</dl>
     `;
+  }
+
+  #facts(): TemplateResult {
+    const { lesson, checks } = this;
+    const text = checksMessages[this.language];
+    if (checks.facts.length === 0)
+      return html`<p>${lesson.fullSize === undefined ? text.noFacts : text.smallVariant}</p>`;
+
+    return html`<h4>${text.facts}</h4>
+      <p class="note">${areRecorded(lesson, checks.facts) ? text.factsNote : text.ownFactsNote}</p>
+      <ul>
+        ${checks.facts.map((fact) => this.#fact(fact))}
+      </ul>`;
+  }
+
+  #violation(violation: Violation): TemplateResult {
+    const text = checksMessages[this.language];
+    return html`<button class="link" @click=${() => command(this, { do: "seek-event", event: violation.event })}>
+        ${seconds(violation.us)}
+      </button>
+      ${textOf<ViolationEvent, Violation>(text.violation, violation.what, violation)}`;
   }
 
   async #steps(): Promise<TemplateResult> {
@@ -161,13 +163,18 @@ export class StepChecks extends LitElement {
   }
 
   #fact(fact: Fact): TemplateResult {
-    const text = checksMessages[this.language];
-    return html`<li title=${fact.source ? `${text.source}${PUNCTUATION[this.language].colon}${fact.source}` : nothing}>
-      <div class="claim"><span>${fact.text[this.language]}</span>${this.#verdict(fact)}</div>
+    const { language } = this;
+    const text = checksMessages[language];
+    const source = fact.source ? `${text.source}${PUNCTUATION[language].colon}${fact.source}` : nothing;
+    const value = fact.value === undefined ? text.pending : factValue(fact.value, fact, language);
+    const expectedLabel = fact.kind === "timing" ? text.recorded : text.expected;
+
+    return html`<li title=${source}>
+      <div class="claim"><span>${fact.text[language]}</span>${this.#verdict(fact)}</div>
       <dl class="values">
-        ${term(text.value, fact.value === undefined ? text.pending : factValue(fact.value, fact, this.language))}
-        ${fact.expected !== "" ? term(fact.kind === "timing" ? text.recorded : text.expected, factValue(fact.expected, fact, this.language)) : nothing}
-        ${fact.book === undefined ? nothing : term(text.book, factValue(fact.book, fact, this.language))}
+        ${term(text.value, value)}
+        ${fact.expected === "" ? nothing : term(expectedLabel, factValue(fact.expected, fact, language))}
+        ${fact.book === undefined ? nothing : term(text.book, factValue(fact.book, fact, language))}
       </dl>
     </li>`;
   }

@@ -1,3 +1,5 @@
+// Formats the value of a fact.
+
 import { grouped, signed } from "../../basics/format.js";
 import type { FactValue, FactView } from "../../engine/index.js";
 import { checksMessages } from "../../messages/checks.js";

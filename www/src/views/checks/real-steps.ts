@@ -101,12 +101,16 @@ export class RealSteps extends LitElement {
     const { language } = this;
     const text = realStepsMessages[language];
     const address = downloadAddress();
-    return html`${hasInvalidAddress() ? html`<p role="alert">${text.invalidAddress}</p>` : nothing}
-    ${address ? this.#way(text.withSteplog, steplogSteps(address, subject, language), true) : nothing}
-    ${this.#way(text.withKafka, kafkaSteps(plan, blocks, language), !address)}`;
+    const withSteplog = address
+      ? this.#method(text.withSteplog, steplogSteps(address, subject, language), true)
+      : nothing;
+    const withKafka = this.#method(text.withKafka, kafkaSteps(plan, blocks, language), !address);
+
+    return html`${hasInvalidAddress() ? html`<p role="alert">${text.invalidAddress}</p>` : nothing} ${withSteplog}
+    ${withKafka}`;
   }
 
-  #way(title: string, steps: Step[], isOpen: boolean): TemplateResult {
+  #method(title: string, steps: Step[], isOpen: boolean): TemplateResult {
     return html`<details class="way" ?open=${isOpen}>
       <summary>${title}</summary>
       <ol>

@@ -11,21 +11,23 @@ export interface Boundary {
   kind: BoundaryKind;
   offset: number;
   label: string;
-  /** It has no label then, and shows only while a link in the page's text highlights it. */
+  /** A hidden boundary has no label, and shows only while a link in the page's text highlights it. */
   isHidden?: boolean;
 }
 
 export interface PlacedBoundary extends Boundary {
   x: number;
-  /** The label's line below the log, from 0, and its extent. */
+  /** The label's line below the log, from 0. */
   line: number;
+  /** The label's left edge. */
   left: number;
   width: number;
 }
 
+/** The width of one character of a label, in pixels. */
 const LABEL_CHARACTER = 6.4;
 const LABEL_GAP = 4;
-/** Between bars at the same offset. */
+/** The distance between bars at the same offset. */
 const BAR_GAP = 3;
 
 export function boundariesOf(
@@ -33,15 +35,21 @@ export function boundariesOf(
   replica: ReplicaView,
   { scene: { groups }, details, text, live }: Picture,
 ): Boundary[] {
-  const found: Boundary[] = [];
+  const boundaries: Boundary[] = [];
   const add = (kind: BoundaryKind, offset: number | undefined, name = text[kind]): void => {
+    if (offset === undefined) return;
     const isHidden = kind === "highWatermark" && !details.includes("high-watermarks");
-    if (offset !== undefined) found.push({ kind, offset, label: isHidden ? "" : `${name} ${offset}`, isHidden });
+    boundaries.push({ kind, offset, label: isHidden ? "" : `${name} ${offset}`, isHidden });
   };
+
+  const isReplicated = partition.replicas.length > 1;
   if (replica.logStart > 0) add("logStartOffset", replica.logStart);
-  if (partition.replicas.length > 1) add("highWatermark", replica.highWatermark);
-  if (replica.node !== partition.leader && partition.replicas.length > 1) return found;
+  if (isReplicated) add("highWatermark", replica.highWatermark);
+  // The remaining offsets concern consumers, which read from the leader.
+  if (isReplicated && replica.node !== partition.leader) return boundaries;
+
   add("lastStableOffset", partition.lastStableOffset);
+
   for (const { id, offsets, protocol } of groups) {
     if (protocol === "share" || !details.includes("committed-offsets")) continue;
     const progress = offsets.find((offset) => partitionName(offset.partition) === partitionName(partition));
@@ -49,10 +57,19 @@ export function boundariesOf(
     add("committedOffset", progress?.committed, groups.length > 1 ? name : undefined);
     add("pendingOffset", progress?.pending);
   }
-  return found;
+
+  return boundaries;
 }
 
-/** Puts each label beside its bar, on the first line where it covers no other label and no other bar. */
+/** The places for a label's left edge: on either side of its bar, or else as near as the strip allows. */
+function candidateLefts(barX: number, width: number, stripWidth: number): number[] {
+  const before = barX - LABEL_GAP - width;
+  const after = barX + LABEL_GAP;
+  const inside = [before, after].filter((left) => left >= 0 && left + width <= stripWidth);
+  return inside.length > 0 ? inside : [Math.max(0, Math.min(after, stripWidth - width))];
+}
+
+/** Puts each label beside its bar, on the first line where it covers no other label. */
 export function placeBoundaries(
   boundaries: Boundary[],
   xOf: (offset: number) => number,
@@ -60,20 +77,20 @@ export function placeBoundaries(
 ): PlacedBoundary[] {
   const sorted = boundaries.filter(({ isHidden }) => !isHidden).toSorted((a, b) => a.offset - b.offset);
   const bars = sorted.map((boundary, index) => {
-    const before = sorted.slice(0, index).filter(({ offset }) => xOf(offset) === xOf(boundary.offset)).length;
-    return { ...boundary, x: xOf(boundary.offset) + before * BAR_GAP };
+    const x = xOf(boundary.offset);
+    const earlierAtX = sorted.slice(0, index).filter(({ offset }) => xOf(offset) === x).length;
+    return { ...boundary, x: x + earlierAtX * BAR_GAP };
   });
+
   const placed: PlacedBoundary[] = [];
   for (const bar of bars) {
     const width = Math.min(stripWidth, columnsOf(bar.label) * LABEL_CHARACTER);
-    const before = bar.x - LABEL_GAP - width;
-    const after = bar.x + LABEL_GAP;
-    const inside = [before, after].filter((left) => left >= 0 && left + width <= stripWidth);
-    const lefts = inside.length > 0 ? inside : [Math.max(0, Math.min(after, stripWidth - width))];
+    const lefts = candidateLefts(bar.x, width, stripWidth);
     const isFree = (line: number, left: number): boolean =>
       placed.every(
         (other) => other.line !== line || other.left > left + width + LABEL_GAP || left > other.left + other.width,
       );
+
     for (let line = 0; ; line++) {
       const left = lefts.find((candidate) => isFree(line, candidate));
       if (left === undefined) continue;
@@ -81,6 +98,7 @@ export function placeBoundaries(
       break;
     }
   }
+
   const hidden = boundaries.filter(({ isHidden }) => isHidden);
   return [...placed, ...hidden.map((bar) => ({ ...bar, x: xOf(bar.offset), line: 0, left: 0, width: 0 }))];
 }

@@ -16,6 +16,7 @@ import { shape } from "./shapes.js";
 import { ROLE_TONES, memberTone, roleOf, troubleOf, type Role, type Tone } from "./tones.js";
 import { metadataLog, voterPill } from "./voters.js";
 
+/** How many characters a shortened name keeps of its end. */
 const NAME_END_CHARACTERS = 7;
 const TRANSACTION_TONES: Partial<Record<string, Tone>> = {
   Ongoing: "warn",
@@ -25,22 +26,32 @@ const TRANSACTION_TONES: Partial<Record<string, Tone>> = {
   CompleteAbort: "bad",
 };
 
+/** A replica on a node's card. */
+interface Log {
+  partition: PartitionView;
+  replica: ReplicaView;
+  role: Role | undefined;
+}
+
 export function brokers(picture: Picture): TemplateResult {
   const { scene, layout, details } = picture;
   const lines = layout.tiles || !details.includes("isr") ? [] : summaries(picture);
+  const nodeCards = layout.cards.nodes.map((id) => {
+    const node = scene.nodes.find((node) => node.id === id);
+    return node ? nodeCard(node, picture) : placeholder(shape.card(id));
+  });
+  const transactionCards = layout.cards.transactions.map((id) => {
+    const transaction = scene.transactions.find((transaction) => transaction.id === id);
+    return transaction ? transactionCard(transaction, picture) : placeholder(`transaction ${id}`);
+  });
+
   return html`
-    ${lines.length > 0 ? html`<div class="summaries" data-part="summaries">${lines}</div>` : nothing}
-    ${layout.cards.nodes.map((id) => {
-      const node = scene.nodes.find((node) => node.id === id);
-      return node ? nodeCard(node, picture) : placeholder(shape.card(id));
-    })}
-    ${layout.cards.transactions.map((id) => {
-      const transaction = scene.transactions.find((transaction) => transaction.id === id);
-      return transaction ? transactionCard(transaction, picture) : placeholder(`transaction ${id}`);
-    })}
+    ${lines.length > 0 ? html`<div class="summaries" data-part="summaries">${lines}</div>` : nothing} ${nodeCards}
+    ${transactionCards}
   `;
 }
 
+/** A line with the ISR of each replicated partition. In a live run, partitions in the same state share a line. */
 function summaries(picture: Picture): TemplateResult[] {
   const lines = new Map<unknown, [PartitionView, ...PartitionView[]]>();
   for (const partition of picture.scene.partitions.filter(({ replicas }) => replicas.length > 1)) {
@@ -53,6 +64,8 @@ function summaries(picture: Picture): TemplateResult[] {
 
 function summary(names: string, partition: PartitionView, { text, details }: Picture): TemplateResult {
   const { isr, elr, leader, leaderEpoch, minIsr } = partition;
+  const epoch = html`<span title=${text.terms.leaderEpoch}>${text.leaderEpoch(leaderEpoch)}</span>`;
+
   return html`<p class="summary">
     <b>${shortNamesIn(names)}</b>
     ${leader === undefined ? html`<span class="bad">${text.leader(leader)}</span>` : nothing}
@@ -60,51 +73,62 @@ function summary(names: string, partition: PartitionView, { text, details }: Pic
       >ISR [${isr.toSorted((a, b) => a - b).join(", ")}]</span
     >
     ${elr.length > 0 ? html`<span title=${text.terms.elr}>ELR [${elr.join(", ")}]</span>` : nothing}
-    ${details.includes("epochs") ? html`<span title=${text.terms.leaderEpoch}>${text.leaderEpoch(leaderEpoch)}</span>` : nothing}
+    ${details.includes("epochs") ? epoch : nothing}
     ${minIsr > 1 || elr.length > 0 ? html`<span>min ISR ${minIsr}</span>` : nothing}
   </p>`;
 }
 
 function nodeCard(node: NodeView, picture: Picture): TemplateResult {
   const { scene, layout, text } = picture;
-  const logs = scene.partitions.flatMap((partition) => {
+  const id = String(node.id);
+  const name = node.broker ? text.broker(node.id) : text.controller(node.id);
+  const action = cardAction(id, picture);
+
+  const logs = scene.partitions.flatMap((partition): Log[] => {
     const replica = partition.replicas.find((candidate) => candidate.node === node.id);
     return replica ? [{ partition, replica, role: roleOf(partition, node) }] : [];
   });
+  // If logs have no names, each node has only one, and the card's header describes it.
+  const onlyLog = layout.names === "none" ? logs[0] : undefined;
   const tiled = logs.filter(({ partition, replica }) => isTile(partition, replica, layout));
-  const only = layout.names === "none" ? logs[0] : undefined;
-  const name = node.broker ? text.broker(node.id) : text.controller(node.id);
-  const pills = html`
-    ${layout.tiles ? html`<span class="note">${onlyTopic(picture)}</span>` : nothing}
-    ${only?.partition.replicas.length === 1 ? html`<span class="note">${picture.details.includes("partition-numbers") ? partitionName(only.partition) : only.partition.topic}</span>` : nothing}
-    ${scene.partitions.length === 0 ? html`<span class="note">${text.noTopics}</span>` : nothing}
-    ${only?.role ? pill(text.roles[only.role], ROLE_TONES[only.role]) : nothing} ${nodePill(node, picture)}
-    ${only?.replica.isTruncated ? pill(text.truncatedTo(only.replica.logEnd), "warn") : nothing}
-    ${hasQuorum(scene) && node.activeController ? pill(text.activeController, scene.voters ? "violet" : "plain") : nothing}
-    ${voterPill(node, picture)} ${cutPill(String(node.id), picture)} ${metadataLog(node, picture)}
-    ${node.responsesToLose ? pill(text.losesResponses(node.responsesToLose), "warn") : nothing}
-    ${expiringSession(node, picture)}
-  `;
-  const action = cardAction(String(node.id), picture);
+  const strips = logs
+    .filter((log) => !tiled.includes(log))
+    .map((log) => (onlyLog ? logStrip(log.partition, log.replica, picture) : namedLog(log, picture)));
+
   return html`<div
-    class="card broker ${troubleOf(node.status)} ${only?.role === "leader" ? "leads" : ""}"
+    class="card broker ${troubleOf(node.status)} ${onlyLog?.role === "leader" ? "leads" : ""}"
     data-shape=${shape.card(node.id)}
     data-part=${shape.card(node.id)}
     title=${action.title}
     @click=${action.click}
   >
-    ${action.mark}
-    ${isCut(String(node.id), picture) ? html`<span class="wire broken">${icon("close")}</span>` : nothing}
-    ${cardHeader("broker", name, pills, { node: node.id }, picture)}
-    ${logs.filter((log) => !tiled.includes(log)).map(({ partition, replica, role }) => (only ? logStrip(partition, replica, picture) : namedLog(partition, replica, role, picture)))}
-    ${
-      tiled.length > 0
-        ? html`<div class="tiles ${layout.followerTiles ? "followers" : onlyTopic(picture) ? "short" : ""}">
-            ${tiled.map(({ partition, replica, role }) => tile(partition, replica, role, picture))}
-          </div>`
-        : nothing
-    }
+    ${action.mark} ${isCut(id, picture) ? html`<span class="wire broken">${icon("close")}</span>` : nothing}
+    ${cardHeader("broker", name, nodePills(node, onlyLog, picture), { node: node.id }, picture)} ${strips}
+    ${tiled.length > 0 ? tiles(tiled, picture) : nothing}
   </div>`;
+}
+
+/** What follows a node's name in the header of its card. */
+function nodePills(node: NodeView, onlyLog: Log | undefined, picture: Picture): TemplateResult {
+  const { scene, layout, text } = picture;
+  const isActiveController = hasQuorum(scene) && node.activeController;
+
+  return html`
+    ${layout.tiles ? html`<span class="note">${onlyTopic(picture)}</span>` : nothing}
+    ${onlyLog?.partition.replicas.length === 1 ? partitionNote(onlyLog.partition, picture) : nothing}
+    ${scene.partitions.length === 0 ? html`<span class="note">${text.noTopics}</span>` : nothing}
+    ${onlyLog?.role ? pill(text.roles[onlyLog.role], ROLE_TONES[onlyLog.role]) : nothing} ${nodePill(node, picture)}
+    ${onlyLog?.replica.isTruncated ? pill(text.truncatedTo(onlyLog.replica.logEnd), "warn") : nothing}
+    ${isActiveController ? pill(text.activeController, scene.voters ? "violet" : "plain") : nothing}
+    ${voterPill(node, picture)} ${cutPill(String(node.id), picture)} ${metadataLog(node, picture)}
+    ${node.responsesToLose ? pill(text.losesResponses(node.responsesToLose), "warn") : nothing}
+    ${expiringSession(node, picture)}
+  `;
+}
+
+function partitionNote(partition: PartitionView, { details }: Picture): TemplateResult {
+  const name = details.includes("partition-numbers") ? partitionName(partition) : partition.topic;
+  return html`<span class="note">${name}</span>`;
 }
 
 function nodePill({ status, isShuttingDown, recoveredFrom }: NodeView, picture: Picture): unknown {
@@ -113,7 +137,7 @@ function nodePill({ status, isShuttingDown, recoveredFrom }: NodeView, picture: 
   return recoveredFrom ? pill(picture.text.recovered(recoveredFrom), "plain") : nothing;
 }
 
-/** Until the controller fences a broker, that broker stays the leader and in the ISR. */
+/** Counts down a broker's session. Until the controller fences the broker, it stays the leader and in the ISR. */
 function expiringSession(
   { id, expiringSession }: NodeView,
   { scene, us, text }: Picture,
@@ -122,8 +146,10 @@ function expiringSession(
   const { untilUs, timeoutMs } = expiringSession;
   const leads = scene.partitions.some(({ leader }) => leader === id);
   const setting = `broker.session.timeout.ms=${timeoutMs}`;
+  const secondsLeft = Math.ceil(Math.max(0, untilUs - us) / 1e6);
+
   return html`<p class="session" title=${text.waitsForHeartbeat(setting)}>
-    <span>${text.expiringSession(Math.ceil(Math.max(0, untilUs - us) / 1e6), leads)}</span> <code>${setting}</code>
+    <span>${text.expiringSession(secondsLeft, leads)}</span> <code>${setting}</code>
   </p>`;
 }
 
@@ -132,43 +158,52 @@ function onlyTopic({ scene: { partitions } }: Picture): string | undefined {
   return partitions.every((partition) => partition.topic === topic) ? topic : undefined;
 }
 
-/** A replica as its name and its log end offset. */
-function tile(
-  partition: PartitionView,
-  { logEnd }: ReplicaView,
-  role: Role | undefined,
-  picture: Picture,
-): TemplateResult {
-  const { text } = picture;
+function tiles(logs: Log[], picture: Picture): TemplateResult {
+  let style = "";
+  if (picture.layout.followerTiles) style = "followers";
+  else if (onlyTopic(picture)) style = "short";
+  return html`<div class="tiles ${style}">${logs.map((log) => tile(log, picture))}</div>`;
+}
+
+/** Draws a replica as only its name and its log end offset. */
+function tile({ partition, replica: { logEnd }, role }: Log, picture: Picture): TemplateResult {
+  const { text, layout } = picture;
   const name = partitionName(partition);
+  const label = layout.tiles && onlyTopic(picture) ? `p${partition.partition}` : shortName(name, NAME_END_CHARACTERS);
+
   return html`<span
     class="tile ${role ? ROLE_TONES[role] : ""}"
     title=${text.tile(name, role && text.roles[role], logEnd)}
   >
-    <span
-      >${role === "leader" ? "★" : ""}${picture.layout.tiles && onlyTopic(picture) ? `p${partition.partition}` : shortName(name, NAME_END_CHARACTERS)}</span
-    >
+    <span>${role === "leader" ? "★" : ""}${label}</span>
     <b>${logEnd}</b>
   </span>`;
 }
 
-/** Below the name stands the replica's role. Without replication, the log has the colour of its only reader. */
-function namedLog(
-  partition: PartitionView,
-  replica: ReplicaView,
-  role: Role | undefined,
-  picture: Picture,
-): TemplateResult {
+/** Draws a log with its name, and its role below that. Without replication, it has the colour of its only reader. */
+function namedLog({ partition, replica, role }: Log, picture: Picture): TemplateResult {
   const { scene, text } = picture;
   const name = partitionName(partition);
-  const owners = readersOf(partition, scene);
-  const owner = partition.replicas.length === 1 ? owners[0] : undefined;
-  let note = role && text.roles[role];
-  let tone = role ? ROLE_TONES[role] : owner && owners.length === 1 ? memberTone(owner, scene) : undefined;
-  if (!role && pausedAt(partition, scene) !== undefined) [note, tone] = [text.noReader, "bad"];
+  const readers = readersOf(partition, scene);
+  const reader = partition.replicas.length === 1 ? readers[0] : undefined;
+
+  let note: string | undefined;
+  let tone: Tone | undefined;
+  if (role) {
+    note = text.roles[role];
+    tone = ROLE_TONES[role];
+  } else if (pausedAt(partition, scene) !== undefined) {
+    note = text.noReader;
+    tone = "bad";
+  } else if (reader && readers.length === 1) {
+    tone = memberTone(reader, scene);
+  }
+
   // Where no record is sent, the assignment is all there is to see.
-  const isTinted =
-    owner && !picture.live && scene.totals.sent === 0 && scene.clients.every((client) => client.role === "consumer");
+  const isAboutAssignment =
+    !picture.live && scene.totals.sent === 0 && scene.clients.every((client) => client.role === "consumer");
+  const isTinted = reader && isAboutAssignment;
+
   return html`<div class="log ${picture.layout.names} ${tone ?? ""} ${isTinted ? "tinted" : ""}">
     <div class="log-name ${note ? "with-note" : ""}" title=${name}>
       <span>${shortName(name, NAME_END_CHARACTERS)}</span>
@@ -182,12 +217,18 @@ function transactionCard(
   { id, state, producerId, producerEpoch }: TransactionView,
   { text, details, scene }: Picture,
 ): TemplateResult {
-  const name = details.includes("epochs") ? state : (text.transactionStates[state] ?? state);
+  const hasEpochs = details.includes("epochs");
+  const stateName = hasEpochs ? state : (text.transactionStates[state] ?? state);
+  const statePill = scene.begunTransactions.includes(id)
+    ? pill(text.transactionBegun, "warn")
+    : pill(stateName, TRANSACTION_TONES[state] ?? "plain");
+  const epoch = text.producerEpoch(producerId, producerEpoch);
+
   return html`<div class="card transaction" data-part="transaction ${id}">
     <header>
       <h3>${text.transaction(shortNamesIn(id))}</h3>
-      ${scene.begunTransactions.includes(id) ? pill(text.transactionBegun, "warn") : pill(name, TRANSACTION_TONES[state] ?? "plain")}
+      ${statePill}
     </header>
-    ${details.includes("epochs") ? html`<p class="note" title=${text.terms.producerEpoch}>${text.producerEpoch(producerId, producerEpoch)}</p>` : nothing}
+    ${hasEpochs ? html`<p class="note" title=${text.terms.producerEpoch}>${epoch}</p>` : nothing}
   </div>`;
 }

@@ -11,12 +11,14 @@ import { command, opens } from "../commands.js";
 import type { Picture } from "./cluster-view.js";
 import { troubleOf, type Tone } from "./tones.js";
 
-/** The slash in the name of a program's further client. With spaces, the name wraps there. */
+/** Matches the slash in the name of a program's further client, such as `App/consumer-2`. */
 const FURTHER_CLIENT = /\/(?=(producer|consumer|share-consumer)(-\d+)?$)/;
+/** Matches before a capital letter inside a long class name. */
+const CAMEL_CASE_BREAK = /(?<=\w{5}[a-z])(?=[A-Z])/;
 
-/** A long class name wraps before a capital letter. */
+/** Lets a name wrap at such a slash, and between the words of a class name. */
 function wrappable(name: string): unknown[] {
-  const parts = name.replace(FURTHER_CLIENT, " / ").split(/(?<=\w{5}[a-z])(?=[A-Z])/);
+  const parts = name.replace(FURTHER_CLIENT, " / ").split(CAMEL_CASE_BREAK);
   return parts.map((part, index) => (index > 0 ? html`<wbr />${part}` : part));
 }
 
@@ -32,7 +34,7 @@ export function statusPill(status: Status, { text }: Picture): TemplateResult | 
   return trouble ? pill(text.status[status], trouble === "down" ? "bad" : "warn") : nothing;
 }
 
-/** The nodes and clients to which this one's link is cut. */
+/** The nodes and clients to which the link of this node or client is cut. */
 function cutPeers(name: string, { scene }: Picture): string[] {
   const links = scene.cutLinks.filter((ends) => ends.includes(name));
   return [...new Set(links.flat())].filter((end) => end !== name);
@@ -40,34 +42,47 @@ function cutPeers(name: string, { scene }: Picture): string[] {
 
 const isClient = (name: string, { scene }: Picture): boolean => scene.clients.some((client) => client.name === name);
 
-/** A cut is marked at one end: the one that has lost more links, such as an isolated broker, or else at a client. */
-function markedPeers(name: string, picture: Picture): string[] {
-  const weight = (end: string): number => 2 * cutPeers(end, picture).length + Number(isClient(end, picture));
-  return cutPeers(name, picture).filter((peer) => (weight(name) - weight(peer) || peer.localeCompare(name)) > 0);
+/** Whether the cut link between two cards is marked at `name`, and not at `peer`. */
+function marksCut(name: string, peer: string, picture: Picture): boolean {
+  // The end that has lost more links, such as an isolated broker, gets the mark.
+  const moreCuts = cutPeers(name, picture).length - cutPeers(peer, picture).length;
+  if (moreCuts !== 0) return moreCuts > 0;
+
+  if (isClient(name, picture) !== isClient(peer, picture)) return isClient(name, picture);
+  return peer.localeCompare(name) > 0;
 }
 
-/** Whether its card has a cross. */
+function markedPeers(name: string, picture: Picture): string[] {
+  return cutPeers(name, picture).filter((peer) => marksCut(name, peer, picture));
+}
+
+/** Whether a card has the cross of a cut link. */
 export const isCut = (name: string, picture: Picture): boolean => markedPeers(name, picture).length > 0;
 
 export function cutPill(name: string, picture: Picture): TemplateResult | typeof nothing {
   if (!isCut(name, picture)) return nothing;
+
+  const { text, scene } = picture;
+  const cards = [...scene.nodes.map(({ id }) => String(id)), ...scene.clients.map((client) => client.name)];
+  const unreachable = cutPeers(name, picture);
+  const isIsolated = unreachable.length > 1 && cards.every((card) => card === name || unreachable.includes(card));
+  if (isIsolated) return pill(text.isolated, "bad");
+
   const peers = markedPeers(name, picture);
-  const all = cutPeers(name, picture);
-  const { nodes, clients } = picture.scene;
-  const cards = [...nodes.map(({ id }) => String(id)), ...clients.map((client) => client.name)];
-  if (all.length > 1 && cards.every((card) => card === name || all.includes(card)))
-    return pill(picture.text.isolated, "bad");
-  const [broker] = nodes.filter(({ id, broker }) => broker && peers.join() === String(id));
-  const names = broker
-    ? picture.text.broker(broker.id)
-    : peers.map(picture.labelOf).join(PUNCTUATION[picture.text.language].enumeration);
-  return pill(fixSpacing(picture.text.cutOff(names)), "bad");
+  const onlyBroker = scene.nodes.find(({ id, broker }) => broker && peers.join() === String(id));
+  const names = onlyBroker
+    ? text.broker(onlyBroker.id)
+    : peers.map(picture.labelOf).join(PUNCTUATION[text.language].enumeration);
+  return pill(fixSpacing(text.cutOff(names)), "bad");
 }
 
-/** Whose card it is. */
+/** The node or client that a card shows. */
 export type Card = { node: number } | { client: string };
 
-/** A click on a card that begins the next step plays it. The lab's main button does the same for the keyboard. */
+/**
+ * The attributes with which a click on a card plays the next step, if that step begins at the card. The lab's main
+ * button does the same for the keyboard.
+ */
 export function cardAction(card: string, { action }: Picture): { title: unknown; click: unknown; mark: unknown } {
   if (!action?.cards.includes(card)) return { title: nothing, click: nothing, mark: nothing };
   const click = ({ target }: Event): void => {

@@ -26,13 +26,19 @@ const HOPS: Partial<Record<ListName | "thread", Hop>> = {
   thread: Hop.Processed,
   processed: Hop.Processed,
 };
-/** With more clients on one side, their cards only count ordinary records. */
+/** With more clients than this on one side, their cards only count ordinary records. */
 const CLIENTS_WITH_RECORDS_MAX = 3;
+
+function mainList(client: ClientView): ListName {
+  if (!consumes(client.role)) return "acknowledged";
+  return client.processed ? "processed" : "received";
+}
 
 /** The lists on a client's card. If all are empty, one is shown, so that the card says what it is for. */
 export function listsOf(client: ClientView): [ListName, RecordList][] {
-  const main = consumes(client.role) ? (client.processed ? "processed" : "received") : "acknowledged";
+  const main = mainList(client);
   const isEmpty = LIST_NAMES.every((name) => !client[name]?.total);
+
   return LIST_NAMES.flatMap((name) => {
     const list = client[name];
     if (!list) return [];
@@ -53,63 +59,84 @@ export function shareText(client: ClientCard | undefined, { text }: Picture): Sh
 }
 
 export function clientCard(client: ClientView, picture: Picture): TemplateResult {
-  const { text } = picture;
-  const { partitions } = picture.scene;
-  const { name, status, network, error, group, isMember, assignment } = client;
-  const isBroken = network?.fault === "lost" || isCut(name, picture);
+  const { text, scene, live } = picture;
+  const { name, status, network, error, group, isMember } = client;
   const kind = consumes(client.role) ? "consumer" : "producer";
-  const hasEnded = picture.live && status === "closed" && !client.real;
+  const wire = wireState(client, picture);
   const action = cardAction(name, picture);
-  const hasRecords =
-    picture.live || picture.scene.totals.sent > 0 || picture.scene.clients.some(({ role }) => !consumes(role));
-  const lists = hasRecords ? listsOf(client) : [];
-  const listed = (isProcessed: boolean): TemplateResult[] =>
-    lists
-      .filter(([list]) => (list === "processed") === isProcessed)
-      .map(([list, records]) => recordList(client, list, records, picture));
-  const isOff =
-    status !== "running" || (partitions.length > 0 && partitions.every((of) => !hasLeader(of, picture.scene)));
+
+  const hasEnded = live && status === "closed" && !client.real;
+  const isOutsideGroup = !hasEnded && group !== undefined && !isMember;
+  const groupText = shareText(client, picture) ?? text;
   const pills = html`
-    ${picture.live || client.role === "admin" ? nothing : html`<span class="kind">${text.kinds[kind]}</span>`}
+    ${live || client.role === "admin" ? nothing : html`<span class="kind">${text.kinds[kind]}</span>`}
     ${hasEnded ? pill(text.ended, "plain") : nothing}
     ${status === "crashed" ? pill(text.clientCrashed, "bad") : statusPill(status, picture)}
     ${client.restarts > 0 && !troubleOf(status) ? pill(text.restarted, "accent") : nothing} ${cutPill(name, picture)}
   `;
+
   return html`<div
-    class="card client ${kind} ${memberTone(client, picture.scene)} ${troubleOf(status)} ${status} ${client.real ? "real" : ""}"
+    class="card client ${kind} ${memberTone(client, scene)} ${troubleOf(status)} ${status} ${client.real ? "real" : ""}"
     data-shape=${shape.card(name)}
     data-part=${shape.card(name)}
     title=${action.title}
     @click=${action.click}
   >
     ${action.mark}
-    <span class="wire ${isBroken ? "broken" : network ? "held" : isOff ? "off" : ""}">
-      ${icon(isBroken ? "close" : "arrow")}
-    </span>
+    <span class="wire ${wire}"> ${icon(wire === "broken" ? "close" : "arrow")} </span>
     ${cardHeader(kind, picture.labelOf(name), pills, { client: name }, picture)} ${producerId(client, picture)}
     ${client.readCommitted ? html`<p class="note mono">read_committed</p>` : nothing}
-    ${hasEnded || group === undefined || isMember ? nothing : html`<p class="assignment none">${(shareText(client, picture) ?? text).notMember(group)}</p>`}
-    ${
-      isMember && status === "running"
-        ? html`<p class="assignment ${assignment.length === 0 ? "none" : memberTone(client, picture.scene)}">
-            ${shortNamesIn(partitionNames(assignment)) || text.noPartitions}
-          </p>`
-        : nothing
-    }
-    ${keyPaths(client, picture)} ${client.gauges?.map((each) => gauge(each, name, picture))}
-    ${picture.live && shares?.held(client, picture)} ${picture.live?.clientControls(client)}
-    ${picture.live?.clientBody?.(client, picture) ?? [...listed(false), ...threads(client, picture), ...listed(true)]}
+    ${isOutsideGroup ? html`<p class="assignment none">${groupText.notMember(group)}</p>` : nothing}
+    ${isMember && status === "running" ? assignmentLine(client, picture) : nothing} ${keyPaths(client, picture)}
+    ${client.gauges?.map((clientGauge) => gauge(clientGauge, name, picture))}
+    ${live && shares?.lockedRecordsNote(client, picture)} ${live?.clientControls(client)}
+    ${live?.clientBody?.(client, picture) ?? recordLists(client, picture)}
     ${network ? html`<p class="problem">${text.network(network.api, network.response, network.fault)}</p>` : nothing}
     ${error ? html`<p class="problem mono" title=${error}>${breakable(error)}</p>` : nothing}
   </div>`;
 }
 
-/** A coordinator fences a producer whose epoch is below that of its transactional id. */
+/** The class of the arrow between a client and the brokers. */
+function wireState({ name, status, network }: ClientView, picture: Picture): "broken" | "held" | "off" | "" {
+  if (network?.fault === "lost" || isCut(name, picture)) return "broken";
+  if (network) return "held";
+
+  const { scene } = picture;
+  const hasNoLeader = scene.partitions.length > 0 && !scene.partitions.some((partition) => hasLeader(partition, scene));
+  return status !== "running" || hasNoLeader ? "off" : "";
+}
+
+function assignmentLine(client: ClientView, { scene, text }: Picture): TemplateResult {
+  const { assignment } = client;
+  return html`<p class="assignment ${assignment.length === 0 ? "none" : memberTone(client, scene)}">
+    ${shortNamesIn(partitionNames(assignment)) || text.noPartitions}
+  </p>`;
+}
+
+/** A client's lists, with the threads before the records that they have processed. */
+function recordLists(client: ClientView, picture: Picture): TemplateResult[] {
+  const { scene, live } = picture;
+  const canHaveRecords = live || scene.totals.sent > 0 || scene.clients.some(({ role }) => !consumes(role));
+  const lists = canHaveRecords ? listsOf(client) : [];
+
+  const draw = ([name, list]: [ListName, RecordList]): TemplateResult => recordList(client, name, list, picture);
+  const unprocessed = lists.filter(([name]) => name !== "processed").map(draw);
+  const processed = lists.filter(([name]) => name === "processed").map(draw);
+  return [...unprocessed, ...threads(client, picture), ...processed];
+}
+
+/** A producer's id, or its epoch if it is transactional. */
 function producerId({ producerIdAndEpoch, transactionalId, error }: ClientView, { scene, text }: Picture): unknown {
   if (!producerIdAndEpoch) return nothing;
+
+  // A coordinator fences a producer whose epoch is below that of its transactional id.
   const [id, epoch] = producerIdAndEpoch;
-  const current = scene.transactions.find((each) => each.id === transactionalId && each.producerId === id);
-  const newer = error && current && current.producerEpoch > epoch ? `\u00a0<\u00a0${current.producerEpoch}` : "";
+  const current = scene.transactions.find(
+    (transaction) => transaction.id === transactionalId && transaction.producerId === id,
+  );
+  const isFenced = error && current && current.producerEpoch > epoch;
+  const newer = isFenced ? `\u00a0<\u00a0${current.producerEpoch}` : "";
+
   return html`<p class=${newer ? "problem" : "note"}>
     ${transactionalId === undefined ? text.producerId(id) : text.epochOf(transactionalId, epoch)}${newer}
   </p>`;
@@ -120,15 +147,23 @@ function breakable(name: string): TemplateResult[] {
   return name.split(/(?<=[a-z])(?=[A-Z])|(?<=_)/).map((word) => html`${word}<wbr />`);
 }
 
+function listLabel(client: ClientView, name: ListName, list: RecordList, { text }: Picture): string {
+  if (marksOf(list).includes("skipped")) return text.processedOrSkipped;
+  if (name === "buffered" && client.status === "crashed") return text.neverSent;
+
+  // Only a retry puts a record behind a later one.
+  const ids = list.items.flatMap((item) => ("record" in item ? (item.record.record ?? []) : []));
+  const isOutOfOrder = ids.some((id, index) => id < (ids[index - 1] ?? id));
+  if ((name === "buffered" || name === "inFlight") && isOutOfOrder) return text.retryQueue;
+
+  return name === "acknowledged" && client.acks === "0" ? text.reportedAsSent : text.lists[name];
+}
+
 function recordList(client: ClientView, name: ListName, list: RecordList, picture: Picture): TemplateResult {
   const { text } = picture;
-  let label = name === "acknowledged" && client.acks === "0" ? text.reportedAsSent : text.lists[name];
-  const ids = list.items.flatMap((item) => ("record" in item ? (item.record.record ?? []) : []));
-  if (["buffered", "inFlight"].includes(name) && ids.some((id, index) => id < (ids[index - 1] ?? id)))
-    label = text.retryQueue;
-  if (name === "buffered" && client.status === "crashed") label = text.neverSent;
-  if (marksOf(list).includes("skipped")) label = text.processedOrSkipped;
+  const label = listLabel(client, name, list, picture);
   if (isOnlyCounted(client, list, picture)) return html`<p class="note">${label} <b>${list.total}</b></p>`;
+
   const isElided = list.items.some((item) => "gap" in item);
   const items = chips(client, name, list, picture);
   return html`<div class="list ${name}">
@@ -140,33 +175,37 @@ function recordList(client: ClientView, name: ListName, list: RecordList, pictur
 function threads(client: ClientView, picture: Picture): TemplateResult[] {
   const { threads = [], processed } = client;
   if (!processed || isOnlyCounted(client, processed, picture)) return [];
+
   const isPool = threads.length > 1;
-  return threads
-    .filter(({ records }) => isPool || records.total > 0)
-    .map(
-      ({ records, percent }, index) =>
-        html`<div class="list thread">
-          <span class="note">${isPool ? picture.text.thread(index + 1) : picture.text.processing}</span>
-          <span class="chips">${chips(client, "thread", records, picture)}</span>
-          ${
-            records.total > 0
-              ? html`<svg class="progress" height="4" role="img" aria-label="${percent}%">
-                  <rect width="100%" height="4" rx="2" />
-                  <rect class="done" width="${percent}%" height="4" rx="2" />
-                </svg>`
-              : nothing
-          }
-        </div>`,
-    );
+  const shown = threads.filter(({ records }) => isPool || records.total > 0);
+  return shown.map(
+    ({ records, percent }, index) =>
+      html`<div class="list thread">
+        <span class="note">${isPool ? picture.text.thread(index + 1) : picture.text.processing}</span>
+        <span class="chips">${chips(client, "thread", records, picture)}</span>
+        ${records.total > 0 ? progressBar(percent) : nothing}
+      </div>`,
+  );
 }
 
+function progressBar(percent: number): TemplateResult {
+  return html`<svg class="progress" height="4" role="img" aria-label="${percent}%">
+    <rect width="100%" height="4" rx="2" />
+    <rect class="done" width="${percent}%" height="4" rx="2" />
+  </svg>`;
+}
+
+/** Whether a list is shown as a number, without its records. */
 export function isOnlyCounted(client: ClientView, list: RecordList, { scene, live }: Picture): boolean {
+  // The records of an internal topic are binary.
+  const isInternal = list.items.some((item) => "record" in item && item.record.partition?.topic.startsWith("__"));
+  if (isInternal) return true;
+  if (marksOf(list).some(Boolean)) return false;
+
   const side = scene.clients.filter(({ role }) => consumes(role) === consumes(client.role));
-  // Those of an internal topic are binary.
-  if (list.items.some((item) => "record" in item && item.record.partition?.topic.startsWith("__"))) return true;
   // In the playground, the cards' controls take the room of a second list.
   const isSecond = live !== undefined && list === client.received && client.processed !== undefined;
-  return (side.length > CLIENTS_WITH_RECORDS_MAX || isSecond) && !marksOf(list).some(Boolean);
+  return side.length > CLIENTS_WITH_RECORDS_MAX || isSecond;
 }
 
 const marksOf = ({ items }: RecordList): RecordView["mark"][] =>
@@ -180,8 +219,11 @@ export function chips(
 ): TemplateResult[] {
   const { text } = picture;
   const copies = new Map<string, number>();
+
   return list.items.map((item) => {
     if ("gap" in item) return html`<span class="chip gap ${item.mark ?? ""}" title=${text.more(item.gap)}>⋯</span>`;
+
+    // A duplicate is in the list twice, and each copy needs a place of its own.
     const copy = copies.get(identity(item.record)) ?? 0;
     copies.set(identity(item.record), copy + 1);
     return chip(item.record, `${client.name} ${name} ${copy}`, HOPS[name] ?? Hop.Producer, picture);

@@ -29,11 +29,14 @@ export interface Picture {
   us: number;
   /** The program of the scene's one application, if it has one. */
   program?: string[];
-  /** From 0. Without it, the program is marked only while its process is down. */
+  /** The line at which the program crashed, from 0. Without it, a line is marked only while the process is down. */
   crashLine?: number | undefined;
-  /** It is only measured, so it leaves out what has no effect on a card's height. */
+  /** A sample is only measured, so it leaves out what has no effect on a card's height. */
   isSample?: boolean;
-  /** Where nothing can be measured, the producers' cards of these scenes lie unseen behind this one's, to reserve their height. */
+  /**
+   * For a picture that cannot be measured: the producers' cards of these scenes lie unseen behind this scene's, to
+   * reserve their height.
+   */
   laterScenes?: Scene[] | undefined;
   /** The cards whose click plays the next step, and what that does. */
   action?: { cards: string[]; label: string } | undefined;
@@ -55,15 +58,18 @@ export function clusterView(
   const picture: Picture = { ...drawing, cells, details, text: clusterMessages[language], labelOf };
   const { layout, text } = picture;
   const { cards, compact } = layout;
+
   const hasLeft = cards.producers.length > 0;
   const hasRight = cards.consumers.length + cards.namedGroups.length > 0 || cards.hasDatabase;
   const side = (name: Side, content: unknown): TemplateResult =>
     html`<div class="side ${name} ${hasLeft && hasRight ? "" : "alone"} ${compact[name] ? "crowded" : ""}">
       ${content}
     </div>`;
-  const left = [picture.scene, ...(picture.laterScenes ?? [])].map((scene) =>
-    side("producers", producers({ ...picture, scene })),
-  );
+
+  const scenes = [picture.scene, ...(picture.laterScenes ?? [])];
+  const producerSides = scenes.map((scene) => side("producers", producers({ ...picture, scene })));
+  const left = picture.laterScenes ? html`<div class="overlaid">${producerSides}</div>` : producerSides;
+
   return html`<div
     class="cluster ${layout.density}"
     role="group"
@@ -75,7 +81,7 @@ export function clusterView(
     <svg class="space" width="1" height=${layout.height + excerptHeight(picture)} aria-hidden="true"></svg>
     <div class="drawing">
       <div class="flow">
-        ${hasLeft ? (picture.laterScenes ? html`<div class="overlaid">${left}</div>` : left) : nothing}
+        ${hasLeft ? left : nothing}
         <div class="brokers">${brokers(picture)} ${excerpt(picture)}</div>
         ${hasRight ? side("consumers", consumers(picture)) : nothing}
       </div>

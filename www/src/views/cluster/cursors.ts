@@ -11,7 +11,7 @@ import { memberTone } from "./tones.js";
 const isRead = ({ leader, replicas }: PartitionView, { node }: ReplicaView): boolean =>
   node === leader || replicas.length === 1;
 
-/** A consumer passes transaction markers without receiving them. */
+/** The first offset from `offset` on that is no transaction marker. A consumer passes markers without receiving them. */
 function pastMarkers(offset: number, replica: ReplicaView): number {
   const isPassed =
     offset < replica.highWatermark && replica.cells.some((cell) => cell?.offset === offset && isMarker(cell));
@@ -29,19 +29,26 @@ const isDrawn = ({ id, protocol }: GroupView, { scene, layout }: Picture): boole
 
 /** Where each shaded range starts: at each group's committed offset, as its lag does, or else at the slowest position. */
 export function backlogsOf(partition: PartitionView, replica: ReplicaView, picture: Picture): number[] {
-  const { scene, details } = picture;
+  const { details } = picture;
   if (!isRead(partition, replica) || !details.includes("positions")) return [];
-  const { positions = [] } = partition;
-  const starts = hasLag(picture)
-    ? scene.groups
-        .flatMap((group) => (isDrawn(group, picture) ? group.offsets : []))
-        .filter((offset) => offset.lag && partitionName(offset.partition) === partitionName(partition))
-        .flatMap(({ committed }) => committed ?? [])
-    : [pastMarkers(Math.min(...positions.map(({ offset }) => offset)), replica)];
+
+  const starts = hasLag(picture) ? committedOffsetsWithLag(partition, picture) : [slowestPosition(partition, replica)];
   return starts.filter((from) => from < replica.highWatermark);
 }
 
-/** Drawn below the cells. `xOf` gives the position of the bar before an offset. */
+function committedOffsetsWithLag(partition: PartitionView, picture: Picture): number[] {
+  return picture.scene.groups
+    .filter((group) => isDrawn(group, picture))
+    .flatMap(({ offsets }) => offsets)
+    .filter((offset) => offset.lag && partitionName(offset.partition) === partitionName(partition))
+    .flatMap(({ committed }) => committed ?? []);
+}
+
+function slowestPosition({ positions = [] }: PartitionView, replica: ReplicaView): number {
+  return pastMarkers(Math.min(...positions.map(({ offset }) => offset)), replica);
+}
+
+/** The shaded ranges, which lie behind the cells. `xOf` gives the position of the bar before an offset. */
 export function backlogs(
   partition: PartitionView,
   replica: ReplicaView,
@@ -62,21 +69,26 @@ export function cursors(
   xOf: (offset: number) => number,
   { scene, layout, text, labelOf }: Picture,
 ): SVGTemplateResult[] {
-  const positions = ((isRead(partition, replica) && partition.positions) || []).map(({ client, offset }) => ({
-    client,
-    offset: pastMarkers(offset, replica),
-  }));
-  const half = Math.min(7, layout.rulerHeight / 2 - 0.5);
-  return positions.map(({ client: name, offset }, index) => {
+  if (!isRead(partition, replica) || !partition.positions) return [];
+
+  const positions = partition.positions.map(({ client, offset }) => ({ client, offset: pastMarkers(offset, replica) }));
+  const halfWidth = Math.min(7, layout.rulerHeight / 2 - 0.5);
+  const height = 1.8 * halfWidth;
+
+  return positions.map((position) => {
+    const { client: name, offset } = position;
     const client = scene.clients.find((candidate) => candidate.name === name);
-    // Cursors at one offset have one tip, and share a wider triangle.
+
+    // A cursor is a triangle that points down. Cursors at one offset are slices of a wider triangle.
     const x = xOf(offset);
-    const together = positions.flatMap((other, at) => (xOf(other.offset) === x ? at : []));
-    const width = (together.length > 1 ? 3 : 2) * half;
-    const share = width / together.length;
+    const together = positions.filter((other) => xOf(other.offset) === x);
+    const width = (together.length > 1 ? 3 : 2) * halfWidth;
+    const sliceWidth = width / together.length;
+    const sliceLeft = together.indexOf(position) * sliceWidth - width / 2;
+
     return svg`<path
       class="cursor ${client ? memberTone(client, scene) : ""}"
-      d="M${x} ${layout.rulerHeight}l${together.indexOf(index) * share - width / 2} ${-1.8 * half}h${share}z"
+      d="M${x} ${layout.rulerHeight}l${sliceLeft} ${-height}h${sliceWidth}z"
       role="img"
       aria-label="${fixSpacing(text.position(labelOf(name)))}: ${offset}"
     />`;

@@ -1,10 +1,11 @@
-// Draws the eye to what has changed between two scenes of a storyboard.
+// Briefly enlarges what has changed between two scenes of a storyboard.
 
 const APPEAR_MS = 260;
 
-/** Records, badges, counters and the bars of a log. */
+/** The elements that are emphasized when they change: records, badges, counters and the bars of a log. */
 const CHANGING = "[data-record], .cluster .pill, .assignment, .problem, .counters b, .boundary";
 
+/** A key that is equal in two scenes if the element has the same place and text in both. */
 function keyOf(element: Element): string {
   const owner = element.closest(".strip, .card, .counters p");
   const place = element.getAttribute("data-place") ?? owner?.getAttribute("data-shape") ?? owner?.textContent;
@@ -19,6 +20,7 @@ export class Emphasis {
     const elements = [...root.querySelectorAll(CHANGING)].map((element) => ({ element, key: keyOf(element) }));
     const changed = animates ? elements.filter(({ key }) => !this.#drawn.has(key)) : [];
     this.#drawn = new Set(elements.map(({ key }) => key));
+
     for (const { element } of changed) {
       const scale = element.matches(".assignment, .problem, .boundary") ? 1.1 : 1.45;
       const centred = { transformBox: "fill-box", transformOrigin: "center" };

@@ -7,16 +7,23 @@ import { fixSpacing } from "../../messages/client-labels.js";
 import type { Picture } from "./cluster-view.js";
 import { columnsOf } from "./labels.js";
 
-/** These follow cluster.css.ts. */
+/** These sizes, in pixels, follow cluster.css.ts. */
 const ROW_HEIGHT = 16;
 const FRAME_HEIGHT = 44;
-const CHARACTER = 7.05;
+const CHARACTER_WIDTH = 7.05;
 const ROWS = { min: 4, max: 11 };
-/** Comments, and lines that only coordinate the experiment. */
+/** Matches comments, and lines that only coordinate the experiment. */
 const BOOKKEEPING = /^\s*(#|\/\/|$|reach |wait |use |subscribe|print )/;
-
-/** What a crash comes between. */
+/** Matches the lines that process or commit. Their order decides what a crash does. */
 const DECIDING = /\b(commit\w*|handle)\b(?![."])|\bdb\.(insert|put|update)/;
+/** Matches where a line may wrap: after a space or an opening parenthesis, or before a member's dot. */
+const WRAP_POINT = /(?<=\S |\((?!\)))|(?=\.[a-z])/;
+
+interface Line {
+  code: string;
+  /** The line's index in the program. */
+  number: number;
+}
 
 /** The only group member that processes records. */
 export function application({ clients }: Scene): ClientView | undefined {
@@ -24,79 +31,109 @@ export function application({ clients }: Scene): ClientView | undefined {
   return found.length === 1 && found[0]?.group !== undefined ? found[0] : undefined;
 }
 
-/** How many rows are drawn. A long line takes several. */
+/** How many rows the excerpt has room for, or 0 if there is no excerpt. A long line takes several rows. */
 function rowsOf({ layout, details, program = [] }: Picture): number {
-  const room = Math.min(ROWS.max, Math.floor((layout.spare - FRAME_HEIGHT) / ROW_HEIGHT));
-  return details.includes("program") &&
-    program.some((line) => /commit|crash/.test(line) || details.includes("auto-commit")) &&
-    room >= ROWS.min
-    ? room
-    : 0;
+  const isAboutCommits = program.some((line) => /commit|crash/.test(line) || details.includes("auto-commit"));
+  if (!details.includes("program") || !isAboutCommits) return 0;
+
+  const rows = Math.min(ROWS.max, Math.floor((layout.spare - FRAME_HEIGHT) / ROW_HEIGHT));
+  return rows >= ROWS.min ? rows : 0;
 }
 
-export const excerptHeight = (picture: Picture): number =>
-  rowsOf(picture) && FRAME_HEIGHT + rowsOf(picture) * ROW_HEIGHT;
+export function excerptHeight(picture: Picture): number {
+  const rows = rowsOf(picture);
+  return rows > 0 ? FRAME_HEIGHT + rows * ROW_HEIGHT : 0;
+}
+
+/** The lines of a program that are worth showing. */
+function relevantLines(program: string[]): Line[] {
+  // What follows a restart repeats what precedes it.
+  const restart = program.findIndex((code) => code.startsWith("restart"));
+  const untilRestart = restart < 0 ? program : program.slice(0, restart + 1);
+
+  return untilRestart
+    .map((code, number) => ({ code, number }))
+    .filter(({ code, number }) => !BOOKKEEPING.test(code) || fillsBlock(program, number));
+}
+
+/** The rows of each line. An indent of four spaces for each level becomes two. */
+function wrapLines(lines: Line[], program: string[], { layout }: Picture): string[][] {
+  const columns = Math.floor((layout.stripWidth + layout.nameWidth) / CHARACTER_WIDTH);
+  const indentsByTwo = program.some((code) => /^ {2}\S/.test(code));
+  return lines.map(({ code }) => wrap(indentsByTwo ? code : code.replace(/^( +)\1/, "$1"), columns));
+}
 
 export function excerpt(picture: Picture): TemplateResult | typeof nothing {
   const { scene, program = [], text, labelOf } = picture;
   const room = rowsOf(picture);
   const client = application(scene);
   if (!client || room === 0) return nothing;
-  // What follows a restart repeats what precedes it.
-  const restart = program.findIndex((line) => line.startsWith("restart"));
-  const lines = program
-    .map((line, number) => ({ line, number }))
-    .filter(
-      ({ line, number }) =>
-        (restart < 0 || number <= restart) && (!BOOKKEEPING.test(line) || fillsBlock(program, number)),
-    );
+
+  const lines = relevantLines(program);
+  const wrapped = wrapLines(lines, program, picture);
   const crashLine = picture.crashLine ?? (client.status === "crashed" ? client.line : undefined);
+  const hasCrashed = crashLine !== undefined;
+
   const current = lines.findLastIndex(({ number }) => number <= (crashLine ?? client.line ?? -1));
-  const columns = Math.floor((picture.layout.stripWidth + picture.layout.nameWidth) / CHARACTER);
-  // Four spaces for each level become two.
-  const isDeep = !program.some((line) => /^ {2}\S/.test(line));
-  const wrapped = lines.map(({ line }) => wrap(isDeep ? line.replace(/^( +)\1/, "$1") : line, columns));
-  const deciding =
-    crashLine === undefined ? [] : lines.flatMap(({ line }, index) => (DECIDING.test(line) ? index : []));
+  const deciding = hasCrashed ? lines.flatMap(({ code }, index) => (DECIDING.test(code) ? index : [])) : [];
   const shown = linesInView(wrapped, Math.max(0, current), deciding, room);
-  const emptyRows = Math.max(0, Math.min(room, wrapped.flat().length) - shown.flatMap((at) => wrapped[at]).length);
-  const mark = crashLine === undefined ? "now" : "now crash";
-  const line = (at: number, index: number): TemplateResult =>
-    html`<pre class="${at === current ? mark : ""} ${index > 0 && !shown.includes(at - 1) ? "after-gap" : ""}">
-${wrapped[at]?.map((row, index) => html`${index > 0 ? html`<br />` : nothing}${row}`)}</pre>`;
+  // The excerpt has the same height whichever lines are in view.
+  const emptyRows = Math.max(0, Math.min(room, wrapped.flat().length) - rowCount(wrapped, shown));
+
+  const mark = hasCrashed ? "now crash" : "now";
+  const drawLine = (line: number, position: number): TemplateResult => {
+    const followsGap = position > 0 && !shown.includes(line - 1);
+    const rows = wrapped[line]?.map((row, index) => html`${index > 0 ? html`<br />` : nothing}${row}`);
+    return html`<pre class="${line === current ? mark : ""} ${followsGap ? "after-gap" : ""}">${rows}</pre>`;
+  };
+
   const name = labelOf(client.name);
   return html`<div class="excerpt">
-    <p class="note">${fixSpacing(crashLine === undefined ? text.codeOf(name) : text.crashOf(name))}</p>
-    ${shown.map(line)}
+    <p class="note">${fixSpacing(hasCrashed ? text.crashOf(name) : text.codeOf(name))}</p>
+    ${shown.map(drawLine)}
     <svg width="1" height=${emptyRows * ROW_HEIGHT} aria-hidden="true"></svg>
   </div>`;
 }
 
-/** In their order: the current line, the `deciding` ones that fit, and then the current one's neighbours. */
+const rowCount = (wrapped: string[][], lines: number[]): number => lines.flatMap((line) => wrapped[line]).length;
+
+/**
+ * Selects the lines that fit into `room` rows, and returns their indexes in order. The current line has priority, then
+ * the `deciding` lines, and then the current line's neighbours.
+ */
 function linesInView(wrapped: string[][], current: number, deciding: number[], room: number): number[] {
   const shown = new Set([current]);
-  const add = (at: number): boolean => {
-    const fits = at in wrapped && [...new Set([...shown, at])].flatMap((one) => wrapped[one]).length <= room;
-    if (fits) shown.add(at);
+  const tryToAdd = (line: number): boolean => {
+    const fits = line in wrapped && rowCount(wrapped, [...new Set([...shown, line])]) <= room;
+    if (fits) shown.add(line);
     return fits;
   };
-  deciding.toSorted((one, other) => Math.abs(one - current) - Math.abs(other - current)).forEach(add);
-  for (let tries = room, first = current, last = current; tries > 0; tries--) {
-    if (add(first - 1)) first--;
-    if (add(last + 1)) last++;
+
+  const nearestFirst = deciding.toSorted((a, b) => Math.abs(a - current) - Math.abs(b - current));
+  for (const line of nearestFirst) tryToAdd(line);
+
+  let first = current;
+  let last = current;
+  for (let round = 0; round < room; round++) {
+    if (tryToAdd(first - 1)) first--;
+    if (tryToAdd(last + 1)) last++;
   }
-  return [...shown].sort((one, other) => one - other);
+  return [...shown].sort((a, b) => a - b);
 }
 
-/** After a space or a parenthesis, or before a member's dot. */
+/** Divides a line into rows. Each further row is indented by two more spaces than the line. */
 function wrap(line: string, columns: number): string[] {
   const indent = " ".repeat(Math.max(0, line.search(/\S/)) + 2);
-  const rows = [""];
-  for (const part of line.split(/(?<=\S |\((?!\)))|(?=\.[a-z])/)) {
-    const row = rows.pop() ?? "";
-    rows.push(...(row && columnsOf((row + part).trimEnd()) > columns ? [row, indent + part] : [row + part]));
+  const rows: string[] = [];
+  let row = "";
+  for (const part of line.split(WRAP_POINT)) {
+    if (row && columnsOf((row + part).trimEnd()) > columns) {
+      rows.push(row);
+      row = indent;
+    }
+    row += part;
   }
-  return rows;
+  return [...rows, row];
 }
 
 /** Whether this is the first line of a block that has only bookkeeping. Without it, the block would look empty. */

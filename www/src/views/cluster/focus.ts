@@ -6,24 +6,29 @@ type Focusable = HTMLElement | SVGElement;
 export function moveFocus(event: KeyboardEvent): void {
   const { currentTarget: view, target, key } = event;
   if (!(view instanceof HTMLElement) || !(target instanceof Element)) return;
+
   const records = [...view.querySelectorAll<Focusable>(".record")];
-  const at = records.findIndex((record) => record === target);
+  const index = records.findIndex((record) => record === target);
+  const isOnRecord = index >= 0;
   const rowOf = (record: Element): Element | null => record.closest(".strip, .chips");
   const inOtherRow = (record: Element): boolean => rowOf(record) !== rowOf(target);
-  if (at >= 0 && (key === "Enter" || key === " ")) {
+
+  if (isOnRecord && (key === "Enter" || key === " ")) {
     target.dispatchEvent(new MouseEvent("click", { bubbles: true }));
   } else if (key === "ArrowDown") {
-    records
-      .slice(at + 1)
-      .find(inOtherRow)
-      ?.focus();
-  } else if (at >= 0 && key === "ArrowUp") {
-    (records.slice(0, at).findLast(inOtherRow) ?? view).focus();
-  } else if (at >= 0 && (key === "ArrowLeft" || key === "ArrowRight")) {
-    records[at + (key === "ArrowLeft" ? -1 : 1)]?.focus();
+    const below = records.slice(index + 1).find(inOtherRow);
+    below?.focus();
+  } else if (isOnRecord && key === "ArrowUp") {
+    const above = records.slice(0, index).findLast(inOtherRow) ?? view;
+    above.focus();
+  } else if (isOnRecord && key === "ArrowLeft") {
+    records[index - 1]?.focus();
+  } else if (isOnRecord && key === "ArrowRight") {
+    records[index + 1]?.focus();
   } else {
     return;
   }
+
   event.preventDefault();
   event.stopPropagation();
 }

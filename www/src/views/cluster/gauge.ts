@@ -9,13 +9,16 @@ import { partitionName } from "./labels.js";
 import { shape, shapesIn } from "./shapes.js";
 import { type Tone } from "./tones.js";
 
-/** So that a level that is not empty can be seen. */
+/** The least width of a level that is not empty, so that it can be seen. */
 const PERCENT_MIN = 2;
 
-const percent = (value: number, limit: number): string =>
-  `${value >= limit ? 100 : value && Math.max(PERCENT_MIN, Math.floor((100 * value) / limit))}%`;
+function percent(value: number, limit: number): string {
+  if (value >= limit) return "100%";
+  if (value === 0) return "0%";
+  return `${Math.max(PERCENT_MIN, Math.floor((100 * value) / limit))}%`;
+}
 
-/** `owner` is the client whose waits fill it. */
+/** Draws a value as a bar up to its setting's limit. `owner` is the client whose waits fill the bar. */
 export function level(
   { setting, value, limit }: Level,
   unit: "B" | "ms",
@@ -32,19 +35,25 @@ export function level(
 }
 
 export function gauge({ kind, partition, bytes, ms }: Gauge, client: string, { text }: Picture): TemplateResult {
-  const toneOf = ({ value, limit }: Level): Tone | undefined =>
-    kind === "record-size" ? (value > limit ? "bad" : "good") : undefined;
+  // Reaching the size limit of a record is an error, while reaching any other limit ends a wait.
+  const toneOf = ({ value, limit }: Level): Tone | undefined => {
+    if (kind !== "record-size") return undefined;
+    return value > limit ? "bad" : "good";
+  };
+
   return html`<div class="gauge" data-shape=${shape.rule(client, kind)}>
     <p class="note">${partition ? text.staysOn(partitionName(partition)) : text.gauges[kind]}</p>
-    ${bytes.map((each) => level(each, "B", client, toneOf(each)))} ${ms && level(ms, "ms", client)}
+    ${bytes.map((size) => level(size, "B", client, toneOf(size)))} ${ms && level(ms, "ms", client)}
   </div>`;
 }
 
 /** Fills the level of the wait's setting, if it is drawn. */
 export function fillGauge(root: ParentNode, { subject, setting, fromUs, untilUs }: Wait, ms: number): Animation[] {
   if (!setting) return [];
-  const width = percent((untilUs - fromUs) / 1000, setting[1]);
-  return shapesIn(root, shape.level(subject, setting[0])).map((bar) => bar.animate({ width }, ms));
+
+  const [key, limitMs] = setting;
+  const width = percent((untilUs - fromUs) / 1000, limitMs);
+  return shapesIn(root, shape.level(subject, key)).map((bar) => bar.animate({ width }, ms));
 }
 
 export const levelStyles = css`

@@ -2,18 +2,21 @@
 
 import type { Scene } from "../../engine/index.js";
 
-/** The engine cuts a long value, so it cannot be parsed. This matches its complete scalar fields, at any depth. */
+/**
+ * Matches a complete scalar field at any depth, and captures its name and its string or other value. The engine cuts a
+ * long value, so `JSON.parse` cannot be used.
+ */
 const FIELD = /"((?:[^"\\]|\\.)*)"\s*:\s*(?:"((?:[^"\\]|\\.)*)"|([\w.+-]+)(?=\s*[,}]))/g;
 const ID_NAME = /(^|_)id$|I[dD]$/;
 
 export interface Field {
   name: string;
   value: string;
-  /** Its distinct values in the logs. */
+  /** The distinct values that the field has in the logs. */
   values: ReadonlySet<string>;
 }
 
-/** An object's first field stands for its type, so a `path` is equal only among objects of one type. */
+/** The fields of a JSON object. Its first field stands for its type, so a `path` is equal only within one type. */
 function fieldsOf(text: string): { path: string; name: string; value: string }[] {
   const matches = text.startsWith("{") ? [...text.matchAll(FIELD)] : [];
   return matches.map(([, name = "", string, other = ""], index) => ({
@@ -27,18 +30,23 @@ type Values = Map<string, Set<string>>;
 
 export function valuesByPath(texts: string[]): Values {
   const values: Values = new Map();
-  for (const { path, value } of [...new Set(texts)].flatMap(fieldsOf))
-    values.set(path, (values.get(path) ?? new Set<string>()).add(value));
+  for (const { path, value } of [...new Set(texts)].flatMap(fieldsOf)) {
+    const known = values.get(path) ?? new Set<string>();
+    known.add(value);
+    values.set(path, known);
+  }
   return values;
 }
 
 const valuesByScene = new WeakMap<Scene, Values>();
 
 export function valuesInLogs(scene: Scene): Values {
-  let values = valuesByScene.get(scene);
-  if (values) return values;
+  const cached = valuesByScene.get(scene);
+  if (cached) return cached;
+
   const records = scene.partitions.flatMap(({ replicas }) => replicas.flatMap(({ cells }) => cells));
-  valuesByScene.set(scene, (values = valuesByPath(records.map((record) => record?.value ?? ""))));
+  const values = valuesByPath(records.map((record) => record?.value ?? ""));
+  valuesByScene.set(scene, values);
   return values;
 }
 
@@ -49,6 +57,7 @@ export function distinguishingField(text: string, known: Values | undefined): Fi
     value,
     values: known?.get(path) ?? new Set([value]),
   }));
-  const rank = ({ name, values }: Field): number => 2 * values.size + Number(ID_NAME.test(name));
-  return fields.sort((one, other) => rank(other) - rank(one))[0];
+
+  const rank = ({ name, values }: Field): number => 2 * values.size + (ID_NAME.test(name) ? 1 : 0);
+  return fields.sort((a, b) => rank(b) - rank(a))[0];
 }

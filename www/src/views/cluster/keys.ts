@@ -4,7 +4,7 @@ import type { LessonInfo, RecordView, Scene } from "../../engine/index.js";
 import type { Picture } from "./cluster-view.js";
 import { recordsOf, shortLabel } from "./labels.js";
 
-/** theme.ts has them. */
+/** The number of key colours in theme.ts. */
 const KEY_COLORS = 5;
 const KEY_COLUMNS_MAX = 8;
 
@@ -16,14 +16,19 @@ export function keyLabel({ key }: RecordView, details: LessonInfo["details"], co
 
 /** Adds a scene's keys to those known, in the order in which they were sent, so that each keeps its colour. */
 export function withKeysOf(scene: Scene, { cells, details }: LessonInfo, known: string[]): string[] {
-  if (known.length === KEY_COLORS || (cells === "value" && !details.includes("keys"))) return known;
-  const records = recordsOf(scene).sort((one, other) => (one.record ?? 0) - (other.record ?? 0));
-  return [...new Set([...known, ...records.flatMap(({ key }) => key || [])])].slice(0, KEY_COLORS);
+  const drawsKeys = cells !== "value" || details.includes("keys");
+  if (!drawsKeys || known.length === KEY_COLORS) return known;
+
+  const records = recordsOf(scene).sort((a, b) => (a.record ?? 0) - (b.record ?? 0));
+  const keys = records.flatMap(({ key }) => (key ? [key] : []));
+  return [...new Set([...known, ...keys])].slice(0, KEY_COLORS);
 }
 
-/** Later keys share the colours of the first. */
+/** The class of a key's colour. Each of the first keys has its own, and later keys share those by a hash. */
 export function keyClass({ key }: { key?: string | undefined }, { keys }: Pick<Picture, "keys">): string {
   if (!key || keys.length === 0) return "";
-  const sum = [...key].reduce((sum, character) => sum + character.charCodeAt(0), 0);
-  return `key-${(keys.includes(key) ? keys.indexOf(key) : sum % KEY_COLORS) + 1}`;
+
+  const hash = [...key].reduce((sum, character) => sum + character.charCodeAt(0), 0);
+  const colour = keys.includes(key) ? keys.indexOf(key) : hash % KEY_COLORS;
+  return `key-${colour + 1}`;
 }

@@ -23,13 +23,14 @@ export function partitionNames(partitions: TopicPartition[]): string {
 
 export const consumes = (role: ClientRole): boolean => role === "consumer" || role === "share-consumer";
 
-/** Those in the clients' lists, and then those in the logs. */
+/** The records of a scene: those in the clients' lists, and then those in the logs. */
 export function recordsOf({ clients, partitions }: Scene): RecordView[] {
-  const lists = clients.flatMap((client) => LIST_NAMES.map((name) => client[name]));
-  return [
-    ...lists.flatMap((list) => list?.items ?? []).flatMap((item) => ("record" in item ? item.record : [])),
-    ...partitions.flatMap(({ replicas }) => replicas.flatMap(({ cells }) => cells.flatMap((cell) => cell ?? []))),
-  ];
+  const items = clients.flatMap((client) => LIST_NAMES.flatMap((name) => client[name]?.items ?? []));
+  const inClients = items.flatMap((item) => ("record" in item ? item.record : []));
+
+  const cells = partitions.flatMap(({ replicas }) => replicas.flatMap(({ cells }) => cells));
+  const inLogs = cells.flatMap((cell) => cell ?? []);
+  return [...inClients, ...inLogs];
 }
 
 export function isMarker({ mark }: RecordView): boolean {
@@ -48,38 +49,52 @@ export function columnsOf(text: string): number {
   return [...text].reduce((sum, character) => sum + (character >= "\u2e80" ? 2 : 1), 0);
 }
 
-/** A kept end loses a leading hyphen, which would read as a minus sign. */
+/** Shortens a text to its start or its end, with an ellipsis. */
 function truncate(text: string, columns: number, kept: "start" | "end"): string {
   if (columnsOf(text) <= columns) return text;
+
+  // The ellipsis takes one column.
   const characters = kept === "start" ? [...text].slice(0, columns) : [...text].slice(-columns);
-  while (characters.length > 0 && columnsOf(characters.join("")) >= columns)
-    characters.splice(kept === "start" ? -1 : 0, 1);
-  return kept === "start" ? `${characters.join("")}…` : `…${characters.join("").replace(/^-/, "")}`;
+  while (characters.length > 0 && columnsOf(characters.join("")) >= columns) {
+    if (kept === "start") characters.pop();
+    else characters.shift();
+  }
+
+  // A leading hyphen would read as a minus sign.
+  const rest = characters.join("");
+  return kept === "start" ? `${rest}…` : `…${rest.replace(/^-/, "")}`;
 }
 
-/** The name is shortened first, because a part of a number reads as another number. */
+/** Labels a record by one JSON field. The name is shortened first, because a part of a number reads as another number. */
 function fieldLabel({ name, value, values }: Field, columns: number): string {
   const nameColumns = columns - columnsOf(value) - 1;
   if (nameColumns >= 2) return `${truncate(name, nameColumns, "start")}:${value}`;
+
   const starts = new Set([...values].map((other) => truncate(other, columns, "start")));
-  return truncate(value, columns, starts.size === values.size ? "start" : "end");
+  const startsDiffer = starts.size === values.size;
+  return truncate(value, columns, startsDiffer ? "start" : "end");
 }
 
-/** `scene` has the records from which the label should differ. */
+/** A record's label in at most `columns`. `scene` has the records from which the label should differ. */
 export function shortLabel(record: RecordView, cells: CellText, scene?: Scene, columns = LABEL_COLUMNS_MAX): string {
-  const characters = [...recordLabel(record, cells)];
-  let label = characters.join("");
-  const field =
-    cells !== "key" &&
-    columnsOf(label) > columns &&
-    distinguishingField(record.value ?? "", scene && valuesInLogs(scene));
-  if (field) return fieldLabel(field, columns);
-  for (let head = columns - 3; head >= 0 && columnsOf(label) > columns; head--)
-    label = `${characters.slice(0, head).join("")}…${characters.slice(-2).join("")}`;
+  let label = recordLabel(record, cells);
+  if (columnsOf(label) <= columns) return label;
+
+  if (cells !== "key") {
+    const field = distinguishingField(record.value ?? "", scene && valuesInLogs(scene));
+    if (field) return fieldLabel(field, columns);
+  }
+
+  // The label keeps its last two characters, and as many of its first as fit.
+  const characters = [...label];
+  const end = characters.slice(-2).join("");
+  for (let head = columns - 3; head >= 0 && columnsOf(label) > columns; head--) {
+    label = `${characters.slice(0, head).join("")}…${end}`;
+  }
   return label;
 }
 
-/** Equal for a record in its producer, in every replica and in its consumers. */
+/** A key that is equal for a record in its producer, in every replica and in its consumers. */
 export function identity({ record, partition, offset }: RecordView): string {
   return record === undefined && partition ? `${partitionName(partition)}@${offset}` : String(record);
 }

@@ -6,19 +6,22 @@ import type { Picture } from "./cluster-view.js";
 
 const WIDTH = 120;
 const HEIGHT = 24;
-/** A short or low chart does not fill the room, so that it is seen to grow. */
+/** The least ranges of the axes. A short or low chart does not fill the room, so that it is seen to grow. */
 const SPAN_US_MIN = 6e6;
 const PEAK_MIN = 6;
 
 export function lagChart(id: string, lag: number, { scene, us, text }: Picture): TemplateResult | typeof nothing {
   const samples = scene.lagCharts?.find(({ group }) => group === id)?.points;
   if (!samples) return nothing;
+
   const points = [...samples, [us, lag] as const];
   const start = samples[0]?.[0] ?? us;
   const peak = Math.max(...points.map(([, value]) => value));
-  const x = (at: number): string => (((at - start) * WIDTH) / Math.max(SPAN_US_MIN, us - start)).toFixed(1);
+
+  const x = (pointUs: number): string => (((pointUs - start) * WIDTH) / Math.max(SPAN_US_MIN, us - start)).toFixed(1);
   const y = (value: number): string => (HEIGHT - 1 - (value * (HEIGHT - 2)) / Math.max(PEAK_MIN, peak)).toFixed(1);
-  const line = points.map(([at, value]) => `L${x(at)} ${y(value)}`).join("");
+  const line = points.map(([pointUs, value]) => `L${x(pointUs)} ${y(value)}`).join("");
+
   return html`<div class="lag-chart">
     <svg width=${WIDTH} height=${HEIGHT} viewBox="0 0 ${WIDTH} ${HEIGHT}" aria-hidden="true">
       <path d="M0 ${HEIGHT - 1}${line}V${HEIGHT - 1}H${WIDTH}z" />

@@ -1,6 +1,6 @@
 // Sizes in the cluster view: the largest cells with which the logs of every scene of a lesson fit into the stage.
 
-import type { LessonInfo, PartitionView, ReplicaView, Scene } from "../../engine/index.js";
+import type { ClientView, LessonInfo, PartitionView, ReplicaView, Scene } from "../../engine/index.js";
 import { cardsOf, type Cards } from "./cards.js";
 import { keyLabel } from "./keys.js";
 import { columnsOf, consumes, isMarker, partitionName, shortLabel } from "./labels.js";
@@ -16,10 +16,10 @@ export interface Space {
   tight?: Side[];
 }
 
-/** In monospace columns. */
+/** The widths of the longest labels, in monospace columns. */
 export interface LabelWidths {
   cell: number;
-  /** Of an offset with its key, above the cell. */
+  /** The width of an offset with its key, above the cell. */
   ruler: number;
 }
 
@@ -34,7 +34,7 @@ export interface Layout {
   /** Longer labels are shortened. */
   labelColumns: number;
   rulerHeight: number;
-  /** Of the line with the batches' sizes below a log, or 0. */
+  /** The height of the line with the batches' sizes below a log, or 0. */
   sizesHeight: number;
   /** Lines reserved below a log for labels such as the high watermark. Without any, a legend explains the bars. */
   labelLines: number;
@@ -49,12 +49,13 @@ export interface Layout {
   tiles: boolean;
   /** Whether followers are tiles, so that the leaders' logs fit. */
   followerTiles: boolean;
-  /** An estimate for the brokers, with the legend. */
+  /** The estimated height of the brokers, with the legend. */
   height: number;
-  /** Height that the brokers leave unused. */
+  /** The height that the brokers leave unused. */
   spare: number;
 }
 
+/** The sizes of a log, largest first: the heights of a cell and of the ruler, and whether boundaries have labels. */
 const DENSITIES = [
   { name: "huge", cell: 50, ruler: 19, font: 17, labels: true },
   { name: "large", cell: 38, ruler: 16, font: 14, labels: true },
@@ -64,17 +65,13 @@ const DENSITIES = [
   { name: "dense", cell: 18, ruler: 12, font: 11, labels: false },
 ] as const;
 type Density = (typeof DENSITIES)[number];
+const DENSEST = DENSITIES[5];
 
-export const CELL_GAP = 4;
-export const LABEL_LINE = 15;
-export const SHARE_ROW_HEIGHT = 58;
-/** Room for a member's name or a size below the cell. */
-const MEMBER_WIDTH = 48;
-const SIZE_WIDTH = 40;
-/** These follow cluster.css.ts. */
+// Sizes in pixels that follow cluster.css.ts.
 const CARD_PADDING_X = 22;
 const CARD_HEIGHT = 39;
 const DENSE_CARD_SAVING = 9;
+const HUGE_HEADER_HEIGHT = 60;
 const NAME_HEIGHT = 14;
 const ROW_GAP = 2;
 const SUMMARY_HEIGHT = 19;
@@ -85,44 +82,94 @@ const TRANSACTION_HEIGHT = 60;
 const VOTER_HEADER_WIDTH = 440;
 const VOTER_HEIGHT = 20;
 const REJECTION_HEIGHT = 20;
+
+// A log's cells, and what is drawn above and below them.
+export const CELL_GAP = 4;
+export const LABEL_LINE = 15;
+export const SHARE_ROW_HEIGHT = 58;
+const SIZES_HEIGHT = 17;
+/** The least widths of a cell with a member's name, or with a batch's size, below it. */
+const MEMBER_WIDTH = 48;
+const SIZE_WIDTH = 40;
 const SQUARE_WIDTH_MAX = 40;
 const CELL_PADDING = 9;
+const CELL_PADDING_MIN = 3;
 const CHARACTER_EM = 0.61;
 /** A label that is too long gets a smaller font before it is shortened. */
 const FONT_MIN = 9;
-const CELL_PADDING_MIN = 3;
 export const RULER_CHARACTER = 6.1;
-/** Before an offset, for a cursor, and around its key. */
+/** The room in the ruler before an offset, for a cursor, and around its key. */
 export const RULER_PADDING = 11;
-const SIZES_HEIGHT = 17;
-const NAME_CHARACTER = 7;
-const NAME_WIDTH_MAX = 104;
-/** Wider cells are not worth showing fewer than this many. */
+const STRIP_WIDTH_MIN = 120;
+/** Wider cells are not worth showing fewer columns than this. */
 const COLUMNS_WANTED = 7;
-/** The largest size also enlarges the cards, so it is for nearly empty pictures. */
-const HUGE_SPARE_MIN = 130;
-const HUGE_HEADER_HEIGHT = 60;
-const HUGE_NAME_MAX = 9;
-const HUGE_CLIENTS_MAX = 2;
-/** The engine never elides a log to fewer. */
+/** The engine never elides a log to fewer columns. */
 const COLUMNS_MIN = 4;
+
+// The names beside the logs.
+const NAME_CHARACTER = 7;
+const NAME_PADDING = 8;
+const NAME_WIDTH_MAX = 104;
+/** The least widths for the note below a name: a replica's role, or that the partition has no reader. */
+const ROLE_NOTE_WIDTH = 74;
+const READER_NOTE_WIDTH = 62;
+
+// The records on a client's card.
 const CHIP_LINE = 128;
 const CHIP_MARGIN = 14;
 const CHIPS_MIN = 4;
 const CHIPS_MAX = 12;
-/** More replicas are drawn as tiles. */
-const LOGS_MAX = 24;
-/** So many logs are drawn even if the picture has to scroll. */
-const SCROLLED_LOGS_MAX = 3;
-/** On one side. */
+/** With more clients than this on one side, their cards get less room. */
 const CLIENTS_WITH_ROOM = 2;
 
-/** Several share consumers. Each lists both received and processed records, so their cards are compact. */
-const hasWorkers = ({ clients }: Scene): boolean => clients.filter(({ role }) => role === "share-consumer").length > 1;
+// The largest density also enlarges the cards, so it is only for nearly empty pictures.
+const HUGE_SPARE_MIN = 130;
+const HUGE_NAME_MAX = 9;
+const HUGE_CLIENTS_MAX = 2;
 
-function chipsPerList(lines: number, labelColumns: number): number {
-  const perLine = Math.max(1, Math.floor(CHIP_LINE / (labelColumns * NAME_CHARACTER + CHIP_MARGIN)));
-  return Math.max(CHIPS_MIN, Math.min(CHIPS_MAX, perLine * lines));
+/** More replicas than this are drawn as tiles. */
+const LOGS_MAX = 24;
+/** This many logs are drawn even if the picture has to scroll. */
+const SCROLLED_LOGS_MAX = 3;
+
+/** What the scenes contain. Each count is the greatest of any scene. */
+interface Contents {
+  scenes: Scene[];
+  cards: Cards;
+  /** The clients of all scenes. */
+  clients: ClientView[];
+  brokers: number;
+  voters: number;
+  partitions: number;
+  replicatedPartitions: number;
+  replicas: number;
+  shareRows: number;
+  transactionalIds: number;
+  hasGroup: boolean;
+  /** The longest partition name, in monospace columns. */
+  longestName: number;
+}
+
+function contentsOf(scenes: Scene[], cards: Cards): Contents {
+  const most = (count: (scene: Scene) => number): number => Math.max(...scenes.map(count));
+  const clients = scenes.flatMap((scene) => scene.clients);
+  const transactionalIds = [...clients.flatMap(({ transactionalId }) => transactionalId ?? []), ...cards.transactions];
+  const hasMember = clients.some(({ role, group }) => role === "consumer" && group !== undefined);
+
+  return {
+    scenes,
+    cards,
+    clients,
+    brokers: most(({ nodes }) => nodes.filter(({ broker }) => broker).length),
+    voters: most(({ voters = [] }) => voters.length),
+    partitions: most(({ partitions }) => partitions.length),
+    replicatedPartitions: most(({ partitions }) => partitions.filter(({ replicas }) => replicas.length > 1).length),
+    replicas: most(({ partitions }) => partitions.flatMap(({ replicas }) => replicas).length),
+    shareRows: most(({ partitions }) => partitions.flatMap(({ shares = [] }) => shares).length),
+    transactionalIds: new Set(transactionalIds).size,
+    hasGroup: cards.namedGroups.length > 0 || hasMember,
+    longestName: most(({ partitions }) => Math.max(0, ...partitions.map(partitionName).map(columnsOf))),
+  };
 }
 
 export const fontSizeOf = (label: string, { fontSize, cellWidth }: Layout): number =>
@@ -133,6 +180,7 @@ export function widestLabels(scene: Scene, lesson: LessonInfo, known: LabelWidth
   let { cell, ruler } = known;
   for (const record of scene.partitions.flatMap(({ replicas }) => replicas.flatMap(({ cells }) => cells))) {
     if (!record || isMarker(record) || record.mark === "compacted") continue;
+
     const key = keyLabel(record, lesson.details);
     cell = Math.max(cell, columnsOf(shortLabel(record, lesson.cells, scene)));
     if (key) ruler = Math.max(ruler, columnsOf(`${record.offset}${key}`));
@@ -140,7 +188,10 @@ export function widestLabels(scene: Scene, lesson: LessonInfo, known: LabelWidth
   return { cell, ruler };
 }
 
-/** A playground's cards have controls, and its followers may be tiles: no text refers to their records. */
+/**
+ * Computes one layout for all scenes. In a live run, the cards have controls, and followers may be tiles because no
+ * text refers to their records.
+ */
 export function layoutOf(
   scenes: Scene[],
   lesson: LessonInfo,
@@ -149,89 +200,44 @@ export function layoutOf(
   isLive: boolean,
   groups: string[] = [],
 ): Layout {
-  const most = (count: (scene: Scene) => number): number => Math.max(...scenes.map(count));
   const cards = cardsOf(scenes, isLive, groups);
-  const clients = scenes.flatMap((scene) => scene.clients);
-  const partitions = most((scene) => scene.partitions.length);
-  const rows = most((scene) => scene.partitions.flatMap(({ replicas }) => replicas).length);
-  const replicated = most((scene) => scene.partitions.filter(({ replicas }) => replicas.length > 1).length);
-  const ids = [...clients.flatMap(({ transactionalId }) => transactionalId ?? []), ...cards.transactions];
-  const transactional = new Set(ids).size;
-  const shareRows = most((scene) => scene.partitions.flatMap(({ shares = [] }) => shares).length);
-  const hasGroup =
-    cards.namedGroups.length > 0 || clients.some(({ role, group }) => role === "consumer" && group !== undefined);
-  const hasLabels =
-    (replicated > 0 && lesson.details.includes("high-watermarks")) ||
-    transactional > 0 ||
-    (hasGroup && lesson.details.includes("committed-offsets"));
-  const longestName = most((scene) => Math.max(0, ...scene.partitions.map((each) => columnsOf(partitionName(each)))));
-  const besideWidth = Math.min(
-    NAME_WIDTH_MAX,
-    Math.max(replicated > 0 ? 74 : hasGroup ? 62 : 0, longestName * NAME_CHARACTER + 8),
-  );
-  const wholeLabel = Math.max(rulerWidth(labels), labels.cell * FONT_MIN * CHARACTER_EM + CELL_PADDING_MIN);
-  const names =
-    partitions <= 1 ? "none" : wholeLabel > widestCell(space.width - CARD_PADDING_X - besideWidth) ? "above" : "beside";
-  const nameWidth = names === "beside" ? besideWidth : 0;
-  const stripWidth = Math.max(120, space.width - CARD_PADDING_X - nameWidth);
-  const brokers = most(({ nodes }) => nodes.filter(({ broker }) => broker).length);
-  const extras =
-    (space.width < VOTER_HEADER_WIDTH ? most(({ voters = [] }) => voters.length) * VOTER_HEIGHT : 0) +
-    (lesson.details.includes("sequence-numbers") ? REJECTION_HEIGHT : 0);
-  const room =
-    space.height - extras - brokers * CARD_HEIGHT - transactional * TRANSACTION_HEIGHT - shareRows * SHARE_ROW_HEIGHT;
+  const contents = contentsOf(scenes, cards);
+  const { brokers, partitions, replicatedPartitions, replicas, shareRows } = contents;
+  const { details } = lesson;
 
-  const sizesHeight = lesson.details.includes("batch-sizes") ? SIZES_HEIGHT : 0;
-  const rowHeight = ({ cell, ruler, labels }: Density): number =>
-    cell +
-    ruler +
-    sizesHeight +
-    (names === "above" ? NAME_HEIGHT : 0) +
-    (labels && hasLabels ? LABEL_LINE : 0) +
-    ROW_GAP;
-  const summaries = lesson.details.includes("isr") ? replicated : 0;
-  const fullHeight = (density: Density): number =>
-    summaries * SUMMARY_HEIGHT +
-    rows * rowHeight(density) -
-    (density.name === "dense" ? brokers * DENSE_CARD_SAVING : 0);
-  const tiles = rows > LOGS_MAX;
-  const followerTiles =
-    isLive &&
-    !tiles &&
-    replicated > 0 &&
-    (rows > SCROLLED_LOGS_MAX || shareRows > 0) &&
-    fullHeight(DENSITIES[5]) > room;
-  const tiledHeight = (density: Density): number =>
-    SUMMARY_HEIGHT + brokers * TILE_HEIGHT + partitions * rowHeight(density);
-  const spare = (density: Density): number => room - (followerTiles ? tiledHeight : fullHeight)(density);
-  const fits = (candidate: Density): boolean => spare(candidate) >= (candidate.name === "huge" ? HUGE_SPARE_MIN : 0);
-  const { tight = [] } = space;
-  const compact = {
-    producers: tight.includes("producers") || clients.some(({ role, gauges }) => !consumes(role) && gauges),
-    consumers:
-      tight.includes("consumers") ||
-      cards.consumers.length > (isLive ? 1 : CLIENTS_WITH_ROOM) ||
-      scenes.some(hasWorkers) ||
-      clients.some(({ role, gauges }) => consumes(role) && gauges),
+  const { names, nameWidth } = namePlacement(contents, space, labels);
+  const stripWidth = Math.max(STRIP_WIDTH_MIN, space.width - CARD_PADDING_X - nameWidth);
+  const compact = compactSides(contents, space, isLive);
+
+  // The height of the logs at each density.
+  const sizesHeight = details.includes("batch-sizes") ? SIZES_HEIGHT : 0;
+  const nameHeight = names === "above" ? NAME_HEIGHT : 0;
+  const labelLines = (density: Density): number => (density.labels && hasBoundaryLabels(contents, lesson) ? 1 : 0);
+  const rowHeight = (density: Density): number =>
+    density.cell + density.ruler + sizesHeight + nameHeight + labelLines(density) * LABEL_LINE + ROW_GAP;
+  const fullHeight = (density: Density): number => {
+    const summaries = details.includes("isr") ? replicatedPartitions : 0;
+    const saving = density === DENSEST ? brokers * DENSE_CARD_SAVING : 0;
+    return summaries * SUMMARY_HEIGHT + replicas * rowHeight(density) - saving;
   };
-  const hasTallCard =
-    clients.some(({ processed, keyPaths }) => processed ?? keyPaths) || scenes.some(({ lagCharts }) => lagCharts);
-  const sides = [cards.producers.length, cards.consumers.length] as const;
-  const crowded =
-    sides[0] + sides[1] > HUGE_CLIENTS_MAX ||
-    transactional > 0 ||
-    compact.producers ||
-    compact.consumers ||
-    hasTallCard ||
-    (isLive && (cards.hasDatabase || clients.some(({ name }) => name.length > HUGE_NAME_MAX)));
-  const density = DENSITIES.slice(crowded ? 1 : 0).find(fits) ?? DENSITIES[5];
-  const { columns, ...cells } = cellSize(
-    density,
-    stripWidth,
-    labels,
-    shareRows ? MEMBER_WIDTH : sizesHeight && SIZE_WIDTH,
-  );
-  const unused = spare(density) - (density.name === "huge" ? brokers * HUGE_HEADER_HEIGHT : 0);
+  const heightWithFollowerTiles = (density: Density): number =>
+    SUMMARY_HEIGHT + brokers * TILE_HEIGHT + partitions * rowHeight(density);
+
+  // Which replicas are tiles.
+  const room = roomForLogs(contents, lesson, space);
+  const tiles = replicas > LOGS_MAX;
+  const mayScroll = replicas <= SCROLLED_LOGS_MAX && shareRows === 0;
+  const followerTiles = isLive && !tiles && replicatedPartitions > 0 && !mayScroll && fullHeight(DENSEST) > room;
+
+  // The largest density that fits.
+  const spareAt = (density: Density): number =>
+    room - (followerTiles ? heightWithFollowerTiles(density) : fullHeight(density));
+  const fits = (density: Density): boolean => spareAt(density) >= (density.name === "huge" ? HUGE_SPARE_MIN : 0);
+  const candidates = allowsHuge(contents, compact, isLive) ? DENSITIES : DENSITIES.slice(1);
+  const density = candidates.find(fits) ?? DENSEST;
+  const spare = spareAt(density) - (density.name === "huge" ? brokers * HUGE_HEADER_HEIGHT : 0);
+
+  const { columns, ...cells } = cellSize(density, stripWidth, labels, cellWidthMin(contents, lesson));
   return {
     ...cells,
     cards,
@@ -240,22 +246,100 @@ export function layoutOf(
     cellHeight: density.cell,
     rulerHeight: density.ruler,
     sizesHeight,
-    labelLines: density.labels && hasLabels ? 1 : 0,
+    labelLines: labelLines(density),
     nameWidth,
     names,
     stripWidth,
     columns: tiles ? COLUMNS_MIN : columns,
-    chips: chipsPerList(Math.max(...sides) > CLIENTS_WITH_ROOM ? 1 : tight.length > 0 ? 2 : 3, labels.cell),
+    chips: chipsPerList(cards, space, labels),
     tiles,
     followerTiles,
-    height: space.height - unused + LEGEND_HEIGHT,
-    spare: unused,
+    height: space.height - spare + LEGEND_HEIGHT,
+    spare,
   };
+}
+
+/** Partition names stand beside the logs, unless that leaves the cells too narrow for their labels. */
+function namePlacement(contents: Contents, space: Space, labels: LabelWidths): Pick<Layout, "names" | "nameWidth"> {
+  if (contents.partitions <= 1) return { names: "none", nameWidth: 0 };
+
+  let noteWidth = 0;
+  if (contents.replicatedPartitions > 0) noteWidth = ROLE_NOTE_WIDTH;
+  else if (contents.hasGroup) noteWidth = READER_NOTE_WIDTH;
+  const nameWidth = Math.min(NAME_WIDTH_MAX, Math.max(noteWidth, contents.longestName * NAME_CHARACTER + NAME_PADDING));
+
+  const wholeLabelWidth = Math.max(rulerWidth(labels), labels.cell * FONT_MIN * CHARACTER_EM + CELL_PADDING_MIN);
+  const isTooNarrow = wholeLabelWidth > widestCell(space.width - CARD_PADDING_X - nameWidth);
+  return isTooNarrow ? { names: "above", nameWidth: 0 } : { names: "beside", nameWidth };
+}
+
+function hasBoundaryLabels(contents: Contents, { details }: LessonInfo): boolean {
+  const hasHighWatermarks = contents.replicatedPartitions > 0 && details.includes("high-watermarks");
+  const hasCommittedOffsets = contents.hasGroup && details.includes("committed-offsets");
+  return hasHighWatermarks || hasCommittedOffsets || contents.transactionalIds > 0;
+}
+
+/** The height that is left for the logs, after everything whose height is the same at all densities. */
+function roomForLogs(contents: Contents, { details }: LessonInfo, space: Space): number {
+  const metadataLogs = space.width < VOTER_HEADER_WIDTH ? contents.voters * VOTER_HEIGHT : 0;
+  const rejection = details.includes("sequence-numbers") ? REJECTION_HEIGHT : 0;
+  const cards = contents.brokers * CARD_HEIGHT + contents.transactionalIds * TRANSACTION_HEIGHT;
+  return space.height - metadataLogs - rejection - cards - contents.shareRows * SHARE_ROW_HEIGHT;
+}
+
+function compactSides({ scenes, cards, clients }: Contents, { tight = [] }: Space, isLive: boolean): Layout["compact"] {
+  const withGauges = clients.filter(({ gauges }) => gauges);
+  const hasManyConsumers = cards.consumers.length > (isLive ? 1 : CLIENTS_WITH_ROOM);
+  // Each share consumer lists both received and processed records.
+  const hasSeveralShareConsumers = scenes.some(
+    (scene) => scene.clients.filter(({ role }) => role === "share-consumer").length > 1,
+  );
+
+  return {
+    producers: tight.includes("producers") || withGauges.some(({ role }) => !consumes(role)),
+    consumers:
+      tight.includes("consumers") ||
+      withGauges.some(({ role }) => consumes(role)) ||
+      hasManyConsumers ||
+      hasSeveralShareConsumers,
+  };
+}
+
+/** Whether the cards are few and small enough for the largest density. */
+function allowsHuge(
+  { scenes, cards, clients, transactionalIds }: Contents,
+  compact: Layout["compact"],
+  isLive: boolean,
+): boolean {
+  if (cards.producers.length + cards.consumers.length > HUGE_CLIENTS_MAX) return false;
+  if (transactionalIds > 0 || compact.producers || compact.consumers) return false;
+
+  const hasTallCard =
+    clients.some(({ processed, keyPaths }) => processed ?? keyPaths) || scenes.some(({ lagCharts }) => lagCharts);
+  if (hasTallCard) return false;
+
+  const hasLongName = clients.some(({ name }) => name.length > HUGE_NAME_MAX);
+  return !isLive || (!cards.hasDatabase && !hasLongName);
+}
+
+function chipsPerList({ producers, consumers }: Cards, { tight = [] }: Space, labels: LabelWidths): number {
+  let lines = 3;
+  if (Math.max(producers.length, consumers.length) > CLIENTS_WITH_ROOM) lines = 1;
+  else if (tight.length > 0) lines = 2;
+
+  const perLine = Math.max(1, Math.floor(CHIP_LINE / (labels.cell * NAME_CHARACTER + CHIP_MARGIN)));
+  return Math.max(CHIPS_MIN, Math.min(CHIPS_MAX, perLine * lines));
+}
+
+function cellWidthMin({ shareRows }: Contents, { details }: LessonInfo): number {
+  if (shareRows > 0) return MEMBER_WIDTH;
+  return details.includes("batch-sizes") ? SIZE_WIDTH : 0;
 }
 
 const widestCell = (stripWidth: number): number => Math.floor((stripWidth - CELL_GAP) / COLUMNS_MIN) - CELL_GAP;
 const rulerWidth = ({ ruler }: LabelWidths): number => Math.ceil(ruler * RULER_CHARACTER) + RULER_PADDING;
 
+/** The cells get the width and font of `density`, or of a smaller one if too few columns would fit. */
 function cellSize(
   density: Density,
   stripWidth: number,
@@ -263,17 +347,14 @@ function cellSize(
   widthMin: number,
 ): Pick<Layout, "cellWidth" | "fontSize" | "labelColumns" | "columns"> {
   const widest = widestCell(stripWidth);
-  const widthOf = ({ cell, font }: Density): number =>
-    Math.min(
-      widest,
-      Math.max(
-        widthMin,
-        Math.min(cell + 2, SQUARE_WIDTH_MAX),
-        Math.ceil(labels.cell * font * CHARACTER_EM) + CELL_PADDING,
-        rulerWidth(labels),
-      ),
-    );
+  const widthOf = ({ cell, font }: Density): number => {
+    const squareWidth = Math.min(cell + 2, SQUARE_WIDTH_MAX);
+    const labelWidth = Math.ceil(labels.cell * font * CHARACTER_EM) + CELL_PADDING;
+    return Math.min(widest, Math.max(widthMin, squareWidth, labelWidth, rulerWidth(labels)));
+  };
+
   const columnsOfSize = (size: Density): number => Math.floor((stripWidth - CELL_GAP) / (widthOf(size) + CELL_GAP));
+
   const sizes = DENSITIES.slice(DENSITIES.indexOf(density));
   const size = sizes.find((candidate) => columnsOfSize(candidate) >= COLUMNS_WANTED) ?? sizes.at(-2) ?? density;
   return {
@@ -284,8 +365,11 @@ function cellSize(
   };
 }
 
-/** A follower keeps its log while that has records which the leader's lacks. */
+/** Whether a replica is drawn without its records. */
 export function isTile({ leader }: PartitionView, { node, cells, gapMarks }: ReplicaView, layout: Layout): boolean {
   if (!layout.followerTiles || leader === undefined || leader === node) return layout.tiles;
-  return ![...cells.map((cell) => cell?.mark), ...gapMarks].some((mark) => mark === "lost" || mark === "diverged");
+
+  // A follower keeps its log while that has records which the leader's lacks.
+  const marks = [...cells.map((cell) => cell?.mark), ...gapMarks];
+  return !marks.includes("lost") && !marks.includes("diverged");
 }

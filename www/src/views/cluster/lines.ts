@@ -2,7 +2,7 @@
 
 import { html, svg, type SVGTemplateResult, type TemplateResult } from "lit";
 
-import type { TopicPartition } from "../../engine/index.js";
+import type { ClientView, TopicPartition } from "../../engine/index.js";
 import { hasLeader } from "./card.js";
 import type { Picture } from "./cluster-view.js";
 import { keyClass } from "./keys.js";
@@ -10,84 +10,112 @@ import { partitionName } from "./labels.js";
 import { shape, shapesIn } from "./shapes.js";
 import { memberTone } from "./tones.js";
 
-/** More cannot be followed. */
+/** A reader cannot follow more lines than this, so then none is drawn. */
 const LINES_MAX = 12;
-/** From the top of a card to the middle of its name. */
+/** The distance from the top of a card to the middle of its name. */
 const NAME_Y = 20;
-/** Between the lines that run beside stacked cards. */
+/** The distance between the lines that run beside stacked cards. */
 const LANE_PX = 4;
 const LANES_MAX = 3;
+/** The length of an arrowhead. */
 const HEAD_PX = 4;
 
+/** The lines, without their geometry. `placeLines` adds that after the render. */
 export function lines(picture: Picture): TemplateResult {
-  const { scene } = picture;
-  const line = (end: string, at: TopicPartition, color: string): SVGTemplateResult[] => {
-    const partition = scene.partitions.find((drawn) => partitionName(drawn) === partitionName(at));
-    if (partition?.leader === undefined || !hasLeader(partition, scene)) return [];
-    return [
-      svg`<path class=${color} data-end=${end} data-broker=${shape.card(partition.leader)} data-log=${shape.partition(at)} />`,
-    ];
-  };
-  const all = scene.clients.flatMap((client) => {
-    const { name, status, assignment, keyPaths = [], gauges = [] } = client;
-    return [
-      ...keyPaths.flatMap((path, index) => line(shape.rule(name, index), path.partition, keyClass(path, picture))),
-      ...gauges.flatMap(({ kind, partition }) => (partition ? line(shape.rule(name, kind), partition, "warn") : [])),
-      ...(status === "running" ? assignment : []).flatMap((at) =>
-        line(shape.card(name), at, memberTone(client, scene)),
-      ),
-    ];
-  });
-  return html`<svg class="lines" aria-hidden="true">${all.length > LINES_MAX || picture.layout.tiles ? [] : all}</svg>`;
+  const paths = picture.scene.clients.flatMap((client) => linesOf(client, picture));
+  const isReadable = paths.length <= LINES_MAX && !picture.layout.tiles;
+  return html`<svg class="lines" aria-hidden="true">${isReadable ? paths : []}</svg>`;
 }
 
-/** Call once the cards are in place. A card with a line has no arrow of its own. */
+function linesOf(client: ClientView, picture: Picture): SVGTemplateResult[] {
+  const { scene } = picture;
+  const { name, status, assignment, keyPaths = [], gauges = [] } = client;
+
+  const paths: SVGTemplateResult[] = [];
+  const add = (end: string, target: TopicPartition, color: string): void => {
+    const partition = scene.partitions.find((drawn) => partitionName(drawn) === partitionName(target));
+    if (partition?.leader === undefined || !hasLeader(partition, scene)) return;
+
+    const broker = shape.card(partition.leader);
+    paths.push(svg`<path class=${color} data-end=${end} data-broker=${broker} data-log=${shape.partition(target)} />`);
+  };
+
+  for (const [index, path] of keyPaths.entries()) add(shape.rule(name, index), path.partition, keyClass(path, picture));
+  for (const { kind, partition } of gauges) {
+    if (partition) add(shape.rule(name, kind), partition, "warn");
+  }
+  if (status === "running") {
+    for (const partition of assignment) add(shape.card(name), partition, memberTone(client, scene));
+  }
+  return paths;
+}
+
+/** Gives the lines their geometry. Call this once the cards are in place. */
 export function placeLines(cluster: Element): void {
   const paths = [...cluster.querySelectorAll<SVGElement>(".lines path")];
-  const layer = cluster.querySelector(".lines");
   const ends = [...new Set(paths.map(({ dataset }) => dataset["end"]))];
-  const { x = 0, y = 0 } = layer?.getBoundingClientRect() ?? {};
-  const boxOf = (element: Element): DOMRect => {
-    const { left, top, width, height } = element.getBoundingClientRect();
-    return new DOMRect(left - x, top - y, width, height);
-  };
+  const origin = cluster.querySelector(".lines")?.getBoundingClientRect() ?? { x: 0, y: 0 };
+
   // All positions are read before the first path changes.
-  const placed = paths.map(({ dataset: { end = "", broker = "", log = "" } }) => {
-    const [part] = shapesIn(cluster, end);
-    const [node] = shapesIn(cluster, broker);
-    const card = part?.closest(".card");
-    const strip = node && shapesIn(node, log)[0];
-    const last = [...(strip?.querySelectorAll<SVGRectElement>(".slot, .record rect") ?? [])].at(-1);
-    if (!part || !node || !card || !last) return undefined;
-    // A cell may be on its way, but its column is not.
-    const { a, d: scale, e, f } = last.closest<SVGGElement>("[transform]")?.getScreenCTM() ?? new DOMMatrix();
-    const logEnd = new DOMPoint(
-      e - x + a * last.width.baseVal.value + LANE_PX,
-      f - y + (scale * last.height.baseVal.value) / 2,
-    );
-    const brokers = boxOf(node.parentElement ?? node);
-    const lane = LANE_PX * (2 + (ends.indexOf(end) % LANES_MAX));
-    const d =
-      part === card
-        ? toReader(logEnd, boxOf(card), brokers, lane)
-        : toLog(boxOf(card), middle(boxOf(part)), new DOMPoint(brokers.left, logEnd.y), lane);
-    return { card, d };
+  const placed = paths.map((path) => {
+    const lane = LANE_PX * (2 + (ends.indexOf(path.dataset["end"]) % LANES_MAX));
+    return measureLine(path, cluster, origin, lane);
   });
   for (const [index, path] of paths.entries()) path.setAttribute("d", placed[index]?.d ?? "");
-  for (const card of cluster.querySelectorAll(".card.client"))
-    card.toggleAttribute(
-      "data-has-line",
-      placed.some((line) => line?.card === card),
-    );
+
+  // A card with a line has no arrow of its own.
+  for (const card of cluster.querySelectorAll(".card.client")) {
+    const hasLine = placed.some((line) => line?.card === card);
+    card.toggleAttribute("data-has-line", hasLine);
+  }
+}
+
+type Origin = Pick<DOMPoint, "x" | "y">;
+
+/** A line's client card and its path data, relative to `origin`. Undefined if one of its ends is not drawn. */
+function measureLine(
+  path: SVGElement,
+  cluster: Element,
+  origin: Origin,
+  lane: number,
+): { card: Element; d: string } | undefined {
+  const { end = "", broker = "", log = "" } = path.dataset;
+  const [part] = shapesIn(cluster, end);
+  const [node] = shapesIn(cluster, broker);
+  const card = part?.closest(".card");
+  const strip = node && shapesIn(node, log)[0];
+  const lastCell = [...(strip?.querySelectorAll<SVGRectElement>(".slot, .record rect") ?? [])].at(-1);
+  if (!part || !node || !card || !lastCell) return undefined;
+
+  const boxOf = (element: Element): DOMRect => {
+    const { left, top, width, height } = element.getBoundingClientRect();
+    return new DOMRect(left - origin.x, top - origin.y, width, height);
+  };
+  const logEnd = pointAfter(lastCell, origin);
+  const brokers = boxOf(node.parentElement ?? node);
+
+  // A reader's line ends at its card, and a producer's line starts at a rule inside its card.
+  if (part === card) return { card, d: toReader(logEnd, boxOf(card), brokers, lane) };
+  return { card, d: toLog(boxOf(card), middle(boxOf(part)), new DOMPoint(brokers.left, logEnd.y), lane) };
+}
+
+/** The point just to the right of a cell. The cell may be in flight, so this measures its column, which is not. */
+function pointAfter(cell: SVGRectElement, origin: Origin): DOMPoint {
+  const matrix = cell.closest<SVGGElement>("[transform]")?.getScreenCTM() ?? new DOMMatrix();
+  const { a: scaleX, d: scaleY, e: left, f: top } = matrix;
+  return new DOMPoint(
+    left - origin.x + scaleX * cell.width.baseVal.value + LANE_PX,
+    top - origin.y + (scaleY * cell.height.baseVal.value) / 2,
+  );
 }
 
 const middle = ({ top, height }: DOMRect): number => top + height / 2;
 
-/** Of an arrow to the right or to the left. */
+/** The path data of an arrowhead that points to the right (1) or to the left (-1). */
 const head = (direction: 1 | -1): string =>
   `m${-direction * HEAD_PX} ${-HEAD_PX}l${direction * HEAD_PX} ${HEAD_PX}l${-direction * HEAD_PX} ${HEAD_PX}`;
 
-/** It bends after `bendX`. */
+/** The path data of an arrow that runs straight up to `bendX`, and then curves to its end. */
 function curve(from: DOMPoint, bendX: number, to: DOMPoint): string {
   const x = (bendX + to.x - HEAD_PX) / 2;
   const end = to.x - HEAD_PX;
@@ -95,12 +123,14 @@ function curve(from: DOMPoint, bendX: number, to: DOMPoint): string {
 }
 
 function toLog(card: DOMRect, y: number, log: DOMPoint, lane: number): string {
-  if (card.right < log.x) return curve(new DOMPoint(card.right, y), card.right, log);
+  const isBeside = card.right < log.x;
+  if (isBeside) return curve(new DOMPoint(card.right, y), card.right, log);
   return `M${log.x - lane} ${card.bottom}V${log.y}H${log.x}${head(1)}`;
 }
 
-function toReader(log: DOMPoint, card: DOMRect, { right }: DOMRect, lane: number): string {
+function toReader(log: DOMPoint, card: DOMRect, brokers: DOMRect, lane: number): string {
   const y = card.top + Math.min(NAME_Y, card.height / 2);
-  if (right < card.left) return curve(log, right, new DOMPoint(card.left, y));
-  return `M${log.x} ${log.y}H${right + lane}V${y}H${card.right}${head(-1)}`;
+  const isBeside = brokers.right < card.left;
+  if (isBeside) return curve(log, brokers.right, new DOMPoint(card.left, y));
+  return `M${log.x} ${log.y}H${brokers.right + lane}V${y}H${card.right}${head(-1)}`;
 }

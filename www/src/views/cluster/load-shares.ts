@@ -1,9 +1,9 @@
-// Few lessons have a share group, so its drawing is no part of the first load.
+// Loads the code that draws share groups. Few lessons have one, so it is no part of the first load.
 
 import { loadedWithEngine } from "../../engine/index.js";
 import { loadChunk } from "../../engine/load.js";
 
-/** Loaded with the engine, and with a storyboard that has a share consumer. */
+/** The module is loaded with the engine, and with a storyboard that has a share consumer. */
 export let shares: typeof import("./shares.js") | undefined;
 
 export async function loadShares(): Promise<void> {

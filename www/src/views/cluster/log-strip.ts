@@ -3,7 +3,7 @@
 import { html, nothing, svg, type SVGTemplateResult, type TemplateResult } from "lit";
 
 import { grouped } from "../../basics/format.js";
-import type { PartitionView, RecordView, ReplicaView, Scene } from "../../engine/index.js";
+import type { Column, PartitionView, RecordView, ReplicaView, Scene } from "../../engine/index.js";
 import { opens, raises } from "../commands.js";
 import { boundariesOf, placeBoundaries, type PlacedBoundary } from "./boundaries.js";
 import type { Picture } from "./cluster-view.js";
@@ -27,6 +27,8 @@ const SEQUENCE_CELL_HEIGHT = 30;
 const TAB_HEIGHT = 14;
 const KEY_COLUMNS_MIN = 3;
 
+export type CellState = NonNullable<RecordView["mark"]> | "unreplicated" | "unread" | "unflushed";
+
 /** How a cell is drawn, which is also its entry in the legend. */
 export function cellState(
   record: RecordView,
@@ -37,13 +39,14 @@ export function cellState(
   const { mark, offset = 0 } = record;
   if (mark) return mark;
   if (offset >= (replica.flushedOffset ?? Infinity)) return "unflushed";
-  // A follower's high watermark is behind the leader's, which only confuses where neither is drawn.
-  const known = details.includes("high-watermarks") ? [replica] : partition.replicas;
-  if (partition.replicas.length > 1)
-    return known.every(({ highWatermark }) => offset >= highWatermark) ? "unreplicated" : undefined;
+
+  if (partition.replicas.length > 1) {
+    // A follower's high watermark is behind the leader's, which only confuses where neither is drawn.
+    const compared = details.includes("high-watermarks") ? [replica] : partition.replicas;
+    return compared.every(({ highWatermark }) => offset >= highWatermark) ? "unreplicated" : undefined;
+  }
   return offset >= (pausedAt(partition, scene) ?? Infinity) ? "unread" : undefined;
 }
-export type CellState = NonNullable<RecordView["mark"]> | "unreplicated" | "unread" | "unflushed";
 
 export const markText = (state: CellState | "missing", { text, details }: Picture): string =>
   state === "unreplicated" && !details.includes("high-watermarks") ? text.notReplicated : text.marks[state];
@@ -51,55 +54,56 @@ export const markText = (state: CellState | "missing", { text, details }: Pictur
 const hasSeveralProducers = (scene: Scene): boolean =>
   new Set(recordsOf(scene).flatMap(({ batch }) => batch?.producerId ?? [])).size > 1;
 
-/** Undefined unless the cell shows one. */
+/** The sequence number that a cell shows, if any. With several producers, it begins with the producer id. */
 export function sequenceOf({ batch }: RecordView, { scene, details, layout }: Picture): string | undefined {
   const isShown = details.includes("sequence-numbers") && layout.cellHeight >= SEQUENCE_CELL_HEIGHT;
-  return isShown && batch && batch.sequence >= 0
-    ? `${hasSeveralProducers(scene) ? `id${batch.producerId}` : ""}#${batch.sequence}`
-    : undefined;
+  if (!isShown || !batch || batch.sequence < 0) return undefined;
+
+  const producer = hasSeveralProducers(scene) ? `id${batch.producerId}` : "";
+  return `${producer}#${batch.sequence}`;
 }
 
 export function leaderLogEnd({ replicas, leader }: PartitionView): number {
   return replicas.find(({ node }) => node === leader)?.logEnd ?? 0;
 }
 
+/** The partition's columns, followed by empty slots if the log is short. */
+function paddedColumns({ columns }: PartitionView, replica: ReplicaView, layout: Layout): Column[] {
+  const end = columns.at(-1)?.to ?? replica.logEnd;
+  const count = Math.max(0, Math.min(SLOTS, layout.columns) - columns.length);
+  const slots = Array.from({ length: count }, (_, index) => ({ from: end + index, to: end + index + 1 }));
+  return [...columns, ...slots];
+}
+
+/** How many columns lie before an offset. An offset inside a gap is at the middle of that gap. */
+function columnsBefore(offset: number, columns: Column[]): number {
+  const index = columns.findIndex(({ to }) => offset < to);
+  const column = columns[index];
+  if (!column) return columns.length;
+  return offset > column.from ? index + 0.5 : index;
+}
+
 export function logStrip(partition: PartitionView, replica: ReplicaView, picture: Picture): TemplateResult {
   const { layout, text } = picture;
   const { cellWidth, cellHeight, rulerHeight, stripWidth } = layout;
   const pitch = cellWidth + CELL_GAP;
-  const end = partition.columns.at(-1)?.to ?? replica.logEnd;
-  const slots = Math.max(0, Math.min(SLOTS, layout.columns) - partition.columns.length);
-  const columns = [
-    ...partition.columns,
-    ...Array.from({ length: slots }, (_, index) => ({ from: end + index, to: end + index + 1 })),
-  ];
-  const xOf = (offset: number): number => {
-    const index = columns.findIndex(({ to }) => offset < to);
-    const column = columns[index];
-    return CELL_GAP / 2 + pitch * (column ? index + (offset > column.from ? 0.5 : 0) : columns.length);
-  };
-  const boundaries = placeBoundaries(boundariesOf(partition, replica, picture), xOf, stripWidth);
-  const lines = layout.labelLines && Math.max(layout.labelLines, ...boundaries.map(({ line }) => line + 1));
-  const height = rulerHeight + cellHeight + layout.sizesHeight + lines * LABEL_LINE + 2;
+  const columns = paddedColumns(partition, replica, layout);
+  const xOf = (offset: number): number => CELL_GAP / 2 + pitch * columnsBefore(offset, columns);
 
-  const column = ({ from, to }: { from: number; to: number }, index: number): SVGTemplateResult => {
-    const record = replica.cells[index];
-    const held = from < replica.logEnd && to > replica.logStart;
-    let content = svg`<rect class="slot ${from < leaderLogEnd(partition) ? "missing" : ""}" width=${cellWidth} height=${cellHeight} rx="5" />`;
-    if (record?.mark === "compacted")
-      content = svg`<rect class="slot compacted" width=${cellWidth} height=${cellHeight} rx="5" />`;
-    else if (record) content = cell(record, partition, replica, picture);
-    else if ((held || replica.gapMarks[index]) && to - from > 1)
-      content = gap(partition, from, to, replica.gapMarks[index], picture);
-    return svg`<g transform="translate(${CELL_GAP + index * pitch} ${rulerHeight})">
-      ${to - from === 1 ? ruler(from, record, picture) : nothing}
-      ${content}
+  const boundaries = placeBoundaries(boundariesOf(partition, replica, picture), xOf, stripWidth);
+  const usedLines = Math.max(layout.labelLines, ...boundaries.map(({ line }) => line + 1));
+  const labelsHeight = layout.labelLines > 0 ? usedLines * LABEL_LINE : 0;
+  const height = rulerHeight + cellHeight + layout.sizesHeight + labelsHeight + 2;
+
+  const drawColumn = (column: Column, index: number): SVGTemplateResult =>
+    svg`<g transform="translate(${CELL_GAP + index * pitch} ${rulerHeight})">
+      ${column.to - column.from === 1 ? ruler(column.from, replica.cells[index], picture) : nothing}
+      ${columnContent(column, index, partition, replica, picture)}
     </g>`;
-  };
   const content = (): unknown[] => [
     backlogs(partition, replica, xOf, picture),
     layout.sizesHeight ? batchSizes(replica, xOf, layout) : nothing,
-    columns.map(column),
+    columns.map(drawColumn),
     boundaries.map((placed) => boundary(placed, layout)),
     cursors(partition, replica, xOf, picture),
   ];
@@ -115,44 +119,79 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
   >
     ${picture.isSample ? nothing : content()}
   </svg>`;
+
   const rejection = replica.node === partition.leader ? partition.rejection : undefined;
   if (!partition.shares && !rejection) return strip;
+
+  const rejectionText = rejection && text.rejected(rejection.sequence, rejection.duplicateOf !== undefined);
   return html`<div class="strip">
     ${strip}${shares?.rows(partition, replica, xOf, picture)}
-    ${rejection ? html`<p class="rejection">✕ ${text.rejected(rejection.sequence, rejection.duplicateOf !== undefined)}</p>` : nothing}
+    ${rejection ? html`<p class="rejection">✕ ${rejectionText}</p>` : nothing}
   </div>`;
 }
 
-/** Above a cell: its offset, and its key on a tab. */
+/** A record's cell, a gap that stands for several records, or an empty slot. */
+function columnContent(
+  { from, to }: Column,
+  index: number,
+  partition: PartitionView,
+  replica: ReplicaView,
+  picture: Picture,
+): SVGTemplateResult {
+  const { cellWidth, cellHeight } = picture.layout;
+  const record = replica.cells[index];
+  if (record?.mark === "compacted")
+    return svg`<rect class="slot compacted" width=${cellWidth} height=${cellHeight} rx="5" />`;
+  if (record) return cell(record, partition, replica, picture);
+
+  const gapMark = replica.gapMarks[index];
+  const isInLog = from < replica.logEnd && to > replica.logStart;
+  if (to - from > 1 && (isInLog || gapMark)) return gap(partition, from, to, gapMark, picture);
+
+  const isMissing = from < leaderLogEnd(partition);
+  return svg`<rect class="slot ${isMissing ? "missing" : ""}" width=${cellWidth} height=${cellHeight} rx="5" />`;
+}
+
+/** Draws what stands above a cell: its offset, and its key on a tab. */
 function ruler(offset: number, record: RecordView | undefined, picture: Picture): SVGTemplateResult {
   const { cellWidth, rulerHeight } = picture.layout;
   const digits = String(offset).length;
-  const columns = Math.floor((cellWidth - RULER_PADDING) / RULER_CHARACTER) - digits;
-  const key = record && !isMarker(record) && keyLabel(record, picture.details, Math.max(KEY_COLUMNS_MIN, columns));
-  const left = key ? digits * RULER_CHARACTER + RULER_PADDING / 2 + 1 : cellWidth;
-  const tab =
-    key &&
-    svg`<g class="key ${keyClass(record, picture)}">
-      <rect x=${left} y=${1 - Math.min(rulerHeight, TAB_HEIGHT)} width=${cellWidth - left} height=${TAB_HEIGHT + 6} rx="3" />
+  const freeColumns = Math.floor((cellWidth - RULER_PADDING) / RULER_CHARACTER) - digits;
+  const keyColumns = Math.max(KEY_COLUMNS_MIN, freeColumns);
+  const key = record && !isMarker(record) ? keyLabel(record, picture.details, keyColumns) : undefined;
+
+  // The offset is centred above the cell, or to the left of the tab.
+  let offsetX = cellWidth / 2;
+  let tab: unknown = nothing;
+  if (record && key) {
+    const left = digits * RULER_CHARACTER + RULER_PADDING / 2 + 1;
+    const top = 1 - Math.min(rulerHeight, TAB_HEIGHT);
+    offsetX = left / 2 + 1.5;
+    tab = svg`<g class="key ${keyClass(record, picture)}">
+      <rect x=${left} y=${top} width=${cellWidth - left} height=${TAB_HEIGHT + 6} rx="3" />
       <text x=${(left + cellWidth) / 2} y="-2.5">${key}</text>
     </g>`;
-  return svg`<text class="ruler" x=${left / 2 + (key ? 1.5 : 0)} y="-3.5" aria-hidden="true">${offset}</text>${tab || nothing}`;
+  }
+  return svg`<text class="ruler" x=${offsetX} y="-3.5" aria-hidden="true">${offset}</text>${tab}`;
+}
+
+function sizeText(bytes: number): string {
+  if (bytes < 1e4) return `${grouped(bytes)} B`;
+  if (bytes < 1e6) return `${Math.round(bytes / 1e3)} kB`;
+  return `${(bytes / 1e6).toFixed(1)} MB`;
 }
 
 /** A bracket below each batch, with its size. */
 function batchSizes({ cells }: ReplicaView, xOf: (offset: number) => number, layout: Layout): SVGTemplateResult[] {
-  const batches = new Map(cells.flatMap((cell) => (cell?.batch ? [[cell.batch.baseOffset, cell.batch] as const] : [])));
+  const batches = cells.flatMap((cell) => cell?.batch ?? []);
+  const distinct = new Map(batches.map((batch) => [batch.baseOffset, batch]));
   const y = layout.rulerHeight + layout.cellHeight + 1;
-  return [...batches.values()].map(({ baseOffset, count, bytes }) => {
+
+  return [...distinct.values()].map(({ baseOffset, count, bytes }) => {
     const left = xOf(baseOffset) + CELL_GAP;
     const right = xOf(baseOffset + count) - CELL_GAP;
-    const size =
-      bytes < 1e4
-        ? `${grouped(bytes)} B`
-        : bytes < 1e6
-          ? `${Math.round(bytes / 1e3)} kB`
-          : `${(bytes / 1e6).toFixed(1)} MB`;
-    return svg`<g class="size"><path d="M${left} ${y}v3H${right}v-3" /><text x=${(left + right) / 2} y=${y + 14}>${size}</text></g>`;
+    const size = svg`<text x=${(left + right) / 2} y=${y + 14}>${sizeText(bytes)}</text>`;
+    return svg`<g class="size"><path d="M${left} ${y}v3H${right}v-3" />${size}</g>`;
   });
 }
 
@@ -165,6 +204,7 @@ function cell(record: RecordView, partition: PartitionView, replica: ReplicaView
   const label = symbol ?? shortLabel(record, cells, picture.scene, isMarker(record) ? undefined : layout.labelColumns);
   const sequence = sequenceOf(record, picture);
   const isRepeated = record.offset === partition.rejection?.duplicateOf;
+
   return svg`<g
     class="record cell ${state ?? ""} ${keyClass(record, picture)} ${isRepeated ? "repeated" : ""}"
     role="button"
@@ -209,13 +249,13 @@ function boundary({ kind, label, isHidden, x, line, left, width }: PlacedBoundar
   const isBefore = left + width <= x;
   // A bar reaches down to its label only if it cannot cross a label on the way.
   const reachesLabel = layout.labelLines > 0 && line === 0 && (isBefore || left >= x);
+  const barEnd = reachesLabel ? baseline + 1 : bottom - layout.sizesHeight + 2;
+  const labelX = isBefore ? left + width : left;
+  const labelText = svg`<text x=${labelX} y=${baseline} text-anchor=${isBefore ? "end" : "start"}>${label}</text>`;
+
   return svg`<g class="boundary ${kind} ${isHidden ? "on-highlight" : ""}" data-shape=${shape.boundary(kind)}>
     <title .textContent=${label}></title>
-    <line x1=${x} x2=${x} y1=${layout.rulerHeight - 3} y2=${reachesLabel ? baseline + 1 : bottom - layout.sizesHeight + 2} />
-    ${
-      layout.labelLines
-        ? svg`<text x=${isBefore ? left + width : left} y=${baseline} text-anchor=${isBefore ? "end" : "start"}>${label}</text>`
-        : nothing
-    }
+    <line x1=${x} x2=${x} y1=${layout.rulerHeight - 3} y2=${barEnd} />
+    ${layout.labelLines > 0 ? labelText : nothing}
   </g>`;
 }

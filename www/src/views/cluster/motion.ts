@@ -2,7 +2,7 @@
 
 export const prefersReducedMotion = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
-/** A record's stations, in order. */
+/** The places through which a record passes, in order. */
 export enum Hop {
   Producer,
   Leader,
@@ -12,6 +12,8 @@ export enum Hop {
 }
 
 const FLIGHT_MS = 380;
+/** The flights of one hop start when those of the previous hop are this far. */
+const HOP_OVERLAP = 0.8;
 const STAGGER_MS = 45;
 /** Records after this many start together. */
 const STAGGERED_MAX = 6;
@@ -31,7 +33,7 @@ export class Motion {
     this.follow(root, forward);
   }
 
-  /** As `update`, while time runs: records that are under way fly on. */
+  /** Does the job of `update` while time runs: records that are in flight continue. */
   follow(root: ParentNode, forward: boolean): void {
     const records = [...root.querySelectorAll<Drawn>("[data-record]")];
     const arrived = records.filter((record) => hopOf(record) > Hop.Producer && !this.#drawn.has(keyOf(record)));
@@ -41,35 +43,37 @@ export class Motion {
   }
 }
 
-function fly(arrived: Drawn[], records: Drawn[]): Animation[] {
-  const hops = [...new Set(arrived.map(hopOf))].sort();
-  // All positions are read before the first animation changes one.
-  const flights = arrived.map((record) => {
-    const earlier = records.filter(
-      (other) =>
-        other.dataset["record"] === record.dataset["record"] &&
-        hopOf(other) < hopOf(record) &&
-        hopOf(other) <= Hop.Leader,
-    );
-    const to = record.getBoundingClientRect();
-    const from = (earlier.find((other) => hopOf(other) === Hop.Leader) ?? earlier[0])?.getBoundingClientRect() ?? to;
-    const before = arrived.filter((other) => other.closest(".card") === record.closest(".card")).indexOf(record);
-    const delay = hops.indexOf(hopOf(record)) * FLIGHT_MS * 0.8 + Math.min(before, STAGGERED_MAX) * STAGGER_MS;
-    return { record, delay, start: `translate(${from.left - to.left}px, ${from.top - to.top}px)` };
-  });
-  return flights.flatMap(({ record, delay, start }) =>
-    withKey(record).map((part) =>
-      part.animate([{ transform: start, opacity: 0 }, { opacity: 1, offset: 0.15 }, { transform: "none" }], {
-        duration: FLIGHT_MS,
-        delay,
-        easing: "ease-in-out",
-        fill: "backwards",
-      }),
-    ),
+/** The copy from which a record flies in: that in the leader's log, or else that in its producer. */
+function sourceOf(record: Drawn, records: Drawn[]): Drawn | undefined {
+  const earlier = records.filter(
+    (other) => other.dataset["record"] === record.dataset["record"] && hopOf(other) < hopOf(record),
   );
+  const atHop = (hop: Hop): Drawn | undefined => earlier.find((other) => hopOf(other) === hop);
+  return atHop(Hop.Leader) ?? atHop(Hop.Producer);
 }
 
-/** A cell's key is drawn before it. */
+function fly(arrived: Drawn[], records: Drawn[]): Animation[] {
+  const hops = [...new Set(arrived.map(hopOf))].sort();
+
+  // All positions are read before the first animation changes one.
+  const flights = arrived.map((record) => {
+    const to = record.getBoundingClientRect();
+    const from = sourceOf(record, records)?.getBoundingClientRect() ?? to;
+
+    const inSameCard = arrived.filter((other) => other.closest(".card") === record.closest(".card"));
+    const hopDelay = hops.indexOf(hopOf(record)) * FLIGHT_MS * HOP_OVERLAP;
+    const stagger = Math.min(inSameCard.indexOf(record), STAGGERED_MAX) * STAGGER_MS;
+    return { record, delay: hopDelay + stagger, start: `translate(${from.left - to.left}px, ${from.top - to.top}px)` };
+  });
+
+  return flights.flatMap(({ record, delay, start }) => {
+    const keyframes = [{ transform: start, opacity: 0 }, { opacity: 1, offset: 0.15 }, { transform: "none" }];
+    const timing = { duration: FLIGHT_MS, delay, easing: "ease-in-out", fill: "backwards" } as const;
+    return withKey(record).map((part) => part.animate(keyframes, timing));
+  });
+}
+
+/** A record, and the tab with its key if it has one. That tab is the element before the cell. */
 function withKey(record: Element): Element[] {
   const before = record.previousElementSibling;
   return before?.matches("g.key") ? [before, record] : [record];

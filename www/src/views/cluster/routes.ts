@@ -1,72 +1,99 @@
-// The way of a message between two cards. It runs in the space between the columns, so that it covers no card.
+// The route of a message between two cards. It runs in the space between the columns, so that it covers no card.
 
-/** From the brokers' column to a lane that has no other column beside it. */
+/** The distance from the brokers' column to a lane that has no other column beside it. */
 const LANE_PX = 12;
-/** From stacked clients to the lane beside them. */
+/** The distance from stacked clients to the lane beside them. */
 const STACK_LANE_PX = 5;
 /** A route leaves a card at least this far from its corners. */
 const CORNER_PX = 16;
 /** The padding of a card, which a moving label may cover. */
 const PADDING_PX = { x: 8, y: 2 };
 
+/** The sender or the receiver of a message. */
 export interface End {
   card: DOMRect;
-  /** Of the log that the message is for, or else of the card. */
+  /** The middle of the log that the message is for, or else of the card. */
   y: number;
-  /** The column of a client. */
+  /** The column of a client. A broker has none. */
   side: DOMRect | undefined;
-  /** That column has other clients, so its end does not say whose message it is. */
+  /** Whether that column has other clients, so that a line to the column would not say whose message it is. */
   isInStack: boolean;
 }
 
 interface Route {
   line: DOMPoint[];
-  /** The part of it that has room for a moving label. */
+  /** The part of the line that has room for a moving label. */
   way: DOMPoint[];
 }
 
 const routeOf = (way: DOMPoint[], lead: DOMPoint[] = []): Route => ({ line: [...lead, ...way], way });
 const reversed = ({ line, way }: Route): Route => ({ line: line.toReversed(), way: way.toReversed() });
 
-/** `sides` are the columns of clients. One of the ends is a broker. */
+/** The route between two ends, of which at least one is a broker. `sides` are the columns of clients. */
 export function route(from: End, to: End, brokers: DOMRect, sides: DOMRect[]): Route {
+  // From here on, `to` is a broker.
   if (to.side) return reversed(route(to, { ...from, side: undefined }, brokers, sides));
-  const isBeside = (side: DOMRect): boolean => side.right <= brokers.left || brokers.right <= side.left;
+
+  // Every route ends in a vertical lane beside the brokers. If a column is beside them, the lane lies between the two.
   const { card, side } = from;
-  const neighbour = [side ?? sides[0]].find((column) => column && isBeside(column));
-  const isRight = neighbour !== undefined && neighbour.left >= brokers.right;
+  const column = side ?? sides[0];
+  const isBeside = column !== undefined && (column.right <= brokers.left || brokers.right <= column.left);
+  const isRight = isBeside && column.left >= brokers.right;
   const edge = isRight ? brokers.right : brokers.left;
-  const lane = neighbour ? (edge + (isRight ? neighbour.left : neighbour.right)) / 2 : edge - LANE_PX;
-  const along = (y: number): DOMPoint[] => [new DOMPoint(lane, y), new DOMPoint(lane, to.y), new DOMPoint(edge, to.y)];
-  if (!side) return routeOf([new DOMPoint(edge, from.y), ...along(from.y)]);
-  if (neighbour) {
+  let lane = edge - LANE_PX;
+  if (isBeside) lane = (edge + (isRight ? column.left : column.right)) / 2;
+  const laneFrom = (y: number): DOMPoint[] => [
+    new DOMPoint(lane, y),
+    new DOMPoint(lane, to.y),
+    new DOMPoint(edge, to.y),
+  ];
+
+  // The sender is a broker.
+  if (!side) return routeOf([new DOMPoint(edge, from.y), ...laneFrom(from.y)]);
+
+  // The sender is a client beside the brokers.
+  if (isBeside) {
     const y = Math.max(card.top + CORNER_PX, Math.min(to.y, card.bottom - CORNER_PX));
-    return routeOf([new DOMPoint(isRight ? card.left : card.right, y), ...along(y)]);
+    return routeOf([new DOMPoint(isRight ? card.left : card.right, y), ...laneFrom(y)]);
   }
-  const x = card.left + card.width / 2;
+
+  // The sender is a client above or below the brokers, so the route crosses the gap between the two.
   const isAbove = side.top < brokers.top;
-  const [start, end] = isAbove ? [side.bottom, brokers.top] : [side.top, brokers.bottom];
-  const gap = (start + end) / 2;
-  const stackLane = side.left - STACK_LANE_PX;
-  const lead = [new DOMPoint(card.left, from.y), new DOMPoint(stackLane, from.y), new DOMPoint(stackLane, gap)];
-  return from.isInStack
-    ? routeOf(along(gap), lead)
-    : routeOf([new DOMPoint(x, start), new DOMPoint(x, gap), ...along(gap)]);
+  const sideEdge = isAbove ? side.bottom : side.top;
+  const brokersEdge = isAbove ? brokers.top : brokers.bottom;
+  const gapY = (sideEdge + brokersEdge) / 2;
+  if (from.isInStack) {
+    const stackLane = side.left - STACK_LANE_PX;
+    const lead = [new DOMPoint(card.left, from.y), new DOMPoint(stackLane, from.y), new DOMPoint(stackLane, gapY)];
+    return routeOf(laneFrom(gapY), lead);
+  }
+
+  const x = card.left + card.width / 2;
+  return routeOf([new DOMPoint(x, sideEdge), new DOMPoint(x, gapY), ...laneFrom(gapY)]);
 }
 
-const distance = (one: DOMPoint, other: DOMPoint): number => Math.hypot(one.x - other.x, one.y - other.y);
+const distance = (a: DOMPoint, b: DOMPoint): number => Math.hypot(a.x - b.x, a.y - b.y);
 
-/** The points of a label's centre, each with its share of the way. The label stops short of the cards' content. */
+/** Moves the end of a way towards its next point, so that a label centred there does not cover the card's content. */
+function insetEnd(end: DOMPoint, next: DOMPoint, label: DOMRect): DOMPoint {
+  const isHorizontal = end.y === next.y;
+  const margin = isHorizontal ? label.width / 2 - PADDING_PX.x : label.height / 2 - PADDING_PX.y;
+  const fraction = Math.max(0, Math.min(1, margin / distance(end, next)));
+  return new DOMPoint(end.x + (next.x - end.x) * fraction, end.y + (next.y - end.y) * fraction);
+}
+
+/** The points through which a label's centre moves, each with the share of the way that lies before it. */
 export function travel(points: DOMPoint[], label: DOMRect): { point: DOMPoint; share: number }[] {
-  const shortened = (end: DOMPoint, next = end): DOMPoint => {
-    const margin = end.y === next.y ? label.width / 2 - PADDING_PX.x : label.height / 2 - PADDING_PX.y;
-    const part = Math.max(0, Math.min(1, margin / distance(end, next)));
-    return new DOMPoint(end.x + (next.x - end.x) * part, end.y + (next.y - end.y) * part);
-  };
-  const way = points.map((point, index) =>
-    index === 0 ? shortened(point, points[1]) : index === points.length - 1 ? shortened(point, points.at(-2)) : point,
-  );
-  let passed = 0;
-  const lengths = way.map((point, index) => (passed += distance(point, way[index - 1] ?? point)));
-  return way.map((point, index) => ({ point, share: (lengths[index] ?? 0) / (passed || 1) }));
+  const way = points.map((point, index) => {
+    if (index === 0) return insetEnd(point, points[1] ?? point, label);
+    if (index === points.length - 1) return insetEnd(point, points[index - 1] ?? point, label);
+    return point;
+  });
+
+  let length = 0;
+  const stops = way.map((point, index) => {
+    length += distance(point, way[index - 1] ?? point);
+    return { point, passed: length };
+  });
+  return stops.map(({ point, passed }) => ({ point, share: passed / (length || 1) }));
 }

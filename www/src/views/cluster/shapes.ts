@@ -5,7 +5,7 @@ import type { BoundaryKind } from "./boundaries.js";
 import { identity, partitionName } from "./labels.js";
 
 export const shape = {
-  /** Of a client's name or a node id. */
+  /** `name` is a client's name or a node id. */
   card: (name: string | number): string => `card ${name}`,
   record: (record: RecordView): string => `record ${identity(record)}`,
   partition: (partition: TopicPartition): string => `partition ${partitionName(partition)}`,

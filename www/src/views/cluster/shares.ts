@@ -30,7 +30,7 @@ import { memberTone, type Tone } from "./tones.js";
 
 export { shareMessages as messages };
 
-/** In a box of 12 px: a ring, a padlock, a tick and a barred ring. */
+/** The path data of a ring, a padlock, a tick and a barred ring, each in a box of 12 px. */
 const SYMBOLS: Record<RecordState, string> = {
   available: "M2.5 6a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0-7 0",
   acquired: "M2.5 5.5h7v5h-7zM4 5.5v-2a2 2 0 0 1 4 0v2",
@@ -50,7 +50,7 @@ const LOCK_CHARACTER = 5.3;
 const LABEL_HEIGHT = 14;
 const COUNT_CHARACTER = 7.5;
 
-/** A column of the log, and the states of its records. Of a gap with locks, only those. */
+/** A column of the log, and the states of its records. If a gap has locked records, only their states are kept. */
 interface Slot extends Column {
   x: number;
   ranges: ShareRange[];
@@ -59,7 +59,7 @@ interface Slot extends Column {
 
 const secondsLeft = ({ untilUs }: LockView, us: number): number => Math.ceil(Math.max(0, untilUs - us) / 1e6);
 const locksOf = (ranges: ShareRange[]): LockView[] =>
-  ranges.flatMap(({ lock }) => lock ?? []).sort((one, other) => one.untilUs - other.untilUs);
+  ranges.flatMap(({ lock }) => lock ?? []).sort((a, b) => a.untilUs - b.untilUs);
 const rangesOf = ({ partitions }: Scene): ShareRange[] =>
   partitions.flatMap(({ shares = [] }) => shares.flatMap(({ ranges }) => ranges));
 
@@ -78,7 +78,17 @@ export function stateText(
   return name + text.separator + text.deliveryCount(deliveryCount);
 }
 
-/** `xOf` gives the position of the bar before an offset. */
+function slotsOf(share: ShareView, columns: Column[], replica: ReplicaView, xOf: (offset: number) => number): Slot[] {
+  return columns.map((column, index) => {
+    const record = replica.cells[index];
+    const isDeliverable = !record || !(isMarker(record) || record.mark === "compacted");
+    const ranges = isDeliverable ? share.ranges.filter(({ from, to }) => from < column.to && column.from < to) : [];
+    const locked = ranges.filter(({ lock }) => lock);
+    return { ...column, x: xOf(column.from) + CELL_GAP / 2, ranges: locked.length > 0 ? locked : ranges, record };
+  });
+}
+
+/** A row for each share group, if the replica is the leader. `xOf` gives the position of the bar before an offset. */
 export function rows(
   partition: PartitionView,
   replica: ReplicaView,
@@ -86,19 +96,17 @@ export function rows(
   picture: Picture,
 ): TemplateResult[] {
   const { leader = partition.replicas[0]?.node, shares = [], columns } = partition;
+  if (replica.node !== leader) return [];
+
   const { stripWidth } = picture.layout;
-  // Inside a gap, the bar would cross a symbol.
+  // Inside a gap, the bar would cross a symbol, so it stands before the gap.
   const barAt = (offset: number): number => xOf(columns.find(({ to }) => offset < to)?.from ?? offset);
   // Between two rows, a label reads as the heading of the lower one.
   const isLabelFirst = shares.length > 1;
-  return (replica.node === leader ? shares : []).map((share) => {
-    const slots = columns.map((column, index): Slot => {
-      const record = replica.cells[index];
-      const isDeliverable = !record || !(isMarker(record) || record.mark === "compacted");
-      const ranges = share.ranges.filter(({ from, to }) => isDeliverable && from < column.to && column.from < to);
-      const locked = ranges.filter(({ lock }) => lock);
-      return { ...column, x: xOf(column.from) + CELL_GAP / 2, ranges: locked.length > 0 ? locked : ranges, record };
-    });
+
+  return shares.map((share) => {
+    const slots = slotsOf(share, columns, replica, xOf);
+
     return html`<svg
       class="strip share"
       width=${stripWidth}
@@ -115,9 +123,17 @@ export function rows(
   });
 }
 
-/** `color` is that of the lines. */
+/** Draws a state's symbol with lines of this colour. */
 function symbol(state: RecordState, x: number, y: number, color: string): SVGTemplateResult {
-  return svg`<path d=${SYMBOLS[state]} transform="translate(${x} ${y})" fill="none" stroke=${color} stroke-width="1.6" stroke-linecap="round" stroke-linejoin="round" />`;
+  return svg`<path
+    d=${SYMBOLS[state]}
+    transform="translate(${x} ${y})"
+    fill="none"
+    stroke=${color}
+    stroke-width="1.6"
+    stroke-linecap="round"
+    stroke-linejoin="round"
+  />`;
 }
 
 function toneOf({ holder }: LockView, scene: Scene): Tone {
@@ -125,9 +141,10 @@ function toneOf({ holder }: LockView, scene: Scene): Tone {
   return member ? memberTone(member, scene) : TONES.acquired;
 }
 
-/** A row's own tone must not be inherited from its log, so an available record names its colour. */
+/** The colour of a state's symbol. An available record has no tone, and must not inherit that of its log. */
 const colorOf = (state: RecordState): string => (state === "available" ? "var(--_soft)" : "var(--tone)");
 
+/** Draws the states of a column's records, and their delivery count if they all have the same. */
 function badge(
   { from, to, x, ranges, record }: Slot,
   group: string,
@@ -135,49 +152,86 @@ function badge(
 ): SVGTemplateResult | typeof nothing {
   const [first] = ranges;
   if (!first) return nothing;
+
   const { state, deliveryCount, lock } = first;
   const states = [...new Set(ranges.map((range) => range.state))];
   const hasCount = states.length === 1 && ranges.every((range) => range.deliveryCount === deliveryCount);
   const count = hasCount && deliveryCount > 0 ? `×${deliveryCount}` : "";
   const left = (layout.cellWidth - states.length * SYMBOL_SIZE - count.length * COUNT_CHARACTER) / 2;
   const color = lock ? "var(--_bg)" : colorOf(state);
+  const symbols = states.map((shown, index) => {
+    const path = symbol(shown, left + index * SYMBOL_SIZE, 3, lock ? color : colorOf(shown));
+    return svg`<g class=${TONES[shown]}>${path}</g>`;
+  });
+
   const { separator, states: names } = shareMessages[language];
-  const covered = offsets[language](Math.max(from, first.from), Math.min(to, ranges.at(-1)?.to ?? to) - 1);
-  const label = [
-    covered,
-    ...(ranges.length === 1 ? [stateText(first, us, labelOf, language)] : states.map((each) => names[each])),
-  ].join(separator);
-  return svg`<g class=${lock ? toneOf(lock, scene) : TONES[state]} transform="translate(${x} 1)" role="img" aria-label=${label} data-state=${states.join(" ")} cursor=${record ? "pointer" : nothing} @click=${record && opens({ show: "record", record, group })}>
+  const firstOffset = Math.max(from, first.from);
+  const lastOffset = Math.min(to, ranges.at(-1)?.to ?? to) - 1;
+  const stateNames =
+    ranges.length === 1 ? [stateText(first, us, labelOf, language)] : states.map((shown) => names[shown]);
+  const label = [offsets[language](firstOffset, lastOffset), ...stateNames].join(separator);
+
+  const fill = lock ? "var(--tone)" : "var(--_panel)";
+  const weight = deliveryCount > 1 ? 700 : 400;
+  return svg`<g
+    class=${lock ? toneOf(lock, scene) : TONES[state]}
+    transform="translate(${x} 1)"
+    role="img"
+    aria-label=${label}
+    data-state=${states.join(" ")}
+    cursor=${record ? "pointer" : nothing}
+    @click=${record && opens({ show: "record", record, group })}
+  >
     <title .textContent=${label}></title>
-    <rect width=${layout.cellWidth} height=${BADGE_HEIGHT} rx=${BADGE_HEIGHT / 2} fill=${lock ? "var(--tone)" : "var(--_panel)"} />
-    ${states.map((each, index) => svg`<g class=${TONES[each]}>${symbol(each, left + index * SYMBOL_SIZE, 3, lock ? color : colorOf(each))}</g>`)}
-    <text x=${left + SYMBOL_SIZE} y="13" fill=${color} font-size="11" font-weight=${deliveryCount > 1 ? 700 : 400}>${count}</text>
+    <rect width=${layout.cellWidth} height=${BADGE_HEIGHT} rx=${BADGE_HEIGHT / 2} fill=${fill} />
+    ${symbols}
+    <text x=${left + SYMBOL_SIZE} y="13" fill=${color} font-size="11" font-weight=${weight}>${count}</text>
   </g>`;
 }
 
-/** Below each run of columns with the same locks: who holds them, and the time until the first expires. */
-function holders(slots: Slot[], { layout, scene, text, us, labelOf }: Picture): SVGTemplateResult[] {
-  const runs: { left: number; right: number; name: string; seconds: number; tone: Tone }[] = [];
+/** Adjacent columns whose locks have the same holder and expire in the same second. */
+interface LockSpan {
+  left: number;
+  right: number;
+  name: string;
+  seconds: number;
+  tone: Tone;
+}
+
+function lockSpans(slots: Slot[], { layout, scene, us, labelOf }: Picture): LockSpan[] {
+  const spans: LockSpan[] = [];
   for (const { x, ranges } of slots) {
     const locks = locksOf(ranges);
-    if (!locks[0]) continue;
-    const others = new Set(locks.map(({ holder }) => holder)).size - 1;
-    const name = labelOf(locks[0].holder) + (others > 0 ? ` +${others}` : "");
-    const seconds = secondsLeft(locks[0], us);
+    const [earliest] = locks;
+    if (!earliest) continue;
+
+    const otherHolders = new Set(locks.map(({ holder }) => holder)).size - 1;
+    const name = labelOf(earliest.holder) + (otherHolders > 0 ? ` +${otherHolders}` : "");
+    const seconds = secondsLeft(earliest, us);
     const right = x + layout.cellWidth;
-    const last = runs.at(-1);
-    if (last?.right === x - CELL_GAP && last.name === name && last.seconds === seconds) last.right = right;
-    else runs.push({ left: x, right, name, seconds, tone: toneOf(locks[0], scene) });
+
+    const last = spans.at(-1);
+    const continuesLast = last?.right === x - CELL_GAP && last.name === name && last.seconds === seconds;
+    if (continuesLast) last.right = right;
+    else spans.push({ left: x, right, name, seconds, tone: toneOf(earliest, scene) });
   }
-  return runs.map(({ left, right, name, seconds, tone }) => {
+  return spans;
+}
+
+/** Writes below each span of locks who holds them, and the time until the first expires. */
+function holders(slots: Slot[], picture: Picture): SVGTemplateResult[] {
+  const text = shareMessages[picture.text.language];
+  return lockSpans(slots, picture).map(({ left, right, name, seconds, tone }) => {
     const columns = Math.floor((right - left + CELL_GAP) / LOCK_CHARACTER);
-    const lines = [
-      shortLabel({ value: name }, "value", undefined, columns),
-      shareMessages[text.language].seconds(seconds),
-    ];
+    const lines = [shortLabel({ value: name }, "value", undefined, columns), text.seconds(seconds)].map(
+      (line, index) =>
+        svg`<text x=${(left + right) / 2} y=${BADGE_HEIGHT + 1 + (index + 1) * LOCK_LINE}>${line}</text>`,
+    );
+    const bracket = svg`<path d="M${left} ${BADGE_HEIGHT}v3H${right}v-3" fill="none" stroke="var(--tone)" />`;
+
     return svg`<g class="holder ${tone}" fill="var(--tone)" font-size="10" text-anchor="middle" aria-hidden="true">
-      ${right - left > layout.cellWidth ? svg`<path d="M${left} ${BADGE_HEIGHT}v3H${right}v-3" fill="none" stroke="var(--tone)" />` : nothing}
-      ${lines.map((line, index) => svg`<text x=${(left + right) / 2} y=${BADGE_HEIGHT + 1 + (index + 1) * LOCK_LINE}>${line}</text>`)}
+      ${right - left > picture.layout.cellWidth ? bracket : nothing}
+      ${lines}
     </g>`;
   });
 }
@@ -189,65 +243,91 @@ function startOffset(
   { layout, text }: Picture,
 ): SVGTemplateResult[] {
   const label = shareMessages[text.language].startOffset(shortLabel({ value: group }, "value"), offset);
-  return placeBoundaries([{ kind: "committedOffset", offset, label }], xOf, layout.stripWidth).map(
-    ({ x, left, width }) => {
-      const isBefore = left + width <= x;
-      // The bar must not cross its label.
-      const inset = isBefore || left >= x ? 2 : LABEL_HEIGHT;
-      const [top, bottom] = isLabelFirst ? [inset, LABEL_HEIGHT + BADGE_HEIGHT] : [0, SHARE_ROW_HEIGHT - inset];
-      return svg`<g class="boundary committedOffset" data-shape=${shape.startOffset}>
-        <line x1=${x} x2=${x} y1=${top} y2=${bottom} />
-        <text x=${isBefore ? left + width : left} y=${(isLabelFirst ? LABEL_HEIGHT : SHARE_ROW_HEIGHT) - 2} text-anchor=${isBefore ? "end" : "start"}>${label}</text>
-      </g>`;
-    },
-  );
+  const placed = placeBoundaries([{ kind: "committedOffset", offset, label }], xOf, layout.stripWidth);
+  const baseline = (isLabelFirst ? LABEL_HEIGHT : SHARE_ROW_HEIGHT) - 2;
+
+  return placed.map(({ x, left, width }) => {
+    const isBefore = left + width <= x;
+    // The bar must not cross its label.
+    const inset = isBefore || left >= x ? 2 : LABEL_HEIGHT;
+    const top = isLabelFirst ? inset : 0;
+    const bottom = isLabelFirst ? LABEL_HEIGHT + BADGE_HEIGHT : SHARE_ROW_HEIGHT - inset;
+
+    return svg`<g class="boundary committedOffset" data-shape=${shape.startOffset}>
+      <line x1=${x} x2=${x} y1=${top} y2=${bottom} />
+      <text x=${isBefore ? left + width : left} y=${baseline} text-anchor=${isBefore ? "end" : "start"}>${label}</text>
+    </g>`;
+  });
 }
 
-/** The states that are in the picture now. */
+/** The legend's entries for the states that are in the picture now. */
 export function legend({ scene, layout, text: { language } }: Picture): TemplateResult {
   const text = shareMessages[language];
   const ranges = layout.tiles ? [] : rangesOf(scene);
   const states = (Object.keys(SYMBOLS) as RecordState[]).filter((state) =>
     ranges.some((range) => range.state === state),
   );
-  const [limit, ...others] = new Set(
-    scene.partitions.flatMap(({ shares = [] }) => shares.map((share) => share.deliveryCountLimit)),
-  );
-  const entry = (state: RecordState): TemplateResult =>
-    html`<span class=${TONES[state]}
-      ><svg width=${SYMBOL_SIZE} height=${SYMBOL_SIZE} aria-hidden="true">${symbol(state, 0, 0, colorOf(state))}</svg
-      >${state === "acquired" ? text.lockLegend : text.states[state]}</span
-    >`;
-  return html`${states.map(entry)}${ranges.some(({ deliveryCount }) => deliveryCount > 0) ? html`<span><b>×n</b>${text.deliveries}${limit && others.length === 0 ? text.deliveryLimit(limit) : ""}</span>` : nothing}`;
+  const entries = states.map((state) => {
+    const path = symbol(state, 0, 0, colorOf(state));
+    const icon = html`<svg width=${SYMBOL_SIZE} height=${SYMBOL_SIZE} aria-hidden="true">${path}</svg>`;
+    const label = state === "acquired" ? text.lockLegend : text.states[state];
+    return html`<span class=${TONES[state]}>${icon}${label}</span>`;
+  });
+
+  // The limit of deliveries is named only if all groups have the same.
+  const shares = scene.partitions.flatMap(({ shares = [] }) => shares);
+  const [limit, ...otherLimits] = new Set(shares.map((share) => share.deliveryCountLimit));
+  const limitText = limit && otherLimits.length === 0 ? text.deliveryLimit(limit) : "";
+  const hasDeliveries = ranges.some(({ deliveryCount }) => deliveryCount > 0);
+
+  return html`${entries}${hasDeliveries ? html`<span><b>×n</b>${text.deliveries}${limitText}</span>` : nothing}`;
 }
 
-/** On a member's card in a live run, whose locks may lie in a gap of a long log. Of a crashed one, what it blocks. */
-export function held(
+/**
+ * Draws the note on a share consumer's card: how many records it has locked, and for how much longer.
+ *
+ * A live run hides part of a long log, so the locks cannot always be drawn on the log itself.
+ * For a crashed consumer, the note names the partitions that are still assigned to it.
+ */
+export function lockedRecordsNote(
   { name, role, status, assignment }: ClientView,
-  { scene, text, us }: Picture,
+  { scene, text: { language }, us }: Picture,
 ): TemplateResult | typeof nothing {
-  if (role === "share-consumer" && status === "crashed" && assignment.length > 0)
-    return html`<p class="note">${shareMessages[text.language].stillAssigned(partitionNames(assignment))}</p>`;
+  const text = shareMessages[language];
+  if (role === "share-consumer" && status === "crashed" && assignment.length > 0) {
+    return html`<p class="note">${text.stillAssigned(partitionNames(assignment))}</p>`;
+  }
+
   const ranges = rangesOf(scene).filter(({ lock }) => lock?.holder === name);
-  const [first] = locksOf(ranges);
+  const [earliest] = locksOf(ranges);
+  if (!earliest) return nothing;
+
   const records = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
-  return first
-    ? html`<p class="note held">${shareMessages[text.language].holds(records, secondsLeft(first, us))}</p>`
-    : nothing;
+  return html`<p class="note held">${text.holds(records, secondsLeft(earliest, us))}</p>`;
 }
 
 /** The link after a lesson's last step, to the first record that was archived or delivered again. */
 export function whyLink(scene: Scene, cells: CellText, language: Language): TemplateResult | undefined {
-  const text = shareMessages[language];
-  for (const { shares = [], replicas } of scene.partitions)
-    for (const share of shares)
+  for (const { shares = [], replicas } of scene.partitions) {
+    for (const share of shares) {
       for (const record of replicas[0]?.cells ?? []) {
-        const { state, deliveryCount = 0 } = rangeAt(share, record?.offset) ?? {};
-        if (!record || record.mark || deliveryCount < (state === "archived" ? 1 : 2)) continue;
-        const question = state === "archived" ? text.whyArchived : text.whyRedelivered;
+        if (!record || record.mark) continue;
+
+        const question = questionAbout(rangeAt(share, record.offset), language);
+        if (!question) continue;
         return html`<button class="link" @click=${opens({ show: "record", record, group: share.group })}>
           ${question(shortLabel(record, cells, scene))}
         </button>`;
       }
+    }
+  }
   return undefined;
+}
+
+function questionAbout(range: ShareRange | undefined, language: Language): ((label: string) => string) | undefined {
+  if (!range) return undefined;
+
+  const text = shareMessages[language];
+  if (range.state === "archived") return range.deliveryCount > 0 ? text.whyArchived : undefined;
+  return range.deliveryCount > 1 ? text.whyRedelivered : undefined;
 }

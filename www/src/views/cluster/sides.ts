@@ -15,7 +15,10 @@ import { lagChart } from "./lag-chart.js";
 import { shape } from "./shapes.js";
 
 const ROWS_MAX = 8;
+/** How many characters a shortened group id keeps of its end. */
 const GROUP_END_CHARACTERS = 10;
+/** A group in any other state is rebalancing. */
+const SETTLED_STATES = ["stable", "empty", "dead"];
 
 function card({ name }: ClientCard, picture: Picture): TemplateResult {
   const client = picture.scene.clients.find((client) => client.name === name);
@@ -27,76 +30,93 @@ export const producers = (picture: Picture): TemplateResult[] =>
 
 export function consumers(picture: Picture): TemplateResult {
   const { consumers, namedGroups, hasDatabase } = picture.layout.cards;
-  const withId = (id: string | undefined): unknown => {
+  const groupIds = new Set([...consumers.map(({ group }) => group), ...namedGroups]);
+  const groups = [...groupIds].map((id) => {
     const cards = consumers.filter(({ group }) => group === id);
     return id === undefined ? cards.map((client) => card(client, picture)) : subscribers(id, cards, picture);
-  };
-  return html`${[...new Set([...consumers.map(({ group }) => group), ...namedGroups])].map(withId)}
-  ${hasDatabase ? databaseCard(picture) : nothing}`;
+  });
+  return html`${groups} ${hasDatabase ? databaseCard(picture) : nothing}`;
 }
 
 /** The clients with one `group.id`. The group's area extends around each while it is a member, so that no card moves. */
 function subscribers(id: string, cards: ClientCard[], picture: Picture): TemplateResult {
   const { groups, clients } = picture.scene;
   const group = groups.find((candidate) => candidate.id === id);
-  const members = clients.flatMap(({ name, isMember }) => (isMember ? name : []));
+  const isEmpty = cards.length === 0 && group?.members.length === 0;
+  const subscriber = (client: ClientCard): TemplateResult => {
+    const isMember = clients.some(({ name, isMember }) => isMember && name === client.name);
+    return html`<div class="subscriber ${isMember ? "group" : ""}">${card(client, picture)}</div>`;
+  };
+
   return html`<div class="subscribers">
     <div class="group" data-part="group ${id}">${groupHeader(id, group, shareText(cards[0], picture), picture)}</div>
-    ${cards.length === 0 && group?.members.length === 0 ? html`<p class="note">${picture.text.noMembers}</p>` : nothing}
-    ${cards.map((client) => html`<div class="subscriber ${members.includes(client.name) ? "group" : ""}">${card(client, picture)}</div>`)}
+    ${isEmpty ? html`<p class="note">${picture.text.noMembers}</p>` : nothing} ${cards.map(subscriber)}
   </div>`;
 }
 
+/** `shareText` is undefined unless the group is a share group. */
 function groupHeader(
   id: string,
   group: GroupView | undefined,
-  ofShare: ShareMessages | undefined,
+  shareText: ShareMessages | undefined,
   picture: Picture,
 ): TemplateResult {
   const { text, details } = picture;
+  const label = (shareText ?? text).group(id);
   const lags = group?.offsets.flatMap(({ lag }) => lag ?? []) ?? [];
   const lag = lags.reduce((sum, value) => sum + value, 0);
-  const label = (ofShare ?? text).group(id);
   const rule = details.includes("assignor") && text.assignors[group?.assignor ?? ""];
-  const rebalancing = group && !["stable", "empty", "dead"].includes(group.state.toLowerCase());
+
+  let state: unknown = nothing;
+  if (group && !SETTLED_STATES.includes(group.state.toLowerCase())) {
+    state = pill(text.rebalancing, "warn");
+  } else if (group && group.generation > 0 && !shareText && details.includes("epochs")) {
+    const generation = text.generation(group.generation, group.protocol === "classic");
+    state = html`<span class="note" title=${text.terms.generation}>${generation}</span>`;
+  }
+
   return html`<header>
       <h3 title=${id}>${picture.live ? shortName(label, GROUP_END_CHARACTERS) : label}</h3>
-      ${lags.length > 0 ? pill(text.lag(lag), lag > 0 ? "warn" : "good", (ofShare ?? text.terms).lag) : nothing}
-      ${
-        rebalancing
-          ? pill(text.rebalancing, "warn")
-          : group && group.generation > 0 && !ofShare && details.includes("epochs")
-            ? html`<span class="note" title=${text.terms.generation}
-                >${text.generation(group.generation, group.protocol === "classic")}</span
-              >`
-            : nothing
-      }
+      ${lags.length > 0 ? pill(text.lag(lag), lag > 0 ? "warn" : "good", (shareText ?? text.terms).lag) : nothing}
+      ${state}
     </header>
     ${rule ? html`<p class="note assignor">${group?.assignor}${PUNCTUATION[text.language].colon}${rule}</p>` : nothing}
     ${lagChart(id, lag, picture)}`;
 }
 
-function databaseCard({ scene, text }: Picture): TemplateResult {
+function databaseCard(picture: Picture): TemplateResult {
+  const { scene, text } = picture;
   const uncommitted = scene.clients.flatMap(({ uncommittedRows }) => uncommittedRows);
   const rows = [...scene.database, ...uncommitted];
-  const table = (name: string): TemplateResult => {
-    const own = rows.filter((row) => row.table === name);
-    const row = (shown: RowView): TemplateResult => {
-      const isRepeated = own.find(({ key }) => key === shown.key) !== shown;
-      const state = uncommitted.includes(shown) ? "open" : isRepeated ? "duplicate" : "";
-      const title = `${shown.key} → ${shown.value ?? "null"}${state === "open" ? ` (${text.uncommittedRow})` : ""}`;
-      return html`<span class="chip ${state}" title=${title}>${shown.key}</span>`;
-    };
-    return html`<div class="list">
-      <span class="note">${name}${own.length > ROWS_MAX ? html` <b>${own.length}</b>` : nothing}</span>
-      <span class="chips">${own.slice(-ROWS_MAX).map(row)}</span>
-    </div>`;
-  };
+  const tables = [...new Set(rows.map((row) => row.table))].map((name) => {
+    const tableRows = rows.filter((row) => row.table === name);
+    return table(name, tableRows, uncommitted, picture);
+  });
+
   return html`<div class="card database" data-part="database">
     <header>
       <h3>${icon("database")}${text.database}</h3>
       ${scene.transactions.length > 0 ? html`<span class="note">${text.outsideTransaction}</span>` : nothing}
     </header>
-    ${[...new Set(rows.map((row) => row.table))].map(table)}
+    ${tables}
+  </div>`;
+}
+
+function table(name: string, rows: RowView[], uncommitted: RowView[], { text }: Picture): TemplateResult {
+  const chip = (row: RowView): TemplateResult => {
+    let state = "";
+    let title = `${row.key} → ${row.value ?? "null"}`;
+    if (uncommitted.includes(row)) {
+      state = "open";
+      title += ` (${text.uncommittedRow})`;
+    } else if (rows.find(({ key }) => key === row.key) !== row) {
+      state = "duplicate";
+    }
+    return html`<span class="chip ${state}" title=${title}>${row.key}</span>`;
+  };
+
+  return html`<div class="list">
+    <span class="note">${name}${rows.length > ROWS_MAX ? html` <b>${rows.length}</b>` : nothing}</span>
+    <span class="chips">${rows.slice(-ROWS_MAX).map(chip)}</span>
   </div>`;
 }

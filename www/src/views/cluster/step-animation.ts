@@ -1,9 +1,9 @@
-// The way from one step of a lesson to the next, as a sequence of phases. Each is drawn on a scene of the storyboard.
+// The animation from one step of a lesson to the next, as a sequence of intervals. Each shows the scene of one shot.
 
 import type { Scene, Shot, ShotMessage, Tab, Wait } from "../../engine/index.js";
 
-/** Before they are scaled to the length of the step. */
-const PHASE_MS = {
+/** The lengths of the intervals, before they are scaled to the length of the step. */
+const INTERVAL_MS = {
   round: 620,
   backgroundRound: 240,
   failedRound: 1300,
@@ -17,45 +17,55 @@ const STEP_MS = { min: 2000, max: 5000 };
 /** A step with few changes is not slowed down by more than this. */
 const SLOWDOWN_MAX = 1.6;
 
+/** A stretch of a step's animation that shows one shot: with one round of messages, with a wait, or at rest. */
 export interface Phase {
   shot: Shot;
   ms: number;
-  /** In flight. */
+  /** The messages that are in flight. */
   messages?: ShotMessage[];
   wait?: Wait;
-  /** After messages: their phase, whose words stay a little longer. */
+  /** In a rest that follows messages: the interval of those messages, whose description stays a little longer. */
   latest?: Phase | undefined;
 }
 
 export const fails = ({ isLost, error }: ShotMessage): boolean => isLost || error !== undefined;
 
 function roundMs(messages: ShotMessage[]): number {
-  if (messages.some((message) => fails(message) || message.isUnread || message.delayUs)) return PHASE_MS.failedRound;
-  return messages.every(({ isBackground }) => isBackground) ? PHASE_MS.backgroundRound : PHASE_MS.round;
+  const hasProblem = messages.some((message) => fails(message) || message.isUnread || message.delayUs);
+  if (hasProblem) return INTERVAL_MS.failedRound;
+  return messages.every(({ isBackground }) => isBackground) ? INTERVAL_MS.backgroundRound : INTERVAL_MS.round;
 }
 
-/** Empty if nothing changes. The last shot has no phase: it is what the step shows afterwards. */
+/** The intervals that lead to a shot: its wait, and then its rounds of messages. They show the shot `before` it. */
+function intervalsLeadingTo({ wait, rounds }: Shot, before: Shot): Phase[] {
+  const intervals: Phase[] = [];
+  if (wait) intervals.push({ shot: before, wait, ms: wait.setting ? INTERVAL_MS.wait : INTERVAL_MS.idle });
+  for (const messages of rounds) intervals.push({ shot: before, messages, ms: roundMs(messages) });
+  return intervals;
+}
+
+/** A step's animation, which is empty if nothing changes. The last shot has no interval, because it stays afterwards. */
 export function phasesOf(shots: Shot[]): Phase[] {
-  const stay = (shot: Shot, index: number, latest?: Phase): Phase[] =>
-    index < shots.length - 1 ? [{ shot, latest, ms: latest ? PHASE_MS.afterMessages : PHASE_MS.otherChange }] : [];
-  const phases = shots.flatMap((shot, index): Phase[] => {
+  const intervals: Phase[] = [];
+  for (const [index, shot] of shots.entries()) {
     const before = shots[index - 1];
-    if (!before) return [];
-    const travels = shot.rounds.map((messages) => ({
-      shot: before,
-      messages,
-      ms: roundMs(messages),
-    }));
-    const { wait } = shot;
-    const waits = wait ? [{ shot: before, wait, ms: wait.setting ? PHASE_MS.wait : PHASE_MS.idle }] : [];
-    const way = [...waits, ...travels];
+    if (!before) continue;
+
+    const leading = intervalsLeadingTo(shot, before);
     // A change without a visible cause is easy to miss, so the scene before it is shown for a moment.
-    if (index === 1 && way.length === 0) return [{ shot: before, ms: PHASE_MS.leadIn }, ...stay(shot, index)];
-    return [...way, ...stay(shot, index, travels.at(-1))];
-  });
-  const naturalMs = phases.reduce((sum, { ms }) => sum + ms, 0);
-  const scale = Math.min(SLOWDOWN_MAX, Math.max(STEP_MS.min, Math.min(STEP_MS.max, naturalMs)) / naturalMs);
-  return phases.map((phase) => ({ ...phase, ms: phase.ms * scale }));
+    if (index === 1 && leading.length === 0) intervals.push({ shot: before, ms: INTERVAL_MS.leadIn });
+    intervals.push(...leading);
+
+    if (index < shots.length - 1) {
+      const latest = leading.findLast(({ messages }) => messages);
+      intervals.push({ shot, latest, ms: latest ? INTERVAL_MS.afterMessages : INTERVAL_MS.otherChange });
+    }
+  }
+
+  const naturalMs = intervals.reduce((sum, { ms }) => sum + ms, 0);
+  const targetMs = Math.max(STEP_MS.min, Math.min(STEP_MS.max, naturalMs));
+  const scale = Math.min(SLOWDOWN_MAX, targetMs / naturalMs);
+  return intervals.map((interval) => ({ ...interval, ms: interval.ms * scale }));
 }
 
 /** What a tab without cards draws of a scene, besides the counters. */
@@ -65,11 +75,15 @@ const DRAWN: Partial<Record<Tab, (scene: Scene) => unknown>> = {
   files: ({ partitions }) => partitions.map(({ replicas }) => replicas.map((log) => [log.logStart, log.logEnd])),
 };
 
-/** A tab without cards shows no messages, and only the shots in which it changes. Sequence and Code show none. */
+/**
+ * The shots that a tab animates. A tab without cards shows no messages, and only the shots in which it changes.
+ * Sequence and Code show none.
+ */
 export function shotsFor(view: Tab, shots: Shot[]): Shot[] {
   if (view === "cluster") return shots;
   const drawn = DRAWN[view];
   if (!drawn) return [];
+
   const shown = ({ scene }: Shot): string =>
     JSON.stringify([drawn(scene), scene.counters.length > 0 ? scene.counters : scene.totals]);
   const changes = (shot: Shot, index: number): boolean => {

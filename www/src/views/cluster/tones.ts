@@ -48,7 +48,8 @@ export function roleOf(
 export function nodeTone(node: NodeView, partitions: PartitionView[]): Tone {
   const trouble = troubleOf(node.status);
   if (trouble) return trouble === "down" ? "bad" : "warn";
-  const own = partitions.filter(({ replicas }) => replicas.some((replica) => replica.node === node.id));
-  const [role, ...others] = new Set(own.map((partition) => roleOf(partition, node)));
+
+  const hosted = partitions.filter(({ replicas }) => replicas.some((replica) => replica.node === node.id));
+  const [role, ...others] = new Set(hosted.map((partition) => roleOf(partition, node)));
   return role && others.length === 0 ? ROLE_TONES[role] : "plain";
 }

@@ -11,31 +11,45 @@ import { route, travel, type End } from "./routes.js";
 import { shape, shapesIn } from "./shapes.js";
 import { fails, type Phase } from "./step-animation.js";
 
-/** Of its phase, a message travels for this part, and then stays to be seen. */
+/** A message travels for this fraction of its interval, and then stays to be seen. */
 const TRAVEL = { usual: 0.85, failed: 0.45 };
-/** Of a label that fits the lane beside the brokers on a phone. */
+/** The columns of a label that fits the lane beside the brokers on a phone. */
 const LANE_COLUMNS = 3;
+const ARROWHEAD_PX = 5;
 
-/** The classes that give a message its colour. */
+/** The class that gives a message its colour. */
 export function messageClass(message: ShotMessage): string {
-  return message.isBackground ? "background" : fails(message) ? "failed" : message.isResponse ? "response" : "";
+  if (message.isBackground) return "background";
+  if (fails(message)) return "failed";
+  return message.isResponse ? "response" : "";
 }
 
+/** What a message without records shows instead. */
+function symbolOf(message: ShotMessage): string {
+  if (fails(message)) return "✕";
+  return message.isResponse && !message.isBackground ? "✓" : "";
+}
+
+/** The messages of an interval, without their geometry. `moveTraffic` adds that after the render. */
 export function traffic(phase: Phase | undefined, cells: CellText, keys: string[]): unknown {
   if (!phase) return nothing;
+
   const chip = (record: RecordView): TemplateResult => {
     const text = shortLabel(record, cells);
     const width = columnsOf(text) > LANE_COLUMNS ? "wide" : "";
     return html`<span class="chip ${keyClass(record, { keys })} ${width}">${text}</span>`;
   };
+
   const label = (message: ShotMessage): TemplateResult => {
     // The response to a Produce request acknowledges its records, and does not carry them.
-    const carried = fails(message) || (message.isResponse && message.api === "Produce") ? [] : message.records;
-    const symbol = fails(message) ? "✕" : message.isResponse && !message.isBackground ? "✓" : "";
+    const isAcknowledgement = message.isResponse && message.api === "Produce";
+    const carried = fails(message) || isAcknowledgement ? [] : message.records;
     const more = message.moreRecords > 0 ? html`<span>+${message.moreRecords}</span>` : nothing;
+    const suffix = carried.length > 0 ? more : symbolOf(message);
     return html`<svg class="path ${messageClass(message)}"><path /></svg>
-      <p class="moving ${messageClass(message)}">${carried.map(chip)} ${carried.length > 0 ? more : symbol}</p>`;
+      <p class="moving ${messageClass(message)}">${carried.map(chip)} ${suffix}</p>`;
   };
+
   const content = html`<div class="traffic" aria-hidden="true">${phase.messages?.map(label)}</div>`;
   return keyed(phase, content);
 }
@@ -54,35 +68,47 @@ export function moveTraffic(root: ParentNode, { messages = [], wait, ms }: Phase
   const sides = [...root.querySelectorAll(".side")].map((side) => side.getBoundingClientRect());
   const paths = layer.querySelectorAll(".path path");
   const labels = layer.querySelectorAll(".moving");
+
   // All positions are read before the first path changes.
   const routes = messages.map((message, index) => {
-    const [from, to] = [message.from, message.to].map((name) => endOf(root, name, message));
+    const from = endOf(root, message.from, message);
+    const to = endOf(root, message.to, message);
     const size = labels[index]?.getBoundingClientRect();
-    return from && to && size && { ...route(from, to, brokers, sides), size };
+    return from && to && size ? { ...route(from, to, brokers, sides), size } : undefined;
   });
+
   return messages.flatMap((message, index) => {
-    const found = routes[index];
+    const measured = routes[index];
     const label = labels[index];
-    if (!found || !label) return [];
-    const { line, way, size } = found;
+    if (!measured || !label) return [];
+
+    const { line, way, size } = measured;
     paths[index]?.setAttribute("d", arrow(line.map(({ x, y }) => new DOMPoint(x - origin.x, y - origin.y))));
-    // A lost message ends before its last turn.
-    const stops = travel(way, size).slice(0, message.isLost ? -1 : undefined);
-    const part = (fails(message) ? TRAVEL.failed : TRAVEL.usual) / (stops.at(-1)?.share || 1);
-    const frames = stops.map(({ point, share }) => ({
-      opacity: 1,
-      translate: `${Math.max(0, point.x - origin.x - size.width / 2)}px ${point.y - origin.y - size.height / 2}px`,
-      offset: share * part,
-    }));
-    return label.animate([...frames, { ...frames.at(-1), offset: 1 }], timing);
+    return label.animate(keyframesOf(message, way, size, origin), timing);
   });
 }
 
-/** Its last segment is horizontal or vertical. */
+/** The keyframes that move a message's label, of this size, along its way. */
+function keyframesOf(message: ShotMessage, way: DOMPoint[], size: DOMRect, origin: DOMRect): Keyframe[] {
+  const stops = travel(way, size);
+  // A lost message ends before its last turn.
+  if (message.isLost) stops.pop();
+
+  const travelTime = fails(message) ? TRAVEL.failed : TRAVEL.usual;
+  const timePerShare = travelTime / (stops.at(-1)?.share || 1);
+  const keyframes = stops.map(({ point, share }) => {
+    const left = Math.max(0, point.x - origin.x - size.width / 2);
+    const top = point.y - origin.y - size.height / 2;
+    return { opacity: 1, translate: `${left}px ${top}px`, offset: share * timePerShare };
+  });
+  return [...keyframes, { ...keyframes.at(-1), offset: 1 }];
+}
+
+/** The path data of an arrow through these points. Its last segment must be horizontal or vertical. */
 function arrow(points: DOMPoint[]): string {
   const [end = new DOMPoint(), before = end] = points.toReversed();
-  const dx = 5 * Math.sign(before.x - end.x);
-  const dy = 5 * Math.sign(before.y - end.y);
+  const dx = ARROWHEAD_PX * Math.sign(before.x - end.x);
+  const dy = ARROWHEAD_PX * Math.sign(before.y - end.y);
   const head = `M${end.x + dx + dy} ${end.y + dy + dx}L${end.x} ${end.y}L${end.x + dx - dy} ${end.y + dy - dx}`;
   return `M${points.map(({ x, y }) => `${x} ${y}`).join("L")}${head}`;
 }
@@ -90,13 +116,19 @@ function arrow(points: DOMPoint[]): string {
 function endOf(root: ParentNode, name: string, { records }: ShotMessage): End | undefined {
   const [card] = shapesIn(root, shape.card(name));
   if (!card) return undefined;
-  const [only, ...others] = new Set(records.map(({ partition }) => partition && shape.partition(partition)));
-  const [log = card] = only && others.length === 0 ? shapesIn(card, only) : [];
-  const { y, height } = log.getBoundingClientRect();
+
+  // A message whose records are all of one partition points at that partition's log.
+  const [partition, ...others] = new Set(
+    records.map((record) => record.partition && shape.partition(record.partition)),
+  );
+  const log = partition && others.length === 0 ? shapesIn(card, partition)[0] : undefined;
+  const { y, height } = (log ?? card).getBoundingClientRect();
+
+  const side = card.closest(".side");
   return {
     card: card.getBoundingClientRect(),
     y: y + height / 2,
-    side: card.closest(".side")?.getBoundingClientRect(),
-    isInStack: (card.closest(".side")?.querySelectorAll(".client").length ?? 0) > 1,
+    side: side?.getBoundingClientRect(),
+    isInStack: (side?.querySelectorAll(".client").length ?? 0) > 1,
   };
 }

@@ -10,6 +10,7 @@ export function voterPill({ id, status }: NodeView, { scene, text }: Picture): T
   const { voters = [] } = scene;
   const voter = voters.find(({ node }) => node === id);
   if (!voter || status !== "running") return nothing;
+
   const candidate = text.candidates[voter.role];
   if (candidate) return pill(text.votes(candidate, voter.votes, voters.length), "warn");
   const { votedFor = id } = voter;
@@ -20,14 +21,18 @@ export function metadataLog({ id }: NodeView, { scene, text }: Picture): Templat
   const { voters = [] } = scene;
   const voter = voters.find(({ node }) => node === id);
   if (!voter) return nothing;
+
   const cell = (_: unknown, index: number): TemplateResult => {
     const epoch = voter.log[index];
-    const isCommitted = voter.firstOffset + index < voter.highWatermark;
-    return html`<i class="chip ${epoch === undefined ? "missing" : isCommitted ? "" : "unreplicated"}">${epoch}</i>`;
+    let state = "";
+    if (epoch === undefined) state = "missing";
+    else if (voter.firstOffset + index >= voter.highWatermark) state = "unreplicated";
+    return html`<i class="chip ${state}">${epoch}</i>`;
   };
+  const longestLog = Math.max(...voters.map(({ log }) => log.length));
+
   return html`<p class="metadata-log">
     <span class="note">${text.metadataLog}</span>
-    ${voter.firstOffset > 0 ? html`<i class="chip">⋯</i>` : nothing}
-    ${Array.from({ length: Math.max(...voters.map(({ log }) => log.length)) }, cell)}
+    ${voter.firstOffset > 0 ? html`<i class="chip">⋯</i>` : nothing} ${Array.from({ length: longestLog }, cell)}
   </p>`;
 }

@@ -23,7 +23,7 @@ export class StepCode extends LitElement {
   @property({ attribute: false }) lesson!: LessonInfo;
   @property({ attribute: false }) clients: ClientView[] = [];
   @property() language: Language = "en";
-  /** A Java program's threads are read again when it changes. */
+  /** A Java program's threads are read again when the position changes. */
   @property({ attribute: false }) position: Position | undefined;
   /** The name of the client that the reader chose. */
   @property() chosen: string | undefined;
@@ -104,6 +104,7 @@ export class StepCode extends LitElement {
 
   protected override willUpdate(changed: PropertyValues): void {
     if (!["session", "lesson", "chosen"].some((name) => changed.has(name))) return;
+
     const candidates = this.#candidates;
     // Group members and transactional clients have the programs in which the order of calls matters.
     this.#client =
@@ -123,6 +124,7 @@ export class StepCode extends LitElement {
     const code = this.#code;
     if (!client || !code) return html`<p>${text.empty}</p>`;
     if (client.isJava) return this.#javaProgram(client);
+
     // The Java listing starts with the settings.
     const listsSettings = this.prefersJava && code.java !== undefined;
     return html`
@@ -144,8 +146,12 @@ export class StepCode extends LitElement {
   #chooser(client: Client): TemplateResult {
     const candidates = this.#candidates;
     if (candidates.length === 1) return html`<span class="client">${this.#title(client.name)}</span>`;
+
+    const options = candidates.map(
+      ({ name }) => html`<option value=${name} .selected=${name === client.name}>${this.#title(name)}</option>`,
+    );
     return html`<select class="client" aria-label=${codeMessages[this.language].client} @change=${this.#choose}>
-      ${candidates.map(({ name }) => html`<option value=${name} .selected=${name === client.name}>${this.#title(name)}</option>`)}
+      ${options}
     </select>`;
   }
 
@@ -166,12 +172,17 @@ export class StepCode extends LitElement {
   #javaProgram(client: Client): TemplateResult {
     const { session, language } = this;
     const files = session.jvmFiles(client.name);
+    const copyButtons = files.map(
+      (file) =>
+        html`<step-copy .file=${file} .language=${language}>${files.length > 1 ? file.name : nothing}</step-copy>`,
+    );
+
     return html`<div class="toolbar">
         ${this.#chooser(client)}
         <button @click=${raises({ do: "open-playground", program: client.name })}>
           ${javaMessages[language].edit}
         </button>
-        ${files.map((file) => html`<step-copy .file=${file} .language=${language}>${files.length > 1 ? file.name : nothing}</step-copy>`)}
+        ${copyButtons}
       </div>
       ${client.config.length > 0 ? this.#settings(client) : nothing}
       <step-java .process=${session.javaProcess(client.name, true)} .language=${language}></step-java>
@@ -183,6 +194,7 @@ export class StepCode extends LitElement {
     const java = this.prefersJava ? code.java : undefined;
     const { line, blocked } = this.clients.find(({ name }) => name === client.name) ?? {};
     const current = java && line !== undefined ? java.lineOf[line] : line;
+
     return listing({
       label: text.listing(this.#title(client.name)),
       lines: java?.lines ?? code.program,

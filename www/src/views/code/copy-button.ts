@@ -39,7 +39,7 @@ export class StepCopy extends LitElement {
 
   async #copy(): Promise<void> {
     this.result = (await copyText(this.file.text, this.renderRoot)) ? "copied" : "copyFailed";
-    // The fallback moves the focus.
+    // Without the Clipboard API, copying moves the focus.
     this.renderRoot.querySelector("button")?.focus();
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => (this.result = undefined), FEEDBACK_MS);

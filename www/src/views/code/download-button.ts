@@ -1,3 +1,5 @@
+// A link that saves a text file.
+
 import { html, type TemplateResult } from "lit";
 
 import type { TextFile } from "../../chapter/listing-files.js";

@@ -23,12 +23,14 @@ type Part = TemplateResult | string;
 /** The parts of each line. A comment or a text block can span lines. */
 export function highlight(lines: string[]): Part[][] {
   const text = lines.join("\n");
-  const parts = [[]] as Part[][];
-  const add = (piece: string, draw: (line: string) => Part[]): void =>
-    piece.split("\n").forEach((line, index) => {
+  const parts: Part[][] = [[]];
+  const add = (piece: string, draw: (line: string) => Part[]): void => {
+    for (const [index, line] of piece.split("\n").entries()) {
       if (index > 0) parts.push([]);
       parts.at(-1)?.push(...draw(line));
-    });
+    }
+  };
+
   let end = 0;
   for (const match of text.matchAll(TOKEN)) {
     const [kind = ""] = Object.entries(match.groups ?? {}).find(([, token]) => token !== undefined) ?? [];
@@ -36,6 +38,7 @@ export function highlight(lines: string[]): Part[][] {
     add(match[0], (token) => [html`<span class=${kind}>${token}</span>`]);
     end = match.index + match[0].length;
   }
+
   add(text.slice(end), breakable);
   return parts;
 }

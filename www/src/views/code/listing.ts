@@ -5,37 +5,47 @@ import { guard } from "lit/directives/guard.js";
 
 import { highlight } from "./highlight.js";
 
-/** Kept visible above and below the current line. */
+/** The room that is kept visible above and below the current line. */
 const CONTEXT_PX = 30;
 
 export interface Listing {
   label: string;
   lines: string[];
   isJava: boolean;
-  /** An index into `lines`, as below. */
+  /** The index of the current line in `lines`. */
   current: number | undefined;
-  /** Drawn before a line. */
+  /** What is drawn before the line with this index. */
   gutter?: (index: number) => unknown;
-  /** Drawn after a line. */
+  /** What is written after the line with this index. */
   note: (index: number) => string | undefined;
 }
 
 export function listing({ label, lines, isJava, current, gutter, note }: Listing): TemplateResult {
   const contents = lines.map((line) => line.trimStart());
   const text = lines.join("\n");
+
+  // Highlighting is done only if a line's `guard` needs it, which is when the text has changed.
   let highlighted: ReturnType<typeof highlight> | undefined;
-  const code = (index: number): unknown => (isJava ? (highlighted ??= highlight(contents))[index] : contents[index]);
+  const code = (index: number): unknown => {
+    if (!isJava) return contents[index];
+    highlighted ??= highlight(contents);
+    return highlighted[index];
+  };
+
+  const items = lines.map((line, index) => {
+    const indent = line.slice(0, line.length - line.trimStart().length);
+    const lineNote = note(index);
+    return html`<li aria-current=${index === current ? "step" : nothing}>
+      ${gutter?.(index)}
+      <span class="indent">${indent}</span>
+      <code>${guard([text, isJava], () => code(index))}</code>
+      ${lineNote ? html`<span class="waiting" title=${lineNote}>${lineNote}</span>` : nothing}
+    </li>`;
+  });
+
   return html`<div class="listing" role="group" tabindex="0" aria-label=${label} @keydown=${keepScrollKeys}>
     <ol>
-      ${lines.map(
-        (line, index) =>
-          html`<li aria-current=${index === current ? "step" : nothing}>
-            ${gutter?.(index)}
-            <span class="indent">${line.slice(0, line.length - line.trimStart().length)}</span>
-            <code>${guard([text, isJava], () => code(index))}</code>
-            ${note(index) ? html`<span class="waiting" title=${note(index) ?? ""}>${note(index)}</span>` : nothing}
-          </li>`,
-      )}
+      ${items}
     </ol>
   </div>`;
 }
@@ -50,13 +60,15 @@ export class ListingScroll {
     const line = listing?.querySelector<HTMLElement>("[aria-current]");
     const position = `${key} ${line?.offsetTop}`;
     if (!listing || position === this.#revealed) return;
+
     this.#revealed = position;
     if (!line) return;
+
     // Scrolls only the listing. `scrollIntoView` would also scroll the host page.
     const top = line.offsetTop - CONTEXT_PX;
     const bottom = line.offsetTop + line.offsetHeight + CONTEXT_PX;
-    if (top < listing.scrollTop || bottom > listing.scrollTop + listing.clientHeight)
-      listing.scrollTop = line.offsetTop - listing.clientHeight / 2;
+    const isInView = top >= listing.scrollTop && bottom <= listing.scrollTop + listing.clientHeight;
+    if (!isInView) listing.scrollTop = line.offsetTop - listing.clientHeight / 2;
   }
 }
 

@@ -22,17 +22,17 @@ export interface Context {
   cells: CellText;
   details: LessonInfo["details"];
   text: FilesMessages;
-  /** Absent for a past state of the directory, whose files cannot be opened. */
+  /** Changes the mode. A past state of the directory lacks this, because its files cannot be opened. */
   go?: (mode: Mode) => void;
 }
 
-/** Opens the batch that holds an offset, if the directory has it. */
+/** The mode that opens the batch with an offset, if the directory has that batch. */
 export function batchAt(directory: Directory, offset: number, field?: string): Mode | undefined {
   const lookup = directory.findOffset(offset);
   return lookup && { show: "file", name: lookup.segment, position: lookup.found.position, field };
 }
 
-/** What a narration step asks for. */
+/** The mode that a narration step asks for. */
 export function modeOf(focus: FilesFocus | undefined, directory: Directory | undefined): Mode {
   if (!focus || !directory) return SEGMENTS;
   const { file, batch, field, offset, timestamp, steps } = focus;
@@ -47,7 +47,7 @@ export function isSegment({ kind, isTemporary }: FileInfo): boolean {
   return kind === "log" && !isTemporary;
 }
 
-/** Exact below 1 MiB, so that it can be compared with positions. */
+/** Formats a size. It is exact below 1 MiB, so that it can be compared with positions. */
 export function fileSize(bytes: number): string {
   const MIB = 2 ** 20;
   return bytes < MIB ? `${grouped(bytes)} B` : `${grouped(Math.round(bytes / MIB))} MiB`;

@@ -23,6 +23,13 @@ import { compactionPicture, lookupPicture, segmentsPicture, type Compaction } fr
 const LOCAL = "local";
 
 const keyOf = ({ node, name }: ReplicaDirectory): string => `${node}/${name}`;
+const isInternal = ({ name }: ReplicaDirectory): boolean => name.startsWith("__");
+
+/** Orders replicas by name, with internal topics last. */
+function compareReplicas(a: ReplicaDirectory, b: ReplicaDirectory): number {
+  if (isInternal(a) !== isInternal(b)) return isInternal(a) ? 1 : -1;
+  return a.name.localeCompare(b.name, "en", { numeric: true });
+}
 
 @customElement("step-files")
 export class StepFiles extends LitElement {
@@ -48,7 +55,7 @@ export class StepFiles extends LitElement {
   #compaction: Compaction | undefined;
   #open: OpenFile | undefined;
   /** Identifies the step whose focus was applied last. */
-  #followed = "";
+  #followedStep = "";
 
   static override styles = [shared, filesStyles, levelStyles];
 
@@ -64,7 +71,7 @@ export class StepFiles extends LitElement {
     this.addEventListener("drop", (event) => {
       event.preventDefault();
       this.dragging = false;
-      void this.#read([...(event.dataTransfer?.files ?? [])]);
+      void this.#openLocal([...(event.dataTransfer?.files ?? [])]);
     });
   }
 
@@ -73,7 +80,8 @@ export class StepFiles extends LitElement {
     this.#simulated?.free();
     this.local?.directory.free();
     this.#forgetCompaction();
-    this.#simulated = this.local = undefined;
+    this.#simulated = undefined;
+    this.local = undefined;
   }
 
   /** The session cannot be read while it replays. Its next position causes another update. */
@@ -84,6 +92,7 @@ export class StepFiles extends LitElement {
   protected override willUpdate(changed: PropertyValues): void {
     const { session, earlierEvent, position } = this;
     if (earlierEvent === undefined) return this.#readSession(changed);
+    // The session is read at the earlier event, and then returned to its position.
     session.seekEvent(earlierEvent);
     try {
       this.#readSession(changed);
@@ -93,39 +102,56 @@ export class StepFiles extends LitElement {
   }
 
   #readSession(changed: PropertyValues): void {
-    const { session, step } = this;
+    const { step } = this;
     // A step's focus is about its result, so it applies once the step has played.
     const focus = this.earlierEvent === undefined ? step?.files : undefined;
-    const identity = step ? JSON.stringify([step.event, focus]) : this.#followed;
-    const isNewStep = identity !== this.#followed;
-    this.#followed = identity;
+    const stepKey = step ? JSON.stringify([step.event, focus]) : this.#followedStep;
+    const isNewStep = stepKey !== this.#followedStep;
+    this.#followedStep = stepKey;
     if (isNewStep && (step?.files || this.chosen === LOCAL)) this.chosen = undefined;
+
     const hasMoved = ["session", "position", "earlierEvent", "chosen"].some((name) => changed.has(name));
-    if (isNewStep || hasMoved || !this.#simulated) {
-      this.#replicas = session.replicaDirectories();
-      this.#replica = this.#replicas.find((replica) => keyOf(replica) === this.chosen) ?? this.#defaultReplica();
-      this.#simulated?.free();
-      this.#simulated = this.#replica && session.directory(this.#replica.node, this.#replica.name);
-    }
+    if (isNewStep || hasMoved || !this.#simulated) this.#readDirectory();
+
     if (isNewStep) this.mode = modeOf(focus, this.#simulated);
     if (this.mode.show === "lookup") this.lookupKey = this.mode.by;
+
     // Finding a compaction replays part of the run, so it is not repeated while time passes.
-    if (isNewStep || changed.has("mode") || changed.has("chosen")) {
-      this.#forgetCompaction();
-      if (this.mode.show === "compaction" && this.#replica) {
-        const [before, after] = session.lastCompaction(this.#replica.node, this.#replica.name);
-        this.#compaction = before && after && { before, after };
-      }
-    }
+    if (isNewStep || changed.has("mode") || changed.has("chosen")) this.#readCompaction();
+  }
+
+  #readDirectory(): void {
+    this.#replicas = this.session.replicaDirectories();
+    this.#replica = this.#replicas.find((replica) => keyOf(replica) === this.chosen) ?? this.#defaultReplica();
+    this.#simulated?.free();
+    this.#simulated = this.#replica && this.session.directory(this.#replica.node, this.#replica.name);
+  }
+
+  #readCompaction(): void {
+    this.#forgetCompaction();
+    if (this.mode.show !== "compaction" || !this.#replica) return;
+
+    const [before, after] = this.session.lastCompaction(this.#replica.node, this.#replica.name);
+    if (before && after) this.#compaction = { before, after };
   }
 
   /** The step's replica, or the leader of the first topic's first partition. */
   #defaultReplica(): ReplicaDirectory | undefined {
     const focus = this.step?.files;
     const wanted = focus ? partitionName(focus.partition) : `${this.lesson.topics[0]?.name}-0`;
-    const rank = ({ name, node, isLeader }: ReplicaDirectory): number =>
-      (name === wanted ? 8 : 0) + (name.startsWith("__") ? 0 : 4) + (node === focus?.broker ? 2 : 0) + Number(isLeader);
-    return this.#replicas.toSorted((one, other) => rank(other) - rank(one))[0];
+
+    // Each preference narrows the choice, unless no candidate meets it.
+    const preferences: ((replica: ReplicaDirectory) => boolean)[] = [
+      ({ name }) => name === wanted,
+      (replica) => !isInternal(replica),
+      ({ node }) => node === focus?.broker,
+      ({ isLeader }) => isLeader,
+    ];
+    let candidates = this.#replicas;
+    for (const isPreferred of preferences) {
+      if (candidates.some(isPreferred)) candidates = candidates.filter(isPreferred);
+    }
+    return candidates[0];
   }
 
   #forgetCompaction(): void {
@@ -134,19 +160,27 @@ export class StepFiles extends LitElement {
     this.#compaction = undefined;
   }
 
-  async #read(files: File[]): Promise<void> {
+  async #openLocal(files: File[]): Promise<void> {
     if (files.length === 0) return;
     this.failure = "";
-    const local = await readFiles(files).catch(
-      (error: unknown) => void (this.failure = messageOf(error, this.language)),
-    );
-    if (!local) return;
+
+    let local: LocalFiles;
+    try {
+      local = await readFiles(files);
+    } catch (error) {
+      this.failure = messageOf(error, this.language);
+      return;
+    }
     if (!this.isConnected) return local.directory.free();
+
     this.local?.directory.free();
     this.local = local;
     this.chosen = LOCAL;
-    const read = local.directory.files();
-    this.mode = read[0] && !read.some(({ kind }) => kind === "log") ? { show: "file", name: read[0].name } : SEGMENTS;
+
+    // Without a segment, there is no picture of the directory, so the first file is opened.
+    const opened = local.directory.files();
+    const hasSegment = opened.some(({ kind }) => kind === "log");
+    this.mode = opened[0] && !hasSegment ? { show: "file", name: opened[0].name } : SEGMENTS;
   }
 
   // ---- rendering ----
@@ -160,23 +194,20 @@ export class StepFiles extends LitElement {
     const directory = this.#local?.directory ?? this.#simulated;
     if (this.dragging) return html`<p class="drop">${text.drop}</p>`;
     if (!directory) return html`<p class="sentence">${text.noPartitions}</p>`;
-    const go = (mode: Mode): void => void (this.mode = mode);
-    const context = {
-      directory,
-      files: directory.files(),
-      cells: this.lesson.cells,
-      details: this.lesson.details,
-      text,
-      go,
+
+    const go = (mode: Mode): void => {
+      this.mode = mode;
     };
-    const open = (this.#open = openFile(this.mode, context, this.#open));
+    const { cells, details } = this.lesson;
+    const context = { directory, files: directory.files(), cells, details, text, go };
+    const open = openFile(this.mode, context, this.#open);
+    this.#open = open;
+
+    const canGoBack = open || this.mode.show === "compaction";
+    const backButton = html`<button class="back" @click=${() => go(SEGMENTS)}>← ${text.back}</button>`;
     return html`<div class="toolbar">
-        ${
-          open || this.mode.show === "compaction"
-            ? html`<button class="back" @click=${() => go(SEGMENTS)}>← ${text.back}</button>`
-            : this.#directoryMenu(text)
-        }
-        ${this.#fileMenu(context, open)} ${open ? this.#fileActions(context, open) : this.#directoryActions(text)}
+        ${canGoBack ? backButton : this.#directoryMenu(text)} ${this.#fileMenu(context, open)}
+        ${open ? this.#fileActions(context, open) : this.#directoryActions(text)}
       </div>
       ${this.failure ? html`<p class="notice" role="alert">${this.failure}</p>` : nothing}
       ${this.#local?.notices.slice(0, 2).map((notice) => html`<p class="notice" role="status">${notice(text)}</p>`)}
@@ -186,26 +217,26 @@ export class StepFiles extends LitElement {
   #picture(context: Context): TemplateResult {
     const { mode } = this;
     if (mode.show === "lookup") return lookupPicture(mode, context);
-    // A running log shows its newest batches.
-    if (mode.show !== "compaction")
-      return this.#local ? segmentsPicture(context, 0) : segmentsPicture(context, Infinity, this.#replica);
-    if (this.#compaction) return compactionPicture(this.#compaction, context);
-    return html`<p class="sentence" role="status">${context.text.notCompacted}</p>`;
+    if (mode.show === "compaction") {
+      if (this.#compaction) return compactionPicture(this.#compaction, context);
+      return html`<p class="sentence" role="status">${context.text.notCompacted}</p>`;
+    }
+
+    // The reader's files show their first batches, and a running log shows its newest.
+    return this.#local ? segmentsPicture(context, 0) : segmentsPicture(context, Infinity, this.#replica);
   }
 
   #directoryMenu(text: FilesMessages): TemplateResult {
     const current = this.#local ? LOCAL : this.#replica && keyOf(this.#replica);
     const option = (value: string, label: string): TemplateResult =>
       html`<option value=${value} .selected=${live(value === current)}>${label}</option>`;
-    const isInternal = ({ name }: ReplicaDirectory): number => Number(name.startsWith("__"));
-    const replicas = this.#replicas.toSorted(
-      (one, other) =>
-        isInternal(one) - isInternal(other) || one.name.localeCompare(other.name, "en", { numeric: true }),
-    );
+    const replicas = this.#replicas.toSorted(compareReplicas);
+
     const choose = (event: Event): void => {
       this.chosen = valueOf(event);
       this.mode = SEGMENTS;
     };
+
     return html`<select class="directory" aria-label=${text.replica} @change=${choose}>
       ${this.local ? option(LOCAL, text.ownFiles) : nothing}
       ${replicas.map((replica) => option(keyOf(replica), text.onNode(replica.name, replica.node)))}
@@ -218,31 +249,44 @@ export class StepFiles extends LitElement {
       this.mode = name ? { show: "file", name } : SEGMENTS;
     };
     const inPartition = files.filter(({ name }) => !name.startsWith("../"));
+    const inParent = files.filter(({ name }) => name.startsWith("../"));
+    const options = [...inPartition, ...inParent].map(
+      ({ name, size }) =>
+        html`<option value=${name} .selected=${live(name === open?.file.name)}>${name} (${fileSize(size)})</option>`,
+    );
+
     return html`<select class="files ${open ? "open" : ""}" aria-label=${text.file} @change=${choose}>
       <option value="" .selected=${live(!open)}>${text.allFiles(inPartition.length)}</option>
-      ${[...inPartition, ...files.filter((file) => !inPartition.includes(file))].map(
-        ({ name, size }) =>
-          html`<option value=${name} .selected=${live(name === open?.file.name)}>${name} (${fileSize(size)})</option>`,
-      )}
+      ${options}
     </select>`;
   }
 
   #directoryActions(text: FilesMessages): TemplateResult {
     const { mode } = this;
     if (mode.show === "compaction") return html``;
+
     const find = (by: LookupKey, value: number | undefined): void => {
       this.lookupKey = by;
       this.mode = value !== undefined && Number.isSafeInteger(value) ? { show: "lookup", by, value } : SEGMENTS;
     };
     const value = mode.show === "lookup" ? mode.value : undefined;
+    const chooseKey = (event: Event): void => find(valueOf(event) as LookupKey, value);
+    const enterValue = (event: Event): void =>
+      find(this.lookupKey, valueOf(event) ? Number(valueOf(event)) : undefined);
+
     const pick = ({ target }: Event): void => {
       if (!(target instanceof HTMLInputElement)) return;
-      void this.#read([...(target.files ?? [])]);
+      void this.#openLocal([...(target.files ?? [])]);
       target.value = "";
     };
+
     const offersCompaction = !this.#local && this.#replica?.isCompacted;
+    const compactionLink = html`<button class="link" @click=${() => (this.mode = { show: "compaction" })}>
+      ${text.lastCompaction}
+    </button>`;
+
     return html`<span class="find">
-        <select aria-label=${text.findBy} @change=${(event: Event) => find(valueOf(event) as LookupKey, value)}>
+        <select aria-label=${text.findBy} @change=${chooseKey}>
           ${(["offset", "timestamp"] as const).map(
             (key) => html`<option value=${key} .selected=${live(key === this.lookupKey)}>${text.find[key]}</option>`,
           )}
@@ -251,17 +295,11 @@ export class StepFiles extends LitElement {
           type="number"
           aria-label=${text.find[this.lookupKey]}
           .value=${String(value ?? "")}
-          @input=${(event: Event) => find(this.lookupKey, valueOf(event) ? Number(valueOf(event)) : undefined)}
+          @input=${enterValue}
         />
       </span>
       <span class="actions">
-        ${
-          offersCompaction
-            ? html`<button class="link" @click=${() => (this.mode = { show: "compaction" })}>
-                ${text.lastCompaction}
-              </button>`
-            : nothing
-        }
+        ${offersCompaction ? compactionLink : nothing}
         <button class="link" data-control title=${text.openHint} @click=${() => this.#picker?.click()}>
           ${text.open}
         </button>
@@ -274,34 +312,35 @@ export class StepFiles extends LitElement {
   }
 
   #fileActions({ directory, text }: Context, { file, part }: OpenFile): TemplateResult {
-    const move = (position: number | undefined, label: string, symbol: string): TemplateResult =>
-      html`<button
-        aria-label=${label}
-        aria-disabled=${position === undefined}
-        @click=${() => position !== undefined && (this.mode = { show: "file", name: file.name, position })}
-      >
+    const moveButton = (position: number | undefined, label: string, symbol: string): TemplateResult => {
+      const move = (): void => {
+        if (position !== undefined) this.mode = { show: "file", name: file.name, position };
+      };
+      return html`<button aria-label=${label} aria-disabled=${position === undefined} @click=${move}>
         ${symbol}
       </button>`;
+    };
+    const hasOtherParts = part.previous !== undefined || part.next !== undefined;
+    const moveButtons = [moveButton(part.previous, text.previous, "‹"), moveButton(part.next, text.next, "›")];
+    const downloadLink = html`<button class="link" data-control @click=${() => downloadFile(directory, file)}>
+      ${text.download}
+    </button>`;
+
     return html`<span class="actions">
-      ${(part.previous ?? part.next) === undefined ? nothing : [move(part.previous, text.previous, "‹"), move(part.next, text.next, "›")]}
-      ${
-        this.#local
-          ? nothing
-          : html`<button class="link" data-control @click=${() => downloadFile(directory, file)}>
-              ${text.download}
-            </button>`
-      }
+      ${hasOtherParts ? moveButtons : nothing} ${this.#local ? nothing : downloadLink}
     </span>`;
   }
 
   /** Scrolls the picture, but not the host page, to what is selected or newest. */
   protected override updated(changed: PropertyValues): void {
     if (!["mode", "chosen", "step", "earlierEvent"].some((name) => changed.has(name))) return;
+
     const pane = this.renderRoot.querySelector(".picture:not(.compaction), .strip");
     const target = [".selected", ".chosen", ".pill.active"]
       .map((selector) => pane?.querySelector(selector))
       .find(Boolean);
     if (!pane || !target) return;
+
     const outer = pane.getBoundingClientRect();
     const inner = target.getBoundingClientRect();
     if (inner.top < outer.top || inner.bottom > outer.bottom)

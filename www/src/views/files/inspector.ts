@@ -2,7 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { FileInfo, FilePart, LogLink } from "../../engine/index.js";
+import type { Directory, FileInfo, FilePart, LogLink } from "../../engine/index.js";
 import type { Language } from "../../messages/language.js";
 import "../frame/bytes.js";
 import { batchAt, isSegment, type Context, type Mode } from "./context.js";
@@ -14,37 +14,49 @@ export interface OpenFile {
   field: string | undefined;
 }
 
-/** Keeps the previous part if it is unchanged, so that the reader's selection survives while time passes. */
+/**
+ * The file that the mode opens, if any. It keeps the previous part if that is unchanged, so that the reader's selection
+ * survives while time passes.
+ */
 export function openFile(mode: Mode, { directory, files }: Context, previous?: OpenFile): OpenFile | undefined {
   if (mode.show !== "file") return undefined;
   const file = files.find(({ name }) => name === mode.name);
   if (!file) return undefined;
-  const damage = (): number | undefined => directory.page(file.name, 0, 1).damage?.position;
-  const part = directory.part(file.name, mode.position ?? (file.kind === "log" ? damage() : 0) ?? 0);
-  const old = previous?.file.name === file.name ? previous.part : undefined;
-  const isSame =
-    old?.start === part.start &&
-    old.next === part.next &&
-    old.bytes.length === part.bytes.length &&
-    old.bytes.every((byte, index) => byte === part.bytes[index]);
-  return { file, part: isSame ? old : part, field: mode.field };
+
+  const part = directory.part(file.name, mode.position ?? firstPosition(directory, file));
+  const isUnchanged = previous?.file.name === file.name && isSamePart(previous.part, part);
+  return { file, part: isUnchanged ? previous.part : part, field: mode.field };
+}
+
+/** A damaged segment opens at its damage, and any other file at its start. */
+function firstPosition(directory: Directory, file: FileInfo): number {
+  if (file.kind !== "log") return 0;
+  return directory.page(file.name, 0, 1).damage?.position ?? 0;
+}
+
+function isSamePart(a: FilePart, b: FilePart): boolean {
+  if (a.start !== b.start || a.next !== b.next || a.bytes.length !== b.bytes.length) return false;
+  return a.bytes.every((byte, index) => byte === b.bytes[index]);
 }
 
 export function inspector({ file, part, field }: OpenFile, context: Context, language: Language): TemplateResult {
   const { directory, text } = context;
   const isIndex = file.kind === "index" || file.kind === "time-index";
   if (part.bytes.length === 0) return html`<p class="sentence">${isIndex ? text.noEntries : text.emptyFile}</p>`;
+
   const page = file.kind === "log" ? directory.page(file.name, part.start, PAGE_BATCHES) : undefined;
-  const damage = page?.damage && part.start >= page.damage.position ? page.damage : undefined;
+  const links = html`<div class="links" role="group" aria-label=${text.entries}>
+    ${part.links.map((link) => linkButton(link, file, context))}
+  </div>`;
+
+  const damage = page?.damage;
   const isPreallocated = isIndex && part.next === undefined && part.start + part.bytes.length < file.size;
+  let note = "";
+  if (damage && part.start >= damage.position) note = text.damageAt(text.damage[damage.kind], damage.position);
+  else if (isPreallocated) note = text.preallocated;
+
   return html`${page ? strip({ file, page, selected: part.start }, context) : nothing}
-    ${
-      part.links.length > 0
-        ? html`<div class="links" role="group" aria-label=${text.entries}>
-            ${part.links.map((link) => linkButton(link, file, context))}
-          </div>`
-        : nothing
-    }
+    ${part.links.length > 0 ? links : nothing}
     <step-bytes
       fill
       .language=${language}
@@ -52,18 +64,24 @@ export function inspector({ file, part, field }: OpenFile, context: Context, lan
       .start=${part.start}
       .flushed=${isSegment(file) ? file.flushed : Infinity}
       .field=${field ?? ""}
-      .note=${damage ? text.damageAt(text.damage[damage.kind], damage.position) : isPreallocated ? text.preallocated : ""}
+      .note=${note}
     ></step-bytes>`;
 }
 
 function linkButton({ offset, position, timestamp }: LogLink, index: FileInfo, context: Context): TemplateResult {
   const { directory, files, text, go } = context;
+
   const segment = files.find((file) => isSegment(file) && file.baseOffset === index.baseOffset);
   // An offset index entry leads to its position even if that is wrong, which shows a damaged index.
   const target: Mode | undefined =
     position === undefined ? batchAt(directory, offset) : segment && { show: "file", name: segment.name, position };
+
   let label = text.linkToOffset(offset);
   if (position !== undefined) label = text.lookup.entry(offset, position);
   if (timestamp !== undefined) label = text.lookup.timeEntry(timestamp, offset);
-  return html`<button ?disabled=${!target} @click=${() => target && go?.(target)}>${label}</button>`;
+
+  const open = (): void => {
+    if (target) go?.(target);
+  };
+  return html`<button ?disabled=${!target} @click=${open}>${label}</button>`;
 }

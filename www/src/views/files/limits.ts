@@ -7,22 +7,31 @@ import type { FilesMessages } from "../../messages/files.js";
 import { level } from "../cluster/gauge.js";
 import type { Card } from "./segment.js";
 
-/** No experiment comes near a greater limit, such as the defaults. */
+/** A greater limit, such as a default, is not drawn, because no experiment comes near it. */
 const BYTES_MAX = 2 ** 20;
 const MS_MAX = 3_600_000;
 
+/** The levels of the active segment until it is rolled, or of another segment until it is deleted. */
 export function limitsOf({ file, page, state }: Card, limits: SegmentLimits, text: FilesMessages): TemplateResult[] {
   const { nowMs, segmentBytes, segmentMs, retentionMs } = limits;
   const times = page.batches.map(({ maxTimestamp }) => maxTimestamp);
-  const age = (setting: string, limit: number, since: number | undefined): TemplateResult[] =>
-    since !== undefined && page.total === times.length && limit > 0 && limit <= MS_MAX
-      ? [level({ setting, value: Math.max(0, nowMs - since), limit }, "ms")]
-      : [];
-  const size =
-    segmentBytes <= BYTES_MAX ? [level({ setting: "segment.bytes", value: file.size, limit: segmentBytes }, "B")] : [];
-  const [note, levels] =
-    state === "active"
-      ? [text.rollsAt, [...size, ...age("segment.ms", segmentMs, times[0])]]
-      : [text.newestAge, age("retention.ms", retentionMs, times.length > 0 ? Math.max(...times) : undefined)];
-  return levels.length > 0 ? [html`<p class="level">${note}</p>`, ...levels] : [];
+  const hasAllTimes = times.length > 0 && times.length === page.total;
+
+  const levels: TemplateResult[] = [];
+  const addAge = (setting: string, limit: number, sinceMs: number): void => {
+    if (!hasAllTimes || limit <= 0 || limit > MS_MAX) return;
+    levels.push(level({ setting, value: Math.max(0, nowMs - sinceMs), limit }, "ms"));
+  };
+
+  if (state === "active") {
+    if (segmentBytes <= BYTES_MAX)
+      levels.push(level({ setting: "segment.bytes", value: file.size, limit: segmentBytes }, "B"));
+    addAge("segment.ms", segmentMs, times[0] ?? 0);
+  } else {
+    addAge("retention.ms", retentionMs, Math.max(...times));
+  }
+  if (levels.length === 0) return [];
+
+  const note = state === "active" ? text.rollsAt : text.newestAge;
+  return [html`<p class="level">${note}</p>`, ...levels];
 }

@@ -6,21 +6,22 @@ import type { FilesMessages } from "../../messages/files.js";
 import { fileSize } from "./context.js";
 
 const FILE_BYTES_MAX = 64 * 2 ** 20;
-/** The engine's memory never shrinks. */
+/** All files together have a limit too, because the engine's memory never shrinks. */
 const TOTAL_BYTES_MAX = 4 * FILE_BYTES_MAX;
 
 export interface LocalFiles {
   directory: Directory;
-  /** What was not read in full. */
+  /** A notice for each file that was not read in full. */
   notices: ((text: FilesMessages) => string)[];
 }
 
 export async function readFiles(files: File[]): Promise<LocalFiles> {
   const local: LocalFiles = { directory: await emptyDirectory(), notices: [] };
   let room = TOTAL_BYTES_MAX;
-  for (const file of files.toSorted((one, other) => one.size - other.size)) {
+  for (const file of files.toSorted((a, b) => a.size - b.size)) {
     const { name, size } = file;
     const length = Math.min(size, FILE_BYTES_MAX, room);
+
     const buffer = await file
       .slice(0, length)
       .arrayBuffer()
@@ -29,6 +30,7 @@ export async function readFiles(files: File[]): Promise<LocalFiles> {
       local.notices.push((text) => text.unreadable(name));
       continue;
     }
+
     local.directory.add(name, new Uint8Array(buffer), size);
     room -= length;
     if (length < size) local.notices.push((text) => text.partial(name, fileSize(length), fileSize(size)));

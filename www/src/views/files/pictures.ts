@@ -8,69 +8,84 @@ import type { FilesMessages } from "../../messages/files.js";
 import { fileSize, isSegment, type Context, type Mode } from "./context.js";
 import { hasGap, PAGE_BATCHES, isUnflushed, segmentCard, type Card } from "./segment.js";
 
-/** The file list leads to the others. */
+/** The most segments that are drawn. The file list leads to the others. */
 const CARDS_MAX = 6;
 
+/** Draws the newest segments. Each shows the page of batches at `position`. */
 export function segmentsPicture(context: Context, position: number, replica?: ReplicaDirectory): TemplateResult {
   const { truncatedBytes = 0, limits } = replica ?? {};
   const { files, text } = context;
   const segments = files.filter(isSegment);
-  const size = fileSize(sum(segments.map(({ size }) => size)));
-  const unflushed = sum(segments.map(({ size, flushed }) => size - flushed));
-  let sentence = text.summary(segments.length, size);
-  if (unflushed > 0) sentence = text.summaryUnflushed(segments.length, size, fileSize(unflushed));
+
   // Compaction also leaves .deleted files, but those repeat offsets that the log still has.
   const start = segments[0]?.baseOffset ?? 0;
   const deleted = files.filter(({ name, baseOffset }) => name.endsWith(".log.deleted") && baseOffset < start);
-  const cards = [...deleted, ...segments]
-    .slice(-CARDS_MAX)
-    .map((file) => ({ ...card(file, position, context), limits, ...(file === segments.at(-1) && { truncatedBytes }) }));
-  if (truncatedBytes > 0) sentence = text.summaryTruncated(segments.length, size, fileSize(truncatedBytes));
-  return html`<p class="sentence">${segments.length > 0 ? sentence : text.noSegments}</p>
+  const cards = [...deleted, ...segments].slice(-CARDS_MAX).map((file): Card => {
+    const isLast = file === segments.at(-1);
+    return { ...card(file, position, context), limits, truncatedBytes: isLast ? truncatedBytes : 0 };
+  });
+
+  return html`<p class="sentence">${summary(segments, truncatedBytes, text)}</p>
     ${picture(cards, context)} ${legend(cards, text)}`;
+}
+
+function summary(segments: FileInfo[], truncatedBytes: number, text: FilesMessages): string {
+  const count = segments.length;
+  if (count === 0) return text.noSegments;
+
+  const size = fileSize(sum(segments.map(({ size }) => size)));
+  const unflushed = sum(segments.map(({ size, flushed }) => size - flushed));
+  if (truncatedBytes > 0) return text.summaryTruncated(count, size, fileSize(truncatedBytes));
+  if (unflushed > 0) return text.summaryUnflushed(count, size, fileSize(unflushed));
+  return text.summary(count, size);
 }
 
 export function lookupPicture(mode: Extract<Mode, { show: "lookup" }>, context: Context): TemplateResult {
   const { directory, files, text } = context;
-  const { by, value, steps: limit = Infinity } = mode;
+  const { by, value, steps: shownSteps = Infinity } = mode;
   const lookup = by === "offset" ? directory.findOffset(value) : directory.findTimestamp(value);
   const steps = lookup ? lookupSteps(lookup, by === "timestamp", text) : [];
+  const hasBegun = lookup !== undefined && shownSteps > 0;
+
+  // The cards start one segment before the one that the lookup chooses.
   const segments = files.filter(isSegment);
   const index = segments.findIndex(({ name }) => name === lookup?.segment);
   const first = Math.max(0, Math.min(index - 1, segments.length - CARDS_MAX));
   const cards = segments.slice(first, first + CARDS_MAX).map((file): Card => {
-    const found = file.name === lookup?.segment && limit > 0 ? lookup.found.position : undefined;
-    const plain = { ...card(file, found ?? 0, context), timestamps: by === "timestamp" };
-    if (found === undefined) return plain;
-    const indexed = lookup?.indexEntry?.position;
-    return {
-      ...plain,
-      chosen: true,
-      ...(limit >= steps.length - 1 && { indexed }),
-      ...(limit >= steps.length && { scanned: [indexed ?? 0, found], selected: found }),
-    };
+    const timestamps = by === "timestamp";
+    if (!hasBegun || file.name !== lookup.segment) return { ...card(file, 0, context), timestamps };
+
+    // The last two steps are the offset index and the scan.
+    const found = lookup.found.position;
+    const indexed = lookup.indexEntry?.position;
+    const chosen: Card = { ...card(file, found, context), timestamps, chosen: true };
+    if (shownSteps >= steps.length - 1) chosen.indexed = indexed;
+    if (shownSteps >= steps.length) {
+      chosen.scanned = [indexed ?? 0, found];
+      chosen.selected = found;
+    }
+    return chosen;
   });
-  const heading =
-    lookup && limit > 0
-      ? html`<ol class="steps" aria-label=${text.lookup.target[by](value)}>
-          ${steps.map(
-            ([name, result], step) =>
-              html`<li class=${step < limit ? "reached" : ""}>
-                <b>${step + 1}. ${name}</b> ${step < limit ? result : "?"}
-              </li>`,
-          )}
-        </ol>`
-      : html`<p class="sentence">${text.lookup[lookup ? "target" : "missing"][by](value)}</p>`;
+
+  const items = steps.map(([name, result], step) => {
+    const isReached = step < shownSteps;
+    return html`<li class=${isReached ? "reached" : ""}><b>${step + 1}. ${name}</b> ${isReached ? result : "?"}</li>`;
+  });
+  const heading = hasBegun
+    ? html`<ol class="steps" aria-label=${text.lookup.target[by](value)}>
+        ${items}
+      </ol>`
+    : html`<p class="sentence">${text.lookup[lookup ? "target" : "missing"][by](value)}</p>`;
+
   return html`<div class="lookup" role="status">${heading}</div>
     ${picture(cards, context)} ${legend(cards, text)}`;
 }
 
-function lookupSteps(lookup: Lookup, byTime: boolean, { lookup: text }: FilesMessages): [string, string][] {
+type LookupStep = [name: string, result: string];
+
+function lookupSteps(lookup: Lookup, byTime: boolean, { lookup: text }: FilesMessages): LookupStep[] {
   const { baseOffset, timeIndexEntry: time, indexEntry: entry, scanned, found } = lookup;
-  const timeStep: [string, string] = [
-    text.timeIndex,
-    time ? text.timeEntry(time.timestamp, time.offset) : text.noTimeEntry,
-  ];
+  const timeStep: LookupStep = [text.timeIndex, time ? text.timeEntry(time.timestamp, time.offset) : text.noTimeEntry];
   return [
     [text.segment, text.baseOffset(baseOffset)],
     ...(byTime ? [timeStep] : []),
@@ -92,36 +107,38 @@ export function compactionPicture({ before, after }: Compaction, { cells, detail
     const offsets = batch.records.map(({ offset }) => offset);
     return offsets.filter((offset) => !kept?.records.some((record) => record.offset === offset));
   };
+
   const states = [before, after].map((directory) => {
     const context = { directory, files: directory.files(), cells, details, text };
     const segments = context.files.filter(isSegment).slice(0, CARDS_MAX);
-    const cards = segments.map((file): Card => {
-      const plain = card(file, 0, context);
-      return {
-        ...plain,
-        ...(directory === before && { removed }),
-        ...(plain.state === "active" && { note: text.neverCompacted }),
-      };
+    const cards = segments.map((file) => {
+      const segment = card(file, 0, context);
+      if (directory === before) segment.removed = removed;
+      if (segment.state === "active") segment.note = text.neverCompacted;
+      return segment;
     });
-    return { context, cards };
+    return { heading: directory === before ? text.before : text.after, context, cards };
   });
+
+  const sections = states.map(
+    ({ heading, context, cards }) =>
+      html`<h3>${heading}</h3>
+        ${cardList(cards, context)}`,
+  );
+  const allCards = states.flatMap(({ cards }) => cards);
   return html`<div class="picture compaction" tabindex="0" role="group" aria-label=${text.lastCompaction}>
-      ${states.map(
-        ({ context, cards }, index) =>
-          html`<h3>${index === 0 ? text.before : text.after}</h3>
-            ${cardList(cards, context)}`,
-      )}
+      ${sections}
     </div>
-    ${legend(
-      states.flatMap(({ cards }) => cards),
-      text,
-    )}`;
+    ${legend(allCards, text)}`;
 }
 
 function card(file: FileInfo, position: number, { directory, files }: Context): Card {
-  // The reader's own files do not tell which segment is active.
-  const isActive = file === files.findLast(isSegment) && files.some(({ name }) => name.startsWith("../"));
-  const state = file.isTemporary ? "deleted" : isActive ? "active" : undefined;
+  // Only a simulated directory has files of its parent. The reader's own files do not tell which segment is active.
+  const isSimulated = files.some(({ name }) => name.startsWith("../"));
+
+  let state: Card["state"];
+  if (file.isTemporary) state = "deleted";
+  else if (isSimulated && file === files.findLast(isSegment)) state = "active";
   return { file, state, page: directory.page(file.name, position, PAGE_BATCHES) };
 }
 
@@ -139,44 +156,29 @@ function cardList(cards: Card[], context: Context): TemplateResult {
 
 /** Explains only what is drawn. */
 function legend(cards: Card[], { legend: text }: FilesMessages): TemplateResult {
-  const any = (test: (batch: BatchInfo, card: Card) => unknown): boolean =>
+  const anyBatch = (test: (batch: BatchInfo, card: Card) => unknown): boolean =>
     cards.some((card) => card.page.batches.some((batch) => test(batch, card)));
-  const item = (shown: boolean, kind: string, symbol: string, label: string): TemplateResult | typeof nothing =>
-    shown ? html`<span><i class="sample ${kind}" aria-hidden="true">${symbol}</i>${label}</span>` : nothing;
-  const hasTimes = any((_, { timestamps }) => timestamps);
+  const hasBatches = cards.some(({ page }) => page.batches.length > 0);
+  const hasTimes = anyBatch((_, { timestamps }) => timestamps);
+  const hasUnflushed = anyBatch((batch, { file }) => isUnflushed(batch, file));
+  const hasIndexed = anyBatch(({ inIndex }) => inIndex);
+  const hasTimeIndexed = hasTimes && anyBatch(({ inTimeIndex }) => inTimeIndex);
+  const hasScanned = anyBatch((_, { scanned }) => scanned);
+  const hasRemoved = anyBatch((batch, { removed }) => removed?.(batch).length);
+  const hasTombstone = anyBatch(
+    ({ records }, { removed }) => removed && records.some(({ value }) => value === undefined),
+  );
+
+  const item = (kind: string, symbol: string, label: string): TemplateResult =>
+    html`<span><i class="sample ${kind}" aria-hidden="true">${symbol}</i>${label}</span>`;
   return html`<p class="legend">
-    ${any(() => true) ? html`<span>${hasTimes ? text.times : text.numbers}</span>` : nothing}
-    ${item(
-      any((batch, { file }) => isUnflushed(batch, file)),
-      "unflushed",
-      "",
-      text.unflushed,
-    )}
-    ${item(
-      any(({ inIndex }) => inIndex),
-      "symbol",
-      "▲",
-      text.index,
-    )}
-    ${item(hasTimes && any(({ inTimeIndex }) => inTimeIndex), "symbol", "◆", text.timeIndex)}
-    ${item(
-      any((_, { scanned }) => scanned),
-      "scanned",
-      "",
-      text.scanned,
-    )}
-    ${item(
-      any((batch, { removed }) => removed?.(batch).length),
-      "removed",
-      "ab",
-      text.removedByCompaction,
-    )}
-    ${item(
-      any(({ records }, { removed }) => removed && records.some(({ value }) => value === undefined)),
-      "symbol",
-      "null",
-      text.tombstone,
-    )}
-    ${item(cards.some(hasGap), "gap", "", text.gap)}
+    ${hasBatches ? html`<span>${hasTimes ? text.times : text.numbers}</span>` : nothing}
+    ${hasUnflushed ? item("unflushed", "", text.unflushed) : nothing}
+    ${hasIndexed ? item("symbol", "▲", text.index) : nothing}
+    ${hasTimeIndexed ? item("symbol", "◆", text.timeIndex) : nothing}
+    ${hasScanned ? item("scanned", "", text.scanned) : nothing}
+    ${hasRemoved ? item("removed", "ab", text.removedByCompaction) : nothing}
+    ${hasTombstone ? item("symbol", "null", text.tombstone) : nothing}
+    ${cards.some(hasGap) ? item("gap", "", text.gap) : nothing}
   </p>`;
 }

@@ -8,7 +8,7 @@ import { keyLabel } from "../cluster/keys.js";
 import { fileSize, type Context } from "./context.js";
 import { limitsOf } from "./limits.js";
 
-/** Batches that are drawn of one segment. */
+/** How many batches of one segment are drawn. */
 export const PAGE_BATCHES = 16;
 
 export interface Emphasis {
@@ -27,9 +27,9 @@ export interface Card extends Emphasis {
   file: FileInfo;
   page: SegmentPage;
   state?: "active" | "deleted" | undefined;
-  /** Whether a lookup has chosen this segment, or another one. */
+  /** Whether a lookup has chosen this segment. */
   chosen?: boolean | undefined;
-  /** What recovery has cut from its end. */
+  /** What recovery has cut from the segment's end. */
   truncatedBytes?: number;
   note?: string;
   limits?: SegmentLimits | undefined;
@@ -37,101 +37,106 @@ export interface Card extends Emphasis {
 
 export function segmentCard(card: Card, context: Context): TemplateResult {
   const { file, state, chosen } = card;
-  const { files, text, go } = context;
-  const siblings = files.filter(
-    (other) => other.kind !== "log" && !other.isTemporary && other.name.startsWith(`${file.name.split(".")[0]}.`),
-  );
-  const [, zeros = "", rest = ""] = /^(0*)(\d.*)$/.exec(file.name) ?? ["", "", file.name];
+  const { text, go } = context;
+
+  // The leading zeros of the name are styled apart.
+  const [, zeros = "", rest = file.name] = /^(0*)(\d.*)$/.exec(file.name) ?? [];
   const name = html`<span class="zeros">${zeros}</span>${rest}`;
+  const heading = go
+    ? html`<button class="name" @click=${() => go({ show: "file", name: file.name })}>${name}</button>`
+    : html`<span class="name">${name}</span>`;
+
   return html`<section class=${classMap({ card: true, deleted: state === "deleted", chosen: chosen === true })}>
-    <header>
-      ${
-        go
-          ? html`<button class="name" @click=${() => go({ show: "file", name: file.name })}>${name}</button>`
-          : html`<span class="name">${name}</span>`
-      }
-    </header>
+    <header>${heading}</header>
     ${strip(card, context)}
     <footer>
       <span>${fileSize(file.size)}</span>
       ${state ? html`<span class="pill ${state}">${text[state]}</span>` : nothing}
-      ${
-        go && state !== "deleted"
-          ? siblings
-              .filter(({ kind }) => kind !== "snapshot")
-              .map(
-                ({ name }) =>
-                  html`<button class="link" aria-label=${name} @click=${() => go({ show: "file", name })}>
-                    ${name.slice(name.indexOf("."))}
-                  </button>`,
-              )
-          : nothing
-      }
+      ${state === "deleted" ? nothing : indexLinks(file, context)}
     </footer>
     ${card.limits && limitsOf(card, card.limits, text)}
   </section>`;
 }
 
+/** A link to each of a segment's indexes, labelled with its extension. */
+function indexLinks(segment: FileInfo, { files, go }: Context): TemplateResult[] {
+  if (!go) return [];
+
+  const prefix = `${segment.name.split(".")[0]}.`;
+  const indexes = files.filter(
+    ({ name, kind, isTemporary }) => name.startsWith(prefix) && kind !== "log" && kind !== "snapshot" && !isTemporary,
+  );
+  return indexes.map(
+    ({ name }) =>
+      html`<button class="link" aria-label=${name} @click=${() => go({ show: "file", name })}>
+        ${name.slice(name.indexOf("."))}
+      </button>`,
+  );
+}
+
 /** A page of a segment's batches, and the damage that follows the last. */
 export function strip(card: Card, context: Context): TemplateResult {
-  const { file, page, selected, truncatedBytes } = card;
+  const { file, page, selected = -1, truncatedBytes } = card;
   const { text, go } = context;
   const { batches, total, skipped, previous, next, damage } = page;
   const opens = (position: number) => (): void => go?.({ show: "file", name: file.name, position });
-  const more = (position: number | undefined, count: number): TemplateResult | typeof nothing =>
-    position === undefined
-      ? nothing
-      : html`<button class="more" aria-label=${text.otherBatches(count)} ?disabled=${!go} @click=${opens(position)}>
-          ⋯
-        </button>`;
-  const batch = (info: BatchInfo, index: number): TemplateResult =>
-    html`${gap(expectedOffset(card, index), info.baseOffset)} ${batchButton(info, card, context, opens(info.position))}`;
+
+  const moreButton = (position: number | undefined, count: number): TemplateResult | typeof nothing => {
+    if (position === undefined) return nothing;
+    return html`<button class="more" aria-label=${text.otherBatches(count)} ?disabled=${!go} @click=${opens(position)}>
+      ⋯
+    </button>`;
+  };
+  const batchButtons = batches.map((batch, index) => {
+    const gapBefore = gap(expectedOffset(card, index), batch.baseOffset);
+    return html`${gapBefore} ${batchButton(batch, card, context, opens(batch.position))}`;
+  });
+
+  let damaged: unknown = nothing;
+  if (damage) {
+    const classes = classMap({ batch: true, damaged: true, selected: selected >= damage.position });
+    damaged = html`<button class=${classes} ?disabled=${!go} @click=${opens(damage.position)}>
+      ${damageLabel(text.damage[damage.kind], damage.position)}
+    </button>`;
+  }
+  const truncated = truncatedBytes
+    ? html`<span class="batch damaged truncated">
+        ${damageLabel(text.truncated(fileSize(truncatedBytes)), file.size)}
+      </span>`
+    : nothing;
+
   return html`<div class="strip">
-    ${more(previous, skipped)} ${batches.map(batch)} ${more(next, total - skipped - batches.length)}
-    ${
-      damage
-        ? html`<button
-            class=${classMap({ batch: true, damaged: true, selected: (selected ?? -1) >= damage.position })}
-            ?disabled=${!go}
-            @click=${opens(damage.position)}
-          >
-            <span class="records"
-              ><span class="record"><i></i><b>${text.damage[damage.kind]}</b></span></span
-            >
-            <span class="position">${damage.position}</span>
-          </button>`
-        : nothing
-    }
-    ${
-      truncatedBytes
-        ? html`<span class="batch damaged truncated">
-            <span class="records"
-              ><span class="record"><i></i><b>${text.truncated(fileSize(truncatedBytes))}</b></span></span
-            >
-            <span class="position">${file.size}</span>
-          </span>`
-        : nothing
-    }
-    ${card.note && html`<span class="nothing">${card.note}</span>`}
+    ${moreButton(previous, skipped)} ${batchButtons} ${moreButton(next, total - skipped - batches.length)} ${damaged}
+    ${truncated} ${card.note && html`<span class="nothing">${card.note}</span>`}
     ${total === 0 && !damage ? html`<span class="nothing">${text.empty}</span>` : nothing}
   </div>`;
 }
 
-/** Where a batch starts unless offsets before it were removed. A segment keeps the name of its first offset. */
-function expectedOffset({ file, page: { batches, skipped } }: Card, index: number): number {
-  const previous = batches[index - 1];
-  return previous ? previous.lastOffset + 1 : skipped === 0 ? parseInt(file.name, 10) : NaN;
+function damageLabel(label: string, position: number): TemplateResult {
+  const record = html`<span class="record"><i></i><b>${label}</b></span>`;
+  return html`<span class="records">${record}</span> <span class="position">${position}</span>`;
 }
 
-export const hasGap = (card: Card): boolean =>
-  card.page.batches.some(
-    ({ baseOffset, lastOffset, recordCount }, index) =>
-      expectedOffset(card, index) < baseOffset || (recordCount > 0 && recordCount <= lastOffset - baseOffset),
-  );
+/** The offset at which a batch starts unless offsets before it were removed, or NaN if that is not known. */
+function expectedOffset({ file, page: { batches, skipped } }: Card, index: number): number {
+  const previous = batches[index - 1];
+  if (previous) return previous.lastOffset + 1;
 
-/** The offsets from `from` to before `to`, which have no record. */
+  // A segment keeps the name of its first offset.
+  return skipped === 0 ? parseInt(file.name, 10) : NaN;
+}
+
+/** Whether offsets are missing before or inside one of the card's batches. */
+export function hasGap(card: Card): boolean {
+  return card.page.batches.some(({ baseOffset, lastOffset, recordCount }, index) => {
+    const offsetCount = lastOffset - baseOffset + 1;
+    return expectedOffset(card, index) < baseOffset || (recordCount > 0 && recordCount < offsetCount);
+  });
+}
+
+/** Draws the offsets from `from` to before `to`, which have no record. `from` may be NaN. */
 function gap(from: number, to: number): TemplateResult | typeof nothing {
-  if (!(from < to)) return nothing;
+  if (Number.isNaN(from) || from >= to) return nothing;
   return html`<span class="record gap"><i>${to - from > 1 ? `${from}–${to - 1}` : from}</i><b></b></span>`;
 }
 
@@ -139,29 +144,38 @@ export function isUnflushed(batch: BatchInfo, file: FileInfo): boolean {
   return !file.isTemporary && batch.position + batch.size > file.flushed;
 }
 
-function batchButton(
-  batch: BatchInfo,
-  card: Card,
-  { cells, details, text, go }: Context,
-  open: () => void,
-): TemplateResult {
-  const { position, size, baseOffset, lastOffset, records, recordCount, commits, isCrcValid } = batch;
-  const { scanned, timestamps } = card;
-  const unflushed = isUnflushed(batch, card.file);
-  const removed = card.removed?.(batch) ?? [];
-  const cell = (offset: unknown, label: string, classes = {}): TemplateResult =>
-    html`<span class=${classMap({ record: true, ...classes })}><i>${offset}</i><b>${label}</b></span>`;
-  const content = records.flatMap((record, index) => [
-    gap((records[index - 1]?.offset ?? baseOffset - 1) + 1, record.offset),
-    cell(html`${record.offset}${keyTab(keyLabel(record, details))}`, label(record, cells), {
-      removed: removed.includes(record.offset),
-      tombstone: record.value === undefined,
-    }),
-  ]);
+function cell(offset: unknown, label: string, classes = {}): TemplateResult {
+  return html`<span class=${classMap({ record: true, ...classes })}><i>${offset}</i><b>${label}</b></span>`;
+}
+
+/** A batch's listed records with the gaps between them, and then what stands for the rest of the batch. */
+function batchCells(batch: BatchInfo, removed: number[], { cells, details, text }: Context): unknown[] {
+  const { baseOffset, lastOffset, records, recordCount, commits } = batch;
+  const content: unknown[] = [];
+
+  let nextOffset = baseOffset;
+  for (const record of records) {
+    const heading = html`${record.offset}${keyTab(keyLabel(record, details))}`;
+    const classes = { removed: removed.includes(record.offset), tombstone: record.value === undefined };
+    content.push(gap(nextOffset, record.offset), cell(heading, label(record, cells), classes));
+    nextOffset = record.offset + 1;
+  }
+
   if (commits !== undefined) content.push(cell(baseOffset, commits ? text.commit : text.abort, { control: true }));
   else if (recordCount <= 0) content.push(cell(baseOffset, text.noRecords, { control: true }));
   else if (recordCount > records.length) content.push(cell(`…${lastOffset}`, `+${recordCount - records.length}`));
-  else content.push(gap((records.at(-1)?.offset ?? lastOffset) + 1, lastOffset + 1));
+  else content.push(gap(nextOffset, lastOffset + 1));
+  return content;
+}
+
+function batchButton(batch: BatchInfo, card: Card, context: Context, open: () => void): TemplateResult {
+  const { text, go } = context;
+  const { position, size, baseOffset, lastOffset, isCrcValid } = batch;
+  const { scanned, timestamps } = card;
+  const unflushed = isUnflushed(batch, card.file);
+  const removed = card.removed?.(batch) ?? [];
+  const positionText = `${batch.inIndex ? "▲" : ""}${position}${isCrcValid ? "" : ` ${text.badCrc}`}`;
+
   const description = [
     text.batch(baseOffset, lastOffset, position, size),
     unflushed && text.legend.unflushed,
@@ -169,6 +183,7 @@ function batchButton(
     batch.inIndex && text.legend.index,
     removed.length > 0 && `${text.legend.removed}: ${removed.join(", ")}`,
   ].filter(Boolean);
+
   return html`<button
     class=${classMap({
       batch: true,
@@ -183,11 +198,9 @@ function batchButton(
     @click=${open}
   >
     <span class="visually-hidden">${description.join(", ")}</span>
-    <span class="records">${content}</span>
+    <span class="records">${batchCells(batch, removed, context)}</span>
     ${timestamps ? html`<span class="time">${batch.inTimeIndex ? "◆" : ""}${batch.maxTimestamp}</span>` : nothing}
-    <span class="position ${batch.inIndex ? "entry" : ""}"
-      >${batch.inIndex ? "▲" : ""}${position}${isCrcValid ? "" : ` ${text.badCrc}`}</span
-    >
+    <span class="position ${batch.inIndex ? "entry" : ""}">${positionText}</span>
   </button>`;
 }
 

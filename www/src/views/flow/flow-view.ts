@@ -19,16 +19,16 @@ import { requests } from "../playground-commands.js";
 import { flowStyles } from "./flow.css.js";
 import { columnsOf, isSameNode, type NodeId } from "./graph.js";
 
-/** Enough for `-repartition` or `-retry-1000`. */
+/** How many characters a shortened name keeps of its end: enough for `-repartition` or `-retry-1000`. */
 const NAME_END_CHARACTERS = 12;
 const SETTLED_STATES: FlowClients["state"][] = [undefined, "Stable", "Empty", "Dead"];
 
 interface NodeContent {
   facts: string[];
   pills: unknown[];
-  /** The lines of its tooltip. */
+  /** The lines of the node's tooltip. */
   details: string[];
-  /** Beside its name. */
+  /** The pill beside the node's name. */
   lag?: unknown;
 }
 
@@ -44,12 +44,14 @@ export class StepFlow extends LitElement {
   override render(): TemplateResult {
     const { columns } = applicationMessages[this.language].flow;
     const { producers, topics, consumers } = columnsOf(this.flow);
+
     const clients = (column: FlowClients[]): unknown =>
       repeat(
         column,
         ({ kind, name }) => `${kind} ${name}`,
         (node) => this.#clients(node),
       );
+
     return html`<div class="application">
       <h3 id="producers">${columns.producers}</h3>
       <ul aria-labelledby="producers">
@@ -72,21 +74,30 @@ export class StepFlow extends LitElement {
     </div>`;
   }
 
-  /** The nodes of a column share its height equally, so a link's ends follow from their indices. */
+  /** Draws the links between two columns. A column's nodes share its height equally, so the ends follow from indices. */
   #links(clients: FlowClients[], topics: FlowTopic[]): TemplateResult {
     const { pointed } = this;
     const link = (node: FlowClients, index: number, { topic, records, rate }: FlowLink): unknown => {
       const row = topics.findIndex(({ name }) => name === topic);
       if (row < 0) return nothing;
-      const ends = [(index + 0.5) / clients.length, (row + 0.5) / topics.length];
-      const [from, to] = node.kind === "producer" ? ends : ends.toReversed();
+
+      const clientY = (index + 0.5) / clients.length;
+      const topicY = (row + 0.5) / topics.length;
+      const left = node.kind === "producer" ? clientY : topicY;
+      const right = node.kind === "producer" ? topicY : clientY;
+
+      let activity = "";
+      if (rate > 0) activity = "active";
+      else if (records === 0) activity = "unused";
       const isPointed = isSameNode(node, pointed) || isSameNode({ kind: "topic", name: topic }, pointed);
-      const activity = rate > 0 ? "active" : records > 0 ? "" : "unused";
-      return svg`<path class="${activity} ${pointed && !isPointed ? "faint" : ""}" d="M0 ${from}C.5 ${from} .5 ${to} 1 ${to}" />`;
+      const emphasis = pointed && !isPointed ? "faint" : "";
+
+      return svg`<path class="${activity} ${emphasis}" d="M0 ${left}C.5 ${left} .5 ${right} 1 ${right}" />`;
     };
+
     return html`<div class="links">
       <svg viewBox="0 0 1 1" preserveAspectRatio="none" aria-hidden="true">
-        ${clients.map((node, index) => node.links.map((own) => link(node, index, own)))}
+        ${clients.map((node, index) => node.links.map((nodeLink) => link(node, index, nodeLink)))}
       </svg>
     </div>`;
   }
@@ -107,24 +118,35 @@ export class StepFlow extends LitElement {
     const { kind, active, state, error, links } = node;
     const count = kind === "producer" ? text.sent : text.fetched;
     const records = sum(links.map((link) => link.records));
-    const lags = links.flatMap(({ lag }) => lag ?? []);
-    const facts = [
-      count(records),
-      ...(kind === "group" ? [text.members(active)] : active === 1 ? [] : [text.connected(active)]),
-      ...(kind === "consumer" ? [text.noGroup] : []),
-    ];
+
+    const facts = [count(records)];
+    if (kind === "group") facts.push(text.members(active));
+    else if (active !== 1) facts.push(text.connected(active));
+    if (kind === "consumer") facts.push(text.noGroup);
+
     const pills = [
       this.#rate(sum(links.map(({ rate }) => rate))),
       SETTLED_STATES.includes(state) ? nothing : pill(cluster.rebalancing, "warn"),
       error ? pill(error, "bad") : nothing,
     ];
-    const byTopic = links.map(({ topic, records, lag }) =>
-      [topic, count(records), ...(lag === undefined ? [] : [cluster.lag(lag)])].join(" · "),
-    );
-    const noCommit = kind === "group" && records > 0 ? pill(text.noCommit, "plain") : nothing;
-    const lag =
-      lags.length > 0 ? pill(cluster.lag(sum(lags)), sum(lags) > 0 ? "warn" : "good", cluster.terms.lag) : noCommit;
-    return this.#node(node, { facts, pills, details: byTopic, lag });
+
+    const byTopic = links.map(({ topic, records, lag }) => {
+      const parts = [topic, count(records)];
+      if (lag !== undefined) parts.push(cluster.lag(lag));
+      return parts.join(" · ");
+    });
+
+    return this.#node(node, { facts, pills, details: byTopic, lag: this.#lag(node, records) });
+  }
+
+  #lag({ kind, links }: FlowClients, records: number): unknown {
+    const cluster = clusterMessages[this.language];
+    const lags = links.flatMap(({ lag }) => lag ?? []);
+    const total = sum(lags);
+    if (lags.length > 0) return pill(cluster.lag(total), total > 0 ? "warn" : "good", cluster.terms.lag);
+
+    const hasNotCommitted = kind === "group" && records > 0;
+    return hasNotCommitted ? pill(applicationMessages[this.language].flow.noCommit, "plain") : nothing;
   }
 
   #rate(rate: number): unknown {
@@ -136,6 +158,7 @@ export class StepFlow extends LitElement {
     const point = () => (this.pointed = { kind, name });
     const leave = () => (this.pointed = undefined);
     const notes = facts.map((fact, index) => html`<span>${fact}${index < facts.length - 1 ? " ·" : ""}</span> `);
+
     return html`<li>
       <button
         class="node ${kind}"

@@ -6,8 +6,10 @@ import type { Field } from "../../engine/index.js";
 import { frameMessages } from "../../messages/frame.js";
 import type { Language } from "../../messages/language.js";
 
-/** With more, the parts are too narrow to read. */
+/** With more records, the parts are too narrow to read. */
 const RECORDS_MAX = 6;
+/** The index of the header's first field, which follows the field of the whole batch. */
+const HEADER_FIELD = 1;
 
 /** Draws nothing unless the fields are those of one batch. `select` takes the index of a field. */
 export function batchMap(
@@ -20,7 +22,9 @@ export function batchMap(
   const [batch, ...others] = fields.filter(({ depth }) => depth === 0);
   const records = fields.filter(({ name }) => name.startsWith("record ["));
   const [first] = records;
-  if (batch?.name !== "batch" || others.length > 0 || !first || records.length > RECORDS_MAX) return nothing;
+  const isOneBatch = batch?.name === "batch" && others.length === 0;
+  if (!isOneBatch || !first || records.length > RECORDS_MAX) return nothing;
+
   const part = (
     kind: string,
     label: string,
@@ -35,8 +39,9 @@ export function batchMap(
     >
       ${label} <b>${end - start} B</b>
     </button>`;
+
   return html`<div class="batch-map">
-    ${part("header", text.batchHeader, { start: batch.start, end: first.start }, 1)}
+    ${part("header", text.batchHeader, { start: batch.start, end: first.start }, HEADER_FIELD)}
     ${records.map((record) => part("", text.record, record, fields.indexOf(record)))}
   </div>`;
 }

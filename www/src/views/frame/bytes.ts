@@ -29,9 +29,9 @@ export class StepBytes extends LitElement {
   @property({ attribute: false }) flushed = Infinity;
   /** The name of the field that is selected at first. */
   @property() field = "";
-  /** Shown below the bytes. */
+  /** A note that is shown below the bytes. */
   @property() note = "";
-  /** Index of the selected field, or −1. */
+  /** The index of the selected field, or −1. */
   @state() private selected = -1;
   @state() private shownBytes = PAGE_BYTES;
 
@@ -153,18 +153,27 @@ export class StepBytes extends LitElement {
     if (!changed.has("content") && !changed.has("field")) return;
     this.selected = -1;
     this.shownBytes = PAGE_BYTES;
+
     const index = this.content.fields.findIndex(({ name }) => name === this.field);
-    this.#select(index, ".fields", ".bytes");
-    if (index < 0) for (const pane of this.shadowRoot?.querySelectorAll(".fields, .bytes") ?? []) pane.scrollTop = 0;
+    if (index >= 0) return this.#select(index, ".fields", ".bytes");
+    for (const pane of this.shadowRoot?.querySelectorAll(".fields, .bytes") ?? []) pane.scrollTop = 0;
   }
 
   override render(): TemplateResult {
     const { bytes, fields } = this.content;
     const text = frameMessages[this.language];
     const field = fields[this.selected];
-    const range =
-      field && field.end > field.start && text.byteRange(this.start + field.start, this.start + field.end - 1);
-    const status = [text.byteCount(grouped(bytes.length)), range, this.note].filter(Boolean).join(" · ");
+
+    const status = [text.byteCount(grouped(bytes.length))];
+    if (field && field.end > field.start)
+      status.push(text.byteRange(this.start + field.start, this.start + field.end - 1));
+    if (this.note) status.push(this.note);
+
+    const fieldRows = fields.map((shown, index) =>
+      shown.start <= this.shownBytes ? this.#field(shown, index) : nothing,
+    );
+    const moreButton = html`<button class="link" @click=${() => (this.shownBytes *= 2)}>${text.showMore}</button>`;
+
     return html`
       ${this.heading ? html`<h3>${this.heading}</h3>` : nothing}
       ${batchMap(fields, field, (index) => this.#select(index, ".fields", ".bytes"), this.language)}
@@ -177,7 +186,7 @@ export class StepBytes extends LitElement {
           aria-activedescendant=${field ? `field-${this.selected}` : nothing}
           @keydown=${this.#onKey}
         >
-          ${fields.map((each, index) => (each.start <= this.shownBytes ? this.#field(each, index) : nothing))}
+          ${fieldRows}
         </div>
         <div
           class="bytes"
@@ -192,13 +201,9 @@ export class StepBytes extends LitElement {
         </div>
       </div>
       <p class="status">
-        <span>${status}</span>
+        <span>${status.join(" · ")}</span>
         ${this.start + bytes.length > this.flushed ? html`<span class="unflushed">${text.unflushed}</span>` : nothing}
-        ${
-          bytes.length > this.shownBytes
-            ? html`<button class="link" @click=${() => (this.shownBytes *= 2)}>${text.showMore}</button>`
-            : nothing
-        }
+        ${bytes.length > this.shownBytes ? moreButton : nothing}
       </p>
     `;
   }
@@ -224,6 +229,7 @@ export class StepBytes extends LitElement {
       const unflushed = kind === "byte" && this.start + at >= this.flushed;
       return html`<span class=${classMap({ [kind]: true, selected, unflushed })} data-at=${at}>${content}</span>`;
     };
+
     return Array.from({ length: Math.ceil(bytes.length / ROW_BYTES) }, (_, row) => {
       const start = row * ROW_BYTES;
       const values = [...bytes.subarray(start, start + ROW_BYTES)];
@@ -250,6 +256,7 @@ export class StepBytes extends LitElement {
     const last = fields.findLastIndex(({ start }) => start <= this.shownBytes);
     const next = { ArrowDown: this.selected + 1, ArrowUp: this.selected - 1, Home: 0, End: last }[event.key];
     if (next === undefined || last < 0) return;
+
     event.preventDefault();
     event.stopPropagation();
     this.#select(Math.min(Math.max(next, 0), last), ".fields", ".bytes");
@@ -271,8 +278,8 @@ export class StepBytes extends LitElement {
 
 /** Scrolls only the pane. `scrollIntoView` would also scroll the host page. */
 function reveal(pane: Element, { offsetTop, offsetHeight }: HTMLElement): void {
-  if (offsetTop < pane.scrollTop || offsetTop + offsetHeight > pane.scrollTop + pane.clientHeight)
-    pane.scrollTop = offsetTop - pane.clientHeight / 3;
+  const isInView = offsetTop >= pane.scrollTop && offsetTop + offsetHeight <= pane.scrollTop + pane.clientHeight;
+  if (!isInView) pane.scrollTop = offsetTop - pane.clientHeight / 3;
 }
 
 function hex(value: number, digits: number): string {

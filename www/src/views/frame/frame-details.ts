@@ -15,7 +15,7 @@ import { frameLabel, frameSummary, hasPayload } from "./frame-text.js";
 
 type FrameFault = Extract<UserAction, { kind: "frame-fault" }>["fault"];
 
-/** The longest exceeds the default `request.timeout.ms` of 30 s. */
+/** The delays on offer. The longest exceeds the default `request.timeout.ms` of 30 s. */
 const DELAYS_US: readonly number[] = [100_000, 1_000_000, 5_000_000, 35_000_000];
 
 @customElement("step-frame")
@@ -96,47 +96,57 @@ export class StepFrame extends LitElement {
     const { frame, language } = this;
     const text = frameMessages[language];
     const title = frame.kind === "request" ? text.request(frame.api) : frameLabel(frame, language);
+    const payload = this.#bytes
+      ? html`<step-bytes .content=${this.#bytes} .language=${language}></step-bytes>`
+      : html`<p>${text.noPayload}</p>`;
+
     return html`
       <h3>${title}${hasPayload(frame) ? ` · v${frame.apiVersion}` : nothing}</h3>
       <p>${frameSummary(frame, this.us, this.timeline, language)}</p>
       <slot name="faults">${frame.name === undefined ? nothing : this.#faults(frame.name)}</slot>
-      ${
-        this.#bytes
-          ? html`<step-bytes .content=${this.#bytes} .language=${language}></step-bytes>`
-          : html`<p>${text.noPayload}</p>`
-      }
+      ${payload}
     `;
   }
 
   #faults(name: string): TemplateResult {
     const text = frameMessages[this.language];
-    // A client cannot handle a second response to one request.
-    const others: FrameFault[] =
-      this.frame.kind === "request" ? ["cut-before", "cut-after", "send-again"] : ["cut-before", "cut-after"];
+    const immediate: FrameFault[] = ["cut-before", "cut-after"];
+    // Only a request can be sent again, because a client cannot handle a second response to one request.
+    if (this.frame.kind === "request") immediate.push("send-again");
+
+    const delays = DELAYS_US.map(
+      (us) => html`<option value=${us} ?selected=${us === this.delayUs}>${duration(us)}</option>`,
+    );
+    const hints = ["hold" as const, ...immediate].map(
+      (fault) => html`<p id=${fault} class=${fault === this.explained ? "shown" : ""}>${text.fault[fault].hint}</p>`,
+    );
+
     return html`
       <div class="faults" role="group" aria-label=${text.faults}>
         <span class="delay">
           ${this.#button(name, "hold")}
           <select aria-label=${text.delayBy} @change=${this.#chooseDelay}>
-            ${DELAYS_US.map((us) => html`<option value=${us} ?selected=${us === this.delayUs}>${duration(us)}</option>`)}
+            ${delays}
           </select>
         </span>
-        ${others.map((fault) => this.#button(name, fault))}
+        ${immediate.map((fault) => this.#button(name, fault))}
       </div>
       <div class="hints">
         <p class=${this.explained ? "" : "shown"}>${text.faultsHint}</p>
-        ${["hold" as const, ...others].map(
-          (fault) =>
-            html`<p id=${fault} class=${fault === this.explained ? "shown" : ""}>${text.fault[fault].hint}</p>`,
-        )}
+        ${hints}
       </div>
     `;
   }
 
   #button(frame: string, fault: FrameFault): TemplateResult {
     const spanUs = fault === "hold" ? this.delayUs : 0;
-    const explain = (): void => void (this.explained = fault);
-    const reset = (): void => void (this.explained = undefined);
+    const explain = (): void => {
+      this.explained = fault;
+    };
+    const reset = (): void => {
+      this.explained = undefined;
+    };
+
     return html`<button
       aria-describedby=${fault}
       @pointerenter=${explain}

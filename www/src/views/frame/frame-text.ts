@@ -15,7 +15,7 @@ export function outcomeAt(frame: FrameView, us: number): FrameView["outcome"] {
   return frame.endUs > us ? "in-flight" : frame.outcome;
 }
 
-/** `Produce “a”…“f”`, `Produce response`, `ShareAcknowledge ACCEPT “a”`. */
+/** A frame's label, such as `Produce “a”…“f”`, `Produce response` or `ShareAcknowledge ACCEPT “a”`. */
 export function frameLabel(frame: FrameView, language: Language): string {
   const text = frameMessages[language];
   const records = frame.records.map(quoted).filter(Boolean).join("…");

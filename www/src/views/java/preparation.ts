@@ -10,25 +10,34 @@ import { listingMessages } from "../../messages/listing.js";
 
 export interface PreparationActions {
   button: Button;
-  /** The text may have changed since the check. */
+  /** Compiles the text again, because it may have changed since the check. */
   compile: () => Promise<JavaCheck | undefined> | JavaCheck | undefined;
   start: (sources: Source[]) => unknown;
-  /** It is changed in place, and applies from the next start. */
+  /** The program's arguments. They are changed in place, and apply from the next start. */
   args: string[];
 }
 
 /** Spaces separate arguments, except in double quotes. */
-const split = (line: string): string[] =>
-  Array.from(line.matchAll(/"([^"]*)"|\S+/g), ([word, quoted]) => quoted ?? word);
-const joined = (args: string[]): string => args.map((word) => (/^\S+$/.test(word) ? word : `"${word}"`)).join(" ");
+function splitArguments(line: string): string[] {
+  return Array.from(line.matchAll(/"([^"]*)"|\S+/g), ([word, quoted]) => quoted ?? word);
+}
+
+function joinArguments(args: string[]): string {
+  return args.map((word) => (/^\S+$/.test(word) ? word : `"${word}"`)).join(" ");
+}
 
 function suppliedView({ customary, supplied }: JavaCheck, language: Language): unknown {
   const text = listingMessages[language];
   const names = [...new Set([...customary, ...supplied.map(({ name }) => name)])];
   if (names.length === 0) return nothing;
+
+  const nameList = names.map((name) => `\`${name}\``).join(text.separator);
+  const snippets = supplied.map(
+    ({ code, isFromEarlier }) => `// ${isFromEarlier ? text.fromEarlier : text.fromUse}\n${code}`,
+  );
   return html`<details>
-    <summary>${text.supplied}${withInlineCode(names.map((name) => `\`${name}\``).join(text.separator))}</summary>
-    ${supplied.map(({ code, isFromEarlier }) => html`<pre>${`// ${isFromEarlier ? text.fromEarlier : text.fromUse}\n${code}`}</pre>`)}
+    <summary>${text.supplied}${withInlineCode(nameList)}</summary>
+    ${snippets.map((snippet) => html`<pre>${snippet}</pre>`)}
     <p>${text.seeCompleteFile}</p>
   </details>`;
 }
@@ -52,14 +61,15 @@ function settingsView({ settings }: JavaCheck, language: Language): unknown {
 
 function argumentsInput(args: string[], language: Language): TemplateResult {
   const change = ({ currentTarget: input }: Event): void => {
-    if (input instanceof HTMLInputElement) args.splice(0, Infinity, ...split(input.value));
+    if (input instanceof HTMLInputElement) args.splice(0, Infinity, ...splitArguments(input.value));
   };
-  // A host such as mdBook turns pages on plain keys.
+
+  // Keys must not reach the page, because a host such as mdBook turns pages on plain keys.
   return html`<label>
     ${listingMessages[language].programArguments}
     <input
       spellcheck="false"
-      .value=${joined(args)}
+      .value=${joinArguments(args)}
       @change=${change}
       @keydown=${(event: Event) => event.stopPropagation()}
     />
@@ -73,10 +83,14 @@ export function preparationView(
 ): TemplateResult {
   const startDemo = async (index: number): Promise<void> => {
     const current = await compile();
-    const [own, ...others] = current?.sources ?? [];
+    const [main, ...others] = current?.sources ?? [];
     const demo = current?.demos[index];
-    if (own && demo) await start([{ ...own, supplied: [...(own.supplied ?? []), demo.code] }, ...others]);
+    if (!main || !demo) return;
+
+    const withDemo = { ...main, supplied: [...(main.supplied ?? []), demo.code] };
+    await start([withDemo, ...others]);
   };
+
   return html`<div class="preparation">
     ${check.demos.map(({ label }, index) => button(withInlineCode(label[language]), () => startDemo(index)))}
     ${settingsView(check, language)} ${check.takesArguments ? argumentsInput(args, language) : nothing}

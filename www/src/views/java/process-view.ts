@@ -21,7 +21,7 @@ export interface Breakpoints {
 @customElement("step-java")
 export class StepJava extends LitElement {
   @property({ attribute: false }) process!: JavaProcess;
-  /** Without them, the lines have only numbers. */
+  /** Without breakpoints, the gutter has only line numbers. */
   @property({ attribute: false }) breakpoints: Breakpoints | undefined;
   @property() language: Language = "en";
   /** The reader's choice of a thread, which holds until the position changes. */
@@ -141,7 +141,7 @@ export class StepJava extends LitElement {
     `,
   ];
 
-  /** A client's own thread is listed only while it runs the program's code. */
+  /** The threads to list. A Kafka client's own thread is listed only while it runs the program's code. */
   get #threads(): ThreadState[] {
     return this.process.threads.filter(({ line }, index) => line !== undefined || index === 0);
   }
@@ -157,12 +157,14 @@ export class StepJava extends LitElement {
     return this.#threads.find(isChosen) ?? this.#threads.find(({ isCurrent }) => isCurrent) ?? this.#threads[0];
   }
 
-  /** While time runs there are no threads, and only the first file's line is known. */
+  /** The line to mark. */
   get #location(): Location | undefined {
     const { state, line, crashLine, threads } = this.process;
     if (state.kind === "stopped") return state.at;
     if (state.kind === "killed") return crashLine === undefined ? undefined : { source: 0, line: crashLine };
     if (threads.length > 0) return this.#thread?.line;
+
+    // While time runs there are no threads, and only the first file's line is known.
     return line === undefined ? undefined : { source: 0, line };
   }
 
@@ -170,22 +172,19 @@ export class StepJava extends LitElement {
     const text = javaMessages[this.language];
     const { source = 0, line = 0 } = this.#location ?? {};
     const file = this.process.files[source];
-    const threadsAt = (index: number): ThreadState[] =>
-      this.#threads.filter((thread) => thread.line?.source === source && thread.line.line === index + 1);
-    const note = ({ name, wait }: ThreadState): string =>
-      [this.#threads.length > 1 && name, wait && codeMessages[this.language].waiting].filter(Boolean).join(" ");
-    return html`${source > 0 ? html`<p>${file?.name}</p>` : nothing}
-      ${listing({
-        label: text.source(file?.name ?? ""),
-        lines: file?.text.trimEnd().split("\n") ?? [],
-        isJava: true,
-        current: line - 1,
-        gutter: (index) => this.#gutter({ source, line: index + 1 }),
-        note: (index) =>
-          this.#hasCrashed && index === line - 1
-            ? text.crashedHere
-            : threadsAt(index).map(note).join(PUNCTUATION[this.language].comma),
-      })}
+    const lines = listing({
+      label: text.source(file?.name ?? ""),
+      lines: file?.text.trimEnd().split("\n") ?? [],
+      isJava: true,
+      current: line - 1,
+      gutter: (index) => this.#gutter({ source, line: index + 1 }),
+      note: (index) => {
+        if (this.#hasCrashed && index === line - 1) return text.crashedHere;
+        return this.#threadNote({ source, line: index + 1 });
+      },
+    });
+
+    return html`${source > 0 ? html`<p>${file?.name}</p>` : nothing} ${lines}
       <div class="state" tabindex="0" role="group" aria-label=${text.threads}>
         <ul>
           ${this.#threads.map((thread) => this.#threadItem(thread))}
@@ -199,9 +198,23 @@ export class StepJava extends LitElement {
     this.#scroll.follow(this.renderRoot, this.process.files[this.#location?.source ?? 0]?.name ?? "");
   }
 
+  /** Names the threads at a line, if there are several in all, and says which of them wait. */
+  #threadNote({ source, line }: Location): string {
+    const threads = this.#threads;
+    const atLine = threads.filter((thread) => thread.line?.source === source && thread.line.line === line);
+    const notes = atLine.map(({ name, wait }) => {
+      const words = [];
+      if (threads.length > 1 && name) words.push(name);
+      if (wait) words.push(codeMessages[this.language].waiting);
+      return words.join(" ");
+    });
+    return notes.join(PUNCTUATION[this.language].comma);
+  }
+
   #gutter(at: Location): TemplateResult {
     const { breakpoints } = this;
     if (!breakpoints) return html`<span class="gutter">${at.line}</span>`;
+
     const toggle = (): void => {
       breakpoints.toggle(at);
       this.requestUpdate();
@@ -216,9 +229,15 @@ export class StepJava extends LitElement {
     const text = javaMessages[this.language];
     const { number, name, wait, skipsLines } = thread;
     const { clockUs } = this.process;
-    const activity = wait ? waitText(wait, clockUs, text) : skipsLines ? text.skipsLines : "";
-    if (this.#threads.length === 1) return activity && html`<li><b>${name}</b> ${withInlineCode(activity)}</li>`;
-    const choose = (): void => void (this.chosen = { number, clockUs });
+
+    let activity = "";
+    if (wait) activity = waitText(wait, clockUs, text);
+    else if (skipsLines) activity = text.skipsLines;
+    if (this.#threads.length === 1) return activity ? html`<li><b>${name}</b> ${withInlineCode(activity)}</li>` : "";
+
+    const choose = (): void => {
+      this.chosen = { number, clockUs };
+    };
     return html`<li>
       <button class="link" aria-pressed=${thread === this.#thread} @click=${choose}>${name}</button>
       ${withInlineCode(activity)}

@@ -13,16 +13,16 @@ import { customDeserializer } from "../../run/sample-records.js";
 import "../code/copy-button.js";
 import { downloadButton } from "../code/download-button.js";
 
-/** Drawing more would slow down a program that prints without a pause. */
+/** The most lines that are drawn while time runs. More would slow down a program that prints without a pause. */
 const PLAYING_LINES_MAX = 200;
 
 function stateLine({ state, files, willRestart }: JavaProcess, isPlaying: boolean, language: Language): TemplateResult {
   const text = javaMessages[language];
   switch (state.kind) {
-    case "stopped":
-      return html`<p class="stderr" role="alert">
-        ${state.at ? `${positionText(state.at, files, text)}${PUNCTUATION[language].colon}` : nothing}${withInlineCode(state.why[language])}
-      </p>`;
+    case "stopped": {
+      const place = state.at ? positionText(state.at, files, text) + PUNCTUATION[language].colon : nothing;
+      return html`<p class="stderr" role="alert">${place}${withInlineCode(state.why[language])}</p>`;
+    }
     case "exited":
       return html`<p role="status">${text.exited(state.code)}</p>`;
     case "killed":
@@ -32,7 +32,7 @@ function stateLine({ state, files, willRestart }: JavaProcess, isPlaying: boolea
   }
 }
 
-/** Equal lines of standard error are counted, or the frames of a StackOverflowError would hide its name. */
+/** Draws printed lines. Equal lines of standard error are counted, or a StackOverflowError's frames would hide its name. */
 function printedLines(lines: PrintedLine[], language: Language): TemplateResult[] {
   const runs: { line: PrintedLine; count: number }[] = [];
   for (const line of lines) {
@@ -40,18 +40,20 @@ function printedLines(lines: PrintedLine[], language: Language): TemplateResult[
     if (line.isError && last?.line.isError && last.line.text === line.text) last.count++;
     else runs.push({ line, count: 1 });
   }
+
   return runs.map(({ line: { text, isError }, count }) => {
     const times = count > 1 ? html` <i>${javaMessages[language].times(count)}</i>` : nothing;
     return html`<pre class=${isError ? "stderr" : "stdout"}>${text}${times}</pre>`;
   });
 }
 
-/** Closed, it shows the last warning. */
+/** The log of the Kafka clients. While it is closed, it shows the last warning. */
 function clientLog(log: ClientLogLine[], language: Language): TemplateResult {
   const label = javaMessages[language].clientLog(log.length);
   const warning = log.findLast(({ isWarning }) => isWarning);
   const line = ({ prefix, text, isWarning }: ClientLogLine): TemplateResult =>
     html`<pre>${prefix}<span class=${isWarning ? "warn" : "info"}>${text}</span></pre>`;
+
   return html`<details class="client-log">
     <summary>${label} ${warning ? html`<span>WARN ${warning.text}</span>` : nothing}</summary>
     <div class="lines" tabindex="0" role="group" aria-label=${label}><div>${log.map(line)}</div></div>
@@ -59,13 +61,14 @@ function clientLog(log: ClientLogLine[], language: Language): TemplateResult {
 }
 
 function hints({ idle, problems, notices, waitingConsumers }: JavaProcess, language: Language): string[] {
-  const custom = new Set(waitingConsumers.flatMap(({ deserializers }) => customDeserializer(deserializers) ?? []));
-  return [...idle, ...problems, ...notices]
-    .map((hint) => hint[language])
-    .concat([...custom].map(javaMessages[language].noSamples));
+  const ofEngine = [...idle, ...problems, ...notices].map((hint) => hint[language]);
+  const deserializers = new Set(
+    waitingConsumers.flatMap(({ deserializers }) => customDeserializer(deserializers) ?? []),
+  );
+  return [...ofEngine, ...[...deserializers].map(javaMessages[language].noSamples)];
 }
 
-/** Only the line of the last crash is known. */
+/** The line that follows the output of an earlier start. It quotes the code of the last crash, the only one known. */
 function restartLine(
   { earlierOutput, crashLine = 0, files, state }: JavaProcess,
   index: number,
@@ -73,24 +76,24 @@ function restartLine(
 ): string {
   const text = javaMessages[language];
   const isLast = index === earlierOutput.length - 1 && state.kind !== "killed";
-  const code = isLast && files[0]?.text.split("\n")[crashLine - 1]?.trim();
+  const code = isLast ? files[0]?.text.split("\n")[crashLine - 1]?.trim() : undefined;
   return code ? text.restartedAfter(crashLine, code) : text.restarted;
 }
 
-/** It needs `terminalStyles`, `outputBoxStyles` and `resultStyles`. */
+/** A program's output and state. The host needs `terminalStyles`, `outputBoxStyles` and `resultStyles`. */
 export function javaOutput(process: JavaProcess, isPlaying: boolean, language: Language): TemplateResult {
-  const lines =
-    isPlaying && process.state.kind === "running" ? process.output.slice(-PLAYING_LINES_MAX) : process.output;
+  const isRunning = isPlaying && process.state.kind === "running";
+  const lines = isRunning ? process.output.slice(-PLAYING_LINES_MAX) : process.output;
+  const earlierStarts = process.earlierOutput.map(
+    (earlier, index) =>
+      html`${printedLines(earlier.slice(-PLAYING_LINES_MAX), language)}
+        <pre class="summary">${restartLine(process, index, language)}</pre>`,
+  );
+  const summary = process.summary.map((line) => html`<pre class="summary">${withInlineCode(line[language])}</pre>`);
+
   return html`<div class="screen">
     <div class="lines" tabindex="0" role="log" aria-label=${proseMessages[language].output}>
-      <div>
-        ${process.earlierOutput.map(
-          (earlier, index) =>
-            html`${printedLines(earlier.slice(-PLAYING_LINES_MAX), language)}
-              <pre class="summary">${restartLine(process, index, language)}</pre>`,
-        )}
-        ${printedLines(lines, language)}${process.summary.map((done) => html`<pre class="summary">${withInlineCode(done[language])}</pre>`)}
-      </div>
+      <div>${earlierStarts} ${printedLines(lines, language)}${summary}</div>
     </div>
     ${hints(process, language).map((hint) => html`<pre class="hint">${withInlineCode(hint)}</pre>`)}
     ${stateLine(process, isPlaying, language)}

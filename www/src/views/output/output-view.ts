@@ -8,7 +8,10 @@ import type { Scene } from "../../engine/index.js";
 import { labelWithName, type LabelOf } from "../../messages/client-labels.js";
 import type { LabMessages } from "../../messages/lab.js";
 
-/** Highlights the `lines` of a step, which end the output, or else those printed after `sinceUs`. Client names in them are listed below with their labels. */
+/**
+ * Highlights the `lines` of a step, which are numbered from 1 and end the output, or else the lines printed after
+ * `sinceUs`. Client names in the output are listed below it with their labels.
+ */
 export function outputView(
   { output: all, clients }: Scene,
   { sinceUs, lines }: { sinceUs: number; lines: number[] | undefined },
@@ -16,11 +19,21 @@ export function outputView(
   labelOf: LabelOf,
 ): TemplateResult {
   const output = lines ? all.slice(0, Math.max(...lines)) : all;
+  const rows = output.map(({ us, text: line }, index) => {
+    const isNew = lines ? lines.includes(index + 1) : us > sinceUs;
+    return html`<tr class=${isNew ? "new" : ""}>
+      <td>${elapsed(us)}</td>
+      <td>${line}</td>
+    </tr>`;
+  });
+
   const isPrinted = (name: string): boolean => {
     const word = new RegExp(`(?<!\\w)${escapeRegExp(name)}(?!\\w)`);
     return output.some((line) => word.test(line.text));
   };
   const labeled = clients.filter(({ name }) => labelOf(name) !== name && isPrinted(name));
+  const labels = labeled.map(({ name }) => labelWithName(name, labelOf)).join(" · ");
+
   return html`<div class="output" tabindex="0" role="group" aria-label=${text.tabs.output}>
     <div>
       <table>
@@ -31,18 +44,10 @@ export function outputView(
           </tr>
         </thead>
         <tbody>
-          ${output.map(
-            ({ us, text: line }, index) =>
-              html`<tr class=${(lines?.includes(index + 1) ?? us > sinceUs) ? "new" : ""}>
-                <td>${elapsed(us)}</td>
-                <td>${line}</td>
-              </tr>`,
-          )}
+          ${rows}
         </tbody>
       </table>
-      <p>
-        ${output.length === 0 ? text.output.empty : labeled.map(({ name }) => labelWithName(name, labelOf)).join(" · ")}
-      </p>
+      <p>${output.length === 0 ? text.output.empty : labels}</p>
     </div>
   </div>`;
 }

@@ -2,7 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { RecordView, Scene, Why } from "../../engine/index.js";
+import type { BatchView, RecordView, Scene, Why } from "../../engine/index.js";
 import { clientLabels } from "../../messages/client-labels.js";
 import { clusterMessages } from "../../messages/cluster.js";
 import type { Language } from "../../messages/language.js";
@@ -14,6 +14,13 @@ import { rangeAt, stateText } from "../cluster/shares.js";
 import { command } from "../commands.js";
 import "../why/why-chain.js";
 
+/** A term and its value, or nothing if there is no value. */
+function row(term: string, value: unknown): TemplateResult | typeof nothing {
+  if (!value) return nothing;
+  return html`<dt>${term}</dt>
+    <dd>${value}</dd>`;
+}
+
 export function recordDetails(
   record: RecordView,
   why: Why,
@@ -21,55 +28,52 @@ export function recordDetails(
   { timeline, position }: RunState,
   language: Language,
 ): TemplateResult {
-  const text = clusterMessages[language];
-  const details = recordMessages[language];
+  const text = recordMessages[language];
   const { key, partition, offset, mark, batch } = record;
   const label = recordLabel(record, "value");
+  const markLabel = mark ? html`<span class="mark">${clusterMessages[language].marks[mark]}</span>` : nothing;
+
+  const chain = html`<step-why
+    .language=${language}
+    .why=${why}
+    .timeline=${timeline}
+    .label=${label.startsWith("{") ? shortLabel(record, "value", scene) : label}
+    .event=${position.event}
+  ></step-why>`;
+
   const name = partition && partitionName(partition);
-  const showBytes = ({ currentTarget }: Event): void => {
-    if (currentTarget && name && batch)
-      command(currentTarget, { do: "open", details: { show: "batch", partition: name, batch } });
-  };
-  const row = (term: string, value: unknown): TemplateResult | typeof nothing =>
-    value
-      ? html`<dt>${term}</dt>
-          <dd>${value}</dd>`
-      : nothing;
-  const { shares = [] } = scene.partitions.find((candidate) => partitionName(candidate) === name) ?? {};
-  const states = shares.map((share) => {
+  const isInLog = name && offset !== undefined && offset >= 0;
+  const shares = scene.partitions.find((candidate) => partitionName(candidate) === name)?.shares ?? [];
+  const shareRows = shares.map((share) => {
     const range = rangeAt(share, offset);
-    return row(
-      shareMessages[language].group(share.group),
-      range && stateText(range, position.us, clientLabels(timeline.lanes, language), language),
-    );
+    const state = range && stateText(range, position.us, clientLabels(timeline.lanes, language), language);
+    return row(shareMessages[language].group(share.group), state);
   });
-  const codec = batch?.codec === "none" ? undefined : batch?.codec;
-  return html`<h3><code>${label}</code> ${mark ? html`<span class="mark">${text.marks[mark]}</span>` : nothing}</h3>
-    ${
-      why.steps.length > 0
-        ? html`<step-why
-            .language=${language}
-            .why=${why}
-            .timeline=${timeline}
-            .label=${label.startsWith("{") ? shortLabel(record, "value", scene) : label}
-            .event=${position.event}
-          ></step-why>`
-        : nothing
-    }
+
+  return html`<h3><code>${label}</code> ${markLabel}</h3>
+    ${why.steps.length > 0 ? chain : nothing}
     <dl class="properties">
-      ${row(details.key, !isMarker(record) && (key ?? "null"))}
-      ${row(details.position, name && offset !== undefined && offset >= 0 && details.offsetIn(offset, name))} ${states}
-      ${row(
-        details.batch,
-        batch &&
-          html`${[details.batchSize(batch.count, batch.bytes), codec, text.leaderEpoch(batch.leaderEpoch)].filter(Boolean).join(" · ")}
-            <button class="link" @click=${showBytes}>${details.bytes}</button>`,
-      )}
-      ${row(
-        details.producer,
-        batch &&
-          batch.producerId >= 0 &&
-          `${text.producerEpoch(batch.producerId, batch.producerEpoch)}${batch.sequence >= 0 ? ` · ${details.sequence(batch.sequence)}` : ""}`,
-      )}
+      ${isMarker(record) ? nothing : row(text.key, key ?? "null")}
+      ${isInLog ? row(text.position, text.offsetIn(offset, name)) : nothing} ${shareRows}
+      ${batch ? row(text.batch, batchValue(batch, name, language)) : nothing}
+      ${batch && batch.producerId >= 0 ? row(text.producer, producerValue(batch, language)) : nothing}
     </dl>`;
+}
+
+function batchValue(batch: BatchView, partition: string | undefined, language: Language): TemplateResult {
+  const text = recordMessages[language];
+  const facts = [text.batchSize(batch.count, batch.bytes)];
+  if (batch.codec && batch.codec !== "none") facts.push(batch.codec);
+  facts.push(clusterMessages[language].leaderEpoch(batch.leaderEpoch));
+
+  const showBytes = ({ currentTarget }: Event): void => {
+    if (currentTarget && partition)
+      command(currentTarget, { do: "open", details: { show: "batch", partition, batch } });
+  };
+  return html`${facts.join(" · ")} <button class="link" @click=${showBytes}>${text.bytes}</button>`;
+}
+
+function producerValue({ producerId, producerEpoch, sequence }: BatchView, language: Language): string {
+  const producer = clusterMessages[language].producerEpoch(producerId, producerEpoch);
+  return sequence >= 0 ? `${producer} · ${recordMessages[language].sequence(sequence)}` : producer;
 }

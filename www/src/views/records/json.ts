@@ -1,23 +1,30 @@
 // Indents JSON. Parsing and printing it would round large numbers, reorder keys and drop repeated ones.
 
+/** Matches a string, an empty object or array, a punctuation mark, or any other value. */
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 const INDENT = "  ";
 /** Deeper levels would only push the text out of view. */
 const DEPTH_MAX = 20;
 
-/** Any other text stays as it is. */
+/** Indents a text if it is JSON. Any other text stays as it is. */
 export function indentJson(text: string): string {
   try {
     JSON.parse(text);
   } catch {
     return text;
   }
+
   let depth = 0;
-  const line = (change: number): string => `\n${INDENT.repeat(Math.min(DEPTH_MAX, (depth += change)))}`;
+  const newLine = (depthChange: number): string => {
+    depth += depthChange;
+    return `\n${INDENT.repeat(Math.min(DEPTH_MAX, depth))}`;
+  };
+
   const tokens = (text.match(TOKEN) ?? []).map((token) => {
-    if (token === "{" || token === "[") return token + line(1);
-    if (token === "}" || token === "]") return line(-1) + token;
-    return token === "," ? token + line(0) : token === ":" ? ": " : token;
+    if (token === "{" || token === "[") return token + newLine(1);
+    if (token === "}" || token === "]") return newLine(-1) + token;
+    if (token === ",") return token + newLine(0);
+    return token === ":" ? ": " : token;
   });
   return tokens.join("");
 }

@@ -21,9 +21,11 @@ import { valueLabels } from "./value-labels.js";
 
 const PAGE_ROWS = 50;
 const TYPING_PAUSE_MS = 200;
-/** While time runs, rows stay in place for this long, and reading them takes at most this share of the time. */
+/** While time runs, rows stay in place for at least this long. */
 const REFRESH_MS = 1000;
+/** While time runs, reading the rows takes at most this share of the time. */
 const WORK_SHARE = 0.1;
+/** How many characters a shortened name keeps of its end. */
 const END_CHARACTERS = { partition: 13, key: 4 };
 
 const idOf = ({ partition, offset }: RecordRow): string => `${partitionName(partition)} ${offset}`;
@@ -33,7 +35,7 @@ export class StepRecords extends LitElement {
   @property({ attribute: false }) session!: Session;
   @property({ attribute: false }) position!: Position;
   @property({ attribute: false }) playing = false;
-  /** If empty, all. */
+  /** The topics to list. Empty means all. */
   @property({ attribute: false }) topics: string[] = [];
   @property({ attribute: false }) groups: GroupView[] = [];
   @property() language: Language = "en";
@@ -45,7 +47,8 @@ export class StepRecords extends LitElement {
 
   #table: RecordTable = { rows: [], matches: 0, deleted: 0 };
   #labels: string[] = [];
-  #read = { query: "", event: -1, nextMs: 0 };
+  /** What the table was last read for, and the earliest time of the next read while time runs. */
+  #lastRead = { query: "", event: -1, nextMs: 0 };
   #scrollsToOpened = false;
   #typing: ReturnType<typeof setTimeout> | undefined;
 
@@ -58,20 +61,28 @@ export class StepRecords extends LitElement {
 
   protected override willUpdate(changed: PropertyValues): void {
     if (changed.has("text")) this.rows = PAGE_ROWS;
+
     const { session, topics, text, isWholeWord, rows, position, opened } = this;
     const query = { topics, text: text.trim(), isWholeWord, rows };
     const start = performance.now();
-    const isStale = position.event !== this.#read.event && (!this.playing || start >= this.#read.nextMs);
-    const isSameQuery = JSON.stringify(query) === this.#read.query;
+    const isDue = !this.playing || start >= this.#lastRead.nextMs;
+    const isStale = position.event !== this.#lastRead.event && isDue;
+    const isSameQuery = JSON.stringify(query) === this.#lastRead.query;
     if (!isStale && isSameQuery) return;
+
     this.#table = session.recordTable(query);
-    const whole = (this.opened = opened && this.#whole(opened));
+    const reopened = opened && this.#wholeRow(opened);
+    this.opened = reopened;
+
     // Newer records must not push the opened one out of the table.
-    if (whole && isSameQuery && this.#table.rows.every((row) => idOf(row) !== idOf(whole)))
-      this.#table.rows.push(whole);
+    if (reopened && isSameQuery) {
+      const isListed = this.#table.rows.some((row) => idOf(row) === idOf(reopened));
+      if (!isListed) this.#table.rows.push(reopened);
+    }
     this.#labels = valueLabels(this.#table.rows);
+
     const nextMs = start + Math.max(REFRESH_MS, (performance.now() - start) / WORK_SHARE);
-    this.#read = { query: JSON.stringify(query), event: position.event, nextMs };
+    this.#lastRead = { query: JSON.stringify(query), event: position.event, nextMs };
   }
 
   /** The pause that follows a click can add rows above the opened one, so scrolling waits for it. */
@@ -82,18 +93,27 @@ export class StepRecords extends LitElement {
       this.renderRoot.querySelector(part)?.scrollIntoView({ block: "nearest" });
   }
 
-  #whole({ partition: { topic, partition }, offset }: RecordRow): RecordRow | undefined {
+  #wholeRow({ partition: { topic, partition }, offset }: RecordRow): RecordRow | undefined {
     return this.session.recordRow(topic, partition, offset);
+  }
+
+  #summary(): string {
+    const text = applicationMessages[this.language].records;
+    const { matches, deleted } = this.#table;
+
+    const sentences = [];
+    if (matches === 0) sentences.push(text.none);
+    else sentences.push(this.text.trim() ? text.found(matches) : text.total(matches));
+    if (this.topics.length > 0) sentences.push(text.onlyIn(this.topics));
+    if (deleted > 0) sentences.push(text.deleted(deleted));
+    return sentences.join(this.language === "zh" ? "" : " ");
   }
 
   override render(): TemplateResult {
     const text = applicationMessages[this.language].records;
-    const { rows, matches, deleted } = this.#table;
-    const summary = [
-      matches === 0 ? text.none : this.text.trim() ? text.found(matches) : text.total(matches),
-      ...(this.topics.length > 0 ? [text.onlyIn(this.topics)] : []),
-      ...(deleted > 0 ? [text.deleted(deleted)] : []),
-    ];
+    const { rows, matches } = this.#table;
+    const moreButton = html`<button class="more" @click=${() => (this.rows *= 2)}>${text.more}</button>`;
+
     return html`<div class="search">
         <input
           type="search"
@@ -107,7 +127,7 @@ export class StepRecords extends LitElement {
           ${text.wholeWord}
         </label>
       </div>
-      <p class="summary">${summary.join(this.language === "zh" ? "" : " ")}</p>
+      <p class="summary">${this.#summary()}</p>
       <div class="scroller">
         <table>
           <thead>
@@ -119,7 +139,7 @@ export class StepRecords extends LitElement {
             ${repeat(rows, idOf, (row, index) => this.#row(row, this.#labels[index]))}
           </tbody>
         </table>
-        ${rows.length < matches ? html`<button class="more" @click=${() => (this.rows *= 2)}>${text.more}</button>` : nothing}
+        ${rows.length < matches ? moreButton : nothing}
       </div>`;
   }
 
@@ -129,6 +149,7 @@ export class StepRecords extends LitElement {
     const opened = this.opened && idOf(this.opened) === idOf(row) ? this.opened : undefined;
     const position = text.position(partitionName(partition), offset);
     const headerList = headers.map((header) => `${header.name}=${payloadLabel(header.value)}`).join(", ");
+
     return html`<tr class="row" @click=${() => this.#toggle(opened ? undefined : row)}>
         <td class="time">${seconds(us)}</td>
         <td class="position">
@@ -162,15 +183,15 @@ export class StepRecords extends LitElement {
     </tr>`;
   }
 
-  /** A click is lost if its row moves before the button is released. */
+  /** Delays the next refresh, because a click is lost if its row moves before the button is released. */
   #holdRows(): void {
-    this.#read.nextMs = Math.max(this.#read.nextMs, performance.now() + REFRESH_MS);
+    this.#lastRead.nextMs = Math.max(this.#lastRead.nextMs, performance.now() + REFRESH_MS);
   }
 
-  /** Time stops, or new rows would push the record out of view. */
+  /** Opens a row, or closes the open one. Opening stops time, or new rows would push the record out of view. */
   #toggle(row: RecordRow | undefined): void {
     if (!this.shouldUpdate()) return;
-    this.opened = row && this.#whole(row);
+    this.opened = row && this.#wholeRow(row);
     this.#scrollsToOpened = true;
     if (row && this.playing) command(this, { do: "play-or-pause" });
   }

@@ -2,31 +2,38 @@
 
 import { distinguishingField, valuesByPath } from "../cluster/json-label.js";
 
-/** What the record table's column shows on a laptop. */
+/** How many characters the record table's column shows on a laptop. */
 export const VISIBLE_CHARACTERS = 16;
-/** The word that has the difference, or the end of a long one. */
+/** Matches the word in which a common prefix ends, or the end of that word if it is long. */
 const LAST_WORD = /[\p{L}\p{N}_-]{0,8}$/u;
 
-/** For two or more different texts, which are sorted. */
+/** Returns a function that shortens one of `texts`. They must be sorted, and at least two must differ. */
 export function shortener(texts: string[]): (text: string) => string {
   const values = valuesByPath(texts);
   return (text) => {
     const field = distinguishingField(text, values);
     if (!field || field.values.size === 1) return fromDifference(text, texts);
+
     const { name, value } = field;
     const label = `…${name}:${value}`;
     if (label.length <= VISIBLE_CHARACTERS) return label;
-    return `${value.length > VISIBLE_CHARACTERS ? fromDifference(value, [...field.values].sort()) : value} (${name})`;
+
+    const shortValue = value.length > VISIBLE_CHARACTERS ? fromDifference(value, [...field.values].sort()) : value;
+    return `${shortValue} (${name})`;
   };
 }
 
-/** What the first and the last of `sorted` have in common, all have. */
+/** The end of `text`, from the word in which the `sorted` texts begin to differ. */
 function fromDifference(text: string, sorted: string[]): string {
+  // A prefix of the first and the last text is a prefix of all.
+  const first = sorted[0] ?? "";
+  const last = sorted.at(-1) ?? "";
   let common = "";
   for (const character of text) {
-    if (!sorted[0]?.startsWith(character, common.length) || !sorted.at(-1)?.startsWith(character, common.length)) break;
+    if (!first.startsWith(character, common.length) || !last.startsWith(character, common.length)) break;
     common += character;
   }
+
   const from = common.search(LAST_WORD);
   return from > 0 ? `…${text.slice(from)}` : text;
 }

@@ -4,7 +4,7 @@ import type { TimelineInfo } from "../../engine/index.js";
 
 export interface Column {
   x: number;
-  /** Clients that are never active at the same time can share a column. In order of activity. */
+  /** The lanes in the order of their activity. Clients that are never active at the same time can share a column. */
   lanes: number[];
 }
 
@@ -16,7 +16,7 @@ interface LaneFilter {
 }
 
 export interface Heading {
-  /** The center. */
+  /** The heading's center. */
   x: number;
   /** Headings that would overlap go on separate rows. */
   row: number;
@@ -24,37 +24,53 @@ export interface Heading {
 
 /** Clients share columns only if columns would otherwise be narrower than this. */
 const MIN_COLUMN_PX = 72;
-/** Fits the longest common frame label. Margins grow only once columns are this wide. */
+/** This width fits the longest common frame label. Margins grow only once columns are this wide. */
 const WIDE_COLUMN_PX = 170;
 /** The most room left outside the first and the last column for their labels. */
 const MAX_MARGIN_PX = 170;
 const HEADING_GAP_PX = 6;
 
-/** From left to right: the first client, the nodes, then the other clients. */
+/** A client's lane, and the time in which it is active. */
+interface ActiveClient {
+  lane: number;
+  fromUs: number;
+  toUs: number;
+}
+
+/** Puts each client into the first column in which no other is active at the same time. Returns each column's lanes. */
+function shareColumns(clients: ActiveClient[]): number[][] {
+  const columns: ActiveClient[][] = [];
+  for (const client of clients) {
+    const isApart = (other: ActiveClient): boolean => other.toUs < client.fromUs || client.toUs < other.fromUs;
+    const free = columns.find((column) => column.every(isApart));
+    if (free) free.push(client);
+    else columns.push([client]);
+  }
+  return columns.map((column) => column.sort((a, b) => a.fromUs - b.fromUs).map(({ lane }) => lane));
+}
+
+/** Places the columns from left to right: the first client, the nodes, then the other clients. */
 export function placeColumns(
   lanes: TimelineInfo["lanes"],
   { nowUs, fold, clients: selected }: LaneFilter,
   left: number,
   right: number,
 ): Column[] {
-  const shown = lanes
-    .map(({ kind, drawn, addedUs, spans }, lane) => ({ lane, kind, drawn, addedUs, span: spans[fold ? 1 : 0] }))
-    .filter(({ drawn, addedUs }) => addedUs <= Math.max(0, nowUs) && (drawn || !fold))
-    .filter(({ lane, kind }) => kind !== "client" || (selected?.includes(lane) ?? true));
-  const nodes = shown.filter(({ kind }) => kind !== "client").map(({ lane }) => [lane]);
-  const clients = shown.flatMap(({ lane, kind, span }) => (kind === "client" && span ? [{ lane, span }] : []));
-  const width = right - left;
-  const crowded = width / (nodes.length + clients.length) < MIN_COLUMN_PX;
+  const nodes: number[][] = [];
+  const clients: ActiveClient[] = [];
+  for (const [lane, { kind, drawn, addedUs, spans }] of lanes.entries()) {
+    if (addedUs > Math.max(0, nowUs) || (fold && !drawn)) continue;
 
-  const shared: (typeof clients)[] = [];
-  for (const client of clients) {
-    const [from, to] = client.span;
-    const free = crowded && shared.find((column) => column.every(({ span }) => span[1] < from || to < span[0]));
-    if (free) free.push(client);
-    else shared.push([client]);
+    const span = spans[fold ? 1 : 0];
+    const isSelected = selected?.includes(lane) ?? true;
+    if (kind !== "client") nodes.push([lane]);
+    else if (span && isSelected) clients.push({ lane, fromUs: span[0], toUs: span[1] });
   }
-  const byStart = shared.map((column) => column.sort((a, b) => a.span[0] - b.span[0]).map(({ lane }) => lane));
-  const columns = [...byStart.slice(0, 1), ...nodes, ...byStart.slice(1)];
+
+  const width = right - left;
+  const isCrowded = width / (nodes.length + clients.length) < MIN_COLUMN_PX;
+  const clientColumns = isCrowded ? shareColumns(clients) : clients.map(({ lane }) => [lane]);
+  const columns = [...clientColumns.slice(0, 1), ...nodes, ...clientColumns.slice(1)];
 
   const spare = width - (columns.length - 1) * WIDE_COLUMN_PX;
   const margin = Math.max(width / columns.length / 2, Math.min(MAX_MARGIN_PX, spare / 2));
@@ -68,6 +84,7 @@ export function placeHeadings(columns: Column[], nameWidth: (lane: number) => nu
   return columns.map((column) => {
     const half = Math.max(...column.lanes.map(nameWidth)) / 2;
     const x = Math.max(half + 1, Math.min(column.x, width - half - 1));
+
     const free = rowEnds.findIndex((end) => end + HEADING_GAP_PX <= x - half);
     const row = free < 0 ? rowEnds.length : free;
     rowEnds[row] = x + half;

@@ -6,7 +6,7 @@ import { outcomeAt } from "../frame/frame-text.js";
 
 export type Entry = { us: number; lane: number } & (
   | { kind: "send"; frame: FrameView }
-  /** Only for a frame that something else overtook. Other arrows end right below their start. */
+  /** Only a frame that something else overtook has an arrival. Other arrows end right below their start. */
   | { kind: "arrival"; frame: FrameView }
   | { kind: "marks"; run: MarkRun }
 );
@@ -22,7 +22,8 @@ export function isSlow(frame: FrameView): boolean {
   return frame.endUs - frame.sentUs >= SLOW_FRAME_US;
 }
 
-export function entriesOf(view: SequenceView, isShown: (lane: number) => boolean): Entry[] {
+/** An entry for every send, arrival and mark, in the order of time. */
+function allEntries(view: SequenceView, isShown: (lane: number) => boolean): Entry[] {
   const all: Entry[] = [];
   for (const frame of view.frames) {
     // Frames sent before t = 0 belong to the warm-up.
@@ -31,27 +32,40 @@ export function entriesOf(view: SequenceView, isShown: (lane: number) => boolean
     if (outcomeAt(frame, view.us) === "delivered" && frame.endUs > frame.sentUs)
       all.push({ kind: "arrival", us: frame.endUs, lane: frame.to, frame });
   }
-  for (const mark of view.marks)
-    if (isShown(mark.lane))
-      all.push({ kind: "marks", us: mark.us, lane: mark.lane, run: { first: mark, last: mark, count: 1 } });
-  all.sort((a, b) => a.us - b.us || ORDER[a.kind] - ORDER[b.kind]);
 
+  for (const mark of view.marks) {
+    if (!isShown(mark.lane)) continue;
+    all.push({ kind: "marks", us: mark.us, lane: mark.lane, run: { first: mark, last: mark, count: 1 } });
+  }
+  return all.sort((a, b) => a.us - b.us || ORDER[a.kind] - ORDER[b.kind]);
+}
+
+/** The entries to draw. Needless arrivals are left out, and similar marks of a lane are joined. */
+export function entriesOf(view: SequenceView, isShown: (lane: number) => boolean): Entry[] {
   const entries: Entry[] = [];
-  const sentAt = new Map<FrameView, number>();
-  /** By lane: the index of its last entry. */
-  const latest = new Map<number, number>();
-  for (const entry of all) {
-    const index = latest.get(entry.lane) ?? -1;
-    const previous = entries[index];
-    if (entry.kind === "send") sentAt.set(entry.frame, entries.length);
-    // If the receiver did nothing while the frame travelled, drawing the arrival early keeps every lane's order.
-    if (entry.kind === "arrival" && !isSlow(entry.frame) && index < (sentAt.get(entry.frame) ?? 0)) {
-      latest.set(entry.lane, sentAt.get(entry.frame) ?? 0);
-      continue;
+  // These hold indexes into `entries`: that of each frame's send, and that of each lane's last entry.
+  const sendIndexes = new Map<FrameView, number>();
+  const lastIndexes = new Map<number, number>();
+
+  for (const entry of allEntries(view, isShown)) {
+    const lastIndex = lastIndexes.get(entry.lane) ?? -1;
+
+    if (entry.kind === "send") {
+      sendIndexes.set(entry.frame, entries.length);
+    } else if (entry.kind === "arrival") {
+      // If the receiver did nothing while the frame travelled, drawing the arrival early keeps every lane's order.
+      const sendIndex = sendIndexes.get(entry.frame) ?? 0;
+      if (!isSlow(entry.frame) && lastIndex < sendIndex) {
+        lastIndexes.set(entry.lane, sendIndex);
+        continue;
+      }
+    } else {
+      const previous = entries[lastIndex];
+      const isNear = previous?.kind === "marks" && entry.us - previous.us < RUN_US;
+      if (isNear && extendRun(previous.run, entry.run.first)) continue;
     }
-    const isNear = previous?.kind === "marks" && entry.us - previous.us < RUN_US;
-    if (entry.kind === "marks" && isNear && extendRun(previous.run, entry.run.first)) continue;
-    latest.set(entry.lane, entries.length);
+
+    lastIndexes.set(entry.lane, entries.length);
     entries.push(entry);
   }
   return entries;

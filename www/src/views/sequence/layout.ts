@@ -15,12 +15,15 @@ export const GAP_BAND_PX = 18;
 const GAP_US = 250_000;
 /** How far an arrow drops if nothing overtakes it. */
 const SLOPE_PX = 6;
-/** Between a lane and its labels. */
+/** The distance between a lane and its labels. */
 const LABEL_GAP_PX = 9;
 /** A label is wrapped only on a side with this much room. */
 const MIN_WRAP_PX = 110;
 const EDGE_PX = 3;
-const TICK_DISTANCE_PX = 36;
+/** Two ticks of the time axis are at least this far apart, in time and in pixels. */
+const TICK_DISTANCE = { us: 1_000, px: 36 };
+/** Half the width of a dot on a lane. */
+const DOT_PX = 3;
 /** The resolution at which occupied space is tracked. */
 const CELL_PX = 2;
 
@@ -70,6 +73,16 @@ export interface LayoutOptions {
   laneName: (lane: number) => string;
 }
 
+/** A possible place for a note's label, on one side of its lane. */
+interface NotePlacement extends Label {
+  /** The space that the label and its dot occupy. */
+  from: number;
+  to: number;
+  bottom: number;
+  /** Lower is better. */
+  cost: number;
+}
+
 export function layOut(entries: Entry[], options: LayoutOptions): Layout {
   return new Placer(options).place(entries);
 }
@@ -88,9 +101,9 @@ class Placer {
   };
   /** For each horizontal cell, the lowest occupied y. */
   readonly #occupied: Float64Array;
-  /** By lane: the y of the last thing drawn on it. */
+  /** The y of the last thing drawn on each lane. */
   readonly #laneY = new Map<number, number>();
-  /** By column: the lane that was last drawn in it. */
+  /** The lane that was last drawn in each column. */
   readonly #owners = new Map<Column, number>();
   readonly #arrows = new Map<FrameView, Arrow>();
   /** The y of the previous entry. */
@@ -105,35 +118,51 @@ class Placer {
     const { nowUs } = this.#options;
     const layout = this.#layout;
     const arrivesLater = new Set(entries.flatMap((entry) => (entry.kind === "arrival" ? [entry.frame] : [])));
+
     let previousUs = entries[0]?.us ?? nowUs;
     for (const entry of entries) {
       this.#advance(entry.us - previousUs);
       previousUs = entry.us;
       this.#takeColumn(entry.lane);
+
       if (entry.kind === "marks") this.#note(entry.run, entry.lane);
       else if (entry.kind === "send") this.#send(entry.frame, arrivesLater.has(entry.frame));
       else this.#arrive(entry.frame);
+
       this.#laneY.set(entry.lane, this.#y);
       layout.points.push({ us: entry.us, lane: entry.lane, y: this.#y });
-      const tick = layout.ticks.at(-1);
-      if (!tick || (entry.us - tick.us >= 1_000 && this.#y - tick.y >= TICK_DISTANCE_PX))
-        layout.ticks.push({ us: entry.us, y: this.#y });
+      this.#tick(entry.us);
     }
+
     this.#advance(nowUs - previousUs);
     layout.nowY = Math.max(this.#y + LINE_PX, this.#bottom(0, Infinity) + 8);
-    for (const arrow of layout.arrows)
-      if (outcomeAt(arrow.frame, nowUs) === "in-flight" && arrow.frame.outcome !== "lost" && isSlow(arrow.frame))
-        arrow.y2 = layout.nowY;
+
+    // A slow frame that is still on its way reaches down to the present.
+    for (const arrow of layout.arrows) {
+      const { frame } = arrow;
+      if (outcomeAt(frame, nowUs) === "in-flight" && frame.outcome !== "lost" && isSlow(frame)) arrow.y2 = layout.nowY;
+    }
     return layout;
   }
 
+  /** Adds a tick to the time axis, unless the previous one is too near. */
+  #tick(us: number): void {
+    const { ticks } = this.#layout;
+    const previous = ticks.at(-1);
+    const isApart = !previous || (us - previous.us >= TICK_DISTANCE.us && this.#y - previous.y >= TICK_DISTANCE.px);
+    if (isApart) ticks.push({ us, y: this.#y });
+  }
+
+  /** Moves down for time that has passed: by a band for a long pause, and otherwise a little. */
   #advance(elapsedUs: number): void {
     if (elapsedUs >= GAP_US) {
       const y = Math.max(this.#y, this.#bottom(0, Infinity)) + 5;
       this.#layout.gaps.push({ y, lengthUs: elapsedUs });
       this.#y = y + GAP_BAND_PX + 3;
       this.#occupy(0, Infinity, this.#y);
-    } else if (elapsedUs > 0) this.#y += 2;
+    } else if (elapsedUs > 0) {
+      this.#y += 2;
+    }
   }
 
   /** Writes the lane's name if it shares a column and another lane was drawn there last. */
@@ -141,61 +170,82 @@ class Placer {
     const { columns, nameFont, laneName, left, right } = this.#options;
     const column = columns.find(({ lanes }) => lanes.includes(lane));
     if (!column || column.lanes.length === 1 || this.#owners.get(column) === lane) return;
+
     const isFirst = !this.#owners.has(column);
     this.#owners.set(column, lane);
     // The column's heading names its first lane.
-    if (isFirst) return void this.#layout.firstLanes.push(lane);
+    if (isFirst) {
+      this.#layout.firstLanes.push(lane);
+      return;
+    }
+
     const lines = nameFont.wrap(laneName(lane), right - left - 2 * EDGE_PX);
     const width = Math.max(...lines.map((line) => nameFont.width(line)));
     const x = this.#clamp(column.x - width / 2, width);
     const top = Math.max(this.#y, this.#bottom(x, x + width)) + 4;
+
     this.#layout.names.push({ lane, label: { x, y: top + LINE_PX / 2, width, lines, alignEnd: false } });
     this.#y = top + lines.length * LINE_PX;
     this.#occupy(x, x + width, this.#y);
   }
 
-  /** A dot on the lane, with its label on the side where it ends higher. */
+  /** Places a dot on the lane, with its label on the side where that ends higher. */
   #note(run: MarkRun, lane: number): void {
-    const { font, left, right, markLabel } = this.#options;
     const x = this.#x(lane);
-    const text = markLabel(run);
-    const onSide = (alignEnd: boolean): Label & { from: number; to: number; bottom: number; cost: number } => {
-      const room = (alignEnd ? x - left : right - x) - LABEL_GAP_PX - EDGE_PX;
-      const lines = font.wrap(text, room);
-      const width = Math.max(...lines.map((line) => font.width(line)));
-      const start = alignEnd ? x - LABEL_GAP_PX - width : x + LABEL_GAP_PX;
-      const [from, to] = alignEnd ? [start - EDGE_PX, x + 3] : [x - 3, start + width + EDGE_PX];
-      const y = Math.max(this.#y, this.#laneY.get(lane) ?? 0, this.#bottom(from, to) + LINE_PX / 2);
-      const bottom = y + (lines.length - 0.5) * LINE_PX;
-      const isCramped = width > room || (lines.length > 1 && room < MIN_WRAP_PX);
-      const cost = isCramped ? Infinity : bottom + (lines.length - 1) * LINE_PX;
-      return { x: start, y, width, lines, alignEnd, from, to, bottom, cost };
-    };
+    const text = this.#options.markLabel(run);
+
+    // The outer side is preferred, which is the left one only for the first column.
     const isFirst = x === this.#options.columns[0]?.x;
-    const outer = onSide(isFirst);
-    const inner = onSide(!isFirst);
+    const outer = this.#notePlacement(text, lane, isFirst ? "left" : "right");
+    const inner = this.#notePlacement(text, lane, isFirst ? "right" : "left");
     const label = inner.cost + LINE_PX / 2 < outer.cost ? inner : outer;
+
     this.#layout.notes.push({ run, x, y: label.y, label });
     this.#occupy(label.from, label.to, label.bottom);
     this.#y = label.y;
   }
 
-  /** An arrow with its label above the start. One that is lost or still in flight ends half a column short. */
+  #notePlacement(text: string, lane: number, side: "left" | "right"): NotePlacement {
+    const { font, left, right } = this.#options;
+    const laneX = this.#x(lane);
+    const isLeft = side === "left";
+
+    const room = (isLeft ? laneX - left : right - laneX) - LABEL_GAP_PX - EDGE_PX;
+    const lines = font.wrap(text, room);
+    const width = Math.max(...lines.map((line) => font.width(line)));
+
+    const x = isLeft ? laneX - LABEL_GAP_PX - width : laneX + LABEL_GAP_PX;
+    const from = isLeft ? x - EDGE_PX : laneX - DOT_PX;
+    const to = isLeft ? laneX + DOT_PX : x + width + EDGE_PX;
+    const y = Math.max(this.#y, this.#laneY.get(lane) ?? 0, this.#bottom(from, to) + LINE_PX / 2);
+    const bottom = y + (lines.length - 0.5) * LINE_PX;
+
+    // Each further line counts twice, so that a label is wrapped only if that gains much.
+    const isCramped = width > room || (lines.length > 1 && room < MIN_WRAP_PX);
+    const cost = isCramped ? Infinity : bottom + (lines.length - 1) * LINE_PX;
+    return { x, y, width, lines, alignEnd: isLeft, from, to, bottom, cost };
+  }
+
+  /** Places an arrow with its label above the start. One that is lost or still in flight ends half a column short. */
   #send(frame: FrameView, arrivesLater: boolean): void {
     const { columns, font, left, right, frameLabel, nowUs } = this.#options;
     this.#takeColumn(frame.to);
+
     const x1 = this.#x(frame.from);
     const target = this.#x(frame.to);
     const isDelivered = outcomeAt(frame, nowUs) === "delivered";
     const [first, second] = columns;
     const halfColumn = first && second ? (second.x - first.x) / 2 : 0;
     const x2 = isDelivered ? target : target - Math.sign(target - x1) * halfColumn;
+
     const lines = font.wrap(frameLabel(frame), right - left - 2 * EDGE_PX);
     const width = Math.max(...lines.map((line) => font.width(line)));
     const alignEnd = target < x1;
     const x = this.#clamp(alignEnd ? x1 - LABEL_GAP_PX - width : x1 + LABEL_GAP_PX, width);
-    const [from, to] = span(x1, target);
     const height = lines.length * LINE_PX;
+
+    // The arrow starts below the previous entry, below what its two lanes have, and where it and its label are free.
+    const [from, to] = span(x1, target);
     const y1 = Math.max(
       this.#y,
       (this.#laneY.get(frame.from) ?? 0) + 4,
@@ -203,10 +253,13 @@ class Placer {
       this.#bottom(x - EDGE_PX, x + width + EDGE_PX) + height,
       this.#bottom(from, to) + 3,
     );
+
     const y2 = y1 + SLOPE_PX;
     const arrow = { frame, x1, y1, x2, y2, label: { x, y: y1 - height + LINE_PX / 2, width, lines, alignEnd } };
+
     this.#layout.arrows.push(arrow);
     this.#arrows.set(frame, arrow);
+
     this.#occupy(x - EDGE_PX, x + width + EDGE_PX, y1);
     this.#occupy(from, to, isDelivered ? y2 : y2 + 5);
     if (isDelivered && !arrivesLater) this.#laneY.set(frame.to, y2);
@@ -216,9 +269,11 @@ class Placer {
   #arrive(frame: FrameView): void {
     const arrow = this.#arrows.get(frame);
     if (!arrow) return;
+
     const { x1, x2 } = arrow;
-    const below = Math.max(this.#laneY.get(frame.to) ?? 0, this.#bottom(x2 - 3, x2 + 3));
-    arrow.y2 = this.#y = Math.max(this.#y, arrow.y2, below + 5);
+    const below = Math.max(this.#laneY.get(frame.to) ?? 0, this.#bottom(x2 - DOT_PX, x2 + DOT_PX));
+    this.#y = Math.max(this.#y, arrow.y2, below + 5);
+    arrow.y2 = this.#y;
     this.#occupy(...span(x1, x2), arrow.y2);
   }
 
@@ -234,12 +289,14 @@ class Placer {
     return this.#occupied.subarray(Math.max(0, Math.floor(from / CELL_PX)), Math.ceil(to / CELL_PX));
   }
 
+  /** The lowest occupied y between two values of x. */
   #bottom(from: number, to: number): number {
     return this.#cells(from, to).reduce((lowest, y) => Math.max(lowest, y), 0);
   }
 
   #occupy(from: number, to: number, bottom: number): void {
-    this.#cells(from, to).forEach((y, index, cells) => (cells[index] = Math.max(y, bottom)));
+    const cells = this.#cells(from, to);
+    for (let index = 0; index < cells.length; index++) cells[index] = Math.max(cells[index] ?? 0, bottom);
   }
 }
 

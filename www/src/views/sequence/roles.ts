@@ -3,22 +3,26 @@
 import type { Scene } from "../../engine/index.js";
 import type { ClusterMessages } from "../../messages/cluster.js";
 
-/** By node id. A broker that has several roles is not listed. */
-export function rolesOf(
-  { nodes, partitions, groups, transactions }: Scene,
-  { laneRoles }: ClusterMessages,
-): Map<string, string> {
-  const brokers = nodes.filter(({ broker }) => broker);
-  const roleOf = (id: number): [string, string][] => {
-    const [role, ...others] = new Set([
-      ...partitions.flatMap(({ leader, replicas }) =>
-        replicas.some(({ node }) => node === id) ? laneRoles[leader === id ? "leader" : "follower"] : [],
-      ),
-      ...[...groups, ...transactions].flatMap(({ coordinator }) =>
-        coordinator.node === id ? laneRoles.coordinator : [],
-      ),
-    ]);
-    return role && others.length === 0 && brokers.length > 1 ? [[String(id), role]] : [];
-  };
-  return new Map(brokers.flatMap(({ id }) => roleOf(id)));
+type LaneRole = keyof ClusterMessages["laneRoles"];
+
+function rolesOfBroker(id: number, { partitions, groups, transactions }: Scene): Set<LaneRole> {
+  const roles = new Set<LaneRole>();
+  for (const { leader, replicas } of partitions) {
+    if (replicas.some(({ node }) => node === id)) roles.add(leader === id ? "leader" : "follower");
+  }
+  if ([...groups, ...transactions].some(({ coordinator }) => coordinator.node === id)) roles.add("coordinator");
+  return roles;
+}
+
+/** The name of each broker's role, by node id. A broker that has several roles is not listed. */
+export function rolesOf(scene: Scene, { laneRoles }: ClusterMessages): Map<string, string> {
+  const names = new Map<string, string>();
+  const brokers = scene.nodes.filter(({ broker }) => broker);
+  if (brokers.length <= 1) return names;
+
+  for (const { id } of brokers) {
+    const [role, ...others] = rolesOfBroker(id, scene);
+    if (role && others.length === 0) names.set(String(id), laneRoles[role]);
+  }
+  return names;
 }

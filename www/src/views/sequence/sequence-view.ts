@@ -26,11 +26,11 @@ import { BASELINE_PX, arrowShape, gapShape, labelShape, outageShape, tooltip, tr
 import { stepFields } from "./step-fields.js";
 import { Font, IS_BUILD_TIME } from "./text.js";
 
-/** Rendered above and below the viewport. Another page is loaded when the reader scrolls this close to the top. */
+/** This much is rendered above and below the viewport. Scrolling this close to the top loads another page. */
 const OVERSCAN_PX = 200;
 const BELOW_NOW_PX = 14;
 const AXIS_PX = 62;
-/** Frameworks generate long client ids. */
+/** A real client's name is shortened to this length, because frameworks generate long client ids. */
 const REAL_NAME_CHARACTERS_MAX = 24;
 /** A narrower diagram has no time axis. */
 const AXIS_MIN_WIDTH_PX = 520;
@@ -38,18 +38,18 @@ const AXIS_MIN_WIDTH_PX = 520;
 @customElement("step-sequence")
 export class StepSequence extends LitElement {
   @property({ attribute: false }) session: Session | undefined;
-  /** Drawn while there is no session. */
+  /** The diagram that is drawn while there is no session. */
   @property({ attribute: false }) stored: SequenceView | undefined;
   /** The frame that a lesson's step selects. */
   @property({ attribute: false }) stepFrame: StepFrame | undefined;
-  /** At a step, it gives the brokers' headings their roles. */
+  /** The scene of a lesson's step, which gives the brokers' headings their roles. */
   @property({ attribute: false }) scene: Scene | undefined;
   /** What the step has waited for. It takes the place of the hint. */
   @property({ attribute: false }) wait: string | undefined;
   @property({ attribute: false }) timeline!: TimelineInfo;
   @property({ attribute: false }) position!: Position;
   @property({ attribute: false }) fold = true;
-  /** Without one, everything is drawn. */
+  /** What the diagram is limited to. Without a scope, everything is drawn. */
   @property({ attribute: false }) scope: Scope | undefined;
   /** The id of the frame whose details are open. */
   @property({ attribute: false }) selected: number | undefined;
@@ -81,7 +81,9 @@ export class StepSequence extends LitElement {
       this.width = Math.floor(entry?.contentRect.width ?? 0);
       this.height = Math.floor(entry?.contentRect.height ?? 0);
     });
-    void this.updateComplete.then(() => this.scroller && this.#observer?.observe(this.scroller));
+    void this.updateComplete.then(() => {
+      if (this.scroller) this.#observer?.observe(this.scroller);
+    });
   }
 
   override disconnectedCallback(): void {
@@ -95,21 +97,32 @@ export class StepSequence extends LitElement {
   }
 
   protected override willUpdate(changed: PropertyValues): void {
-    const any = (...names: string[]): boolean => names.some((name) => changed.has(name));
+    const anyChanged = (...names: string[]): boolean => names.some((name) => changed.has(name));
     const before = changed.get("position") as Position | undefined;
     const moved = before !== undefined && (before.us !== this.position.us || before.event !== this.position.event);
-    if (any("session")) this.#hasSeveralPartitions = false;
-    if (any("session", "timeline", "fold")) this.#beats = this.session?.beats(this.fold) ?? new Float64Array();
-    if (moved || any("session", "fold", "scope")) [this.pages, this.scrolledBack, this.active] = [1, 0, undefined];
-    if (any("width", "height")) this.scrolledBack = 0;
+
+    if (anyChanged("session")) this.#hasSeveralPartitions = false;
+    if (anyChanged("session", "timeline", "fold")) this.#beats = this.session?.beats(this.fold) ?? new Float64Array();
+    if (moved || anyChanged("session", "fold", "scope")) {
+      this.pages = 1;
+      this.scrolledBack = 0;
+      this.active = undefined;
+    }
+    if (anyChanged("width", "height")) this.scrolledBack = 0;
     if (this.width === 0) return;
-    if (moved || any("session", "timeline", "fold", "scope", "language", "width", "pages")) this.#layOut();
+
+    if (moved || anyChanged("session", "timeline", "fold", "scope", "language", "width", "pages")) this.#layOut();
+    // More of the past is loaded until it reaches well above the viewport.
     while (this.#hasEarlier && this.#top < OVERSCAN_PX) {
       this.pages *= 2;
       this.#layOut();
     }
-    const arrow = moved || any("session", "stepFrame", "fold", "width", "height") ? this.#stepArrow : undefined;
-    if (arrow) this.#scrollTo(Math.min(this.#top, arrow.label.y - LINE_PX));
+
+    // The frame that a step is about is brought into view.
+    if (moved || anyChanged("session", "stepFrame", "fold", "width", "height")) {
+      const arrow = this.#stepArrow;
+      if (arrow) this.#scrollTo(Math.min(this.#top, arrow.label.y - LINE_PX));
+    }
   }
 
   /** The whole diagram at this width, for a page without script. The element need not be connected. */
@@ -149,10 +162,12 @@ export class StepSequence extends LitElement {
       label: new Font(`${LABEL_FONT_PX}px ${family()}`),
       name: new Font(`600 ${NAME_FONT_PX}px ${family()}`),
     };
+
     const fromUs = pagesStartUs(this.#beats, this.position.us, this.pages);
     this.#hasEarlier = fromUs > 0;
     const view = this.session?.sequence(fromUs, fold, scope) ?? this.stored;
     if (!view) return;
+
     const partitions = new Set(view.marks.flatMap(({ partition }) => partition ?? []));
     this.#hasSeveralPartitions ||=
       partitions.size > 1 || view.marks.some(({ partitionNumber = 0 }) => partitionNumber > 0);
@@ -163,21 +178,20 @@ export class StepSequence extends LitElement {
       this.#axisWidth,
       this.width,
     );
+
     const shown = new Set(this.#columns.flatMap(({ lanes }) => lanes));
-    this.#layout = layOut(
-      entriesOf(view, (lane) => shown.has(lane)),
-      {
-        columns: this.#columns,
-        left: this.#axisWidth,
-        right: this.width,
-        nowUs: view.us,
-        font: this.#fonts.label,
-        nameFont: this.#fonts.name,
-        frameLabel: (frame) => frameLabel(frame, language),
-        markLabel: (run) => this.#markLabel(run),
-        laneName: (lane) => this.#shortLaneName(lane),
-      },
-    );
+    const entries = entriesOf(view, (lane) => shown.has(lane));
+    this.#layout = layOut(entries, {
+      columns: this.#columns,
+      left: this.#axisWidth,
+      right: this.width,
+      nowUs: view.us,
+      font: this.#fonts.label,
+      nameFont: this.#fonts.name,
+      frameLabel: (frame) => frameLabel(frame, language),
+      markLabel: (run) => this.#markLabel(run),
+      laneName: (lane) => this.#shortLaneName(lane),
+    });
   }
 
   #shortLaneName(lane: number): string {
@@ -198,6 +212,8 @@ export class StepSequence extends LitElement {
     const layout = this.#layout;
     const arrows = layout?.arrows.filter(({ y1, y2 }) => this.#isNear(y1, y2)) ?? [];
     const hasActive = arrows.some(({ frame }) => frame.id === this.active);
+    const hint = layout?.points.length === 0 ? text.empty : text.hint;
+
     return html`
       ${layout ? this.#headings(layout) : nothing}
       <div
@@ -222,9 +238,7 @@ export class StepSequence extends LitElement {
           />
           ${text.background}
         </label>
-        <span class=${this.wait ? "wait-text" : ""}
-          >${this.wait ?? (layout?.points.length === 0 ? text.empty : text.hint)}</span
-        >
+        <span class=${this.wait ? "wait-text" : ""}>${this.wait ?? hint}</span>
       </div>
     `;
   }
@@ -243,14 +257,29 @@ export class StepSequence extends LitElement {
     return to >= this.#top - OVERSCAN_PX && from <= this.#top + this.height + OVERSCAN_PX;
   }
 
-  /** A shared column is headed by the client that occupies it at the top of the viewport. */
+  /** The lane that a column's heading names. In a shared column, it is the client at the top of the viewport. */
+  #headingLane(lanes: number[], layout: Layout): number {
+    const above = layout.names.findLast(({ lane, label }) => lanes.includes(lane) && label.y <= this.#top);
+    return above?.lane ?? layout.firstLanes.find((lane) => lanes.includes(lane)) ?? lanes[0] ?? 0;
+  }
+
   #headings(layout: Layout): TemplateResult {
     const roles = this.scene && rolesOf(this.scene, clusterMessages[this.language]);
-    const name = (lane: number): string =>
-      [this.#shortLaneName(lane), roles?.get(this.timeline.lanes[lane]?.name ?? "") ?? []].flat().join(" · ");
-    const headings = placeHeadings(this.#columns, (lane) => this.#fonts?.name.width(name(lane)) ?? 0, this.width);
+    const title = (lane: number): string => {
+      const name = this.#shortLaneName(lane);
+      const role = roles?.get(this.timeline.lanes[lane]?.name ?? "");
+      return role ? `${name} · ${role}` : name;
+    };
+
+    const headings = placeHeadings(this.#columns, (lane) => this.#fonts?.name.width(title(lane)) ?? 0, this.width);
     const rows = Math.max(0, ...headings.map(({ row }) => row)) + 1;
     const height = rows * LINE_PX + 4;
+    const texts = headings.map(({ x, row }, index) => {
+      const lane = this.#headingLane(this.#columns[index]?.lanes ?? [], layout);
+      const y = (rows - row - 0.5) * LINE_PX + BASELINE_PX + 1;
+      return svg`<text x=${x} y=${y} text-anchor="middle">${title(lane)}</text>`;
+    });
+
     return html`<svg
       class="headings"
       width=${this.width}
@@ -258,20 +287,27 @@ export class StepSequence extends LitElement {
       viewBox="0 0 ${this.width} ${height}"
       aria-hidden="true"
     >
-      ${headings.map(({ x, row }, index) => {
-        const lanes = this.#columns[index]?.lanes ?? [];
-        const above = layout.names.findLast(({ lane, label }) => lanes.includes(lane) && label.y <= this.#top);
-        const owner = above?.lane ?? layout.firstLanes.find((lane) => lanes.includes(lane)) ?? lanes[0] ?? 0;
-        const y = (rows - row - 0.5) * LINE_PX + BASELINE_PX + 1;
-        return svg`<text x=${x} y=${y} text-anchor="middle">${name(owner)}</text>`;
-      })}
+      ${texts}
     </svg>`;
   }
 
   #diagram(layout: Layout, arrows: Arrow[]): TemplateResult {
-    const { width, timeline, language } = this;
-    const { later } = sequenceMessages[language];
+    const { width } = this;
+    const { later } = sequenceMessages[this.language];
     const near = <Item extends { y: number }>(items: Item[]): Item[] => items.filter(({ y }) => this.#isNear(y));
+
+    const lanes = this.#columns.map((column) => this.#lane(column, layout));
+    const gaps = near(layout.gaps).map(({ y, lengthUs }) => gapShape(y, width, later(duration(lengthUs))));
+    const ticks = near(this.#axisWidth > 0 ? layout.ticks : []).map(
+      ({ us, y }) => svg`<text class="tick" x="2" y=${y + BASELINE_PX}>${seconds(us)}</text>`,
+    );
+    const notes = near(layout.notes).map((note) => this.#note(note));
+    const names = near(layout.names.map(({ label }) => label)).map(
+      (label) => svg`<g class="name">${labelShape(label)}</g>`,
+    );
+    // Under load, every redraw has only new frames. Keying them by index reuses their nodes, which saves memory.
+    const keyOf = ({ frame }: Arrow, index: number): number => (this.playing ? index : frame.id);
+
     return html`<svg
       width=${width}
       height=${this.#contentHeight}
@@ -279,29 +315,21 @@ export class StepSequence extends LitElement {
       role="none"
     >
       <g aria-hidden="true">
-        ${this.#columns.map((column) => this.#lane(column, layout))}
-        ${near(layout.gaps).map(({ y, lengthUs }) => gapShape(y, width, later(duration(lengthUs))))}
-        ${near(this.#axisWidth > 0 ? layout.ticks : []).map(
-          ({ us, y }) => svg`<text class="tick" x="2" y=${y + BASELINE_PX}>${seconds(us)}</text>`,
-        )}
+        ${lanes} ${gaps} ${ticks}
         <line class="now" x2=${width} y1=${layout.nowY} y2=${layout.nowY} />
       </g>
-      ${repeat(
-        arrows,
-        // Under load, every redraw has only new frames. Reusing their nodes saves memory.
-        ({ frame }, index) => (this.playing ? index : frame.id),
-        (arrow) => this.#arrow(arrow),
-      )}
-      <g aria-hidden="true">
-        ${near(layout.notes).map(
-          ({ run, x, y, label }) => svg`<g class="note ${isFailure(run.first) ? "failure" : ""}">
-            ${tooltip(`${clock(run.first.us)}${PUNCTUATION[language].colon}${markSentence(run, timeline, language)}`)}
-            ${labelShape(label)}<circle cx=${x} cy=${y} r="3" />
-          </g>`,
-        )}
-        ${near(layout.names.map(({ label }) => label)).map((label) => svg`<g class="name">${labelShape(label)}</g>`)}
-      </g>
+      ${repeat(arrows, keyOf, (arrow) => this.#arrow(arrow))}
+      <g aria-hidden="true">${notes} ${names}</g>
     </svg>`;
+  }
+
+  #note({ run, x, y, label }: Layout["notes"][number]): SVGTemplateResult {
+    const { timeline, language } = this;
+    const description = clock(run.first.us) + PUNCTUATION[language].colon + markSentence(run, timeline, language);
+    return svg`<g class="note ${isFailure(run.first) ? "failure" : ""}">
+      ${tooltip(description)}
+      ${labelShape(label)}<circle cx=${x} cy=${y} r="3" />
+    </g>`;
   }
 
   #lane({ x, lanes }: Column, layout: Layout): SVGTemplateResult {
@@ -317,15 +345,12 @@ export class StepSequence extends LitElement {
     const { frame, label } = arrow;
     const outcome = outcomeAt(frame, this.position.us);
     const selected = frame.id === (this.selected ?? this.stepFrame?.id);
-    const classes = [
-      trafficClass(frame),
-      frame.kind,
-      outcome,
-      selected && "selected",
-      frame.id === this.active && "active",
-    ];
+    const classes = [trafficClass(frame), frame.kind, outcome];
+    if (selected) classes.push("selected");
+    if (frame.id === this.active) classes.push("active");
+
     const summary = frameSummary(frame, this.position.us, this.timeline, this.language);
-    return svg`<g id="frame-${frame.id}" class="frame ${classes.filter(Boolean).join(" ")}" role="option"
+    return svg`<g id="frame-${frame.id}" class="frame ${classes.join(" ")}" role="option"
         aria-selected=${selected} @click=${() => this.#inspect(arrow)}>
       ${tooltip(`${frameLabel(frame, this.language)}${PUNCTUATION[this.language].colon}${summary}`)}
       ${labelShape(label)}${arrowShape(arrow, outcome)}
@@ -341,7 +366,8 @@ export class StepSequence extends LitElement {
   #onScroll(): void {
     const { scrollTop = 0, clientHeight = 0 } = this.scroller ?? {};
     // Resizing also fires scroll events, before the new size is known here.
-    if (Math.abs(clientHeight - this.height) <= 1 && Math.abs(scrollTop - this.#top) >= 1) this.#scrollTo(scrollTop);
+    const isResized = Math.abs(clientHeight - this.height) > 1;
+    if (!isResized && Math.abs(scrollTop - this.#top) >= 1) this.#scrollTo(scrollTop);
   }
 
   #scrollTo(top: number): void {
@@ -351,15 +377,19 @@ export class StepSequence extends LitElement {
   #onKey(event: KeyboardEvent): void {
     if (!["ArrowUp", "ArrowDown", "Enter", "PageUp", "PageDown"].includes(event.key)) return;
     event.stopPropagation();
+
     const arrows = this.#layout?.arrows ?? [];
-    // The browser scrolls for these.
+    // The browser scrolls for Page Up and Page Down.
     if (event.key.startsWith("Page") || arrows.length === 0) return;
     event.preventDefault();
+
+    // If the active arrow is out of view, the keys start from the last visible one.
     const index = arrows.findIndex(({ frame, y1 }) => frame.id === this.active && this.#isNear(y1));
     const step = { ArrowUp: -1, ArrowDown: 1 }[event.key] ?? 0;
     const lastVisible = arrows.findLast(({ y1 }) => y1 <= this.#top + this.height);
     const arrow = index < 0 ? (lastVisible ?? arrows[0]) : (arrows[index + step] ?? arrows[index]);
     if (!arrow) return;
+
     this.active = arrow.frame.id;
     const margin = 2 * LINE_PX;
     this.#scrollTo(Math.min(Math.max(this.#top, arrow.y1 + margin - this.height), arrow.y1 - margin));

@@ -12,15 +12,17 @@ export const BASELINE_PX = 4;
 
 /** The label on a background that hides the lanes behind it. */
 export function labelShape({ x, y, width, lines, alignEnd }: Label): SVGTemplateResult {
-  return svg`<rect class="backing" x=${x - 2} y=${y - 6} width=${width + 4} height=${(lines.length - 1) * LINE_PX + 12} />
-    ${lines.map(
-      (line, index) =>
-        svg`<text x=${alignEnd ? x + width : x} y=${y + BASELINE_PX + index * LINE_PX}
-          text-anchor=${alignEnd ? "end" : "start"}>${line}</text>`,
-    )}`;
+  const textX = alignEnd ? x + width : x;
+  const anchor = alignEnd ? "end" : "start";
+  const texts = lines.map(
+    (line, index) => svg`<text x=${textX} y=${y + BASELINE_PX + index * LINE_PX} text-anchor=${anchor}>${line}</text>`,
+  );
+
+  const height = (lines.length - 1) * LINE_PX + 12;
+  return svg`<rect class="backing" x=${x - 2} y=${y - 6} width=${width + 4} height=${height} /> ${texts}`;
 }
 
-/** A static picture has none: Lit's server renderer cannot fill in a `<title>` of SVG. */
+/** A shape's tooltip. A static picture has none, because Lit's server renderer cannot fill in a `<title>` of SVG. */
 export function tooltip(text: string): SVGTemplateResult | typeof nothing {
   return IS_BUILD_TIME ? nothing : svg`<title>${text}</title>`;
 }
@@ -58,10 +60,14 @@ export function outageShape(outage: TimelineInfo["outages"][number], x: number, 
   const yAt = (us: number | undefined): number => {
     if (us === undefined) return nowY;
     if (us < (points[0]?.us ?? 0)) return 0;
-    const own = points.find((point) => point.us === us && point.lane === outage.lane);
-    return (own ?? points.find((point) => point.us >= us))?.y ?? nowY;
+    const onLane = points.find((point) => point.us === us && point.lane === outage.lane);
+    return (onLane ?? points.find((point) => point.us >= us))?.y ?? nowY;
   };
-  const [paused, down, starting, up] = [outage.dyingUs, outage.deadUs, outage.startUs, outage.servingUs].map(yAt);
+
+  const paused = yAt(outage.dyingUs);
+  const down = yAt(outage.deadUs);
+  const starting = yAt(outage.startUs);
+  const up = yAt(outage.servingUs);
   return svg`<line class="erased" x1=${x} x2=${x} y1=${paused} y2=${up} />
     <line class="paused" x1=${x} x2=${x} y1=${paused} y2=${down} />
     <line class="down" x1=${x} x2=${x} y1=${down} y2=${starting} />

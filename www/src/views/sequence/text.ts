@@ -2,10 +2,13 @@
 
 import { columnsOf } from "../cluster/labels.js";
 
-/** Lit's `isServer` is true in the page too, which bundles its build for Node. */
+/** Lit's `isServer` cannot be used: it is true in the page too, which bundles Lit's build for Node. */
 export const IS_BUILD_TIME = typeof getComputedStyle === "undefined";
 
-/** A word with the number that follows it, or one CJK character; then any punctuation that must not start a line. */
+/**
+ * Matches a piece that is not broken across lines: a word with the number that follows it, or one CJK character, and
+ * then any punctuation that must not start a line.
+ */
 const UNBREAKABLE =
   /(?:[\u2e80-\u9fff]{1,2} \d[\d–.]*|[\u2e80-\u9fff]|[^\s\u2e80-\u9fff，：（]+(?: \d[\d–.,]*)?|.)[\s，。、：）]*/gu;
 /** Bounds the cache: labels contain record values, so a long run keeps producing new ones. */
@@ -37,8 +40,10 @@ export class Font {
   /** Lines no wider than `room`. A word that is wider is split. */
   wrap(text: string, room: number): string[] {
     if (this.width(text) <= room) return [text];
+
     const words = text.match(UNBREAKABLE) ?? [];
     const pieces = words.flatMap((word) => (this.width(word.trimEnd()) <= room ? [word] : this.#split(word, room)));
+
     const lines: string[] = [];
     let line = "";
     for (const piece of pieces) {

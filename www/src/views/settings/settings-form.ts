@@ -6,7 +6,7 @@ import { live } from "lit/directives/live.js";
 
 import { customElement } from "../../dom/custom-element.js";
 import { shared } from "../../dom/theme.js";
-import type { LessonInfo, Session, SettingKey, SettingKind, Target } from "../../engine/index.js";
+import type { LessonInfo, Session, SettingKey, SettingKind, Target, UserAction } from "../../engine/index.js";
 import { settingKeys } from "../../engine/vocabulary.js";
 import { clientLabels } from "../../messages/client-labels.js";
 import { clusterMessages } from "../../messages/cluster.js";
@@ -23,7 +23,7 @@ interface Choice {
   config: [string, string][];
 }
 
-/** Offered where they are not set, since a reader may not know which name to type. */
+/** Keys that are offered where they are not set, since a reader may not know which name to type. */
 const COMMON_KEYS: Partial<Record<SettingKind, string[]>> = {
   producer: ["acks", "enable.idempotence", "linger.ms"],
   consumer: ["auto.offset.reset", "enable.auto.commit", "isolation.level"],
@@ -34,15 +34,15 @@ const COMMON_KEYS: Partial<Record<SettingKind, string[]>> = {
 @customElement("step-settings")
 export class StepSettings extends LitElement {
   @property({ attribute: false }) lesson!: LessonInfo;
-  /** It knows more of a Java program's settings as the run is computed. */
+  /** The session learns more of a Java program's settings as the run is computed, so it always counts as changed. */
   @property({ attribute: false, hasChanged: () => true }) session!: Session;
-  /** Selected when the form opens. */
+  /** The target that is selected when the form opens. */
   @property({ attribute: false }) target: Target | undefined;
-  /** In the playground: the ids of the nodes. A setting then applies from now on. */
+  /** The ids of the nodes. Only the playground gives them, and a setting then applies from now on. */
   @property({ attribute: false }) liveNodes: number[] | undefined;
   @property() error = "";
   @property() language: Language = "en";
-  /** The `idOf` the selected target. */
+  /** The id of the selected target, as `idOf` gives it. */
   @state() private selected = "";
   @state() private key = "";
   @state() private value = "";
@@ -125,36 +125,35 @@ export class StepSettings extends LitElement {
   ];
 
   protected override willUpdate(changed: PropertyValues<this>): void {
+    const { target } = this;
+    if (!changed.has("target") || !target) return;
+
     const before = changed.get("target");
-    if (changed.has("target") && this.target && (!before || idOf(before) !== idOf(this.target)))
-      this.#select(idOf(this.target));
+    if (!before || idOf(before) !== idOf(target)) this.#select(idOf(target));
   }
 
-  /** Drawn clients first. Raw clients have no settings. */
+  /** The clients, with those in the picture first, and then the topics and the brokers. */
   get #choices(): Choice[] {
     const { clients, topics, brokerConfig } = this.lesson;
     const text = settingsMessages[this.language];
     const labelOf = clientLabels(clients, this.language);
-    return [
-      ...clients
-        .toSorted((a, b) => Number(b.drawn) - Number(a.drawn))
-        .flatMap(({ name, kind, config }): Choice[] =>
-          kind === "raw" ? [] : [{ target: { kind: "client", name }, label: labelOf(name), kind, config }],
-        ),
-      ...topics.map(({ name, config }): Choice => ({
-        target: { kind: "topic", name },
-        label: text.topic(name),
-        kind: "topic",
-        config,
-      })),
-      { target: { kind: "brokers" }, label: text.brokers, kind: "broker", config: brokerConfig },
-      ...(this.liveNodes ?? []).map((id): Choice => ({
-        target: { kind: "node", id },
-        label: clusterMessages[this.language].broker(id),
-        kind: "broker",
-        config: brokerConfig,
-      })),
-    ];
+    const choices: Choice[] = [];
+
+    const drawnFirst = [...clients.filter(({ drawn }) => drawn), ...clients.filter(({ drawn }) => !drawn)];
+    for (const { name, kind, config } of drawnFirst) {
+      // A raw client has no settings.
+      if (kind !== "raw") choices.push({ target: { kind: "client", name }, label: labelOf(name), kind, config });
+    }
+    for (const { name, config } of topics) {
+      choices.push({ target: { kind: "topic", name }, label: text.topic(name), kind: "topic", config });
+    }
+
+    choices.push({ target: { kind: "brokers" }, label: text.brokers, kind: "broker", config: brokerConfig });
+    for (const id of this.liveNodes ?? []) {
+      const label = clusterMessages[this.language].broker(id);
+      choices.push({ target: { kind: "node", id }, label, kind: "broker", config: brokerConfig });
+    }
+    return choices;
   }
 
   #keysOf({ kind }: Choice): SettingKey[] {
@@ -168,17 +167,22 @@ export class StepSettings extends LitElement {
     const choices = this.#choices;
     const choice = choices.find(({ target }) => idOf(target) === this.selected) ?? choices[0];
     if (!choice) return nothing;
-    const ofCode = choice.target.kind === "client" ? this.session.createdConfig(choice.target.name) : undefined;
-    choice.config = ofCode ?? choice.config;
+
+    // A Java client's settings are those that its code has given it.
+    const { target } = choice;
+    const isClient = target.kind === "client";
+    const configInCode = isClient ? this.session.createdConfig(target.name) : undefined;
+    choice.config = configInCode ?? choice.config;
+
     return html`
       <h3>${text.heading}</h3>
-      <form @submit=${(event: SubmitEvent) => this.#submit(event, choice.target)} @keydown=${keepTypedKeys}>
+      <form @submit=${(event: SubmitEvent) => this.#submit(event, target)} @keydown=${keepTypedKeys}>
         ${this.#targets(choices, choice)} ${this.#current(choice)} ${this.#common(choice)} ${this.#fields(choice)}
-        ${choice.target.kind === "client" ? html`<p>${ofCode && text.replacesCode} ${text.nextStart}</p>` : nothing}
+        ${isClient ? html`<p>${configInCode && text.replacesCode} ${text.nextStart}</p>` : nothing}
         ${this.error ? html`<p role="alert">${this.error}</p>` : nothing}
         <div class="actions">
           <button class="primary">${this.liveNodes ? text.fromHere : text.rerun}</button>
-          ${choice.target.kind === "client" && !this.liveNodes ? html`<button name="from-here">${text.fromHere}</button>` : nothing}
+          ${isClient && !this.liveNodes ? html`<button name="from-here">${text.fromHere}</button>` : nothing}
         </div>
       </form>
     `;
@@ -189,7 +193,10 @@ export class StepSettings extends LitElement {
     const group = (label: string, ...kinds: Target["kind"][]): TemplateResult | typeof nothing => {
       const options = choices
         .filter(({ target }) => kinds.includes(target.kind))
-        .map((one) => html`<option value=${idOf(one.target)} .selected=${one === chosen}>${one.label}</option>`);
+        .map(
+          (choice) =>
+            html`<option value=${idOf(choice.target)} .selected=${choice === chosen}>${choice.label}</option>`,
+        );
       return options.length > 0 ? html`<optgroup label=${label}>${options}</optgroup>` : nothing;
     };
     return html`<label>
@@ -216,8 +223,12 @@ export class StepSettings extends LitElement {
   #common({ kind, config }: Choice): TemplateResult | typeof nothing {
     const unset = COMMON_KEYS[kind]?.filter((common) => !config.some(([key]) => key === common)) ?? [];
     if (unset.length === 0) return nothing;
+
+    const items = unset.map(
+      (key) => html`<li><button type="button" @click=${() => this.#edit(key, "", false)}>+ ${key}</button></li>`,
+    );
     return html`<ul class="common" aria-label=${settingsMessages[this.language].common}>
-      ${unset.map((key) => html`<li><button type="button" @click=${() => this.#edit(key, "", false)}>+ ${key}</button></li>`)}
+      ${items}
     </ul>`;
   }
 
@@ -226,6 +237,7 @@ export class StepSettings extends LitElement {
     const keys = this.#keysOf(choice);
     const known = keys.find(({ key }) => key === this.key.trim());
     const defaultOf = (key: SettingKey): string => (key.default ? text.defaultValue(key.default) : text.noDefault);
+
     const allowed = known && known.values.length > 0 ? ` · ${text.allowed(known.values)}` : "";
     return html`
       <div class="fields">
@@ -259,7 +271,7 @@ export class StepSettings extends LitElement {
         </label>
       </div>
       <datalist id="keys">
-        ${keys.map((one) => html`<option value=${one.key}>${one.key} · ${defaultOf(one)}</option>`)}
+        ${keys.map((setting) => html`<option value=${setting.key}>${setting.key} · ${defaultOf(setting)}</option>`)}
       </datalist>
       <datalist id="values">${known?.values.map((value) => html`<option value=${value}></option>`)}</datalist>
       <p id="hint">${known ? defaultOf(known) + allowed : text.keyHint}</p>
@@ -293,15 +305,19 @@ export class StepSettings extends LitElement {
     event.preventDefault();
     const key = this.key.trim();
     const value = this.value.trim();
-    if (this.liveNodes) command(this, { do: "apply", action: { kind: "configure", target, key, value } });
-    else if (target.kind === "client" && event.submitter?.matches("[name=from-here]"))
-      command(this, { do: "apply", action: { kind: "reconfigure", client: target.name, key, value } });
-    else command(this, { do: "apply", action: { kind: "setting", target, key, value } });
+    const isFromHere = event.submitter?.matches("[name=from-here]");
+
+    let action: UserAction;
+    if (this.liveNodes) action = { kind: "configure", target, key, value };
+    else if (target.kind === "client" && isFromHere) action = { kind: "reconfigure", client: target.name, key, value };
+    else action = { kind: "setting", target, key, value };
+    command(this, { do: "apply", action });
   }
 }
 
 function idOf(target: Target): string {
-  return target.kind === "brokers" ? target.kind : `${target.kind}:${"id" in target ? target.id : target.name}`;
+  if (target.kind === "brokers") return target.kind;
+  return `${target.kind}:${"id" in target ? target.id : target.name}`;
 }
 
 function valueOf({ target }: Event): string {

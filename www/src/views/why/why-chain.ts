@@ -103,28 +103,26 @@ export class StepWhy extends LitElement {
 
   override render(): TemplateResult {
     const { cause } = this.why;
-    const steps = this.why.steps.toReversed().sort((one, other) => one.event - other.event);
-    const main = steps.filter(({ kind }) => !FRAME_KINDS.includes(kind));
+    const steps = this.why.steps.toReversed().sort((a, b) => a.event - b.event);
+    const withoutFrames = steps.filter(({ kind }) => !FRAME_KINDS.includes(kind));
+    const hasFrames = withoutFrames.length < steps.length;
     const styles = {
       bold: (parts: unknown[]) => html`<b>${parts}</b>`,
       code: (code: string) => html`<code>${code}</code>`,
     };
+
     return html`${cause ? html`<p>${renderMarkup(causeSentence(cause, this), styles)}</p>` : nothing}
       <ol>
-        ${(this.showsFrames ? steps : main).map((step) => this.#link(step))}
+        ${(this.showsFrames ? steps : withoutFrames).map((step) => this.#link(step))}
       </ol>
-      ${
-        main.length < steps.length
-          ? html`<label>
-              <input
-                type="checkbox"
-                .checked=${this.showsFrames}
-                @change=${() => (this.showsFrames = !this.showsFrames)}
-              />
-              ${whyMessages[this.language].requests}
-            </label>`
-          : nothing
-      }`;
+      ${hasFrames ? this.#framesCheckbox() : nothing}`;
+  }
+
+  #framesCheckbox(): TemplateResult {
+    return html`<label>
+      <input type="checkbox" .checked=${this.showsFrames} @change=${() => (this.showsFrames = !this.showsFrames)} />
+      ${whyMessages[this.language].requests}
+    </label>`;
   }
 
   #link(step: WhyStep): TemplateResult {

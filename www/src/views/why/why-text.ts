@@ -33,6 +33,7 @@ function clauseOf(step: WhyStep, { timeline, label, language }: Context): string
     isClient: timeline.lanes[lane]?.kind === "client",
     value: quoted(label),
   };
+
   if (fault) return fixSpacing(faultMessages[fault.verb][language].why?.({ ...link, ...fault }) ?? "");
   const text = whyMessages[language];
   const clauses = timeline.lanes[lane]?.real ? { ...text.link, ...text.realLink } : text.link;
@@ -41,13 +42,15 @@ function clauseOf(step: WhyStep, { timeline, label, language }: Context): string
 
 const escapeMarkup = (text: string): string => text.replace(/[\\*`]/g, "\\$&");
 
-/** In the markup of a narration. */
+/** The sentence that names the cause, in the markup of a narration. */
 export function causeSentence({ fault, reason }: WhyCause, context: Context): string {
   // TypeScript cannot relate the kind of a reason to the parameter of its message.
   const sentence = whyMessages[context.language].cause[reason.kind] as (facts: Facts & typeof reason) => string;
+
   const value = escapeMarkup(quoted(context.label));
   const clause = escapeMarkup(clauseOf(fault, context));
   const labelOf = clientLabels(context.timeline.lanes, context.language);
   const labeled = "first" in reason ? { ...reason, first: escapeMarkup(labelOf(reason.first)) } : reason;
+
   return fixSpacing(sentence({ ...labeled, value, fault: clause, faultKind: fault.kind }));
 }
