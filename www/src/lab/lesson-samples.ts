@@ -61,7 +61,7 @@ export function samplesOf(player: Player, space: Space, language: Language): Sam
 
   return {
     inputs: [storyboard, language, state.branches.length],
-    // The measurements determine these three fields, so the key leaves them out.
+    // `cards` follows from the storyboard, and no measured part depends on `height` or `spare`.
     layout: JSON.stringify({ ...player.drawing(space).layout, cards: 0, height: 0, spare: 0 }),
     pictures,
     rows: () => [OPENING, ...storyboard.keys()].flatMap(rowsAt),

@@ -26,7 +26,7 @@ const HOPS: Partial<Record<ListName | "thread", Hop>> = {
   thread: Hop.Processed,
   processed: Hop.Processed,
 };
-/** With more clients than this on one side, their cards only count ordinary records. */
+/** The cards of a side with more clients than this only count ordinary records. */
 const CLIENTS_WITH_RECORDS_MAX = 3;
 
 function mainList(client: ClientView): ListName {

@@ -78,7 +78,7 @@ const SUMMARY_HEIGHT = 19;
 const LEGEND_HEIGHT = 26;
 const TILE_HEIGHT = 20;
 const TRANSACTION_HEIGHT = 60;
-/** In a narrower card, the metadata log wraps below the header. */
+/** The metadata log wraps below the header of a card that is narrower than this. */
 const VOTER_HEADER_WIDTH = 440;
 const VOTER_HEIGHT = 20;
 const REJECTION_HEIGHT = 20;
@@ -119,7 +119,7 @@ const CHIP_LINE = 128;
 const CHIP_MARGIN = 14;
 const CHIPS_MIN = 4;
 const CHIPS_MAX = 12;
-/** With more clients than this on one side, their cards get less room. */
+/** The cards of a side with more clients than this get less room. */
 const CLIENTS_WITH_ROOM = 2;
 
 // The largest density also enlarges the cards, so it is only for nearly empty pictures.

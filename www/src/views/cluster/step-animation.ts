@@ -24,7 +24,7 @@ export interface Phase {
   /** The messages that are in flight. */
   messages?: ShotMessage[];
   wait?: Wait;
-  /** In a rest that follows messages: the interval of those messages, whose description stays a little longer. */
+  /** The interval of the messages that a rest follows. Their description stays during the rest. */
   latest?: Phase | undefined;
 }
 

@@ -72,7 +72,7 @@ export class ListingScroll {
   }
 }
 
-/** In the listing these keys scroll, instead of reaching the lab's shortcuts. */
+/** Lets these keys scroll the listing, instead of reaching the lab's shortcuts. */
 function keepScrollKeys(event: KeyboardEvent): void {
   if (["ArrowUp", "ArrowDown", "PageUp", "PageDown", "Home", "End"].includes(event.key)) event.stopPropagation();
 }

@@ -6,7 +6,7 @@ import type { Field } from "../../engine/index.js";
 import { frameMessages } from "../../messages/frame.js";
 import type { Language } from "../../messages/language.js";
 
-/** With more records, the parts are too narrow to read. */
+/** A batch with more records has no map, because its parts would be too narrow to read. */
 const RECORDS_MAX = 6;
 /** The index of the header's first field, which follows the field of the whole batch. */
 const HEADER_FIELD = 1;

@@ -21,7 +21,7 @@ export interface Breakpoints {
 @customElement("step-java")
 export class StepJava extends LitElement {
   @property({ attribute: false }) process!: JavaProcess;
-  /** Without breakpoints, the gutter has only line numbers. */
+  /** The gutter has only line numbers if this is undefined. */
   @property({ attribute: false }) breakpoints: Breakpoints | undefined;
   @property() language: Language = "en";
   /** The reader's choice of a thread, which holds until the position changes. */

@@ -8,7 +8,7 @@ import type { Column } from "./columns.js";
 import { isSlow, type Entry } from "./entries.js";
 import type { Font } from "./text.js";
 
-/** At least the height of a line's bounding box in a CJK font. */
+/** The height of a line of text, which is at least that of its bounding box in a CJK font. */
 export const LINE_PX = 17;
 export const GAP_BAND_PX = 18;
 /** A pause at least this long is drawn as a band that states its length. */
@@ -99,7 +99,7 @@ class Placer {
     points: [],
     nowY: 0,
   };
-  /** For each horizontal cell, the lowest occupied y. */
+  /** The lowest occupied y in each horizontal cell. */
   readonly #occupied: Float64Array;
   /** The y of the last thing drawn on each lane. */
   readonly #laneY = new Map<number, number>();

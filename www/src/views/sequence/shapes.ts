@@ -7,7 +7,7 @@ import { hasPayload } from "../frame/frame-text.js";
 import { GAP_BAND_PX, LINE_PX, type Arrow, type Label, type Layout } from "./layout.js";
 import { IS_BUILD_TIME } from "./text.js";
 
-/** From the middle of a line to its baseline. */
+/** The distance from the middle of a line to its baseline. */
 export const BASELINE_PX = 4;
 
 /** The label on a background that hides the lanes behind it. */
