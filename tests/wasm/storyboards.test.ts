@@ -12,7 +12,7 @@ import { storyboardDirectory } from "../../www/scripts/storyboards.js";
 import { knobChoices } from "../../www/src/bin/storyboard-file.js";
 import { loadEngine } from "../../www/src/engine/node.js";
 import { narrow } from "../../www/src/lab/narrow.js";
-import { phasesOf } from "../../www/src/views/cluster/step-animation.js";
+import { shotIntervalsOf } from "../../www/src/views/cluster/step-animation.js";
 import type { Storyboard, StoryboardIndex } from "../../www/src/lab/storyboards.js";
 import { pagesStartUs } from "../../www/src/views/sequence/pages.js";
 
@@ -69,7 +69,7 @@ for (const lesson of lessons)
         while (!session.work(2).ready || session.timeline().steps.length <= step);
         assert.deepEqual(shots, asJson(session.shots(step)), where);
         assert.deepEqual(timeline.steps[step], asJson(session.timeline().steps[step]), where);
-        assert.ok(phasesOf(shots).reduce((sum, { ms }) => sum + ms, 0) < 5001, where);
+        assert.ok(shotIntervalsOf(shots).reduce((sum, { ms }) => sum + ms, 0) < 5001, where);
 
         const topics = timeline.steps[step]?.topics ?? [];
         for (const [index, shot] of shots.entries()) {

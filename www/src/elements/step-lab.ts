@@ -331,7 +331,7 @@ export class StepLab extends LitElement implements StepLabElement {
   }
 
   sceneOf(player: Player): Scene {
-    return player.drawing(this.#room.space).scene;
+    return player.fittedScene(this.#room.space).scene;
   }
 
   // ---- commands ----
@@ -507,7 +507,7 @@ export class StepLab extends LitElement implements StepLabElement {
     const now = player.run.state;
     const { isAtStart } = player;
     const samples = lessons.samplesOf(player, this.#room.space, this.#language);
-    if (samples) this.#room.measureLesson(samples, player.playback.phase !== undefined);
+    if (samples) this.#room.measureLesson(samples, player.playback.shotInterval !== undefined);
     else this.#room.measure(now, now.lesson);
     this.#shown = { state: now, isAtStart };
 

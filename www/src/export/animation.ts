@@ -1,7 +1,7 @@
-// Records a run as the shots of an animation: each step's phases as the lab plays them, then a pause to read.
+// Records a run as the shots of an animation: each step's shot intervals as the lab plays them, then a pause to read.
 
 import type { Destination } from "../run/run-state.js";
-import type { Phase } from "../views/cluster/step-animation.js";
+import type { ShotInterval } from "../views/cluster/step-animation.js";
 import type { Captioning, StepFigure } from "./figure.js";
 import type { Mark, Picture } from "./picture.js";
 import type { Step } from "./subject.js";
@@ -25,7 +25,7 @@ export interface Take {
 interface Planned {
   destination: Destination;
   captioning: Captioning;
-  phase?: Phase;
+  shotInterval?: ShotInterval;
   ms: number;
 }
 
@@ -35,22 +35,25 @@ export async function record(
   progressed: (fraction: number) => void,
 ): Promise<Take[]> {
   const plan = await planOf(figure, steps);
-  const show = async ({ destination, captioning, phase }: Planned): Promise<void> => {
+  const show = async ({ destination, captioning, shotInterval }: Planned): Promise<void> => {
     await figure.player.run.go(destination);
-    figure.player.playback.hold(phase);
+    figure.player.playback.hold(shotInterval);
     await figure.show(captioning);
   };
   for (const planned of plan) {
     await show(planned);
     figure.keepHeights();
   }
-  const motionMs = plan.reduce((sum, { phase }) => sum + (phase?.messages ? phase.ms : 0), 0);
+  const motionMs = plan.reduce((sum, { shotInterval }) => sum + (shotInterval?.messages ? shotInterval.ms : 0), 0);
   const frameMs = Math.max(FRAME_MS, motionMs / MOTION_FRAMES_MAX);
   const takes: Take[] = [];
   for (const planned of plan) {
     await show(planned);
-    const { phase, ms } = planned;
-    const count = Math.max(1, Math.round(ms / (phase?.messages ? frameMs : phase?.wait ? WAIT_FRAME_MS : Infinity)));
+    const { shotInterval, ms } = planned;
+    const count = Math.max(
+      1,
+      Math.round(ms / (shotInterval?.messages ? frameMs : shotInterval?.wait ? WAIT_FRAME_MS : Infinity)),
+    );
     const fractions = Array.from({ length: count }, (_, frame) => (frame + 0.5) / count);
     takes.push({ picture: figure.picture(), motion: figure.motion(fractions), ms });
     progressed(takes.length / plan.length);
@@ -68,8 +71,8 @@ async function planOf({ player }: StepFigure, steps: Step[]): Promise<Planned[]>
     const before = plan.at(-1);
     if (previous && before && !player.step) plan.push(...between(previous, step, before.captioning));
     // The first frame is the one that a preview shows, so it is the first step's own scene.
-    const phases = index > 0 ? player.phases() : [];
-    plan.push(...phases.map((phase) => ({ destination, captioning, phase, ms: phase.ms })));
+    const shotIntervals = index > 0 ? player.shotIntervals() : [];
+    plan.push(...shotIntervals.map((shotInterval) => ({ destination, captioning, shotInterval, ms: shotInterval.ms })));
     const endMs = index === steps.length - 1 ? READING_MS.end : 0;
     plan.push({ destination, captioning, ms: Math.max(READING_MS.min, readingMs(step)) + endMs });
   }

@@ -126,7 +126,7 @@ export class StepFigure extends LitElement {
     const { player, language } = this;
     const { hasTitle, step, number } = this.#captioning;
     const { lesson, shots } = player.run.state;
-    const { scene, us, keys } = player.drawing(this.#space);
+    const { scene, us, keys } = player.fittedScene(this.#space);
     const names = player.view === "cluster" ? nameMarker(shots?.at(-1)?.scene ?? scene, lesson, keys) : undefined;
     const question = step?.question;
     return html`<section class="lab" lang=${language}>
@@ -135,7 +135,7 @@ export class StepFigure extends LitElement {
         step
           ? html`<div class="caption">
               <div class="narration">
-                <div class=${player.playback.phase ? "pending" : ""}>
+                <div class=${player.playback.shotInterval ? "pending" : ""}>
                   <p>${number ? html`<span class="number">${number}</span>` : nothing} ${markup(step.text, names)}</p>
                   ${question ? html`<div class="question"><p>${markup(question.text)} ${question.choices.join(" / ")}</p></div>` : nothing}
                 </div>
@@ -146,7 +146,7 @@ export class StepFigure extends LitElement {
       }
       <div class="stage">
         <div class="view">${view(player.view, player, { language, space: this.#space })}</div>
-        ${traffic(player.playback.phase, lesson.cells, keys)}
+        ${traffic(player.playback.shotInterval, lesson.cells, keys)}
       </div>
       ${counters(scene, language, html`<time>${elapsed(us)}</time>`)}
     </section>`;
@@ -205,13 +205,13 @@ export class StepFigure extends LitElement {
     return { width, height: Math.ceil(height), background: getComputedStyle(lab).backgroundColor, marks };
   }
 
-  /** What moves in the player's phase, at each of these fractions of it. */
+  /** What moves in the player's shot interval, at each of these fractions of it. */
   motion(fractions: number[]): Mark[][] {
-    const { phase } = this.player.playback;
-    if (!phase) return fractions.map(() => []);
-    const animations = moveTraffic(this.renderRoot, phase);
+    const { shotInterval } = this.player.playback;
+    if (!shotInterval) return fractions.map(() => []);
+    const animations = moveTraffic(this.renderRoot, shotInterval);
     const frames = fractions.map((fraction) => {
-      for (const animation of animations) animation.currentTime = fraction * phase.ms;
+      for (const animation of animations) animation.currentTime = fraction * shotInterval.ms;
       return this.#moving().flatMap((part) => capture(part, this.#origin));
     });
     for (const animation of animations) animation.cancel();

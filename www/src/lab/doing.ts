@@ -18,11 +18,11 @@ import { cardName, waitText } from "./wait-text.js";
 const COUNTDOWNS: WaitKind[] = ["acquisition-lock", "next-heartbeat", "auto-commit"];
 
 export function doing(player: Player, keys: string[], language: Language): TemplateResult | typeof nothing {
-  const { phase } = player.playback;
-  if (!phase) return nothing;
+  const { shotInterval } = player.playback;
+  if (!shotInterval) return nothing;
 
   const { lesson } = player.run.state;
-  const { messages = [], wait, shot } = phase.latest ?? phase;
+  const { messages = [], wait, shot } = shotInterval.latest ?? shotInterval;
   const action = actionOf(player.step, lesson, language);
   const hasNoOtherLine = !wait && messages.length === 0;
 

@@ -46,8 +46,8 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
   const { language, space, fullScreen, split, notice, popover } = surroundings;
   const text = labMessages[language];
   const { state } = player.run;
-  const drawing = player.drawing(space);
-  const { scene, keys } = drawing;
+  const fitted = player.fittedScene(space);
+  const { scene, keys } = fitted;
 
   // In a split lab, the cluster is always in view, so it has no tab.
   const views = split ? player.tabs.slice(1) : player.tabs;
@@ -66,11 +66,11 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
       <div class="view" id="view" role="tabpanel" aria-label=${text.tabs[selected]}>
         ${split && shown === "cluster" ? nothing : view(shown, player, surroundings)}
       </div>
-      ${traffic(player.playback.phase, state.lesson.cells, keys)} ${surroundings.engineStatus ?? nothing}
+      ${traffic(player.playback.shotInterval, state.lesson.cells, keys)} ${surroundings.engineStatus ?? nothing}
       ${surroundings.hasRecordOpen ? html`<div class="pane"></div>` : nothing}
     </div>
     ${beforeAndAfter(state, player.branchBeforeLink, showsResults, language)} ${counters(scene, language)}
-    ${narration(player, drawing, language, isClusterInView)} ${transport(player, language, surroundings.next)}
+    ${narration(player, fitted, language, isClusterInView)} ${transport(player, language, surroundings.next)}
     ${footer(player, language)} ${stepList(state.timeline, language)} ${popover ?? nothing}
   `;
 
@@ -85,24 +85,24 @@ export function view(
 ): TemplateResult {
   const { session, state } = player.run;
   const { lesson, timeline, position, step } = state;
-  const drawing = player.drawing(space);
+  const fitted = player.fittedScene(space);
 
   switch (tab) {
     case "cluster": {
       const action = player.playback.playing ? undefined : actionOf(player.nextStep, lesson, language);
-      return clusterView({ ...drawing, action, laterScenes }, lesson, language);
+      return clusterView({ ...fitted, action, laterScenes }, lesson, language);
     }
     case "output": {
       const previousUs = step === undefined ? position.us - 1 : (timeline.steps[step - 1]?.us ?? Infinity);
       return outputView(
-        drawing.scene,
+        fitted.scene,
         { sinceUs: previousUs, lines: player.step?.lines },
         labMessages[language],
         clientLabels(lesson.clients, language),
       );
     }
     case "chart":
-      return chartView(drawing.scene, lesson, language);
+      return chartView(fitted.scene, lesson, language);
     case "sequence": {
       if (staticSequence) return staticSequence;
 
@@ -135,7 +135,7 @@ export function view(
         .language=${language}
         .session=${session}
         .lesson=${lesson}
-        .clients=${drawing.scene.clients}
+        .clients=${fitted.scene.clients}
         .position=${position}
         .chosen=${player.shownProgram}
       ></step-code>`;

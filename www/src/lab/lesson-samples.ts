@@ -44,7 +44,7 @@ export function samplesOf(player: Player, space: Space, language: Language): Sam
   const pictures = (): TemplateResult[] => {
     const shots = storyboard.flatMap(({ shots }) => shots).filter(isNew);
     const views = shots.map((shot) =>
-      clusterView({ ...player.drawing(space, shot), program: [], isSample: true }, state.lesson, language),
+      clusterView({ ...player.fittedScene(space, shot), program: [], isSample: true }, state.lesson, language),
     );
     return tallest(views);
   };
@@ -62,7 +62,7 @@ export function samplesOf(player: Player, space: Space, language: Language): Sam
   return {
     inputs: [storyboard, language, state.branches.length],
     // `cards` follows from the storyboard, and no measured part depends on `height` or `spare`.
-    layout: JSON.stringify({ ...player.drawing(space).layout, cards: 0, height: 0, spare: 0 }),
+    layout: JSON.stringify({ ...player.fittedScene(space).layout, cards: 0, height: 0, spare: 0 }),
     pictures,
     rows: () => [OPENING, ...storyboard.keys()].flatMap(rowsAt),
   };

@@ -15,9 +15,9 @@ import { opens, raises } from "../views/commands.js";
 import { stepFields } from "../views/sequence/step-fields.js";
 import { undoChanges } from "./branches.js";
 import { doing } from "./doing.js";
-import type { Drawing } from "./drawer.js";
 import { nameMarker } from "./names.js";
 import type { Player } from "./player.js";
+import type { FittedScene } from "./scene-fitter.js";
 
 type Parts = (TemplateResult | string)[];
 
@@ -35,7 +35,7 @@ export function markup(text: string, plain = (part: string): Parts => [part]): P
 /** The caption. If `namesShapes` is set, the cluster is in view, and names get the colours of their shapes. */
 export function narration(
   player: Player,
-  { scene, keys }: Drawing,
+  { scene, keys }: FittedScene,
   language: Language,
   namesShapes: boolean,
 ): TemplateResult {
@@ -52,7 +52,7 @@ export function narration(
   // The caption keeps its room while it is hidden, so that the picture does not move when it appears.
   return html`<div class="caption">
     <div class="narration" aria-live=${playback.playing && !step ? "off" : "polite"}>
-      ${keyed(playback.phase === undefined, html`<div class=${playback.phase ? "pending" : ""}>${content}</div>`)}
+      ${keyed(playback.shotInterval === undefined, html`<div class=${playback.shotInterval ? "pending" : ""}>${content}</div>`)}
     </div>
     ${doing(player, keys, language)}
   </div>`;

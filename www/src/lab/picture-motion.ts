@@ -3,7 +3,7 @@
 import type { RunState } from "../run/run-state.js";
 import { Emphasis } from "../views/cluster/emphasis.js";
 import { Motion } from "../views/cluster/motion.js";
-import type { Phase } from "../views/cluster/step-animation.js";
+import type { ShotInterval } from "../views/cluster/step-animation.js";
 import { moveTraffic } from "../views/cluster/traffic.js";
 import { clearHighlights } from "./names.js";
 import type { Player } from "./player.js";
@@ -12,26 +12,26 @@ export class PictureMotion {
   readonly #flights = new Motion();
   readonly #emphasis = new Emphasis();
   #traffic: Animation[] = [];
-  #shown: { state: RunState; phase: Phase | undefined } | undefined;
+  #shown: { state: RunState; shotInterval: ShotInterval | undefined } | undefined;
 
   update(root: ParentNode, { run, playback }: Player): void {
     const { state } = run;
-    const { phase, playing } = playback;
+    const { shotInterval, playing } = playback;
     const before = this.#shown;
-    this.#shown = { state, phase };
+    this.#shown = { state, shotInterval };
 
     const hasMoved = !before || !isSamePlace(before.state, state);
     if (hasMoved) clearHighlights(root);
 
-    if (hasMoved || before.phase !== phase) {
+    if (hasMoved || before.shotInterval !== shotInterval) {
       const isForward = before?.state.lesson === state.lesson && before.state.position.event < state.position.event;
       this.#flights.update(root, state.step === undefined && isForward);
 
-      const hasAnimationJustEnded = !hasMoved && before.phase !== undefined;
-      this.#emphasis.update(root, phase !== undefined || hasAnimationJustEnded);
+      const hasAnimationJustEnded = !hasMoved && before.shotInterval !== undefined;
+      this.#emphasis.update(root, shotInterval !== undefined || hasAnimationJustEnded);
 
       for (const animation of this.#traffic) animation.cancel();
-      this.#traffic = phase ? moveTraffic(root, phase) : [];
+      this.#traffic = shotInterval ? moveTraffic(root, shotInterval) : [];
     }
 
     for (const animation of this.#traffic) animation.playbackRate = playing ? 1 : 0;

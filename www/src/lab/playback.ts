@@ -1,7 +1,7 @@
 // Plays a run: a lesson's steps through their storyboard, anything else evenly through its events.
 
 import { START } from "../run/run-state.js";
-import type { Phase } from "../views/cluster/step-animation.js";
+import type { ShotInterval } from "../views/cluster/step-animation.js";
 import type { Run } from "./run.js";
 import type { StoredRun } from "./stored-run.js";
 
@@ -18,7 +18,7 @@ const FRAME_MS_MAX = 100;
 interface Played {
   readonly run: Run | StoredRun;
   /** The animation that leads to the current step. It is empty if it is not to be shown. */
-  phases(): Phase[];
+  shotIntervals(): ShotInterval[];
 }
 
 export class Playback {
@@ -30,8 +30,8 @@ export class Playback {
   #replayEnd: number | undefined;
   #frameTime = 0;
   /** What remains of the current step's animation. */
-  #phases: Phase[] = [];
-  #phaseElapsedMs = 0;
+  #shotIntervals: ShotInterval[] = [];
+  #intervalElapsedMs = 0;
 
   constructor(played: Played, changed: () => void) {
     this.#played = played;
@@ -43,8 +43,8 @@ export class Playback {
   }
 
   /** The part of the animation that is shown now, or undefined once the step's own scene is reached. */
-  get phase(): Phase | undefined {
-    return this.#phases[0];
+  get shotInterval(): ShotInterval | undefined {
+    return this.#shotIntervals[0];
   }
 
   changeSpeed(): void {
@@ -67,13 +67,13 @@ export class Playback {
   async stop(): Promise<void> {
     const step = this.isReplaying ? this.#replayEnd : undefined;
     this.pause();
-    this.#phases = [];
+    this.#shotIntervals = [];
     if (step !== undefined) await this.#played.run.go({ step });
   }
 
   /** Shows one interval of the current step's animation. Without one, it shows the step's own scene. */
-  hold(phase: Phase | undefined): void {
-    this.#phases = phase ? [phase] : [];
+  hold(shotInterval: ShotInterval | undefined): void {
+    this.#shotIntervals = shotInterval ? [shotInterval] : [];
   }
 
   /** Plays the steps from `first` to `last`. `isNew` says whether the reader has yet to see a step's text. */
@@ -91,10 +91,10 @@ export class Playback {
     void this.#play(async (signal) => {
       const { step: current = 0, lesson } = this.#played.run.state;
       const last = lesson.stepCount - 1;
-      const hasEnded = !this.phase && current === last;
+      const hasEnded = !this.shotInterval && current === last;
 
       if (hasEnded) await this.#enter(0, signal);
-      else if (!this.phase) this.#beginAnimation();
+      else if (!this.shotInterval) this.#beginAnimation();
       await this.#continue(hasEnded ? 0 : current, last, signal, (step) => this.#readingMs(step));
     });
   }
@@ -154,21 +154,21 @@ export class Playback {
   }
 
   #beginAnimation(): void {
-    this.#phases = this.#played.phases();
-    this.#phaseElapsedMs = 0;
+    this.#shotIntervals = this.#played.shotIntervals();
+    this.#intervalElapsedMs = 0;
   }
 
   async #animate(signal: AbortSignal): Promise<void> {
     this.#frameTime = performance.now();
-    while (this.phase) {
+    while (this.shotInterval) {
       const elapsedMs = await this.#nextFrame();
       if (signal.aborted) return;
 
-      this.#phaseElapsedMs += elapsedMs;
-      if (this.#phaseElapsedMs < this.phase.ms) continue;
+      this.#intervalElapsedMs += elapsedMs;
+      if (this.#intervalElapsedMs < this.shotInterval.ms) continue;
 
-      this.#phases = this.#phases.slice(1);
-      this.#phaseElapsedMs = 0;
+      this.#shotIntervals = this.#shotIntervals.slice(1);
+      this.#intervalElapsedMs = 0;
       this.#changed();
     }
   }

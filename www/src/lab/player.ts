@@ -6,11 +6,11 @@ import { tabsOf } from "../run/attributes.js";
 import { START } from "../run/run-state.js";
 import { application } from "../views/cluster/excerpt.js";
 import type { Space } from "../views/cluster/layout.js";
-import { phasesOf, shotsFor, type Phase } from "../views/cluster/step-animation.js";
+import { shotIntervalsOf, shotsFor, type ShotInterval } from "../views/cluster/step-animation.js";
 import type { Command } from "../views/commands.js";
-import { Drawer, type Drawing } from "./drawer.js";
 import { Playback } from "./playback.js";
 import type { Run } from "./run.js";
+import { SceneFitter, type FittedScene } from "./scene-fitter.js";
 import type { StoredRun } from "./stored-run.js";
 
 /** These are drawn from a scene. The others read the session. */
@@ -51,7 +51,7 @@ export class Player {
   /** Whether the first step waits for the reader to play it. */
   holdsFirstStep = false;
   #hasExplored = false;
-  readonly #drawer = new Drawer();
+  readonly #sceneFitter = new SceneFitter();
   readonly #animatedView: () => Tab | undefined;
   readonly #program = new Memo<string[]>();
   readonly #beats = new Memo<Float64Array>();
@@ -81,14 +81,14 @@ export class Player {
 
   /** The shot that is shown on the way to the step, or undefined once the step's own scene is shown. */
   get earlierShot(): Shot | undefined {
-    if (this.playback.phase) return this.playback.phase.shot;
+    if (this.playback.shotInterval) return this.playback.shotInterval.shot;
     return this.isAtStart ? this.run.state.shots?.[0] : undefined;
   }
 
   /** The step that the main button plays. */
   get nextStep(): StepView | undefined {
     const { timeline, step } = this.run.state;
-    if (step === undefined || this.playback.phase) return undefined;
+    if (step === undefined || this.playback.shotInterval) return undefined;
     return timeline.steps[this.isAtStart ? 0 : step + 1];
   }
 
@@ -128,23 +128,23 @@ export class Player {
   }
 
   /** The scene that is shown now, or that of another shot of the lesson, fitted into `space`. */
-  drawing(space: Space, shot?: Shot): Drawing & { program: string[] } {
-    const drawing = this.#draw(space, shot);
-    return { ...drawing, program: this.#programOf(drawing.scene) };
+  fittedScene(space: Space, shot?: Shot): FittedScene & { program: string[] } {
+    const fitted = this.#fit(space, shot);
+    return { ...fitted, program: this.#programOf(fitted.scene) };
   }
 
-  #draw(space: Space, otherShot: Shot | undefined): Drawing {
+  #fit(space: Space, otherShot: Shot | undefined): FittedScene {
     const { run } = this;
     const { lesson, timeline, position, shots, storyboard } = run.state;
 
     // A shot does not have the records inside a gap, so an open gap needs the session's scene.
-    const currentShot = this.#drawer.hasOpenGap ? undefined : (this.earlierShot ?? shots?.at(-1));
+    const currentShot = this.#sceneFitter.hasOpenGap ? undefined : (this.earlierShot ?? shots?.at(-1));
     const shot = otherShot ?? currentShot;
-    if (shot && storyboard) return this.#drawer.drawShot(shot, storyboard, lesson, space);
+    if (shot && storyboard) return this.#sceneFitter.fitShot(shot, storyboard, lesson, space);
 
     if (!run.session) throw new Error("a stored run is always at a step");
     const reached = this.step ?? timeline.steps.findLast(({ event }) => event <= position.event);
-    return this.#drawer.draw(run, space, { topics: reached?.topics ?? this.topics });
+    return this.#sceneFitter.fit(run, space, { topics: reached?.topics ?? this.topics });
   }
 
   #programOf(scene: Scene): string[] {
@@ -154,10 +154,10 @@ export class Player {
   }
 
   /** The animation that leads to the current step. */
-  phases(): Phase[] {
+  shotIntervals(): ShotInterval[] {
     const { shots = [] } = this.run.state;
     const view = this.#animatedView();
-    return view ? phasesOf(shotsFor(view, shots)) : [];
+    return view ? shotIntervalsOf(shotsFor(view, shots)) : [];
   }
 
   /** Whether the engine must be loaded before the command is handled. */
@@ -193,7 +193,7 @@ export class Player {
         return this.playback.stop();
       case "open-gap":
         await this.showStepResult();
-        return this.#drawer.openGap(command);
+        return this.#sceneFitter.openGap(command);
       default:
         return this.#stopAndNavigate(command);
     }
@@ -203,13 +203,13 @@ export class Player {
     // Next and Back count from the step that is shown, not from the end of a replay.
     if (command.do === "move") this.playback.pause();
 
-    const { phase, isReplaying } = this.playback;
+    const { shotInterval, isReplaying } = this.playback;
     const stopped = this.playback.stop();
-    this.#drawer.closeGap();
+    this.#sceneFitter.closeGap();
     if (isReplaying) await stopped;
 
     // During an animation, Next only skips to the end of that animation.
-    const skipsAnimation = command.do === "move" && command.direction > 0 && phase !== undefined;
+    const skipsAnimation = command.do === "move" && command.direction > 0 && shotInterval !== undefined;
     if (!skipsAnimation) await this.#navigate(command);
   }
 
@@ -220,7 +220,7 @@ export class Player {
   }
 
   #playOrPause(): void {
-    this.#drawer.closeGap();
+    this.#sceneFitter.closeGap();
     this.holdsFirstStep = false;
     if (this.playback.playing) this.playback.pause();
     else if (this.step) this.playback.playSteps();

@@ -124,13 +124,13 @@ class StepLive extends Viewer<RecordedRun> {
   protected override async handle(command: Command | PlaygroundCommand, run: RecordedRun): Promise<void> {
     switch (command.do) {
       case "inject":
-        this.drawer.closeGap();
+        this.sceneFitter.closeGap();
         await run.act({ inject: command.fault });
         this.#hasChosenPanel = true;
         this.showPanel("faults");
         return this.dialog.close();
       case "cancel-fault":
-        this.drawer.closeGap();
+        this.sceneFitter.closeGap();
         return run.cancelFault(command.id);
       case "save-report":
         this.isSaving = true;
@@ -152,7 +152,7 @@ class StepLive extends Viewer<RecordedRun> {
 
   #showPicture(picture: PictureName, run: RecordedRun): void {
     this.#pictures.shown = picture;
-    this.drawer.closeGap();
+    this.sceneFitter.closeGap();
     this.requestUpdate();
     if (this.#hasChosenPanel) return;
     const opensOnFindings = this.source === "report" && (run.recording.findings.length > 0 || this.#note);

@@ -6,8 +6,8 @@ import { property } from "lit/decorators.js";
 import { seconds } from "../basics/format.js";
 import { customElement } from "../dom/custom-element.js";
 import type { Still } from "../engine/still.js";
-import { Drawer } from "../lab/drawer.js";
 import { Room } from "../lab/room.js";
+import { SceneFitter } from "../lab/scene-fitter.js";
 import type { Language } from "../messages/language.js";
 import { liveMessages } from "../messages/live.js";
 import { liveCluster, type ClientBody } from "../playground/live-cluster.js";
@@ -44,13 +44,13 @@ export class StillPicture extends LitElement {
     const { language } = this;
     const { shot, lesson } = this.still;
     const text = liveMessages[language];
-    const drawing = new Drawer({ isLive: true }).drawShot(shot, [{ shots: [shot] }], lesson, this.#room.space);
+    const fitted = new SceneFitter({ isLive: true }).fitShot(shot, [{ shots: [shot] }], lesson, this.#room.space);
     const clientBody: ClientBody = (client, picture) => realClientBody(client, picture, text);
     return html`<section class="lab" lang=${language}>
       <div class="heading"><h2>${text.clusterAt(seconds(shot.us))}</h2></div>
       <div class="stage folded">
         <div class="pane picture">
-          <div class="view read-only" inert>${liveCluster(drawing, lesson, undefined, language, clientBody)}</div>
+          <div class="view read-only" inert>${liveCluster(fitted, lesson, undefined, language, clientBody)}</div>
         </div>
       </div>
     </section>`;

@@ -3,8 +3,8 @@
 import { nothing, render, type TemplateResult } from "lit";
 
 import type { Controls, LessonInfo } from "../engine/index.js";
-import { Drawer, type Drawing } from "../lab/drawer.js";
 import { DEFAULT_SPACE } from "../lab/room.js";
+import { SceneFitter, type FittedScene } from "../lab/scene-fitter.js";
 import type { Language } from "../messages/language.js";
 import type { LiveRun } from "../run/live-run.js";
 import { clusterView, type Picture } from "../views/cluster/cluster-view.js";
@@ -15,7 +15,7 @@ export type ClientBody = NonNullable<Picture["live"]>["clientBody"];
 
 /** Draws the cluster with its menus. Without `controls`, the clients have no buttons. */
 export function liveCluster(
-  drawing: Drawing,
+  fitted: FittedScene,
   lesson: LessonInfo,
   controls: Controls | undefined,
   language: Language,
@@ -26,7 +26,7 @@ export function liveCluster(
     clientControls: (client) => (controls ? clientControls(client, controls, language) : nothing),
     clientBody,
   };
-  return clusterView({ ...drawing, live }, lesson, language);
+  return clusterView({ ...fitted, live }, lesson, language);
 }
 
 /**
@@ -34,6 +34,6 @@ export function liveCluster(
  * this does that in a task of its own.
  */
 export function renderTrial(run: LiveRun, language: Language): void {
-  const drawing = new Drawer({ isLive: true }).draw(run, DEFAULT_SPACE, { topics: [] });
-  render(liveCluster(drawing, run.state.lesson, run.controls, language), new DocumentFragment());
+  const fitted = new SceneFitter({ isLive: true }).fit(run, DEFAULT_SPACE, { topics: [] });
+  render(liveCluster(fitted, run.state.lesson, run.controls, language), new DocumentFragment());
 }

@@ -8,10 +8,10 @@ import { customElement } from "../dom/custom-element.js";
 import { fetchGzippedText } from "../engine/assets.js";
 import { openingFile, type StoredOpening } from "../engine/still.js";
 import { counters } from "../lab/counters.js";
-import { Drawer } from "../lab/drawer.js";
 import { labFrame } from "../lab/lab-frame.js";
 import { Room } from "../lab/room.js";
 import type { Opening } from "../lab/scenario.js";
+import { SceneFitter } from "../lab/scene-fitter.js";
 import type { StoryboardIndex } from "../lab/storyboards.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
@@ -94,11 +94,11 @@ export class OpeningPicture extends LitElement {
 
 export function openingTemplate(stored: StoredOpening, space: Space, language: Language): TemplateResult {
   const { lesson, controls, shot } = stored;
-  const drawing = new Drawer({ isLive: true }).drawShot(shot, [{ shots: [shot] }], lesson, space);
+  const fitted = new SceneFitter({ isLive: true }).fitShot(shot, [{ shots: [shot] }], lesson, space);
   const body = html`${toolbar({ controls, canAct: true }, "", language)}
     <div class="stage ${needsConsole(lesson, controls) ? "split" : "folded"}">
       <div class="pane picture">
-        <div class="view">${liveCluster(drawing, lesson, controls, language)}</div>
+        <div class="view">${liveCluster(fitted, lesson, controls, language)}</div>
         <div class="readout">
           ${counters({ counters: [], totals: shot.scene.totals, hasRealClients: false }, language)}
           <p class="activity">${playgroundMessages[language].loading}</p>

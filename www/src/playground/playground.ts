@@ -11,13 +11,13 @@ import { engineDownload } from "../engine/download.js";
 import { loadCodecs, type Scene, type Verdict } from "../engine/index.js";
 import { nextTask } from "../engine/scheduler.js";
 import type { StoredOpening } from "../engine/still.js";
-import { Drawer } from "../lab/drawer.js";
 import type { LabStatus } from "../lab/element.js";
 import { EngineStatus } from "../lab/engine-status.js";
 import { playgroundParameters, shareUrl } from "../lab/link.js";
 import { FILE_NAME } from "../lab/saved-work.js";
 import { compressFile, decompressFile, downloadExperiment, openScenario } from "../lab/scenario.js";
 import type { Base, Opening, Scenario } from "../lab/scenario.js";
+import { SceneFitter } from "../lab/scene-fitter.js";
 import type { Subject } from "../lab/shared-run.js";
 import { messageOf } from "../messages/error-message.js";
 import { javaMessages } from "../messages/java.js";
@@ -287,7 +287,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   #resetView(run: LiveRun): void {
     this.failure = "";
     this.shownTopic = "";
-    this.drawer = new Drawer({ isLive: true });
+    this.sceneFitter = new SceneFitter({ isLive: true });
     this.#challenge = new ChallengeBanner();
     this.#undone = undefined;
     this.reportedErrors = run.journal.filter(({ error }) => error).length;
@@ -418,7 +418,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   /** Plays a challenge's solution as a new branch, so that the reader's own attempt stays in the history. */
   async #playSolution(run: LiveRun, actions: string[]): Promise<void> {
     if (run.progress !== undefined) return;
-    this.drawer.closeGap();
+    this.sceneFitter.closeGap();
     await run.openLink(actions);
     this.notice = run.unapplied.length > 0 ? labMessages[this.language].linkUnapplied(run.unapplied) : "";
     this.showPanel("history");

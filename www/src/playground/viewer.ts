@@ -8,11 +8,11 @@ import { shared } from "../dom/theme.js";
 import type { Reason, Scene, Scope, UserAction } from "../engine/index.js";
 import { counters } from "../lab/counters.js";
 import { DetailsView } from "../lab/details.js";
-import { Drawer, type Drawing, type SceneFilter } from "../lab/drawer.js";
 import { labFrame } from "../lab/lab-frame.js";
 import { frameStyles } from "../lab/lab.css.js";
 import { Popover } from "../lab/popover.js";
 import { Room } from "../lab/room.js";
+import { SceneFitter, type FittedScene, type SceneFilter } from "../lab/scene-fitter.js";
 import { clientLabels } from "../messages/client-labels.js";
 import { messageOf } from "../messages/error-message.js";
 import { labMessages } from "../messages/lab.js";
@@ -74,7 +74,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   @state() protected fold = true;
   protected readonly panelSize = new PanelSize(this);
   protected readonly dialog = new Popover<Content>(this);
-  protected drawer = new Drawer({ isLive: true });
+  protected sceneFitter = new SceneFitter({ isLive: true });
   /** How many of the journal's errors the reader has seen. */
   protected reportedErrors = 0;
   /**
@@ -153,7 +153,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
 
     // Reading a large scene and laying it out each take most of a frame. So the scene is read and cached now, and
     // rendered in the next frame.
-    this.#draw(run, this.shownPart(run));
+    this.#fit(run, this.shownPart(run));
     requestAnimationFrame(() => this.requestUpdate());
   }
 
@@ -175,8 +175,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     return { topics: exists ? [this.shownTopic] : [] };
   }
 
-  #draw(run: Run, { topics, cards, toolsSinceUs, groups }: ShownPart): Drawing {
-    return this.drawer.draw(run, this.#room.space, { topics, cards, toolsSinceUs, groups });
+  #fit(run: Run, { topics, cards, toolsSinceUs, groups }: ShownPart): FittedScene {
+    return this.sceneFitter.fit(run, this.#room.space, { topics, cards, toolsSinceUs, groups });
   }
 
   // ---- commands ----
@@ -239,9 +239,9 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
         return this.#room.toggleFullScreen();
       case "open-gap":
         run.pause();
-        return this.drawer.openGap(command);
+        return this.sceneFitter.openGap(command);
       default:
-        this.drawer.closeGap();
+        this.sceneFitter.closeGap();
         return this.moveInTime(command, run);
     }
   }
@@ -271,7 +271,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   }
 
   async #apply(run: Run, action: UserAction): Promise<void> {
-    this.drawer.closeGap();
+    this.sceneFitter.closeGap();
     this.notice = "";
 
     const before = cardsOf(run);
@@ -346,8 +346,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const { language, panel, panelSize: size, fold } = this;
     const shown = this.shownPart(run);
     this.#shown = shown;
-    const drawing = this.#draw(run, shown);
-    const { scene, layout } = drawing;
+    const fitted = this.#fit(run, shown);
+    const { scene, layout } = fitted;
 
     if (run.playing) this.#rate.sample(scene.totals);
     else this.#rate.reset();
@@ -357,8 +357,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const controls = run.hasCurrentControls ? run.controls : undefined;
     const picture =
       parts.picture ??
-      liveCluster({ ...drawing, ...parts.excerpt }, run.state.lesson, controls, language, parts.clientBody);
-    const reasons = this.#reasonsView(run, drawing, parts);
+      liveCluster({ ...fitted, ...parts.excerpt }, run.state.lesson, controls, language, parts.clientBody);
+    const reasons = this.#reasonsView(run, fitted, parts);
     const isCrowded = layout.followerTiles && layout.density === "dense";
     const activity = noQuorumSentence(scene, language) ?? reassignmentSentence(scene, language) ?? parts.activity;
     const panelState = { panel, size, fold, isBusy, scope: shown.scope };
@@ -388,7 +388,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     return labFrame(parts.heading, body, language, this.#room.fullScreen);
   }
 
-  #reasonsView(run: Run, { scene, us }: Drawing, parts: Parts): unknown {
+  #reasonsView(run: Run, { scene, us }: FittedScene, parts: Parts): unknown {
     // A reader who has done nothing yet is not waiting for anything.
     const hasReasons = !parts.picture && (run.journal.length > 0 || !this.ownsRun);
     const lasting = hasReasons ? this.#reasons.lasting(scene, us, run.playing) : [];
@@ -428,7 +428,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     }
 
     const shown = JSON.stringify(this.#shown);
-    this.#room.measure(this.#layoutKey(run, shown), this.drawer, shown);
+    this.#room.measure(this.#layoutKey(run, shown), this.sceneFitter, shown);
     if (this.#addedCard !== undefined) this.revealCard(this.#addedCard);
 
     const animates = this.#continuous && run.speed <= 1 && !this.#rate.isHigh;

@@ -172,14 +172,14 @@ function pictures(player: Player, shots?: Shot[]): Record<Language, string> {
   // The other views need script.
   if (!isSceneView(player.view) && !(player.view === "sequence" && player.run.state.sequence))
     player.chosenView = "cluster";
-  const { cards } = player.drawing(DEFAULT_SPACE).layout;
+  const { cards } = player.fittedScene(DEFAULT_SPACE).layout;
   const hasLeft = cards.producers.length > 0;
   const hasRight = cards.consumers.length > 0 || cards.hasDatabase;
   const drawn = SPACES[hasLeft && hasRight ? 2 : hasLeft || hasRight ? 1 : 0].map((space, index) => {
     const sequence = (language: Language): TemplateResult | undefined =>
       staticSequence(player, (SPACES[0][index] ?? space).width, language);
     // On a phone the producers are above the brokers.
-    const scenes = index > 0 ? shots?.map((shot) => player.drawing(space, shot).scene) : undefined;
+    const scenes = index > 0 ? shots?.map((shot) => player.fittedScene(space, shot).scene) : undefined;
     const laterScenes = scenes && [...new Map(scenes.map((scene) => [producersOf(scene), scene])).values()];
     const picture = (language: Language): string =>
       toHtml(labTemplate(player, { language, space, laterScenes, staticSequence: sequence(language) })).replace(

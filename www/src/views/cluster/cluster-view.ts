@@ -50,12 +50,12 @@ export interface Picture {
 }
 
 export function clusterView(
-  drawing: Omit<Picture, "cells" | "details" | "text" | "labelOf">,
+  fitted: Omit<Picture, "cells" | "details" | "text" | "labelOf">,
   { cells, details, clients }: LessonInfo,
   language: Language,
 ): TemplateResult {
-  const labelOf = clientLabels(clients, language, drawing.scene.clients);
-  const picture: Picture = { ...drawing, cells, details, text: clusterMessages[language], labelOf };
+  const labelOf = clientLabels(clients, language, fitted.scene.clients);
+  const picture: Picture = { ...fitted, cells, details, text: clusterMessages[language], labelOf };
   const { layout, text } = picture;
   const { cards, compact } = layout;
 

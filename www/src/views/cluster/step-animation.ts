@@ -18,14 +18,14 @@ const STEP_MS = { min: 2000, max: 5000 };
 const SLOWDOWN_MAX = 1.6;
 
 /** A stretch of a step's animation that shows one shot: with one round of messages, with a wait, or at rest. */
-export interface Phase {
+export interface ShotInterval {
   shot: Shot;
   ms: number;
   /** The messages that are in flight. */
   messages?: ShotMessage[];
   wait?: Wait;
   /** The interval of the messages that a rest follows. Their description stays during the rest. */
-  latest?: Phase | undefined;
+  latest?: ShotInterval | undefined;
 }
 
 export const fails = ({ isLost, error }: ShotMessage): boolean => isLost || error !== undefined;
@@ -37,16 +37,16 @@ function roundMs(messages: ShotMessage[]): number {
 }
 
 /** The intervals that lead to a shot: its wait, and then its rounds of messages. They show the shot `before` it. */
-function intervalsLeadingTo({ wait, rounds }: Shot, before: Shot): Phase[] {
-  const intervals: Phase[] = [];
+function intervalsLeadingTo({ wait, rounds }: Shot, before: Shot): ShotInterval[] {
+  const intervals: ShotInterval[] = [];
   if (wait) intervals.push({ shot: before, wait, ms: wait.setting ? INTERVAL_MS.wait : INTERVAL_MS.idle });
   for (const messages of rounds) intervals.push({ shot: before, messages, ms: roundMs(messages) });
   return intervals;
 }
 
 /** A step's animation, which is empty if nothing changes. The last shot has no interval, because it stays afterwards. */
-export function phasesOf(shots: Shot[]): Phase[] {
-  const intervals: Phase[] = [];
+export function shotIntervalsOf(shots: Shot[]): ShotInterval[] {
+  const intervals: ShotInterval[] = [];
   for (const [index, shot] of shots.entries()) {
     const before = shots[index - 1];
     if (!before) continue;

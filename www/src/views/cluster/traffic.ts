@@ -9,7 +9,7 @@ import { keyClass } from "./keys.js";
 import { columnsOf, shortLabel } from "./labels.js";
 import { route, travel, type End } from "./routes.js";
 import { shape, shapesIn } from "./shapes.js";
-import { fails, type Phase } from "./step-animation.js";
+import { fails, type ShotInterval } from "./step-animation.js";
 
 /** A message travels for this fraction of its interval, and then stays to be seen. */
 const TRAVEL = { usual: 0.85, failed: 0.45 };
@@ -31,8 +31,8 @@ function symbolOf(message: ShotMessage): string {
 }
 
 /** The messages of an interval, without their geometry. `moveTraffic` adds that after the render. */
-export function traffic(phase: Phase | undefined, cells: CellText, keys: string[]): unknown {
-  if (!phase) return nothing;
+export function traffic(shotInterval: ShotInterval | undefined, cells: CellText, keys: string[]): unknown {
+  if (!shotInterval) return nothing;
 
   const chip = (record: RecordView): TemplateResult => {
     const text = shortLabel(record, cells);
@@ -50,12 +50,12 @@ export function traffic(phase: Phase | undefined, cells: CellText, keys: string[
       <p class="moving ${messageClass(message)}">${carried.map(chip)} ${suffix}</p>`;
   };
 
-  const content = html`<div class="traffic" aria-hidden="true">${phase.messages?.map(label)}</div>`;
-  return keyed(phase, content);
+  const content = html`<div class="traffic" aria-hidden="true">${shotInterval.messages?.map(label)}</div>`;
+  return keyed(shotInterval, content);
 }
 
 /** Starts the motion of the messages, or of the timer of a wait. */
-export function moveTraffic(root: ParentNode, { messages = [], wait, ms }: Phase): Animation[] {
+export function moveTraffic(root: ParentNode, { messages = [], wait, ms }: ShotInterval): Animation[] {
   const layer = root.querySelector(".traffic");
   const column = root.querySelector(".brokers");
   const timing = { duration: ms, fill: "both" } as const;

@@ -22,7 +22,7 @@ export interface SceneFilter extends Pick<SceneOptions, "cards" | "toolsSinceUs"
 }
 
 /** A scene with as many columns and chips as fit into the space, and the layout of its cards. */
-export interface Drawing {
+export interface FittedScene {
   scene: Scene;
   layout: Layout;
   /** The scene's instant. */
@@ -33,7 +33,7 @@ export interface Drawing {
 
 type SceneOf = (width: Width) => Scene;
 
-export class Drawer {
+export class SceneFitter {
   readonly #isLive: boolean;
   /** The offset around which the reader has opened a gap in a log. */
   #around: Around | undefined;
@@ -43,7 +43,7 @@ export class Drawer {
   #width = FIRST_WIDTH;
   /** Fitting a picture into its room draws one scene several times. */
   readonly #scene = new Memo<Scene>();
-  readonly #drawing = new Memo<Drawing>();
+  readonly #fitted = new Memo<FittedScene>();
   readonly #lessonScenes = new Memo<Scene[]>();
   readonly #lessonLayout = new Memo<Layout>();
 
@@ -64,7 +64,7 @@ export class Drawer {
   }
 
   /** Fits the scene at the session's position. */
-  draw({ state, session }: OpenRun, space: Space, filter: SceneFilter): Drawing {
+  fit({ state, session }: OpenRun, space: Space, filter: SceneFilter): FittedScene {
     this.#groups = filter.groups;
     const around = this.#around;
     const { lesson, position, storyboard } = state;
@@ -73,24 +73,29 @@ export class Drawer {
       return this.#scene.of([state, JSON.stringify(options)], () => session.scene(options));
     };
 
-    return this.#drawing.of([state, space, JSON.stringify(filter), around], () => {
-      const drawing = storyboard
+    return this.#fitted.of([state, space, JSON.stringify(filter), around], () => {
+      const fitted = storyboard
         ? this.#withLessonLayout(storyboard, lesson, space, sceneOf)
         : this.#withOwnLayout(lesson, space, sceneOf);
-      return { us: position.us, ...drawing };
+      return { us: position.us, ...fitted };
     });
   }
 
   /** Fits the scene of a shot, which needs no engine. */
-  drawShot(shot: Shot, storyboard: StepShots[], lesson: LessonInfo, space: Space): Drawing {
-    return this.#drawing.of([shot, space], () => ({
+  fitShot(shot: Shot, storyboard: StepShots[], lesson: LessonInfo, space: Space): FittedScene {
+    return this.#fitted.of([shot, space], () => ({
       us: shot.us,
       ...this.#withLessonLayout(storyboard, lesson, space, (width) => narrow(shot.scene, width)),
     }));
   }
 
   /** Uses the layout that all shots of the storyboard share. */
-  #withLessonLayout(storyboard: StepShots[], lesson: LessonInfo, space: Space, sceneOf: SceneOf): Omit<Drawing, "us"> {
+  #withLessonLayout(
+    storyboard: StepShots[],
+    lesson: LessonInfo,
+    space: Space,
+    sceneOf: SceneOf,
+  ): Omit<FittedScene, "us"> {
     const scenes = this.#lessonScenes.of([storyboard], () => {
       const scenes = storyboard.flatMap(({ shots }) => shots.map(({ scene }) => scene));
       this.#labels = NO_LABELS;
@@ -104,7 +109,7 @@ export class Drawer {
   }
 
   /** Computes the layout from the scene at the previous width, and requests the scene again if the width changes. */
-  #withOwnLayout(lesson: LessonInfo, space: Space, sceneOf: SceneOf): Omit<Drawing, "us"> {
+  #withOwnLayout(lesson: LessonInfo, space: Space, sceneOf: SceneOf): Omit<FittedScene, "us"> {
     const previousWidth = this.#width;
     const scene = sceneOf(previousWidth);
     this.#addLabels(scene, lesson);
