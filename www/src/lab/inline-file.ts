@@ -26,7 +26,9 @@ export function inlineCodeBlock(lab: Element): string {
   return CodeBlock.inside(lab).find(isToml)?.text ?? "";
 }
 
-/** Whether Markdown has damaged a script. Call it only if the script does not compile: a string may hold such a line. */
+/**
+ * Whether Markdown has damaged a script. Call it only if the script does not compile: a string may hold such a line.
+ */
 export function hasMarkdownOutput(script: string): boolean {
   return MARKDOWN_OUTPUT.test(script);
 }

@@ -62,7 +62,9 @@ export function highlightNamed(root: ParentNode, names: string[], scene: Scene, 
   return names.filter((name) => highlight(root, shapesNamed(name, scene, lesson)).length === 0);
 }
 
-/** Removes all highlights. A move needs this, because a name that is removed under the pointer gets no `pointerleave`. */
+/**
+ * Removes all highlights. A move needs this, because a name that is removed under the pointer gets no `pointerleave`.
+ */
 export function clearHighlights(root: ParentNode): void {
   for (const element of root.querySelectorAll(".highlighted")) element.classList.remove("highlighted");
 }

@@ -21,7 +21,9 @@ import type { FittedScene } from "./scene-fitter.js";
 
 type Parts = (TemplateResult | string)[];
 
-/** Renders a caption's bold text and code. `plain` is applied to the text outside code, and to code that is one word. */
+/**
+ * Renders a caption's bold text and code. `plain` is applied to the text outside code, and to code that is one word.
+ */
 export function markup(text: string, plain = (part: string): Parts => [part]): Parts {
   const marked = (parts: Parts): Parts => parts.flatMap((part) => (typeof part === "string" ? plain(part) : part));
   return marked(

@@ -1,4 +1,5 @@
-// Gives the parts of a picture heights that do not change with their content, so that the cards after them stay in place.
+// Gives the parts of a picture heights that do not change with their content, so that the cards after them stay in
+// place.
 
 import { render, type TemplateResult } from "lit";
 

@@ -19,7 +19,9 @@ export function dock(element: HTMLElement, pane: Element, lab: Element): void {
   for (const [name, px] of Object.entries(box)) Object.assign(element.style, { [name]: `${px}px` });
 }
 
-/** Puts an element above or below `anchor`, which is relative to the lab, and keeps it in the visible part of the lab. */
+/**
+ * Puts an element above or below `anchor`, which is relative to the lab, and keeps it in the visible part of the lab.
+ */
 export async function place(element: HTMLElement, anchor: DOMRect, lab: Element): Promise<void> {
   Object.assign(element.style, { width: "", height: "", maxHeight: "" });
 

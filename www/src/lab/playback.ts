@@ -6,7 +6,9 @@ import type { Run } from "./run.js";
 import type { StoredRun } from "./stored-run.js";
 
 const SPEEDS = [1, 4, 0.25];
-/** The time to read a caption after its step's animation. A replay passes quickly over steps that the reader has seen. */
+/**
+ * The time to read a caption after its step's animation. A replay passes quickly over steps that the reader has seen.
+ */
 const READING_MS = { base: 1000, perCharacter: 30, inReplay: 1500 };
 /** A run plays in about this time, but never slower than the minimum rate. */
 const RUN_SECONDS = 30;

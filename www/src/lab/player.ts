@@ -1,4 +1,5 @@
-// What a reader has chosen in an open lab, and what each command does. It touches no DOM, so it also runs at build time.
+// What a reader has chosen in an open lab, and what each command does. It touches no DOM, so it also runs at build
+// time.
 
 import { Memo } from "../basics/memo.js";
 import type { Scene, Shot, StepKind, StepView, Tab } from "../engine/index.js";

@@ -16,7 +16,9 @@ import type { Breakpoints } from "../views/java/process-view.js";
 
 /** The time that Skip passes. It is longer than a group takes to remove a crashed member, by default. */
 const SKIP_S = 60;
-/** The longest wait for an assignment. A pattern finds a new topic after `metadata.max.age.ms`, five minutes by default. */
+/**
+ * The longest wait for an assignment. A pattern finds a new topic after `metadata.max.age.ms`, five minutes by default.
+ */
 const ASSIGNMENT_US_MAX = 320e6;
 const ASSIGNMENT_STEP_US_MIN = 0.5e6;
 

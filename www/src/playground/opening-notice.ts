@@ -8,7 +8,9 @@ import { type Link } from "../run/parse-link.js";
 /** The most actions that the notice lists, of those that could not be applied. */
 const SKIPPED_SHOWN = 5;
 
-/** The notice's text, which is empty if nothing is wrong. `unread` are the link's actions that this version cannot read. */
+/**
+ * The notice's text, which is empty if nothing is wrong. `unread` are the link's actions that this version cannot read.
+ */
 export function openingNotice(run: LiveRun, link: Link | undefined, unread: string[], language: Language): string {
   const text = labMessages[language];
   const skipped = [...unread, ...run.unapplied];

@@ -435,7 +435,9 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     this.#motion.follow(this.renderRoot, animates);
   }
 
-  /** A key for measuring the room. Cards change with every refresh, so it changes only with their number and the panel. */
+  /**
+   * A key for measuring the room. Cards change with every refresh, so it changes only with their number and the panel.
+   */
   #layoutKey(run: Run, shown: string): string {
     const { nodes, clients, topics } = run.controls;
     const realClients = run.state.timeline.lanes.filter(({ real }) => real);

@@ -1,4 +1,5 @@
-// "How this is checked": the run's results beside those recorded from Apache Kafka, and the commands that reproduce them.
+// "How this is checked": the run's results beside those recorded from Apache Kafka, and the commands that reproduce
+// them.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { property } from "lit/decorators.js";

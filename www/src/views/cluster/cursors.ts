@@ -11,7 +11,9 @@ import { memberTone } from "./tones.js";
 const isRead = ({ leader, replicas }: PartitionView, { node }: ReplicaView): boolean =>
   node === leader || replicas.length === 1;
 
-/** The first offset from `offset` on that is no transaction marker. A consumer passes markers without receiving them. */
+/**
+ * The first offset from `offset` on that is no transaction marker. A consumer passes markers without receiving them.
+ */
 function pastMarkers(offset: number, replica: ReplicaView): number {
   const isPassed =
     offset < replica.highWatermark && replica.cells.some((cell) => cell?.offset === offset && isMarker(cell));
@@ -27,7 +29,9 @@ export const hasLag = (picture: Picture): boolean =>
 const isDrawn = ({ id, protocol }: GroupView, { scene, layout }: Picture): boolean =>
   protocol !== "share" && (layout.cards.namedGroups.includes(id) || scene.clients.some(({ group }) => group === id));
 
-/** Where each shaded range starts: at each group's committed offset, as its lag does, or else at the slowest position. */
+/**
+ * Where each shaded range starts: at each group's committed offset, as its lag does, or else at the slowest position.
+ */
 export function backlogsOf(partition: PartitionView, replica: ReplicaView, picture: Picture): number[] {
   const { details } = picture;
   if (!isRead(partition, replica) || !details.includes("positions")) return [];

@@ -65,7 +65,9 @@ function truncate(text: string, columns: number, kept: "start" | "end"): string 
   return kept === "start" ? `${rest}…` : `…${rest.replace(/^-/, "")}`;
 }
 
-/** Labels a record by one JSON field. The name is shortened first, because a part of a number reads as another number. */
+/**
+ * Labels a record by one JSON field. The name is shortened first, because a part of a number reads as another number.
+ */
 function fieldLabel({ name, value, values }: Field, columns: number): string {
   const nameColumns = columns - columnsOf(value) - 1;
   if (nameColumns >= 2) return `${truncate(name, nameColumns, "start")}:${value}`;

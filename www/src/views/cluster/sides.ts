@@ -38,7 +38,9 @@ export function consumers(picture: Picture): TemplateResult {
   return html`${groups} ${hasDatabase ? databaseCard(picture) : nothing}`;
 }
 
-/** The clients with one `group.id`. The group's area extends around each while it is a member, so that no card moves. */
+/**
+ * The clients with one `group.id`. The group's area extends around each while it is a member, so that no card moves.
+ */
 function subscribers(id: string, cards: ClientCard[], picture: Picture): TemplateResult {
   const { groups, clients } = picture.scene;
   const group = groups.find((candidate) => candidate.id === id);

@@ -44,7 +44,9 @@ function intervalsLeadingTo({ wait, rounds }: Shot, before: Shot): ShotInterval[
   return intervals;
 }
 
-/** A step's animation, which is empty if nothing changes. The last shot has no interval, because it stays afterwards. */
+/**
+ * A step's animation, which is empty if nothing changes. The last shot has no interval, because it stays afterwards.
+ */
 export function shotIntervalsOf(shots: Shot[]): ShotInterval[] {
   const intervals: ShotInterval[] = [];
   for (const [index, shot] of shots.entries()) {

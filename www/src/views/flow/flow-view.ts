@@ -74,7 +74,9 @@ export class StepFlow extends LitElement {
     </div>`;
   }
 
-  /** Draws the links between two columns. A column's nodes share its height equally, so the ends follow from indices. */
+  /**
+   * Draws the links between two columns. A column's nodes share its height equally, so the ends follow from indices.
+   */
   #links(clients: FlowClients[], topics: FlowTopic[]): TemplateResult {
     const { pointed } = this;
     const link = (node: FlowClients, index: number, { topic, records, rate }: FlowLink): unknown => {

@@ -1,4 +1,5 @@
-// The byte inspector: decoded fields beside a hex dump. Selecting a field highlights its bytes, and the other way round.
+// The byte inspector: decoded fields beside a hex dump. Selecting a field highlights its bytes, and the other way
+// round.
 
 import { LitElement, css, html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";

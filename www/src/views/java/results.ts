@@ -32,7 +32,9 @@ function stateLine({ state, files, willRestart }: JavaProcess, isPlaying: boolea
   }
 }
 
-/** Draws printed lines. Equal lines of standard error are counted, or a StackOverflowError's frames would hide its name. */
+/**
+ * Draws printed lines. Equal lines of standard error are counted, or a StackOverflowError's frames would hide its name.
+ */
 function printedLines(lines: PrintedLine[], language: Language): TemplateResult[] {
   const runs: { line: PrintedLine; count: number }[] = [];
   for (const line of lines) {

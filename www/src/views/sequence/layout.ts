@@ -1,5 +1,6 @@
-// Places the diagram's arrows and labels. The vertical axis shows order, not duration: each entry goes as high as it can
-// without rising above an earlier entry or touching an earlier label. So no label overlaps another, and none is dropped.
+// Places the diagram's arrows and labels. The vertical axis shows order, not duration: each entry goes as high as it
+// can without rising above an earlier entry or touching an earlier label. So no label overlaps another, and none is
+// dropped.
 
 import type { FrameView } from "../../engine/index.js";
 import type { MarkRun } from "../../messages/mark-captions.js";

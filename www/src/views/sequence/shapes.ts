@@ -35,7 +35,9 @@ export function trafficClass(frame: FrameView): string {
   return frame.api === "Fetch" || frame.api === "ShareFetch" ? "fetch" : "other";
 }
 
-/** The line ends in an arrowhead if the frame was delivered, a cross if it was lost, and a dot while it is in flight. */
+/**
+ * The line ends in an arrowhead if the frame was delivered, a cross if it was lost, and a dot while it is in flight.
+ */
 export function arrowShape({ x1, y1, x2, y2 }: Arrow, outcome: FrameView["outcome"]): SVGTemplateResult {
   const degrees = (Math.atan2(y2 - y1, x2 - x1) * 180) / Math.PI;
   const end = {

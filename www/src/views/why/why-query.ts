@@ -4,7 +4,9 @@ import type { Anomaly, ClientView, RecordView, Scene, WhyQuery } from "../../eng
 
 const ANOMALIES: readonly Anomaly[] = ["lost", "duplicate", "reordered", "skipped", "missed"];
 
-/** `view` must be an object of `scene`, because its identity tells whose list it is in. `group` selects a share group. */
+/**
+ * `view` must be an object of `scene`, because its identity tells whose list it is in. `group` selects a share group.
+ */
 export function whyQuery(view: RecordView, scene: Scene, group?: string): WhyQuery {
   const { record, partition, offset, value, mark } = view;
   const anomaly = mark === "fetched-again" ? "duplicate" : ANOMALIES.find((candidate) => candidate === mark);
