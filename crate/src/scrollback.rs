@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-/// Later lines are only counted.
+/// How much text is kept. Later lines are only counted.
 const BYTES_MAX: usize = 4 << 20;
 const LINES_PER_CHUNK: usize = 128;
 /// What a line takes besides its text.
@@ -20,7 +20,7 @@ pub struct PrintedLine {
     pub is_error: bool,
 }
 
-/// A clone shares the chunks, which keeps keyframes small.
+/// The lines that have scrolled out, oldest first. A clone shares the chunks, which keeps keyframes small.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Scrollback {
     chunks: Arc<Vec<Arc<Vec<PrintedLine>>>>,
@@ -42,6 +42,7 @@ impl Scrollback {
             self.omitted += 1;
             return;
         }
+
         self.bytes += BYTES_PER_LINE + text.len();
         let line = PrintedLine { text: text.to_owned(), is_error };
         let chunks = Arc::make_mut(&mut self.chunks);

@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-/// As the slice's `sort`, `sort_by` and `sort_by_cached_key`.
+/// Replacements for the slice's `sort`, `sort_by` and `sort_by_cached_key`.
 pub(crate) trait SharedSort<T> {
     fn shared_sort_by(&mut self, compare: impl Fn(&T, &T) -> Ordering);
 
@@ -57,10 +57,12 @@ mod tests {
     proptest::proptest! {
         #[test]
         fn it_sorts_as_the_standard_stable_sort(items: Vec<u8>) {
-            let (mut ours, mut expected) = (items.clone(), items);
+            let mut ours = items.clone();
+            let mut expected = items;
             ours.shared_sort_by_key(|item| item % 7);
             expected.sort_by_key(|item| item % 7);
             assert_eq!(ours, expected);
+
             ours.shared_sort();
             expected.sort();
             assert_eq!(ours, expected);

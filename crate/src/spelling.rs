@@ -16,8 +16,8 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
         .map(|(_, candidate)| candidate)
 }
 
-/// As [`nearest`], for names that resemble each other, such as config keys. A change of case is an edit, and a tie goes
-/// to the first name in the alphabet.
+/// The nearest candidate within `edits_max`, for names that resemble each other, such as config keys. Unlike in
+/// [`nearest`], a change of case is an edit, and a tie goes to the first name in the alphabet.
 pub(crate) fn nearest_within<'a>(
     word: &str,
     candidates: impl IntoIterator<Item = &'a str>,
@@ -31,25 +31,35 @@ pub(crate) fn nearest_within<'a>(
 
 /// Whether an identifier is probably another one, misspelt. `record2` is no typo of `record1`.
 pub(crate) fn is_typo(name: &str, known: &str) -> bool {
-    let [name, known] = [name, known].map(|it| it.trim_end_matches(|c: char| c.is_ascii_digit()));
-    let one = name.to_ascii_lowercase();
-    let other = known.to_ascii_lowercase();
-    let has_same_letters = one.len() == other.len() && one.chars().all(|c| other.contains(c));
-    // A swap is two edits.
-    name != known && known.len() > 2 && edits(&one, &other, 1 + usize::from(has_same_letters)).is_some()
+    let is_digit = |c: char| c.is_ascii_digit();
+    let name = name.trim_end_matches(is_digit);
+    let known = known.trim_end_matches(is_digit);
+    if name == known || known.len() <= 2 {
+        return false;
+    }
+
+    let name = name.to_ascii_lowercase();
+    let known = known.to_ascii_lowercase();
+
+    // A swap of two letters is two edits.
+    let has_same_letters = name.len() == known.len() && name.chars().all(|c| known.contains(c));
+    let edits_max = if has_same_letters { 2 } else { 1 };
+    edits(&name, &known, edits_max).is_some()
 }
 
 /// The edit distance, unless it is above `edits_max`.
 fn edits(word: &str, candidate: &str, edits_max: usize) -> Option<usize> {
     // Skips the quadratic comparison for a word that is far too long.
-    let may_be_near = word.chars().count().abs_diff(candidate.chars().count()) <= edits_max;
-    may_be_near
-        .then(|| strsim::levenshtein(word, candidate))
-        .filter(|edits| *edits <= edits_max)
+    if word.chars().count().abs_diff(candidate.chars().count()) > edits_max {
+        return None;
+    }
+
+    let edits = strsim::levenshtein(word, candidate);
+    (edits <= edits_max).then_some(edits)
 }
 
 impl Message {
-    /// With ` (did you mean X?)`, if a candidate is near the word.
+    /// Appends ` (did you mean X?)`, if a candidate is near the word.
     pub(crate) fn suggesting<'a>(self, word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Message {
         match nearest(word, candidates) {
             Some(nearest) => message!("did-you-mean", message = self, nearest),
@@ -65,7 +75,9 @@ pub fn did_you_mean<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str
 
 /// The beginning of a text that may be too long for a message.
 pub(crate) fn excerpt(text: &str) -> String {
-    match text.char_indices().nth(40) {
+    const CHARS_MAX: usize = 40;
+
+    match text.char_indices().nth(CHARS_MAX) {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text.to_string(),
     }

@@ -13,59 +13,67 @@ enum Phase {
     DownSince(Instant),
 }
 
-/// Each fault's index and phase, until it is over.
+/// The faults that are not over yet, each with its index in the experiment and its phase.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ClientFaults(Vec<(usize, Phase)>);
 
+/// What a fault does to its program when it is due.
+#[derive(Clone, Copy, PartialEq)]
+enum Step {
+    Kill,
+    Restart,
+}
+
 impl ClientFaults {
     pub fn new(experiment: &Experiment, begun: Instant) -> ClientFaults {
-        let phases =
-            experiment
-                .faults
-                .iter()
-                .enumerate()
-                .filter_map(|(index, fault)| match (&fault.what, &fault.begins) {
-                    (FaultKind::KillClient { delay, .. }, When::At(at)) => {
-                        Some((index, Phase::KillsAt(begun + *at + *delay)))
-                    }
-                    (FaultKind::KillClient { .. }, When::Once(_)) => Some((index, Phase::Waiting)),
-                    _ => None,
-                });
-        ClientFaults(phases.collect())
+        let mut phases = Vec::new();
+        for (index, fault) in experiment.faults.iter().enumerate() {
+            let FaultKind::KillClient { delay, .. } = &fault.what else { continue };
+            match &fault.begins {
+                When::At(at) => phases.push((index, Phase::KillsAt(begun + *at + *delay))),
+                When::Once(_) => phases.push((index, Phase::Waiting)),
+            }
+        }
+        ClientFaults(phases)
     }
 
     pub fn next_timeout(&self, experiment: &Experiment) -> Option<Instant> {
-        let timeouts =
-            self.0
-                .iter()
-                .filter_map(|&(index, phase)| match (phase, experiment.faults[index].what.ends()) {
-                    (Phase::KillsAt(at), _) => Some(at),
-                    (Phase::DownSince(at), Some(Until::After(after))) => Some(at + *after),
-                    _ => None,
-                });
-        timeouts.min()
+        let timeout = |&(index, phase): &(usize, Phase)| match (phase, experiment.faults[index].what.ends()) {
+            (Phase::KillsAt(at), _) => Some(at),
+            (Phase::DownSince(at), Some(Until::After(after))) => Some(at + *after),
+            _ => None,
+        };
+        self.0.iter().filter_map(timeout).min()
     }
 
-    /// The index of a fault that is due, and whether it restarts its program.
-    fn take_due(&mut self, now: Instant, experiment: &Experiment, recorder: &Recorder) -> Option<(usize, bool)> {
+    /// Advances the first fault that is due. Returns its index, and the step that the caller must apply.
+    fn take_due(&mut self, now: Instant, experiment: &Experiment, recorder: &Recorder) -> Option<(usize, Step)> {
         for position in 0..self.0.len() {
             let (index, phase) = &mut self.0[position];
-            let (index, fault) = (*index, &experiment.faults[*index]);
+            let index = *index;
+            let fault = &experiment.faults[index];
             let FaultKind::KillClient { delay, restart, .. } = &fault.what else { continue };
-            if matches!((*phase, &fault.begins), (Phase::Waiting, When::Once(when)) if recorder.holds(when, None)) {
+
+            if let Phase::Waiting = phase
+                && let When::Once(condition) = &fault.begins
+                && recorder.holds(condition, None)
+            {
                 *phase = Phase::KillsAt(now + *delay);
             }
-            let restarts = match (*phase, restart) {
-                (Phase::KillsAt(at), _) if at <= now => false,
-                (Phase::DownSince(at), Some(Until::After(after))) if at + *after <= now => true,
-                (Phase::DownSince(_), Some(Until::Once(when))) if recorder.holds(when, None) => true,
+
+            let step = match (*phase, restart) {
+                (Phase::KillsAt(at), _) if at <= now => Step::Kill,
+                (Phase::DownSince(at), Some(Until::After(after))) if at + *after <= now => Step::Restart,
+                (Phase::DownSince(_), Some(Until::Once(condition))) if recorder.holds(condition, None) => Step::Restart,
                 _ => continue,
             };
+
             *phase = Phase::DownSince(now);
-            if restarts || restart.is_none() {
+            let is_over = step == Step::Restart || restart.is_none();
+            if is_over {
                 self.0.remove(position);
             }
-            return Some((index, restarts));
+            return Some((index, step));
         }
         None
     }
@@ -73,11 +81,12 @@ impl ClientFaults {
 
 impl Programs {
     pub(super) fn apply_client_faults(&mut self, now: Instant, out: &mut Vec<Order>) {
-        while let Some((index, restarts)) = self.client_faults.take_due(now, &self.experiment, &self.recorder) {
+        while let Some((index, step)) = self.client_faults.take_due(now, &self.experiment, &self.recorder) {
             let FaultKind::KillClient { client, restart, .. } = &self.experiment.faults[index].what else { continue };
             let will_restart = restart.is_some();
             let Some(owner) = self.experiment.clients.iter().position(|known| known.name == *client) else { continue };
-            if !restarts {
+
+            if step == Step::Kill {
                 self.kill(owner, out);
                 self.recorder.fault_began(now, index);
                 if will_restart {

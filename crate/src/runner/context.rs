@@ -43,7 +43,7 @@ impl<'a> Context<'a> {
         &self.experiment.clients[self.client]
     }
 
-    /// The same with the settings of its last restart.
+    /// The program's own client, with the settings of its last restart.
     pub fn configured_client(&self) -> Client {
         self.processes[self.client].configure(self.client())
     }
@@ -58,16 +58,19 @@ impl<'a> Context<'a> {
         self.processes.order(self.client_for(&command), command, self.out)
     }
 
-    /// A further command of the current statement, which does not count as a new line.
+    /// Gives a further command of the current statement, which does not count as a new line.
     pub fn follow_up(&mut self, command: Command) -> CallId {
         self.processes
             .order_without_line(self.client_for(&command), command, self.out)
     }
 
-    /// `None` unless the program has a producer beside its own client.
+    /// Gives a command to the producer that the program has beside its own client. Returns `None` if it has none.
     pub fn order_to_producer(&mut self, command: Command) -> Option<CallId> {
         let producer = self.processes.producer_of(self.client);
-        (producer != self.client).then(|| self.processes.order(producer, command, self.out))
+        if producer == self.client {
+            return None;
+        }
+        Some(self.processes.order(producer, command, self.out))
     }
 
     fn client_for(&self, command: &Command) -> usize {
@@ -77,18 +80,27 @@ impl<'a> Context<'a> {
 
     /// Starts a client in the program's process, and returns its index. It accepts orders at once.
     pub fn create_client(&mut self, kind: ClientKind, config: BTreeMap<String, String>) -> Result<usize, Message> {
-        let own = format!("{}/{}", self.client().name, kind.name());
-        let is_free = |name: &String| self.experiment.client(name).is_none() && !self.processes.will_declare(name);
-        let name = std::iter::once(own.clone())
-            .chain((2..).map(|number| format!("{own}-{number}")))
-            .find(is_free);
-        let declaration = Client { name: name.unwrap_or_default(), kind, config: config.clone() };
+        let declaration = Client { name: self.unused_client_name(kind), kind, config: config.clone() };
+
         self.experiment
             .simulated_client_config(&declaration)
             .map_err(|error| error.why)?;
+
         let client = self.processes.create(self.client, declaration, self.out);
         self.note(ProgramNote::Created { client, config });
         Ok(client)
+    }
+
+    /// The name for a client that the program creates: `app/producer`, then `app/producer-2`, and so on.
+    fn unused_client_name(&self, kind: ClientKind) -> String {
+        let stem = format!("{}/{}", self.client().name, kind.name());
+        let mut name = stem.clone();
+        let mut number = 1;
+        while self.experiment.client(&name).is_some() || self.processes.will_declare(&name) {
+            number += 1;
+            name = format!("{stem}-{number}");
+        }
+        name
     }
 
     /// How many clients all programs have created.
@@ -111,7 +123,7 @@ impl<'a> Context<'a> {
         self.processes.revive(self.client);
     }
 
-    /// Starts them again. The call completes when they have booted.
+    /// Starts the program's clients again. The call completes when they have booted.
     pub fn restart(&mut self, overrides: Overrides) -> CallId {
         self.processes[self.client].set_overrides(overrides);
         self.processes.start(self.client, self.out)
@@ -123,13 +135,12 @@ impl<'a> Context<'a> {
         self.processes[self.client].is_running()
     }
 
-    /// The result in which a Java program's `handle` counts during this run.
+    /// The name of the result to which a Java program's `handle` adds its records until the next restart.
     pub fn handled_list(&self) -> &'a str {
         let results = self.experiment.results_of(&self.client().name);
-        let own = results
-            .get(self.processes[self.client].restarts() as usize)
-            .or(results.last());
-        own.map_or(HANDLED, |(name, _)| name)
+        let restarts = self.processes[self.client].restarts() as usize;
+        let result = results.get(restarts).or(results.last());
+        result.map_or(HANDLED, |(name, _)| name)
     }
 
     /// Whether the program that drives another client has ended.
@@ -137,7 +148,7 @@ impl<'a> Context<'a> {
         self.processes.owner(client).is_none_or(Process::has_ended)
     }
 
-    /// Later orders and failures belong to this line, from 0.
+    /// Attributes later orders and failures to `line`, which counts from 0.
     pub fn enter_line(&mut self, line: u32) {
         self.processes[self.client].enter_line(line);
     }
@@ -180,7 +191,7 @@ impl<'a> Context<'a> {
             .filter(|(client, _)| *client != self.client);
         others
             .flat_map(|(_, other)| other.database.uncommitted_writes())
-            .any(|it| it.table == table && it.key == key)
+            .any(|write| write.table == table && write.key == key)
     }
 
     pub fn workers(&mut self) -> &mut WorkerPool {
@@ -191,7 +202,7 @@ impl<'a> Context<'a> {
         self.processes[self.client].finish_due_tasks(self.now, self.recorder);
     }
 
-    /// The reader's time for each record, which replaces the program's own.
+    /// The processing time for each record, if the reader has set one. It replaces the program's own.
     pub fn processing_time(&self) -> Option<Duration> {
         self.processes[self.client].direct.processing_time()
     }
@@ -209,14 +220,18 @@ impl<'a> Context<'a> {
 /// Removes the run's suffix from the topics and ids in a client's text.
 pub(super) fn without_suffix(text: &str, suffix: &Suffix, experiment: &Experiment) -> String {
     let mut text = text.to_string();
-    if !suffix.0.is_empty() && text.contains(&suffix.0) {
-        for id in ID_KEYS.iter().flat_map(|key| experiment.client_values(key)) {
-            text = text.replace(&suffix.id(id), id);
-        }
-        for topic in &experiment.topics {
-            text = text.replace(&suffix.topic(&topic.name), &topic.name);
-        }
+
+    if suffix.0.is_empty() || !text.contains(&suffix.0) {
+        return text;
     }
+
+    for id in ID_KEYS.iter().flat_map(|key| experiment.client_values(key)) {
+        text = text.replace(&suffix.id(id), id);
+    }
+    for topic in &experiment.topics {
+        text = text.replace(&suffix.topic(&topic.name), &topic.name);
+    }
+
     text
 }
 

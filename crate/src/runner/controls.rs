@@ -27,19 +27,27 @@ impl Programs {
         self.processes.is_open(client)
     }
 
+    /// The commands that the reader can give the client in its current state.
     pub(crate) fn client_commands(&self, client: usize) -> Vec<ClientCommand> {
         let owner = self.owner_of(client);
-        match self.direct(client) {
-            _ if self.is_started_by_program(owner) => match self.processes[owner].is_running() {
-                true if self.lifecycle(owner).is_interrupted => vec![ClientCommand::Crash, ClientCommand::Restart],
-                true => ClientCommand::ALL.to_vec(),
-                false => vec![ClientCommand::Restart],
-            },
-            _ if self.is_open(client) => ClientCommand::ALL.to_vec(),
-            Some(direct) if !self.is_down(client) && !direct.is_closed() => {
-                vec![ClientCommand::Crash, ClientCommand::Restart]
-            }
-            _ => vec![ClientCommand::Restart],
+        let can_close;
+        let can_crash;
+        if self.is_started_by_program(owner) {
+            can_crash = self.processes[owner].is_running();
+            can_close = can_crash && !self.lifecycle(owner).is_interrupted;
+        } else {
+            can_close = self.is_open(client);
+            can_crash = self
+                .direct(client)
+                .is_some_and(|direct| !self.is_down(client) && !direct.is_closed());
+        }
+
+        if can_close {
+            ClientCommand::ALL.to_vec()
+        } else if can_crash {
+            vec![ClientCommand::Crash, ClientCommand::Restart]
+        } else {
+            vec![ClientCommand::Restart]
         }
     }
 
@@ -58,19 +66,21 @@ impl Programs {
 
     /// The reader's stream, or the program's, and the time between its records.
     pub(crate) fn stream_of(&self, client: usize) -> Option<(Stream, Duration)> {
-        let direct = self
-            .direct(client)?
-            .stream()
-            .map(|stream| (stream.clone(), stream.interval()));
-        direct.or_else(|| self.outline(client).stream)
+        match self.direct(client)?.stream() {
+            Some(stream) => Some((stream.clone(), stream.interval())),
+            None => self.outline(client).stream,
+        }
     }
 
-    /// The reader's, or else the program's. `None` if the client's program handles no records.
+    /// The processing time for each record: the reader's, or else the program's. `None` if the client's program handles
+    /// no records.
     pub(crate) fn processing_time(&self, client: usize) -> Option<Duration> {
-        let own = self
-            .handles_records(client)
-            .then(|| self.outline(client).processing_time)?;
-        Some(self.direct(client)?.processing_time().unwrap_or(own))
+        if !self.handles_records(client) {
+            return None;
+        }
+
+        let programmed = self.outline(client).processing_time;
+        Some(self.direct(client)?.processing_time().unwrap_or(programmed))
     }
 
     /// The topics that the reader has asked for and the cluster has not created yet.
@@ -99,7 +109,7 @@ impl Programs {
         self.actions.fail(action, error);
     }
 
-    /// Existing nodes, topics, clients and programs must keep their indices.
+    /// The experiment, for editing. Existing nodes, topics, clients and programs must keep their indices.
     pub(crate) fn experiment_mut(&mut self) -> &mut Experiment {
         Arc::make_mut(&mut self.experiment)
     }
@@ -109,6 +119,7 @@ impl Programs {
         let index = self.programs.len();
         let Some(client) = self.experiment.clients.get(index).cloned() else { return };
         self.load(&client);
+
         self.start(index, action, out);
     }
 
@@ -140,6 +151,7 @@ impl Programs {
             self.recorder
                 .program_ended(now, client_name(&self.experiment, client));
         }
+
         let streaming = (stream.per_second > 0).then(|| self.actions.start_stream(now, stream));
         self.processes[client].direct.set_stream(action, streaming);
     }
@@ -158,7 +170,8 @@ impl Programs {
         }
     }
 
-    /// A producer named by `use` is in the same process as its consumer, so a command affects both.
+    /// Closes, crashes or restarts a client. A producer named by `use` is in the same process as its consumer, so a
+    /// command affects both.
     pub(crate) fn command_client(
         &mut self,
         now: Instant,
@@ -170,10 +183,11 @@ impl Programs {
         let owner = self.owner_of(client);
         match command {
             ClientCommand::Close => {
-                if !self
-                    .enter(now, owner, out)
-                    .is_some_and(|(program, mut cx)| program.interrupt(&mut cx))
-                {
+                let is_interrupted = match self.enter(now, owner, out) {
+                    Some((program, mut cx)) => program.interrupt(&mut cx),
+                    None => false,
+                };
+                if !is_interrupted {
                     self.processes[owner].direct.request_close(action);
                 }
             }
@@ -194,9 +208,8 @@ impl Programs {
 
     pub(super) fn kill(&mut self, owner: usize, out: &mut Vec<Order>) {
         self.stop_program(owner);
-        if self.processes.kill(owner, out)
-            && let Some(program) = &mut self.programs[owner]
-        {
+        let was_alive = self.processes.kill(owner, out);
+        if was_alive && let Some(program) = &mut self.programs[owner] {
             program.on_killed();
         }
     }
@@ -208,10 +221,14 @@ impl Programs {
 
     fn start(&mut self, owner: usize, action: usize, out: &mut Vec<Order>) {
         if self.is_started_by_program(owner) {
-            return self.processes[owner].begin(true);
+            self.processes[owner].begin(true);
+            return;
         }
+
+        // Only a consumer's program runs again after it has ended.
         let client = &self.experiment.clients[owner];
         let reruns = client.kind.is_consumer() || !self.measures().ended.contains_key(&client.name);
+
         self.processes.start(owner, out);
         self.processes[owner].direct.set_started_by(action);
         self.processes[owner].begin_after_boot(reruns && self.programs[owner].is_some());
@@ -233,9 +250,11 @@ impl Programs {
         if !process.direct.is_close_requested() {
             return false;
         }
+
         let position = self.position(client);
         let is_between_calls = process.has_ended() || (process.is_running() && !position.is_in_call);
         let is_due = is_between_calls && !position.is_in_iteration;
+
         if is_due {
             self.stop_program(client);
             self.processes.close(client);
@@ -246,13 +265,16 @@ impl Programs {
     /// An exception that leaves an endless loop ends the process, as it would end `main`.
     fn exit_if_failed(&mut self, client: usize, out: &mut Vec<Order>) {
         let process = &self.processes[client];
-        if process.has_ended() && self.position(client).is_endless {
-            if let (Some(action), Some(error)) = (process.direct.started_by(), self.recorder.failure_messages().last())
-            {
-                self.actions.fail(action, error.clone());
-            }
-            self.kill(client, out);
+        if !process.has_ended() || !self.position(client).is_endless {
+            return;
         }
+
+        if let Some(action) = process.direct.started_by()
+            && let Some(error) = self.recorder.failure_messages().last()
+        {
+            self.actions.fail(action, error.clone());
+        }
+        self.kill(client, out);
     }
 
     pub(super) fn complete_direct_call(&mut self, client: usize, call: CallId, reply: &Reply) {
@@ -281,12 +303,8 @@ impl Programs {
                 }
             }
             AdminCommand::CreatePartitions { topic, total } => {
-                if let Some(topic) = self
-                    .experiment_mut()
-                    .topics
-                    .iter_mut()
-                    .find(|known| known.name == topic)
-                {
+                let declared = &mut self.experiment_mut().topics;
+                if let Some(topic) = declared.iter_mut().find(|known| known.name == topic) {
                     topic.partitions = total;
                 }
             }

@@ -11,7 +11,7 @@ use crate::script::program::Insert;
 pub struct DatabaseWrite {
     pub table: String,
     pub key: String,
-    /// `None` deletes the key.
+    /// The row's new value. `None` deletes the key.
     pub value: Option<String>,
     pub on_conflict: Insert,
 }
@@ -43,15 +43,20 @@ impl<'a> Database<'a> {
         if self.connection.transaction.is_some() {
             return Err(message!("runner-transaction-open"));
         }
+
         self.connection.transaction = Some(Vec::new());
         Ok(())
     }
 
     pub fn commit(&mut self) -> Result<(), Message> {
-        let writes = self.connection.transaction.take();
-        for write in writes.ok_or_else(|| message!("runner-no-transaction"))? {
+        let Some(writes) = self.connection.transaction.take() else {
+            return Err(message!("runner-no-transaction"));
+        };
+
+        for write in writes {
             self.apply(write);
         }
+
         Ok(())
     }
 
@@ -63,15 +68,14 @@ impl<'a> Database<'a> {
         !self.connection.uncommitted_writes().is_empty()
     }
 
-    /// As [`Database::rows`], with the writes of the open transaction.
+    /// The keys and values that this connection sees: the committed ones, with the writes of its open transaction.
     pub fn visible_rows(&self, table: &str) -> Vec<(String, String)> {
         let mut rows = self.rows(table).to_vec();
-        let writes = self
-            .connection
-            .uncommitted_writes()
-            .iter()
-            .filter(|write| write.table == table);
-        writes.for_each(|write| write.clone().apply_to(&mut rows));
+        for write in self.connection.uncommitted_writes() {
+            if write.table == table {
+                write.clone().apply_to(&mut rows);
+            }
+        }
         rows
     }
 
@@ -80,7 +84,7 @@ impl<'a> Database<'a> {
         self.recorder.measures().tables.get(table).map_or(&[], Vec::as_slice)
     }
 
-    /// Without a value, it deletes the key.
+    /// Writes a row, in the open transaction if there is one. A `value` of `None` deletes the key.
     pub fn write(&mut self, table: &str, key: String, value: Option<String>, on_conflict: Insert) {
         self.recorder
             .add_bytes(ITEM_BYTES + key.len() + value.as_ref().map_or(0, String::len));
@@ -100,7 +104,11 @@ impl<'a> Database<'a> {
 impl DatabaseWrite {
     fn apply_to(self, rows: &mut Vec<(String, String)>) {
         let DatabaseWrite { key, value, on_conflict, .. } = self;
-        let Some(value) = value else { return rows.retain(|row| row.0 != key) };
+        let Some(value) = value else {
+            rows.retain(|row| row.0 != key);
+            return;
+        };
+
         let existing = if on_conflict == Insert::Always { None } else { rows.iter_mut().find(|row| row.0 == key) };
         match existing {
             Some(row) if on_conflict == Insert::Upsert => row.1 = value,

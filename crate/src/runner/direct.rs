@@ -25,7 +25,7 @@ impl Actions {
         self.errors.get(&action)
     }
 
-    /// An action keeps its first error.
+    /// Records that an action has failed. An action keeps its first error.
     pub fn fail(&mut self, action: usize, error: Message) {
         if !self.errors.contains_key(&action) {
             Arc::make_mut(&mut self.errors).insert(action, error);
@@ -41,21 +41,21 @@ impl Actions {
 /// The reader's control of one client.
 #[derive(Debug, Clone, Default)]
 pub(super) struct DirectControl {
-    /// Each call with its action.
+    /// The calls that have not returned yet, each with its action.
     queue: VecDeque<(usize, Command)>,
     /// The call at the front of the queue, once it has been made.
     current: Option<CallId>,
     /// The action of each single send whose callback has not fired.
     sends: BTreeMap<CallId, usize>,
-    /// With its action.
+    /// The stream of records that the reader has started, with its action.
     stream: Option<(usize, Streaming)>,
-    /// For each record that the program handles, in place of the program's own.
+    /// The processing time for each record that the program handles, in place of the program's own.
     processing_time: Option<Duration>,
     /// The action that closes the client once its program is between two calls.
     closing: Option<usize>,
     /// The action that started the client last.
     started_by: Option<usize>,
-    /// Whether it had a `transactional.id` when it last started.
+    /// Whether the client had a `transactional.id` when it last started.
     is_transactional: bool,
     process: ProcessStatus,
 }
@@ -99,7 +99,7 @@ impl ProcessStatus {
 }
 
 impl DirectControl {
-    /// Follows every command that the client is given.
+    /// Updates the client's status. It must see every command that the client is given, including the program's.
     pub fn observe(&mut self, call: CallId, command: &Command) {
         match command {
             Command::Crash => {
@@ -176,11 +176,13 @@ impl DirectControl {
         if !self.intended().has_initialized_transactions {
             self.enqueue(action, Command::Transaction(TransactionCommand::Init));
         }
+
         let command = match control {
             TransactionControl::Begin => TransactionCommand::Begin,
             TransactionControl::Commit => TransactionCommand::Commit,
             TransactionControl::Abort => TransactionCommand::Abort,
         };
+
         self.enqueue(action, Command::Transaction(command));
     }
 
@@ -205,19 +207,24 @@ impl DirectControl {
     /// When the stream's next record is due. It pauses between transactions.
     pub fn stream_timeout(&self) -> Option<Instant> {
         let (_, streaming) = self.stream.as_ref()?;
-        (!self.is_transactional || self.is_in_transaction()).then_some(streaming.next_at())
+        if self.is_transactional && !self.is_in_transaction() {
+            return None;
+        }
+        Some(streaming.next_at())
     }
 
-    /// Queues the stream's next record. A record that is due while another call blocks is skipped.
+    /// Queues the stream's next record, and returns whether it did. A record that is due while another call blocks is
+    /// skipped.
     pub fn queue_record(&mut self, now: Instant) -> bool {
         let Some((action, streaming)) = &mut self.stream else { return false };
         streaming.start_interval(now);
-        let is_free = self.queue.is_empty();
-        if is_free {
-            self.queue
-                .push_back((*action, Command::Send(streaming.next_record())));
+        if !self.queue.is_empty() {
+            return false;
         }
-        is_free
+
+        self.queue
+            .push_back((*action, Command::Send(streaming.next_record())));
+        true
     }
 
     // --- calls ---
@@ -233,7 +240,7 @@ impl DirectControl {
         })
     }
 
-    /// The last control whose admin request has no answer yet.
+    /// The last control whose admin request has no response yet.
     pub fn pending_admin_action(&self) -> Option<usize> {
         self.queue
             .iter()
@@ -241,13 +248,14 @@ impl DirectControl {
             .map(|(action, _)| *action)
     }
 
-    /// `None` while the client boots or is in a call.
+    /// The queued command to give to the client next. `None` while the client boots or is in a call.
     pub fn next_command(&self) -> Option<Command> {
         let (_, command) = self.queue.front()?;
-        (self.current.is_none() && self.process.starting.is_none()).then(|| command.clone())
+        let is_busy = self.current.is_some() || self.process.starting.is_some();
+        if is_busy { None } else { Some(command.clone()) }
     }
 
-    /// The client was given [`DirectControl::next_command`].
+    /// Records that the client was given [`DirectControl::next_command`] as `call`.
     pub fn on_called(&mut self, call: CallId, is_streamed: bool) {
         self.current = Some(call);
         if !is_streamed && let Some((action, Command::Send(_))) = self.queue.front() {
@@ -255,21 +263,28 @@ impl DirectControl {
         }
     }
 
+    /// Handles a reply of the client, and returns what the caller must do about it.
     pub fn reply<'a>(&mut self, call: CallId, reply: &'a Reply) -> Option<Completion<'a>> {
         if self.process.starting.take_if(|starting| *starting == call).is_some() {
             return Some(Completion::Booted);
         }
+
         let error = match reply {
             Reply::Rebalance { .. } => return None,
             Reply::Failed(exception) | Reply::Threw(exception) => Some(exception),
             _ => None,
         };
-        self.process.closing.take_if(|closing| *closing == call);
+
+        if self.process.closing == Some(call) {
+            self.process.closing = None;
+        }
+
+        // A send gets `Returned` first and its result later, so it keeps its action until then.
         let mut action = if matches!(reply, Reply::Returned) { None } else { self.sends.remove(&call) };
-        if self.current.take_if(|current| *current == call).is_some()
-            && let Some((of, command)) = self.queue.pop_front()
-        {
-            action = Some(of);
+
+        let ends_current_call = self.current.take_if(|current| *current == call).is_some();
+        if ends_current_call && let Some((queued_action, command)) = self.queue.pop_front() {
+            action = Some(queued_action);
             match (command, error) {
                 (Command::Transaction(TransactionCommand::Init), Some(_)) => {
                     self.process.has_initialized_transactions = false;
@@ -282,6 +297,7 @@ impl DirectControl {
                 _ => {}
             }
         }
+
         Some(Completion::Failed { action: action?, exception: error? })
     }
 }

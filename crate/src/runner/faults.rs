@@ -9,9 +9,9 @@ use crate::sim::{self, ProcessId};
 /// The processes of a run.
 #[derive(Clone, Copy)]
 pub(crate) struct ProcessIds<'a> {
-    /// By node id.
+    /// The process of each server, by node id.
     pub servers: &'a BTreeMap<i32, ProcessId>,
-    /// Parallel to the experiment's clients.
+    /// The process of each client, in the order of the experiment's clients.
     pub clients: &'a [ProcessId],
 }
 
@@ -19,10 +19,10 @@ impl ProcessIds<'_> {
     pub(super) fn of(self, party: &Party, experiment: &Experiment) -> Option<ProcessId> {
         match party {
             Party::Node(node) => self.servers.get(node).copied(),
-            Party::Client(name) => self
-                .clients
-                .get(experiment.clients.iter().position(|client| client.name == *name)?)
-                .copied(),
+            Party::Client(name) => {
+                let index = experiment.clients.iter().position(|client| client.name == *name)?;
+                self.clients.get(index).copied()
+            }
         }
     }
 }
@@ -36,15 +36,15 @@ pub(super) struct RunState<'a> {
 }
 
 impl RunState<'_> {
-    /// What starts and ends a fault. `None` if its selector is an expression and there is no `target` yet.
+    /// The simulator's faults that start and end the experiment's fault with this index. `None` if its selector is an
+    /// expression and there is no `target` yet.
     fn resolve(self, index: usize, target: Option<i32>) -> Option<(sim::Fault, Option<sim::Fault>)> {
         let node = |selector: &NodeSelector| match selector {
             NodeSelector::Node(node) => self.ids.servers.get(node).copied(),
             NodeSelector::Told(_) => self.ids.servers.get(&target?).copied(),
         };
-        self.experiment
-            .faults
-            .get(index)?
+        let fault = self.experiment.faults.get(index)?;
+        fault
             .what
             .start_and_end(node, |party| self.ids.of(party, self.experiment))
     }
@@ -73,7 +73,7 @@ pub(super) struct FaultSchedule {
     waiting: Vec<(usize, FaultTransition)>,
     /// The revision of the measures at which none of those conditions held.
     checked_revision: Option<u64>,
-    /// By fault index, the node that its selector resolved to.
+    /// The node that each fault's selector resolved to, by the fault's index.
     targets: BTreeMap<usize, i32>,
 }
 
@@ -86,21 +86,22 @@ impl FaultSchedule {
 
     /// Watches the transition's condition, if it has one.
     pub fn wait_for(&mut self, index: usize, transition: FaultTransition, experiment: &Experiment) {
-        if experiment
-            .faults
-            .get(index)
-            .is_some_and(|fault| fault.what.client().is_none() && fault.condition(transition).is_some())
-        {
+        let Some(fault) = experiment.faults.get(index) else { return };
+
+        // `ClientFaults` watches the conditions of faults that kill a client.
+        if fault.what.client().is_none() && fault.condition(transition).is_some() {
             self.waiting.push((index, transition));
             self.checked_revision = None;
         }
     }
 
+    /// Removes and returns the transitions whose conditions now hold.
     pub fn take_due(&mut self, experiment: &Experiment, recorder: &Recorder) -> Vec<(usize, FaultTransition)> {
         // Most events change no measure.
         if self.checked_revision.replace(recorder.revision()) == Some(recorder.revision()) {
             return Vec::new();
         }
+
         let due = self.waiting.extract_if(.., |(index, transition)| {
             let condition = experiment
                 .faults
@@ -111,6 +112,7 @@ impl FaultSchedule {
         due.collect()
     }
 
+    /// The steps of the faults that begin at a fixed time after `now`.
     pub fn timed_steps(&mut self, now: Instant, run: RunState<'_>) -> Vec<FaultStep> {
         let mut steps = Vec::new();
         for (index, fault) in run.experiment.faults.iter().enumerate() {
@@ -124,6 +126,7 @@ impl FaultSchedule {
         steps
     }
 
+    /// The steps of the faults whose condition to begin or end now holds.
     pub fn due_steps(&mut self, now: Instant, run: RunState<'_>) -> Vec<FaultStep> {
         let mut steps = Vec::new();
         for (index, transition) in self.take_due(run.experiment, run.recorder) {
@@ -139,13 +142,16 @@ impl FaultSchedule {
         steps
     }
 
+    /// The steps that start a fault at `at`, and that end it if it has a fixed duration.
     pub fn start(&mut self, index: usize, at: Instant, run: RunState<'_>) -> Vec<FaultStep> {
         let Some(fault) = run.experiment.faults.get(index) else { return Vec::new() };
         if fault.what.is_on_frames() {
             return vec![FaultStep { index, at, kind: FaultStepKind::Arm }];
         }
+
         let target = self.select_target(index, run.experiment, run.recorder);
         let Some((start, end)) = run.resolve(index, target) else { return Vec::new() };
+
         let mut steps = vec![FaultStep { index, at, kind: FaultStepKind::Inject(start) }];
         if let (Some(Until::After(duration)), Some(end)) = (fault.what.ends(), end) {
             steps.push(FaultStep { index, at: at + *duration, kind: FaultStepKind::Inject(end) });
@@ -153,16 +159,19 @@ impl FaultSchedule {
         steps
     }
 
+    /// The index of the experiment's fault that has not begun yet, and that `fault` starts.
     pub fn pending(&self, fault: sim::Fault, run: RunState<'_>) -> Option<usize> {
         (0..run.experiment.faults.len()).find(|index| {
-            !run.recorder.measures().fault_at.contains_key(index)
-                && run
-                    .resolve(*index, self.target(*index))
-                    .is_some_and(|(start, _)| start == fault)
+            if run.recorder.measures().fault_at.contains_key(index) {
+                return false;
+            }
+            let resolved = run.resolve(*index, self.target(*index));
+            resolved.is_some_and(|(start, _)| start == fault)
         })
     }
 
-    /// A selector keeps the first node that it resolves to, so that the fault ends where it started.
+    /// Resolves the fault's node selector. A selector keeps the first node that it resolves to, so that the fault ends
+    /// where it started.
     pub fn select_target(&mut self, index: usize, experiment: &Experiment, recorder: &Recorder) -> Option<i32> {
         let selector = experiment.faults.get(index)?.what.node()?;
         let node = self.target(index).or_else(|| selector.node(recorder.measures()))?;

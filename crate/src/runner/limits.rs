@@ -8,7 +8,7 @@ const STATEMENTS_MAX: u64 = 50_000_000;
 
 /// What the runner keeps for a record, a row or a response, beside its content.
 pub(super) const ITEM_BYTES: usize = 256;
-/// The same for a printed line.
+/// What the runner keeps for a printed line, beside its text.
 pub(super) const LINE_BYTES: usize = 64;
 
 /// How many processed records and printed lines a run without an end keeps.
@@ -67,7 +67,7 @@ impl Limits {
         }
     }
 
-    /// Returns the client whose program ran last.
+    /// Marks the run as stopped, and returns the client whose program ran last.
     pub fn stop(&mut self) -> usize {
         self.is_stopped = true;
         self.client

@@ -73,7 +73,7 @@ pub struct Order {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Unfinished {
     pub client: String,
-    /// From 0.
+    /// The line that the program is at, from 0.
     pub line: u32,
 }
 
@@ -82,7 +82,7 @@ pub(crate) struct Unfinished {
 pub struct Programs {
     experiment: Arc<Experiment>,
     suffix: Suffix,
-    /// Parallel to [`Experiment::clients`].
+    /// The program of each client, in the order of [`Experiment::clients`].
     programs: Vec<Option<Box<dyn Program>>>,
     processes: Processes,
     recorder: Recorder,
@@ -114,11 +114,15 @@ impl Programs {
             actions: Actions::default(),
             java_setup,
         };
-        experiment.clients.iter().for_each(|client| programs.load(client));
+
+        for client in &experiment.clients {
+            programs.load(client);
+        }
+
+        // A Java program starts its declared producer too.
         for owner in 0..experiment.clients.len() {
-            if let Some(producer) = programs
-                .declared_producer(owner)
-                .filter(|_| programs.is_started_by_program(owner))
+            if programs.is_started_by_program(owner)
+                && let Some(producer) = programs.declared_producer(owner)
             {
                 programs.processes.reserve(producer, owner, ClientKind::Producer);
             }
@@ -130,8 +134,8 @@ impl Programs {
     fn load(&mut self, client: &Client) {
         let index = self.programs.len();
         let is_created = self.experiment.is_created_by_program(&client.name);
-        self.processes
-            .add(client, self.declared_producer(index).filter(|_| !is_created));
+        let producer = if is_created { None } else { self.declared_producer(index) };
+        self.processes.add(client, producer);
         if is_created {
             self.processes.reserve(index, index, client.kind);
         }
@@ -179,15 +183,13 @@ impl Programs {
     pub fn warm_up(&mut self, out: &mut Vec<Order>) {
         let mut metadata = Vec::new();
         for client in 0..self.programs.len() {
-            let topics = self
-                .outline(client)
-                .topics
-                .into_iter()
-                .map(|topic| self.suffix.topic(topic));
-            for topic in topics.collect::<BTreeSet<String>>() {
+            let topics = self.outline(client).topics;
+            let topics: BTreeSet<String> = topics.into_iter().map(|topic| self.suffix.topic(topic)).collect();
+            for topic in topics {
                 metadata.push((self.processes.producer_of(client), topic));
             }
         }
+
         self.warm_up = WarmUp::start(&self.experiment, &self.suffix, metadata, &mut self.processes, out);
     }
 
@@ -210,10 +212,11 @@ impl Programs {
     /// Handles a client's reply.
     pub fn reply(&mut self, now: Instant, client: usize, call: CallId, reply: &Reply, out: &mut Vec<Order>) {
         if let Reply::Printed(line) = reply {
-            return self
-                .recorder
-                .print(now, without_suffix(line, &self.suffix, &self.experiment));
+            let line = without_suffix(line, &self.suffix, &self.experiment);
+            self.recorder.print(now, line);
+            return;
         }
+
         if self.begun().is_none() {
             if let Err(exception) = self.warm_up.reply(client, call, reply, &mut self.processes, out) {
                 let exception = exception_message(exception, &self.suffix, &self.experiment);
@@ -221,10 +224,10 @@ impl Programs {
             }
             return;
         }
+
         self.complete_direct_call(client, call, reply);
-        if !self.processes.release_if_booted(client, call, out)
-            && let Some((program, mut cx)) = self.enter(now, self.owner_of(client), out)
-        {
+        let is_boot_reply = self.processes.release_if_booted(client, call, out);
+        if !is_boot_reply && let Some((program, mut cx)) = self.enter(now, self.owner_of(client), out) {
             program.reply(client, call, reply, &mut cx);
         }
         self.tick(now, out);
@@ -252,7 +255,9 @@ impl Programs {
                 program.print(&output, &mut cx);
             }
         }
+
         self.apply_client_faults(now, out);
+
         // One program may unblock another.
         loop {
             let before = self.lines_run();
@@ -263,6 +268,7 @@ impl Programs {
                 break;
             }
         }
+
         self.run_controls(now, out);
     }
 
@@ -272,14 +278,16 @@ impl Programs {
         {
             program.on_timeout(&mut cx);
         }
-        while self
-            .enter(now, client, out)
-            .is_some_and(|(program, cx)| cx.is_running() && program.is_ready(&cx))
-            && !self.close_if_due(client)
-            && let Some((program, mut cx)) = self.enter(now, client, out)
-        {
+
+        while self.is_ready(now, client, out) {
+            if self.close_if_due(client) {
+                return;
+            }
+
+            let Some((program, mut cx)) = self.enter(now, client, out) else { return };
             program.resume(&mut cx);
             let is_endless = program.position().is_endless;
+
             self.declare_created_clients();
             self.limits.add_statement(client, is_endless);
             self.enforce_limits_since(baseline);
@@ -287,7 +295,14 @@ impl Programs {
         }
     }
 
-    /// Appends them to the experiment, where the run mode finds them when it gets their first order.
+    /// Whether the client has a running program that can take its next step.
+    fn is_ready(&mut self, now: Instant, client: usize, out: &mut Vec<Order>) -> bool {
+        let Some((program, cx)) = self.enter(now, client, out) else { return false };
+        cx.is_running() && program.is_ready(&cx)
+    }
+
+    /// Appends the clients that programs have created to the experiment. The run mode finds each there when it gets its
+    /// first order.
     fn declare_created_clients(&mut self) {
         while let Some(client) = self
             .processes
@@ -299,6 +314,7 @@ impl Programs {
         }
     }
 
+    /// The client's program, and the context through which it acts. `None` if the client has no program.
     fn enter<'a>(
         &'a mut self,
         now: Instant,
@@ -320,9 +336,8 @@ impl Programs {
     }
 
     fn timeout_of(&self, client: usize) -> Option<Instant> {
-        self.program(client)
-            .filter(|_| self.processes[client].is_running())?
-            .next_timeout()
+        let program = self.program(client)?;
+        if self.processes[client].is_running() { program.next_timeout() } else { None }
     }
 
     // --- the state of each program ---
@@ -358,8 +373,8 @@ impl Programs {
 
     /// Every program has ended or is in `repeat forever`, or one of them has failed.
     pub fn ended(&self) -> bool {
-        (self.begun().is_some() && (0..self.programs.len()).all(|client| self.is_done(client)))
-            || !self.measures().failures.is_empty()
+        let all_done = self.begun().is_some() && (0..self.programs.len()).all(|client| self.is_done(client));
+        all_done || !self.measures().failures.is_empty()
     }
 
     fn is_done(&self, client: usize) -> bool {
@@ -374,16 +389,15 @@ impl Programs {
     }
 
     pub(crate) fn unfinished(&self) -> Vec<Unfinished> {
-        let unfinished = |(index, client): (usize, &Client)| {
-            let line = self.line_of(index).filter(|_| !self.is_done(index))?;
-            Some(Unfinished { client: client.name.clone(), line })
-        };
-        self.experiment
-            .clients
-            .iter()
-            .enumerate()
-            .filter_map(unfinished)
-            .collect()
+        let mut unfinished = Vec::new();
+        for (index, client) in self.experiment.clients.iter().enumerate() {
+            if let Some(line) = self.line_of(index)
+                && !self.is_done(index)
+            {
+                unfinished.push(Unfinished { client: client.name.clone(), line });
+            }
+        }
+        unfinished
     }
 
     /// The client whose program drives `client`. It differs for a producer named by `use`, and for a client that a
@@ -429,7 +443,7 @@ impl Programs {
         self.processes.get(client).and_then(Process::created_config).is_some()
     }
 
-    /// False for a client that a Java program has added.
+    /// Whether the experiment file declares the client, which is false for one that a Java program has added.
     fn is_declared(&self, client: usize) -> bool {
         let owner = self.owner_of(client);
         owner == client || self.declared_producer(owner) == Some(client)
@@ -440,9 +454,10 @@ impl Programs {
         if self.is_declared(client) { &self.experiment.clients[client].name } else { self.program_name(client) }
     }
 
-    /// For a client that a Java program starts, the name of that program. Otherwise its own.
+    /// The name of the Java program that starts the client, or else the client's own name.
     pub(crate) fn program_name(&self, client: usize) -> &String {
-        &self.experiment.clients[if self.is_started_by_program(client) { self.owner_of(client) } else { client }].name
+        let named = if self.is_started_by_program(client) { self.owner_of(client) } else { client };
+        &self.experiment.clients[named].name
     }
 
     /// What the Java programs have done since [`Programs::clear_notes`], each with its program's client.
@@ -456,10 +471,8 @@ impl Programs {
 
     /// A client as it must be started now: with the overrides of its last `restart`, and the run's suffix on its ids.
     pub fn client_to_start(&self, index: usize) -> Option<Client> {
-        let mut client = self
-            .processes
-            .get(index)?
-            .configure(self.experiment.clients.get(index)?);
+        let process = self.processes.get(index)?;
+        let mut client = process.configure(self.experiment.clients.get(index)?);
         for key in ID_KEYS {
             if let Some(id) = client.config.get_mut(key) {
                 *id = self.suffix.id(id);
@@ -490,7 +503,7 @@ impl Programs {
             .map_or(0, |process| process.processed.count())
     }
 
-    /// For each worker thread of a client, the record that it is processing, and then those in its own queue.
+    /// The worker threads of a client, each with the record that it is processing, and then those in its own queue.
     pub(crate) fn worker_threads(&self, client: usize, now: Instant) -> Vec<Thread<'_>> {
         self.processes
             .get(client)
@@ -518,7 +531,7 @@ impl Programs {
         self.recorder.take_written()
     }
 
-    /// Parallel to [`Measures::failures`].
+    /// The message of each failure, in the order of [`Measures::failures`].
     pub(crate) fn failure_messages(&self) -> &[Message] {
         self.recorder.failure_messages()
     }
@@ -540,9 +553,9 @@ impl Programs {
 
     /// Keeps the lists of a run without an end short, because every keyframe copies them. Counts stay exact.
     pub(crate) fn forget_old_records(&mut self) {
-        self.processes
-            .iter_mut()
-            .for_each(|process| process.processed.forget_old());
+        for process in self.processes.iter_mut() {
+            process.processed.forget_old();
+        }
         self.recorder.forget_old(&self.experiment);
     }
 
@@ -600,7 +613,8 @@ impl Programs {
 
     // --- limits ---
 
-    /// Stops the run if all that the programs have done exceeds a limit. A run that is meant to have no end does not call it.
+    /// Stops the run if all that the programs have done exceeds a limit. A run that is meant to have no end does not
+    /// call it.
     pub(crate) fn enforce_limits(&mut self) {
         self.enforce_limits_since(Usage::default());
     }

@@ -39,19 +39,20 @@ pub(super) struct Process {
     calls: u64,
 }
 
-/// A client that a Java program starts by itself. After a restart, the program's new clients take the places of its old ones.
+/// A client that a Java program starts by itself. After a restart, the program's new clients take the places of its old
+/// ones.
 #[derive(Debug, Clone)]
 struct Created {
-    /// The client itself, if the experiment declares it for the program.
+    /// The client whose program creates this one. It is this client itself, if the experiment declares it for the program.
     owner: usize,
     kind: ClientKind,
-    /// `None` until the program has created it.
+    /// The client's settings. `None` until the program has created it.
     config: Option<BTreeMap<String, String>>,
     /// Whether the running program has created it.
     is_taken: bool,
-    /// Until it is added to the experiment.
+    /// The client's declaration, until it is added to the experiment.
     declaration: Option<Client>,
-    /// Until it has booted: the call that starts it, and the orders that wait for that.
+    /// The call that starts the client, and the orders that wait for that. `None` once it has booted.
     booting: Option<(CallId, Vec<Order>)>,
 }
 
@@ -118,7 +119,7 @@ impl Process {
         self.line = None;
     }
 
-    /// As [`Process::end`], but keeps the line, which shows where it failed.
+    /// Ends the program, but keeps its line, which shows where it failed.
     pub fn abort(&mut self) {
         self.phase = Phase::Ended;
     }
@@ -148,7 +149,7 @@ impl Process {
         }
     }
 
-    /// Returns their output.
+    /// Counts the records of the tasks that have finished as processed, and returns the output of those tasks.
     pub fn finish_due_tasks(&mut self, now: Instant, recorder: &mut Recorder) -> String {
         let mut printed = String::new();
         while let Some(Task { record, delivery_count, list, output }) = self.workers.take_finished(now) {
@@ -175,7 +176,7 @@ impl Process {
     }
 }
 
-/// Parallel to the experiment's clients.
+/// The process of each client, in the order of the experiment's clients.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Processes(Vec<Process>);
 
@@ -212,7 +213,8 @@ impl Processes {
     pub fn create(&mut self, owner: usize, declaration: Client, out: &mut Vec<Order>) -> usize {
         let kind = declaration.kind;
         let config = declaration.config.clone();
-        let is_free = |of: &Created| (of.owner, of.kind, of.is_taken) == (owner, kind, false);
+
+        let is_free = |place: &Created| place.owner == owner && place.kind == kind && !place.is_taken;
         let client = self
             .iter()
             .position(|process| process.created.as_ref().is_some_and(is_free))
@@ -222,8 +224,10 @@ impl Processes {
             self[client].begin(false);
             self[client].created = Some(Created::new(owner, kind, Some(declaration)));
         } else if self[client].direct.is_closed() {
+            // `kill` has left this closed client alive until its place is needed.
             self.order(client, Command::Crash, out);
         }
+
         let call = self.order(client, Command::Restart, out);
         if let Some(created) = &mut self[client].created {
             created.config = Some(config);
@@ -251,7 +255,10 @@ impl Processes {
     pub fn release_if_booted(&mut self, client: usize, call: CallId, out: &mut Vec<Order>) -> bool {
         let created = self.get_mut(client).and_then(|process| process.created.as_mut());
         let booted = created.and_then(|created| created.booting.take_if(|(start, _)| *start == call));
-        booted.map(|(_, waiting)| out.extend(waiting)).is_some()
+        let Some((_, waiting)) = booted else { return false };
+
+        out.extend(waiting);
+        true
     }
 
     pub fn owner_of(&self, client: usize) -> usize {
@@ -282,14 +289,17 @@ impl Processes {
 
     /// Whether the client is running, and is not closed or about to be.
     pub fn is_open(&self, client: usize) -> bool {
-        !self.is_down(client)
-            && self
-                .owner(client)
-                .is_some_and(|owner| !owner.direct.is_close_requested())
-            && !self[client].direct.will_be_closed()
+        if self.is_down(client) {
+            return false;
+        }
+
+        let is_close_requested = self
+            .owner(client)
+            .is_none_or(|owner| owner.direct.is_close_requested());
+        !is_close_requested && !self[client].direct.will_be_closed()
     }
 
-    /// An order of the line that the client's owner is at.
+    /// Gives a command to a client, as an order of the line that the client's owner is at.
     pub fn order(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
         self.push_order(client, command, self.owner(client).and_then(Process::line), out)
     }
@@ -303,13 +313,12 @@ impl Processes {
         self[owner].calls += 1;
         let call = CallId(self[owner].calls);
         self[client].direct.observe(call, &command);
-        let booting = self[client]
-            .created
-            .as_mut()
-            .and_then(|created| created.booting.as_mut());
-        booting
-            .map_or(out, |(_, waiting)| waiting)
-            .push(Order { client, call, command, line });
+
+        let order = Order { client, call, command, line };
+        match &mut self[client].created {
+            Some(Created { booting: Some((_, waiting)), .. }) => waiting.push(order),
+            _ => out.push(order),
+        }
         call
     }
 
@@ -322,15 +331,17 @@ impl Processes {
         self.order(owner, command, out)
     }
 
-    /// Returns false if the process is already down.
+    /// Kills a process with all its clients. Returns false if it is already down.
     pub fn kill(&mut self, owner: usize, out: &mut Vec<Order>) -> bool {
         let Some(process) = self.get_mut(owner).filter(|process| !process.is_down) else { return false };
+
         process.is_down = true;
         process.workers.abort();
         process.database = Connection::default();
         if !process.is_created() {
             self.order_all(owner, Command::Crash, out);
         }
+
         for client in 0..self.len() {
             let Process { created: Some(created), direct, .. } = &mut self[client] else { continue };
             if created.owner == owner && std::mem::take(&mut created.is_taken) {
@@ -388,6 +399,7 @@ impl Processes {
     }
 
     fn stream_timeout(&self, client: usize) -> Option<Instant> {
-        self[client].direct.stream_timeout().filter(|_| self.is_open(client))
+        let at = self[client].direct.stream_timeout()?;
+        self.is_open(client).then_some(at)
     }
 }

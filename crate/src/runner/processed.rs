@@ -64,11 +64,12 @@ pub(super) fn no_records(experiment: &Experiment) -> QueryResult {
         (Field::Partitions, Value::List(Vec::new())),
         (Field::Values, Value::Texts(Vec::new())),
     ];
-    if experiment
+
+    let has_share_consumer = experiment
         .clients
         .iter()
-        .any(|client| client.kind == ClientKind::ShareConsumer)
-    {
+        .any(|client| client.kind == ClientKind::ShareConsumer);
+    if has_share_consumer {
         result.push((Field::DeliveryCounts, Value::List(Vec::new())));
     }
     result

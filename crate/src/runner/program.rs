@@ -34,7 +34,7 @@ pub(super) trait Program: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
     /// Prints the output of its finished tasks. Those of a script have none.
     fn print(&mut self, _text: &str, _cx: &mut Context<'_>) {}
 
-    /// Ctrl-C. False if the program has nothing that would handle it.
+    /// Handles Ctrl-C. Returns false if the program has nothing that would handle it.
     fn interrupt(&mut self, _cx: &mut Context<'_>) -> bool {
         false
     }
@@ -69,7 +69,8 @@ pub(super) trait Program: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
         None
     }
 
-    /// `None` if it has no files or output of its own. Threads are costly, and are left out unless asked for.
+    /// What a debugger shows of the program. `None` if it has no files or output of its own. Threads are costly, and are
+    /// left out unless asked for.
     fn inspect(&self, _with_threads: bool) -> Option<Inspection<'_>> {
         None
     }
@@ -89,7 +90,7 @@ impl Clone for Box<dyn Program> {
 /// Where a program is in its loops and calls. It reports its line with [`Context::enter_line`].
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Position {
-    /// Of the innermost loop.
+    /// The iteration of the innermost loop.
     pub iteration: Option<u64>,
     /// It is in a loop that is meant to have no end.
     pub is_endless: bool,
@@ -103,9 +104,9 @@ pub(super) struct Position {
 pub(super) struct Outline<'a> {
     /// The topics that it sends to.
     pub topics: Vec<&'a str>,
-    /// For each record that it handles.
+    /// The time that it takes for each record that it handles.
     pub processing_time: Duration,
-    /// `Some` while it does nothing but send at a steady rate.
+    /// Its stream and the time between the records, if it does nothing but send at a steady rate.
     pub stream: Option<(Stream, Duration)>,
 }
 
@@ -121,7 +122,7 @@ pub(crate) struct Lifecycle<'a> {
     pub ending: Option<&'a Ending>,
     /// Why it last exited with an error, even if it has restarted since.
     pub last_error: Option<&'a Message>,
-    /// If it is only computing.
+    /// The notice for the reader, if the program is only computing.
     pub busy_notice: Option<Message>,
 }
 
@@ -134,7 +135,7 @@ pub(crate) enum Ending {
         /// It got Ctrl-C at its `stop_at`.
         is_timed: bool,
     },
-    /// By the reader.
+    /// The reader or a fault has killed it.
     Killed,
     /// It has reached a limit, or something that is not supported.
     Stopped { why: Message, at: Option<Location> },
@@ -145,8 +146,9 @@ pub(crate) struct Inspection<'a> {
     pub files: &'a [Source],
     /// The newest lines since its last start.
     pub output: Vec<(java::Stream, &'a str)>,
+    /// The lines of each start that crashed right before the last one.
     pub earlier_output: Vec<Vec<(java::Stream, &'a str)>>,
-    /// The same of its clients' log.
+    /// The newest lines of its clients' log.
     pub log: &'a [Arc<ClientLogLine>],
     pub scrollback: &'a Scrollback,
     pub activity: &'a Activity,

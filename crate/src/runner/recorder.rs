@@ -24,31 +24,31 @@ type SendIds = BTreeMap<Arc<str>, BTreeMap<Arc<str>, usize>>;
 pub(crate) enum ProgramNote {
     /// A thread is about to execute this line. `None` at the program's end.
     Stopped(Option<Location>),
-    /// It has created this client with these settings.
+    /// The program has created this client with these settings.
     Created { client: usize, config: BTreeMap<String, String> },
-    /// The line counts from 1 in its own file.
+    /// The program has done something that the checker follows. `line` counts from 1 in its own file.
     Operation { operation: Operation, line: Option<u32> },
 }
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Recorder {
-    /// Each with the client of its program, until the caller clears them.
+    /// The notes of the Java programs, each with its program's client, until the caller clears them.
     pub notes: Vec<(usize, ProgramNote)>,
-    /// Every change increases `revision`.
+    /// The run's measures. Every change to them increases `revision`.
     measures: Measures,
     revision: u64,
     begun: Option<Instant>,
-    /// Parallel to [`Measures::printed`].
+    /// The time of each line of [`Measures::printed`].
     printed_at: Vec<Duration>,
     /// The exact output of the Java programs, until the caller takes it.
     written: Vec<(Stream, String)>,
-    /// Parallel to [`Measures::failures`].
+    /// The message of each of [`Measures::failures`].
     failure_messages: Vec<Message>,
     /// The lists that have lost their oldest items.
     shortened: Vec<Expr>,
     send_ids: Arc<SendIds>,
     tally: Tally,
-    /// What the programs have sent, printed or kept.
+    /// The size of all that the programs have sent, printed or kept.
     bytes: u64,
 }
 
@@ -56,18 +56,21 @@ impl Recorder {
     /// Every name that the experiment declares has a value from the start.
     pub fn new(experiment: &Experiment) -> Recorder {
         let mut recorder = Recorder::default();
-        record_lists(experiment).for_each(|list| recorder.declare_list(list, experiment));
+        for list in record_lists(experiment) {
+            recorder.declare_list(list, experiment);
+        }
+
         let measures = recorder.edit();
         for program in &experiment.programs {
-            measures
-                .counters
-                .extend(program.counters.iter().map(|counter| (counter.clone(), 0)));
-            measures
-                .answers
-                .extend(program.answers.iter().map(|answer| (answer.clone(), Vec::new())));
-            measures
-                .tables
-                .extend(program.tables.iter().map(|table| (table.clone(), Vec::new())));
+            for counter in &program.counters {
+                measures.counters.insert(counter.clone(), 0);
+            }
+            for answer in &program.answers {
+                measures.answers.insert(answer.clone(), Vec::new());
+            }
+            for table in &program.tables {
+                measures.tables.insert(table.clone(), Vec::new());
+            }
         }
         recorder
     }
@@ -81,12 +84,12 @@ impl Recorder {
         &mut self.measures
     }
 
-    /// While it stays the same, so does the value of every expression.
+    /// The number of changes to the measures. While it stays the same, so does the value of every expression.
     pub fn revision(&self) -> u64 {
         self.revision
     }
 
-    /// `record` is a program's current record with its delivery count.
+    /// Whether a condition is true now. `record` is a program's current record with its delivery count.
     pub fn holds(&self, condition: &Expr, record: Option<(&ConsumerRecord, i16)>) -> bool {
         self.tally.holds(condition, &self.measures, record)
     }
@@ -118,9 +121,13 @@ impl Recorder {
         }
     }
 
-    /// Returns false before t = 0, and if the fault had begun before.
+    /// Records the start of a fault. Returns false before t = 0, and if the fault had begun before.
     pub fn fault_began(&mut self, now: Instant, index: usize) -> bool {
-        let Some(begun) = self.begun.filter(|_| !self.measures.fault_at.contains_key(&index)) else { return false };
+        let Some(begun) = self.begun else { return false };
+        if self.measures.fault_at.contains_key(&index) {
+            return false;
+        }
+
         self.edit().fault_at.insert(index, now.since(begun));
         true
     }
@@ -174,16 +181,18 @@ impl Recorder {
 
     // --- records ---
 
-    /// Returns the send's id. `value` is its [`identifying_value`].
+    /// Records a send, and returns its id. `value` is its [`identifying_value`].
     pub fn add_send(&mut self, now: Instant, client: &str, topic: &str, value: String) -> usize {
         let id = self.measures.sends.len();
         let sent_at = self.since_begin(now);
         self.add_bytes(ITEM_BYTES + value.len());
+
         let topic: Arc<str> = topic.into();
         let value: Arc<str> = value.into();
         let sent_to = Arc::make_mut(&mut self.send_ids).entry(topic.clone()).or_default();
         sent_to.entry(value.clone()).or_insert(id);
         self.tally.sent(client, id);
+
         let client = client.into();
         self.edit()
             .sends
@@ -207,13 +216,9 @@ impl Recorder {
     /// The id of the first send with this record's topic and value.
     pub fn id_of(&self, record: &ConsumerRecord, suffix: &Suffix) -> Option<i64> {
         let value = identifying_value("", record.key.as_deref(), record.value.as_deref());
-        i64::try_from(
-            *self
-                .send_ids
-                .get(suffix.strip(&record.partition.topic))?
-                .get(value.as_str())?,
-        )
-        .ok()
+        let sent_to_topic = self.send_ids.get(suffix.strip(&record.partition.topic))?;
+        let id = sent_to_topic.get(value.as_str())?;
+        i64::try_from(*id).ok()
     }
 
     pub fn add_polled(&mut self, records: &[ConsumerRecord], suffix: &Suffix) {
@@ -291,28 +296,27 @@ impl Recorder {
     }
 
     pub fn add_bytes_of(&mut self, record: &ConsumerRecord) {
-        self.add_bytes(
-            ITEM_BYTES
-                + record
-                    .key
-                    .iter()
-                    .chain(&record.value)
-                    .map(|bytes| bytes.len())
-                    .sum::<usize>(),
-        );
+        let key_bytes = record.key.as_ref().map_or(0, |key| key.len());
+        let value_bytes = record.value.as_ref().map_or(0, |value| value.len());
+        self.add_bytes(ITEM_BYTES + key_bytes + value_bytes);
     }
 
+    /// An estimate of what a clone allocates.
     pub fn clone_bytes(&self) -> usize {
+        /// The estimate for a printed line, whose text is shared, and for the id of a polled record.
+        const SMALL_ITEM_BYTES: usize = 24;
+
         let measures = &self.measures;
         let rows: usize = measures.tables.values().map(Vec::len).sum();
-        ITEM_BYTES * (measures.sends.len() + rows) + 24 * (measures.printed.len() + measures.polled.len())
+        ITEM_BYTES * (measures.sends.len() + rows) + SMALL_ITEM_BYTES * (measures.printed.len() + measures.polled.len())
     }
 
     /// Drops the oldest processed records and printed lines.
     pub fn forget_old(&mut self, experiment: &Experiment) {
         let mut shortened = Vec::new();
         for name in record_lists(experiment) {
-            for (field, value) in self.measures.kept.get_mut(name).into_iter().flatten() {
+            let Some(result) = self.measures.kept.get_mut(name) else { continue };
+            for (field, value) in result {
                 let old = match value {
                     Value::List(items) => items.drain(..surplus(items.len())).len(),
                     Value::Texts(items) => items.drain(..surplus(items.len())).len(),
@@ -324,18 +328,22 @@ impl Recorder {
                 }
             }
         }
+
         let old = surplus(self.printed_at.len());
         if old > 0 {
             self.printed_at.drain(..old);
             self.edit().printed.drain(..old);
             shortened.push(Expr::Texts(Texts::Printed));
         }
+
         shortened.retain(|list| !self.shortened.contains(list));
         self.shortened.append(&mut shortened);
     }
 
+    /// Whether the expression needs items that [`Recorder::forget_old`] has dropped.
     pub fn lacks_items_for(&self, expr: &Expr) -> bool {
         match expr {
+            // The last item of a list is never dropped.
             Expr::Call(Function::Last, list) if list.iter().all(|list| self.shortened.contains(list)) => false,
             _ => self.shortened.contains(expr) || expr.children().into_iter().any(|child| self.lacks_items_for(child)),
         }

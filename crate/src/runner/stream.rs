@@ -23,14 +23,14 @@ impl Stream {
 #[derive(Debug, Clone)]
 pub(super) struct Streaming {
     stream: Stream,
-    /// Starts every value, so that no two streams send the same one.
+    /// The start of every value, so that no two streams send the same one.
     prefix: String,
     sent: u64,
     next_at: Instant,
 }
 
 impl Streaming {
-    /// The run's n-th stream.
+    /// Starts the run's n-th stream.
     pub fn start(now: Instant, stream: Stream, n: usize) -> Streaming {
         Streaming { stream, prefix: Stream::value_prefix(n), sent: 0, next_at: now }
     }
@@ -48,6 +48,7 @@ impl Streaming {
     }
 
     pub fn next_record(&mut self) -> ProducerRecord {
+        // A stream with zero keys sends records without one.
         let key = self
             .sent
             .checked_rem(self.stream.keys.into())

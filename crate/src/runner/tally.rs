@@ -19,7 +19,7 @@ pub(super) struct Tally {
 struct ClientTally {
     /// The ids of its sends.
     sends: Vec<usize>,
-    /// Parallel to [`OUTCOMES`].
+    /// How many of its sends are in each of [`OUTCOMES`].
     outcomes: [usize; OUTCOMES.len()],
 }
 
@@ -44,16 +44,20 @@ impl Tally {
     pub fn completed(&mut self, sent: &Sent) {
         let tally = self.by_client.entry(sent.client.clone()).or_default();
         for (list, count) in OUTCOMES.iter().zip(&mut tally.outcomes) {
-            *count += usize::from(sent.is_in(*list));
+            if sent.is_in(*list) {
+                *count += 1;
+            }
         }
     }
 
-    /// As [`Expr::holds`], with a program's current record and its delivery count.
+    /// Evaluates a condition like [`Expr::holds`], but with the totals. `record` is a program's current record and its
+    /// delivery count.
     pub fn holds(&self, condition: &Expr, measures: &Measures, record: Option<(&ConsumerRecord, i16)>) -> bool {
         condition.evaluate(&Tallied { tally: self, measures, record }) == Some(Value::Bool(true))
     }
 }
 
+/// The context of an expression, which takes the lengths of lists from the totals.
 struct Tallied<'a> {
     tally: &'a Tally,
     measures: &'a Measures,
@@ -67,13 +71,15 @@ impl Context for Tallied<'_> {
 
     fn known_length(&self, list: &Expr) -> Option<usize> {
         match list {
-            Expr::Ids(ids) if OUTCOMES.contains(ids) => self.tally.by_client.values().map(|one| one.count(*ids)).sum(),
-            Expr::By(inner, client) if let Expr::Ids(ids) = **inner => self
-                .tally
-                .by_client
-                .get(client.as_str())
-                .unwrap_or(&ClientTally::default())
-                .count(ids),
+            Expr::Ids(ids) if OUTCOMES.contains(ids) => {
+                self.tally.by_client.values().map(|tally| tally.count(*ids)).sum()
+            }
+            Expr::By(inner, client) if let Expr::Ids(ids) = **inner => {
+                match self.tally.by_client.get(client.as_str()) {
+                    Some(tally) => tally.count(ids),
+                    None => ClientTally::default().count(ids),
+                }
+            }
             _ => self.measures.known_length(list),
         }
     }
@@ -87,8 +93,7 @@ impl Context for Tallied<'_> {
     }
 
     fn nth_send(&self, client: &str, n: usize) -> Option<&Sent> {
-        self.measures
-            .sends
-            .get(*self.tally.by_client.get(client)?.sends.get(n)?)
+        let id = self.tally.by_client.get(client)?.sends.get(n)?;
+        self.measures.sends.get(*id)
     }
 }

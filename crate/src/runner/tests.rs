@@ -70,6 +70,7 @@ fn the_repeat_interval_starts_when_the_last_send_returns() {
     };
     assert_eq!(record.value.as_deref(), Some(&b"v0"[..]));
     assert_eq!(programs.next_timeout(), None, "send() has not returned");
+
     let call = *call;
     let mut out = Vec::new();
     programs.reply(Instant(5_001_000), 0, call, &Reply::Returned, &mut out);
@@ -77,6 +78,7 @@ fn the_repeat_interval_starts_when_the_last_send_returns() {
     programs.reply(Instant(5_002_000), 0, call, &acked(-1), &mut out);
     programs.tick(Instant(5_021_000), &mut out);
     assert_eq!(out.len(), 1);
+
     let sends = &programs.measures().sends;
     assert_eq!(sends[0].returned_at, Some(Duration(5_000_000)));
     assert_eq!(sends[1].sent_at, Duration(5_020_000));
@@ -88,26 +90,19 @@ fn an_awaited_send_waits_for_its_callback_and_a_waiting_program_for_the_end_of_t
     let mut programs = Programs::new(experiment("await send(t, v)\nclose"));
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
+
     let send = out.remove(0).call;
     programs.reply(Instant(1), 0, send, &Reply::Returned, &mut out);
     assert_eq!((out.len(), programs.line_of(0)), (0, Some(0)));
     programs.reply(Instant(2), 0, send, &acked(7), &mut out);
+
     let close = out.remove(0);
     assert!(matches!(close.command, Command::Close { .. }));
     programs.reply(Instant(3), 0, close.call, &Reply::Done, &mut out);
     assert!(matches!(&out[..], [Order { client: 1, command: Command::Assign { .. }, .. }]), "{out:?}");
     assert_eq!(programs.measures().ended["P"], Duration(3));
-    assert_eq!(
-        programs.measures().sends[0]
-            .outcome
-            .as_ref()
-            .unwrap()
-            .result
-            .as_ref()
-            .unwrap()
-            .offset,
-        7
-    );
+    let outcome = programs.measures().sends[0].outcome.as_ref().unwrap();
+    assert_eq!(outcome.result.as_ref().unwrap().offset, 7);
     assert!(!programs.ended());
 }
 
@@ -117,11 +112,13 @@ fn a_topic_suffix_is_hidden_from_the_programs() {
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
     let Command::Send(record) = &out[0].command else { panic!("{out:?}") };
+
     assert_eq!(record.topic, "t-x1");
     let message = "Topic t-x1 not present in metadata after 5000 ms.".to_string();
     let call = out[0].call;
     let thrown = Reply::Failed(Exception::new("TimeoutException", message));
     programs.reply(Instant(1), 0, call, &thrown, &mut out);
+
     let exception = programs.measures().exception_of(0).unwrap();
     assert_eq!(exception, "TimeoutException: Topic t not present in metadata after 5000 ms.");
     assert_eq!(programs.line_of(0), Some(0), "the callback comes first: send() has not returned");
@@ -132,10 +129,12 @@ fn a_drain_that_times_out_names_its_topic_without_the_suffix() {
     let mut programs = Programs::new(experiment("drain(t)")).with_topic_suffix("-x1");
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
+
     let ends = Reply::Offsets(vec![(TopicPartition { topic: "t-x1".to_string(), partition: 0 }, 1)]);
     for reply in [Reply::Partitions(1), Reply::Done, Reply::Done, ends] {
         programs.reply(Instant(0), 0, out.remove(0).call, &reply, &mut out);
     }
+
     let nothing = Reply::Polled { records: Vec::new(), batches: Vec::new() };
     programs.reply(Instant(20_000_000), 0, out.remove(0).call, &nothing, &mut out);
     assert_eq!(programs.measures().failures[0].what, "drain(t): no records for 20 s");
@@ -149,6 +148,7 @@ fn an_exception_outside_a_send_ends_the_run_and_names_its_line() {
     programs.begin(Instant(0), &mut out);
     let exception = Exception::new("TimeoutException", "no".to_string());
     programs.reply(Instant(1), 0, out[0].call, &Reply::Failed(exception), &mut Vec::new());
+
     let failure = &programs.measures().failures[0];
     assert_eq!((failure.client.as_str(), failure.line), ("P", Some(0)));
     assert_eq!(failure.what, "TimeoutException: no");
@@ -174,10 +174,12 @@ fn a_unique_key_deduplicates_rows() {
     let mut programs = Programs::new(experiment(program));
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
+
     let records = vec![record(0, "k7", "paid"), record(1, "k8", "paid"), record(2, "k7", "again")];
     let call = out.remove(0).call;
     programs.reply(Instant(1), 0, call, &Reply::Polled { records, batches: Vec::new() }, &mut out);
     assert!(matches!(out[0].command, Command::Flush), "{out:?}");
+
     let tables = &programs.measures().tables;
     let row = |key: &str, value: &str| (key.to_string(), value.to_string());
     assert_eq!(tables["all"], [row("k7", "paid"), row("k8", "paid"), row("k7", "again")]);
@@ -210,6 +212,7 @@ fn responses_to_raw_requests_are_stored_by_name() {
         assert_eq!(raw.get(RawField::Sequence), (iteration < 2).then_some(iteration));
         programs.reply(Instant(1), 0, call, &Reply::Produced(answer), &mut out);
     }
+
     assert_eq!(programs.measures().answers["gap"], answers[..2]);
 }
 
@@ -236,9 +239,11 @@ fn output_of_a_program_and_its_callbacks_is_in_order() {
     let mut programs = Programs::new(experiment(text));
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
+
     let again = answer(&mut programs, out, &acked(3));
     assert_eq!(again.len(), 1, "the second send waits for the first's callback");
     answer(&mut programs, again, &acked(4));
+
     let printed: Vec<&str> = programs.measures().printed.iter().map(AsRef::as_ref).collect();
     assert_eq!(printed, ["sent 0", "t-0@3 in turn 0", "sent 1", "t-0@4 in turn 1"]);
 }
@@ -249,10 +254,12 @@ fn a_record_is_sent_with_all_its_options() {
     let mut programs = Programs::new(experiment(text));
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
+
     let Command::Send(record) = &out[0].command else { panic!("{out:?}") };
     assert_eq!((record.partition, record.timestamp), (Some(7), Some(5)));
     assert_eq!((record.key.as_deref(), record.value.as_deref()), (None, Some(&b"v..."[..])));
     assert_eq!(record.headers, [("a".to_string(), Some("b".into())), ("c".to_string(), None)]);
+
     let again = answer(&mut programs, out, &acked(0));
     let Command::Send(record) = &again[0].command else { panic!("{again:?}") };
     assert_eq!((record.key.as_deref(), record.value.as_deref()), (Some(&b"k"[..]), None));
@@ -283,9 +290,11 @@ fn an_exception_from_send_itself_skips_the_callback() {
     let mut out = Vec::new();
     let mut next = Vec::new();
     programs.begin(Instant(0), &mut out);
+
     let thrown = Exception::new("IllegalStateException", "closed".to_string());
     programs.reply(Instant(1), 0, out[0].call, &Reply::Threw(thrown), &mut next);
     assert_eq!(next.len(), 1, "the program continues");
+
     let measures = programs.measures();
     assert_eq!(measures.printed, ["IllegalStateException: closed".into()]);
     assert!(measures.sends[0].threw);
@@ -299,7 +308,9 @@ fn a_constructor_exception_includes_its_cause() {
                 construct producer(acks=0)\n  on ok: print \"made\"\nprint config linger.ms";
     let mut programs = Programs::new(experiment(text));
     programs.begin(Instant(0), &mut Vec::new());
+
     let printed: Vec<&str> = programs.measures().printed.iter().map(AsRef::as_ref).collect();
+
     let wanted = [
         "ConfigException ",
         "Failed to construct kafka producer; ConfigException: delivery.timeout.ms should be equal to or larger than \
@@ -320,6 +331,7 @@ fn plugin_output_is_measured_and_prefixed_values_are_identified() {
     let configured = Reply::Printed("configured".to_string());
     programs.reply(Instant(0), 0, CallId::NONE, &configured, &mut out);
     programs.begin(Instant(0), &mut out);
+
     assert_eq!(programs.measures().printed, ["configured".into()]);
     assert_eq!(programs.recorder.id_of(&record(0, "k", "c-a-v"), &programs.suffix), Some(0));
     assert_eq!(programs.recorder.id_of(&record(0, "k", "v"), &programs.suffix), None);
@@ -356,12 +368,15 @@ fn wait_until_queries_the_cluster_until_its_condition_holds() {
         admin_program("wait until isr(t-0) == [1, 2] and leader(t-0) == 1\nreach alone\nx = describe(t-0)");
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
+
     let (call, command) = take_admin_call(&mut out);
     assert!(matches!(command, AdminCommand::DescribePartition { .. }), "both fields come in one response");
     programs.reply(Instant(5 * MS), 2, call, &led_by(2, &[2, 1]), &mut out);
     assert_eq!((out.len(), programs.next_timeout()), (0, Some(Instant(105 * MS))));
+
     programs.tick(Instant(105 * MS), &mut out);
     let (timed_out, _) = take_admin_call(&mut out);
+
     // The request times out and is retried. Its late response is ignored.
     programs.tick(Instant(1_105 * MS), &mut out);
     let (call, _) = take_admin_call(&mut out);
@@ -369,6 +384,7 @@ fn wait_until_queries_the_cluster_until_its_condition_holds() {
     assert!(out.is_empty());
     programs.reply(Instant(1_107 * MS), 2, call, &led_by(1, &[2, 1]), &mut out);
     assert_eq!(programs.measures().reached["alone"], Duration(1_107 * MS));
+
     let (call, _) = take_admin_call(&mut out);
     programs.reply(Instant(1_108 * MS), 2, call, &led_by(1, &[2, 1]), &mut out);
     assert_eq!(programs.measures().kept["x"][3], (Field::Isr, Value::List(vec![1, 2])));
@@ -380,6 +396,7 @@ fn logs_reads_each_replica_and_tolerates_an_unavailable_one() {
     let mut programs = admin_program("x = logs(t-0)");
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
+
     let (call, _) = take_admin_call(&mut out);
     programs.reply(Instant(1), 2, call, &led_by(2, &[2]), &mut out);
     for offset in [3, 5] {
@@ -387,13 +404,16 @@ fn logs_reads_each_replica_and_tolerates_an_unavailable_one() {
         assert!(matches!(command, AdminCommand::ListOffset { of: Some(2), .. }), "{command:?}");
         programs.reply(Instant(2), 2, call, &Reply::Offset(offset), &mut out);
     }
+
     let (call, command) = take_admin_call(&mut out);
     assert!(matches!(command, AdminCommand::FetchReplica { of: 2, offset: 3, .. }), "{command:?}");
     let read = ReplicaRead { high_watermark: 4, records: Bytes::new() };
     programs.reply(Instant(3), 2, call, &Reply::Replica(read), &mut out);
+
     let (_, command) = take_admin_call(&mut out);
     assert!(matches!(command, AdminCommand::ListOffset { of: Some(1), .. }), "{command:?}");
     programs.tick(Instant(2_000 * MS), &mut out);
+
     let list = |numbers: [i64; 2]| Value::List(numbers.to_vec());
     let kept = &programs.measures().kept["x"];
     assert_eq!(
@@ -407,11 +427,13 @@ fn an_admin_error_runs_on_error_or_ends_the_program() {
     let text = "elect(t-0, preferred)\n  on error: print \"{class}: {message}\"\nelect(t-0, unclean)";
     let mut programs = admin_program(text);
     let mut out = Vec::new();
+
     programs.begin(Instant(0), &mut out);
     for _ in 0..2 {
         let (call, _) = take_admin_call(&mut out);
         programs.reply(Instant(1), 2, call, &failed("ElectionNotNeededException"), &mut out);
     }
+
     assert_eq!(programs.measures().printed, ["ElectionNotNeededException: no".into()]);
     assert_eq!(programs.measures().failures[0].line, Some(2));
 }
@@ -428,14 +450,17 @@ fn a_fault_waits_for_a_label_to_begin_and_for_another_condition_to_end() {
             ends: Until::Once(condition("fault_at(1) == 5 and ended(P) > 9")),
         },
     }];
+
     let mut programs = Programs::new(Arc::new(experiment));
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
     assert_eq!(programs.faults_due(), []);
+
     programs.tick(Instant(5 * MS), &mut out);
     assert_eq!(programs.faults_due(), [(0, FaultTransition::Begins)]);
     programs.fault_began(Instant(5 * MS), 0);
     assert_eq!(programs.faults_due(), []);
+
     programs.tick(Instant(10 * MS), &mut out);
     assert_eq!(programs.faults_due(), [(0, FaultTransition::Ends)]);
 }
@@ -446,12 +471,14 @@ fn a_send_in_an_endless_loop_has_its_topic_and_its_await_throws() {
     let mut programs = Programs::new(experiment(program));
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
+
     for (now, callback) in [(Instant(0), acked(7)), (Instant(MS), failed("TimeoutException"))] {
         programs.tick(now, &mut out);
         let call = out.remove(0).call;
         programs.reply(now, 0, call, &Reply::Returned, &mut out);
         programs.reply(now, 0, call, &callback, &mut out);
     }
+
     let measures = programs.measures();
     assert_eq!(measures.printed, ["t-0@7".into()]);
     assert_eq!(measures.failures[0].what, "ExecutionException: TimeoutException: no");

@@ -10,7 +10,7 @@ use crate::script::suffix::Suffix;
 #[derive(Debug, Clone, Default)]
 pub(super) struct WarmUp {
     has_started: bool,
-    /// Each call with its client.
+    /// The calls that have no reply yet, each with its client.
     pending: BTreeSet<(usize, CallId)>,
     /// Each producer with a topic whose metadata it has not requested yet.
     metadata: Vec<(usize, String)>,

@@ -3,15 +3,15 @@
 use crate::client::partition_for_key;
 use crate::node::{ConsumerRecord, Duration, Instant};
 
-/// A submit blocks at this many unfinished records, so that a slow pool needs bounded memory.
+/// A submit blocks above this many unfinished records, so that a slow pool needs bounded memory.
 const TASKS_MAX: usize = 1_000;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct WorkerPool {
-    /// For each thread, when it finishes its last task.
+    /// The time at which each thread finishes its last task.
     idle_at: Vec<Instant>,
     by_key: bool,
-    /// Unfinished, in the order in which they will finish.
+    /// The unfinished tasks, in the order in which they will finish.
     tasks: Vec<Scheduled>,
 }
 
@@ -35,7 +35,7 @@ struct Scheduled {
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Thread<'a> {
-    /// Unfinished. Only a pool that selects threads by key has a queue for each.
+    /// The thread's unfinished records. Only a pool that selects threads by key has a queue for each.
     pub records: Vec<&'a ConsumerRecord>,
     /// How much of the first record's time has passed.
     pub percent: u8,
@@ -54,9 +54,9 @@ impl WorkerPool {
         self.tasks.last().map(|task| task.finishes_at)
     }
 
-    /// `None` if there is room for another task.
+    /// When the pool has room for another task again. `None` if it has room now.
     pub fn full_until(&self) -> Option<Instant> {
-        self.next_finish().filter(|_| self.tasks.len() > TASKS_MAX)
+        if self.tasks.len() > TASKS_MAX { self.next_finish() } else { None }
     }
 
     /// Drops the unfinished tasks, as a crash does.
@@ -73,16 +73,18 @@ impl WorkerPool {
                 .min_by_key(|thread| self.idle_at[*thread])
                 .unwrap_or(0)
         };
+
         let Some(idle_at) = self.idle_at.get_mut(thread) else { return };
         let starts_at = now.max(*idle_at);
         let finishes_at = starts_at + duration;
         *idle_at = finishes_at;
+
         let index = self.tasks.partition_point(|task| task.finishes_at <= finishes_at);
         self.tasks
             .insert(index, Scheduled { task, thread, starts_at, finishes_at });
     }
 
-    /// For a Java program, which has its own threads: the task starts at once, and the pool grows as needed.
+    /// Starts a task at once, and adds a thread if none is idle. This is for a Java program, which has its own threads.
     pub fn start(&mut self, now: Instant, task: Task, duration: Duration) {
         if self.idle_at.iter().all(|at| *at > now) {
             self.idle_at.push(now);
@@ -91,7 +93,10 @@ impl WorkerPool {
     }
 
     pub fn take_finished(&mut self, now: Instant) -> Option<Task> {
-        (self.next_finish()? <= now).then(|| self.tasks.remove(0).task)
+        if self.next_finish()? > now {
+            return None;
+        }
+        Some(self.tasks.remove(0).task)
     }
 
     pub fn threads(&self, now: Instant) -> Vec<Thread<'_>> {
@@ -103,7 +108,9 @@ impl WorkerPool {
                 let needed = finishes_at.since(*starts_at);
                 *percent = (passed.0.saturating_mul(100) / needed.0.max(1)).min(100) as u8;
             }
-            records.extend((self.by_key || records.is_empty()).then_some(&task.record));
+            if self.by_key || records.is_empty() {
+                records.push(&task.record);
+            }
         }
         threads
     }

@@ -8,49 +8,51 @@ use serde::Serialize;
 use super::first_rebalance::FirstRebalance;
 use crate::message::{Message, message};
 use crate::node::ExtendedAdminCommand::{AlterConfigs, CreatePartitions, CreateTopic};
-use crate::node::{AdminCommand, CallId, Command, ExtendedCommand, ExtendedReply, Instant, Reply, TransactionCommand};
+use crate::node::{
+    AdminCommand, CallId, Command, Exception, ExtendedCommand, ExtendedReply, Instant, Reply, TransactionCommand,
+};
 use crate::ordered::BTreeMap;
 use crate::record::payload::display_text;
 
 /// How many of the values or names of one sentence are quoted.
 const EXAMPLES_MAX: usize = 3;
-/// Further topics and exceptions are left out.
+/// The most tallies or exceptions that are kept. Further ones are left out.
 const TALLIES_MAX: usize = 20;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Activity {
     /// How many sends have succeeded.
     pub sent: u64,
-    /// How many it has begun.
+    /// How many sends the program has begun.
     pub sends: u64,
     /// How many records its polls have returned. `None` before the first poll.
     pub received: Option<u64>,
-    /// Of standard output.
+    /// How many bytes it has written to standard output.
     pub printed_bytes: usize,
-    /// By client.
+    /// The deserializers of each consumer, with the client's index.
     pub consumers: Vec<(usize, Deserializers)>,
-    /// By client.
+    /// The first rebalance of each consumer, by the client's index.
     pub(super) first_rebalances: BTreeMap<usize, FirstRebalance>,
     pub(super) has_ignored_security: bool,
-    /// It has read the clock, and has printed something.
+    /// Whether the program has read the clock, and has printed something.
     pub(super) may_print_times: bool,
     /// The first thread besides `main` that an exception has ended, and the exception's class.
     pub(super) lost_thread: Option<(String, String)>,
     /// The first line of each exception that it has printed with its stack trace, or that a future has kept from its
     /// task.
     pub exceptions: Vec<String>,
-    /// Sorted by call.
+    /// The calls that have no result yet, sorted by id.
     pending: VecDeque<(CallId, Pending)>,
     done: Tallies,
     failed_sends: Tallies,
-    /// By client: the sends of the transaction that it has begun, and neither committed nor aborted.
+    /// The sends of each transaction that is neither committed nor aborted, by the client's index.
     open_transactions: BTreeMap<usize, Tallies>,
     has_exited: bool,
     /// The sends that had no result when it exited.
     unsent: Tallies,
 }
 
-/// Class names.
+/// The class names of a consumer's deserializers.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub(crate) struct Deserializers {
@@ -72,10 +74,10 @@ pub(super) enum Pending {
     BeginTransaction,
     EndTransaction {
         method: &'static str,
-        /// What its success makes of the transaction's sends.
+        /// The outcome of the transaction's sends if the call succeeds.
         sends: Outcome,
     },
-    /// With the topic that it is about.
+    /// Any other call that is reported, with the topic that it is about.
     Other {
         method: &'static str,
         topic: Option<String>,
@@ -83,7 +85,7 @@ pub(super) enum Pending {
 }
 
 impl Pending {
-    /// `None` for a call that is not reported.
+    /// What to remember of `command` until its result arrives. `None` for a call that is not reported.
     pub fn of(command: &Command) -> Option<Pending> {
         let other = |method, topic: Option<&String>| Pending::Other { method, topic: topic.cloned() };
         Some(match command {
@@ -116,8 +118,11 @@ impl Pending {
 
 impl Activity {
     pub(super) fn called(&mut self, call: CallId, pending: Option<Pending>) {
-        self.sends += u64::from(matches!(pending, Some(Pending::Send { .. })));
-        self.pending.extend(pending.map(|pending| (call, pending)));
+        let Some(pending) = pending else { return };
+        if matches!(pending, Pending::Send { .. }) {
+            self.sends += 1;
+        }
+        self.pending.push_back((call, pending));
     }
 
     pub(super) fn note_exception(&mut self, description: &str) {
@@ -131,52 +136,70 @@ impl Activity {
         if let Some(rebalance) = self.first_rebalances.get_mut(&client) {
             rebalance.replied(reply, now);
         }
+
         let failure = match reply {
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
                 *self.received.get_or_insert(0) += records.len() as u64;
-                return records.iter().for_each(|it| {
+                for record in records {
                     self.done
-                        .add_record(Outcome::Received, &it.partition.topic, &it.value)
-                });
+                        .add_record(Outcome::Received, &record.partition.topic, &record.value);
+                }
+                return;
             }
             Reply::Returned | Reply::Extended(ExtendedReply::InBatch { .. }) => return,
             Reply::Failed(exception) | Reply::Threw(exception) => Some(exception),
             Reply::Extended(ExtendedReply::PartitionErrors(errors)) => errors.first().map(|(_, exception)| exception),
             _ => None,
         };
-        let index = self.pending.binary_search_by_key(&call, |(call, _)| *call);
-        let Some((_, pending)) = index.ok().and_then(|index| self.pending.remove(index)) else { return };
-        let exception = || failure.map(ToString::to_string);
-        match (pending, failure) {
-            (Pending::Send { topic, value }, None) => {
+
+        let Ok(index) = self.pending.binary_search_by_key(&call, |(call, _)| *call) else { return };
+        let Some((_, pending)) = self.pending.remove(index) else { return };
+        match failure {
+            None => self.count_success(client, pending),
+            Some(exception) => self.count_failure(pending, exception),
+        }
+    }
+
+    fn count_success(&mut self, client: usize, call: Pending) {
+        match call {
+            Pending::Send { topic, value } => {
                 self.sent += 1;
                 match self.open_transactions.get_mut(&client) {
                     Some(open) => open.add_record(Outcome::Uncommitted, &topic, &value),
                     None => self.done.add_record(Outcome::Sent, &topic, &value),
                 }
             }
-            (Pending::Prepare { .. }, None) => {}
-            (Pending::Send { topic, .. } | Pending::Prepare { topic }, _) => {
-                self.failed_sends.add(Outcome::SendFailed, &topic, &exception)
+            Pending::Prepare { .. } => {}
+            Pending::BeginTransaction => {
+                self.open_transactions.insert(client, Tallies::default());
             }
-            (Pending::BeginTransaction, None) => _ = self.open_transactions.insert(client, Tallies::default()),
-            (Pending::BeginTransaction, Some(_)) => {}
-            (Pending::EndTransaction { method, sends }, None) => {
-                self.done
-                    .add_all(sends, self.open_transactions.remove(&client).unwrap_or_default());
-                self.done.add(Outcome::Succeeded, method, &|| None)
+            Pending::EndTransaction { method, sends: outcome } => {
+                let sends = self.open_transactions.remove(&client).unwrap_or_default();
+                self.done.add_all(outcome, sends);
+                self.done.add(Outcome::Succeeded, method, &|| None);
             }
-            (Pending::Other { method, topic }, None) => self.done.add(Outcome::Succeeded, method, &|| topic.clone()),
-            (Pending::Other { method, .. } | Pending::EndTransaction { method, .. }, _) => {
-                self.done.add(Outcome::Failed, method, &exception)
+            Pending::Other { method, topic } => self.done.add(Outcome::Succeeded, method, &|| topic.clone()),
+        }
+    }
+
+    fn count_failure(&mut self, call: Pending, exception: &Exception) {
+        let example = || Some(exception.to_string());
+        match call {
+            Pending::Send { topic, .. } | Pending::Prepare { topic } => {
+                self.failed_sends.add(Outcome::SendFailed, &topic, &example);
+            }
+            Pending::BeginTransaction => {}
+            Pending::Other { method, .. } | Pending::EndTransaction { method, .. } => {
+                self.done.add(Outcome::Failed, method, &example);
             }
         }
     }
 
     pub(super) fn exited(&mut self, now: Instant) {
-        self.first_rebalances
-            .values_mut()
-            .for_each(|rebalance| rebalance.stopped(now));
+        for rebalance in self.first_rebalances.values_mut() {
+            rebalance.stopped(now);
+        }
+
         self.has_exited = true;
         for (_, pending) in std::mem::take(&mut self.pending) {
             match pending {
@@ -188,10 +211,11 @@ impl Activity {
         }
     }
 
-    /// What it has done, for a program that has ended.
+    /// The sentences that say what a program has done, once it has ended.
     pub fn summary(&self) -> Vec<Message> {
         let mut lines = self.done.sentences();
         lines.extend(self.open_transactions.values().flat_map(Tallies::sentences));
+
         if !self.consumers.is_empty() && self.received.unwrap_or(0) == 0 {
             lines.push(if self.received.is_some() {
                 message!("activity-empty-polls")
@@ -201,34 +225,39 @@ impl Activity {
         } else if lines.is_empty() && self.unsent.0.is_empty() && self.failed_sends.0.is_empty() {
             lines.push(message!("activity-none"));
         }
+
         lines
     }
 
     /// What has gone wrong, whatever the program has printed.
     pub fn problems(&self) -> Vec<Message> {
         let mut lines = self.unsent.sentences();
-        lines.extend((!lines.is_empty()).then(|| message!("activity-unsent-advice")));
+        if !lines.is_empty() {
+            lines.push(message!("activity-unsent-advice"));
+        }
+
         lines.extend(self.failed_sends.sentences());
-        lines.extend(
-            (self.has_exited && !self.open_transactions.is_empty()).then(|| message!("activity-open-transaction")),
-        );
-        lines.extend(
-            self.lost_thread
-                .iter()
-                .map(|(thread, class)| message!("activity-uncaught", thread, class)),
-        );
+        if self.has_exited && !self.open_transactions.is_empty() {
+            lines.push(message!("activity-open-transaction"));
+        }
+        if let Some((thread, class)) = &self.lost_thread {
+            lines.push(message!("activity-uncaught", thread, class));
+        }
         lines
     }
 
-    /// What the simulator does differently.
+    /// The sentences that say where the simulator differs from a real cluster for this program.
     pub fn notices(&self) -> Vec<Message> {
-        let mut lines = Vec::from_iter(
-            self.has_ignored_security
-                .then(|| message!("activity-security-ignored")),
-        );
-        lines.extend((self.may_print_times && self.sent > 0).then(|| message!("activity-times-modelled")));
-        let needs_short_delay = self.first_rebalances.values().any(|rebalance| rebalance.is_relied_on);
-        lines.extend(needs_short_delay.then(|| message!("activity-rebalance-delay")));
+        let mut lines = Vec::new();
+        if self.has_ignored_security {
+            lines.push(message!("activity-security-ignored"));
+        }
+        if self.may_print_times && self.sent > 0 {
+            lines.push(message!("activity-times-modelled"));
+        }
+        if self.first_rebalances.values().any(|rebalance| rebalance.is_relied_on) {
+            lines.push(message!("activity-rebalance-delay"));
+        }
         lines
     }
 
@@ -251,17 +280,18 @@ pub(super) enum Outcome {
     Abandoned,
 }
 
+/// The count of the records or calls that have one outcome and one subject. It becomes one sentence.
 #[derive(Debug, Clone)]
 struct Tally {
     outcome: Outcome,
     /// The topic of records, or else a method.
     subject: String,
     count: usize,
-    /// Distinct. One more than is quoted shows that there are others.
+    /// Distinct values or names to quote. It keeps one more than is quoted, to show that there are others.
     examples: Vec<String>,
 }
 
-/// In the order of their first occurrence.
+/// A list of tallies, in the order of their first occurrence.
 #[derive(Debug, Clone, Default)]
 struct Tallies(Vec<Tally>);
 
@@ -277,19 +307,18 @@ impl Tallies {
         }
     }
 
-    /// They all get this outcome.
+    /// Adds the counts and examples of `others` under `outcome`, whatever outcome they had.
     fn add_all(&mut self, outcome: Outcome, others: Tallies) {
         for other in others.0 {
             let Some(tally) = self.entry(outcome, &other.subject) else { continue };
             tally.count += other.count;
-            other
-                .examples
-                .iter()
-                .for_each(|example| tally.add_example(&|| Some(example.clone())));
+            for example in &other.examples {
+                tally.add_example(&|| Some(example.clone()));
+            }
         }
     }
 
-    /// `None` if there is no room for another.
+    /// Finds or adds the tally for an outcome and a subject. `None` if there is no room for another.
     fn entry(&mut self, outcome: Outcome, subject: &str) -> Option<&mut Tally> {
         let known = self
             .0
@@ -310,9 +339,11 @@ impl Tallies {
 
 impl Tally {
     fn add_example(&mut self, example: &dyn Fn() -> Option<String>) {
-        if self.examples.len() <= EXAMPLES_MAX {
-            self.examples
-                .extend(example().filter(|example| !self.examples.contains(example)));
+        if self.examples.len() <= EXAMPLES_MAX
+            && let Some(example) = example()
+            && !self.examples.contains(&example)
+        {
+            self.examples.push(example);
         }
     }
 
@@ -330,6 +361,7 @@ impl Tally {
             Outcome::Failed => message!("activity-failed", subject),
             Outcome::Abandoned => message!("activity-abandoned", subject),
         };
+
         let quote = |(index, text)| {
             Message::verbatim(if index < EXAMPLES_MAX { format!("`{text}`") } else { "…".to_owned() })
         };

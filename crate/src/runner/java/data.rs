@@ -14,7 +14,7 @@ macro_rules! list {
 }
 pub(super) use list;
 
-/// The rest of a list.
+/// The items of a list that have not been taken yet.
 pub(super) struct Arguments(std::vec::IntoIter<Data>);
 
 impl Arguments {
@@ -31,6 +31,7 @@ pub(super) trait FromData: Sized {
     fn from_data(data: Data) -> Option<Self>;
 }
 
+/// Implements [`FromData`] for each row: `type: the pattern of its data => its value;`.
 macro_rules! from_data {
     ($($type:ty: $pattern:pat => $value:expr;)*) => {$(
         impl FromData for $type {
@@ -64,6 +65,7 @@ from_data! {
     };
 }
 
+/// Implements [`FromData`] for structs whose fields arrive as a list, in the given order.
 macro_rules! from_list {
     ($($type:ident { $($field:ident),* })*) => {$(
         impl FromData for $type {
@@ -119,6 +121,7 @@ pub(super) trait ToData {
     fn to_data(&self) -> Data;
 }
 
+/// Implements [`ToData`] for each row: `a name for the value: its type => its data;`.
 macro_rules! to_data {
     ($($name:ident: $type:ty => $data:expr;)*) => {$(
         impl ToData for $type {
@@ -139,8 +142,8 @@ to_data! {
     text: &str => Data::Text((*text).to_owned());
     text: String => Data::Text(text.clone());
     bytes: Bytes => Data::Bytes(bytes.to_vec());
-    it: Exception => list![it.class, it.message, it.cause];
-    it: Box<Exception> => it.as_ref().to_data();
+    exception: Exception => list![exception.class, exception.message, exception.cause];
+    boxed: Box<Exception> => boxed.as_ref().to_data();
 }
 
 impl<T: ToData> ToData for Option<T> {

@@ -18,13 +18,10 @@ const DEFAULT_PROCESSING_TIME: Duration = Duration::from_ms(1);
 pub(super) enum FailingCall {
     #[default]
     None,
-    /// With the number of its failures.
+    /// The next call will fail, this many times.
     Next(u32),
-    Repeated {
-        effect: Effect,
-        remaining: u32,
-        until: Instant,
-    },
+    /// The call with this effect fails `remaining` more times, but not after `until`.
+    Repeated { effect: Effect, remaining: u32, until: Instant },
 }
 
 impl FailingCall {
@@ -32,6 +29,7 @@ impl FailingCall {
         if let FailingCall::Next(remaining) = *self {
             *self = FailingCall::Repeated { effect: call.clone(), remaining, until: now + LONG_FAULT };
         }
+
         let FailingCall::Repeated { effect, remaining, until } = self else { return false };
         let is_same = match (&*effect, call) {
             (Effect::Write { table, key, .. }, Effect::Write { table: other_table, key: other_key, .. }) => {
@@ -39,13 +37,16 @@ impl FailingCall {
             }
             (effect, call) => effect == call,
         };
+
         let fails = is_same && *remaining > 0 && now < *until;
-        *remaining -= u32::from(fails);
+        if fails {
+            *remaining -= 1;
+        }
         fails
     }
 }
 
-/// `Database.java` has the same constants.
+/// The result of `writeRow`. `Database.java` has the same constants.
 enum WriteResult {
     Done = 0,
     Mismatch = 1,
@@ -55,26 +56,22 @@ enum WriteResult {
 
 pub(super) struct Effects<'a, 'b> {
     pub cx: &'a mut Context<'b>,
-    /// The times of `handle`, which repeat by offset.
+    /// The durations of `handle`. A record's offset selects one, modulo their number.
     pub processing: &'a [Duration],
     pub failing_call: &'a mut FailingCall,
     pub activity: &'a mut Activity,
-    /// Of the call.
+    /// The source line of the call.
     pub line: Option<u32>,
 }
 
 impl Effects<'_, '_> {
-    /// `None` if the method is another one, or the arguments do not fit it.
+    /// Runs a native method. Returns `None` if it is not one of this file's, or the arguments do not fit it.
     pub fn call(&mut self, method: &str, arguments: &mut Arguments) -> Option<Data> {
         match method {
             "startHandling" => return self.start_handling(arguments),
             "readRows" => {
-                return Some(
-                    self.cx
-                        .database()
-                        .visible_rows(&arguments.take::<String>()?)
-                        .to_data(),
-                );
+                let table: String = arguments.take()?;
+                return Some(self.cx.database().visible_rows(&table).to_data());
             }
             "writeRow" => return Some(Data::Int(self.write_row(arguments)? as i32)),
             "foundRow" => {
@@ -100,10 +97,11 @@ impl Effects<'_, '_> {
             }
             _ => return None,
         }
+
         Some(Data::Null)
     }
 
-    /// Notes an effect that is complete after `duration`. False if it must throw instead.
+    /// Notes an effect that is complete after `duration`. Returns false if the call must throw instead.
     fn attempt(&mut self, effect: Effect, duration: Duration) -> bool {
         let throws = self.failing_call.fails(&effect, self.cx.now);
         let operation =
@@ -119,41 +117,45 @@ impl Effects<'_, '_> {
         let replaces: bool = arguments.take()?;
         let is_conditional: bool = arguments.take()?;
         let expected: Option<String> = arguments.take()?;
+
         if replaces && self.cx.is_row_locked(&table, &key) {
             return Some(WriteResult::Locked);
         }
-        let mut current = || {
-            self.cx
-                .database()
-                .visible_rows(&table)
-                .into_iter()
-                .rfind(|row| row.0 == key)
-                .map(|row| row.1)
-        };
-        if is_conditional && current() != expected {
+        if is_conditional && self.visible_value(&table, &key) != expected {
             return Some(WriteResult::Mismatch);
         }
-        if !self.attempt(Effect::Write { table: table.clone(), key: key.clone(), value: value.clone() }, Duration::ZERO)
-        {
+
+        let effect = Effect::Write { table: table.clone(), key: key.clone(), value: value.clone() };
+        if !self.attempt(effect, Duration::ZERO) {
             return Some(WriteResult::Failed);
         }
-        self.cx
-            .database()
-            .write(&table, key, value, if replaces { Insert::Upsert } else { Insert::Always });
+
+        let on_conflict = if replaces { Insert::Upsert } else { Insert::Always };
+        self.cx.database().write(&table, key, value, on_conflict);
         Some(WriteResult::Done)
     }
 
-    /// Returns whether it has committed.
+    /// The value of the last row with this key that the program's connection sees.
+    fn visible_value(&mut self, table: &str, key: &str) -> Option<String> {
+        let rows = self.cx.database().visible_rows(table);
+        let (_, value) = rows.into_iter().rfind(|row| row.0 == key)?;
+        Some(value)
+    }
+
+    /// Commits or rolls back the database transaction, and returns whether it has committed.
     fn end_transaction(&mut self, commits: bool) -> Option<bool> {
         let is_empty = !self.cx.database().has_uncommitted_writes();
         if commits && (is_empty || self.attempt(Effect::CommitDatabase, Duration::ZERO)) {
-            return self.cx.database().commit().ok().map(|()| true);
+            self.cx.database().commit().ok()?;
+            return Some(true);
         }
+
         Operation::RollBackDatabase.note(self.line, self.cx);
         self.cx.database().rollback();
         Some(false)
     }
 
+    /// Starts a task for `handle(record)`. Returns its duration in nanoseconds, or -1 if the call must throw.
     fn start_handling(&mut self, arguments: &mut Arguments) -> Option<Data> {
         let partition = TopicPartition { topic: arguments.take()?, partition: arguments.take()? };
         let offset: i64 = arguments.take()?;
@@ -162,19 +164,23 @@ impl Effects<'_, '_> {
         let output = arguments.take()?;
         let record =
             ConsumerRecord { partition, offset, timestamp: -1, leader_epoch: -1, key, value, headers: Vec::new() };
+
         let index = offset.unsigned_abs().checked_rem(self.processing.len() as u64);
-        let own = index.map_or(DEFAULT_PROCESSING_TIME, |index| self.processing[index as usize]);
-        let duration = self.cx.processing_time().unwrap_or(own);
+        let programmed = index.map_or(DEFAULT_PROCESSING_TIME, |index| self.processing[index as usize]);
+        let duration = self.cx.processing_time().unwrap_or(programmed);
+
         let now = self.cx.now;
         let experiment = self.cx.experiment;
         if !self.attempt(Effect::Handle(record.clone()), duration) {
             return Some(Data::Long(-1));
         }
+
         let list = self.cx.handled_list();
         self.cx.recorder.declare_list(list, experiment);
-        self.cx
-            .workers()
-            .start(now, Task { record, delivery_count: 0, list: list.to_owned(), output }, duration);
-        Some(Data::Long(duration.0.saturating_mul(1000).try_into().unwrap_or(i64::MAX / 2)))
+        let task = Task { record, delivery_count: 0, list: list.to_owned(), output };
+        self.cx.workers().start(now, task, duration);
+
+        let duration_ns = duration.0.saturating_mul(1000);
+        Some(Data::Long(duration_ns.try_into().unwrap_or(i64::MAX / 2)))
     }
 }

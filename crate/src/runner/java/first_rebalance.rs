@@ -7,7 +7,7 @@ use crate::experiment::{Experiment, INITIAL_REBALANCE_DELAY_KEY, KAFKA_INITIAL_R
 use crate::node::{Command, Duration, Instant, Reply};
 use crate::ordered::BTreeMap;
 
-/// Of one consumer.
+/// What one consumer has done around its first rebalance.
 #[derive(Debug, Clone, Default)]
 pub(super) struct FirstRebalance {
     is_subscribed: bool,
@@ -17,15 +17,16 @@ pub(super) struct FirstRebalance {
     saved: Duration,
     /// When the poll in progress times out.
     poll_deadline: Option<Instant>,
-    /// It has polled in a loop that waits for something.
+    /// Whether the program has polled in a loop that waits for something.
     has_waited: bool,
     last_records_at: Option<Instant>,
     is_last_poll_empty: bool,
+    /// Whether the program would behave differently with Kafka's default delay.
     pub is_relied_on: bool,
 }
 
 impl FirstRebalance {
-    /// `None` if a consumer with this configuration waits as long here as on Kafka.
+    /// Starts watching a consumer. Returns `None` if one with this configuration waits as long here as on Kafka.
     pub fn of(config: &BTreeMap<String, String>, experiment: &Experiment) -> Option<FirstRebalance> {
         let is_classic = config
             .get("group.protocol")
@@ -33,10 +34,11 @@ impl FirstRebalance {
         let mut delays = experiment
             .brokers()
             .filter_map(|node| node.config.get(INITIAL_REBALANCE_DELAY_KEY)?.parse().ok());
-        (is_classic && delays.all(|ms: u64| ms < DELAY.as_ms())).then(FirstRebalance::default)
+        let is_shortened = is_classic && delays.all(|ms: u64| ms < DELAY.as_ms());
+        is_shortened.then(FirstRebalance::default)
     }
 
-    /// `is_counted` says whether a poll at this line runs a given number of times.
+    /// Follows a command to the consumer. `is_counted` says whether a poll at this line runs a given number of times.
     pub fn called(&mut self, command: &Command, is_counted: bool, now: Instant) {
         match command {
             Command::Subscribe { .. } => self.is_subscribed = true,
@@ -57,28 +59,40 @@ impl FirstRebalance {
                 let deadline = self.poll_deadline.take().unwrap_or(now);
                 self.saved = self.saved + deadline.max(now).since(now);
                 self.is_last_poll_empty = records.is_empty();
-                self.last_records_at = self.last_records_at.max((!records.is_empty()).then_some(now));
+                if !records.is_empty() {
+                    self.last_records_at = self.last_records_at.max(Some(now));
+                }
             }
             Reply::Assignment(partitions) => self.is_relied_on |= !partitions.is_empty() && self.is_too_early(now),
             _ => {}
         }
     }
 
-    /// From now on, stopping is not the program's own choice.
+    /// Records that the program got Ctrl-C. From now on, stopping is not its own choice.
     pub fn interrupted(&mut self) {
         self.is_subscribed = false;
     }
 
     pub fn stopped(&mut self, now: Instant) {
-        if let Some(at) = self.last_records_at.filter(|_| self.is_subscribed) {
-            let has_given_up = self.has_waited && self.is_last_poll_empty && Some(at) < self.due_at && now < at + DELAY;
+        if self.is_subscribed
+            && let Some(at) = self.last_records_at
+        {
+            let stops_at_empty_poll = self.has_waited && self.is_last_poll_empty;
+            let got_records_early = self.due_at.is_some_and(|due_at| at < due_at);
+            let has_given_up = stops_at_empty_poll && got_records_early && now < at + DELAY;
             self.is_relied_on |= has_given_up || self.is_too_early(now);
         }
         self.is_subscribed = false;
     }
 
+    /// Whether the program, which has not waited for anything, gets here before Kafka would assign its partitions.
+    ///
     /// A rebalance listener runs inside a poll, and so never too early.
     fn is_too_early(&self, now: Instant) -> bool {
-        self.is_subscribed && !self.has_waited && self.poll_deadline.is_none() && Some(now + self.saved) < self.due_at
+        let is_in_poll = self.poll_deadline.is_some();
+        if !self.is_subscribed || self.has_waited || is_in_poll {
+            return false;
+        }
+        Some(now + self.saved) < self.due_at
     }
 }

@@ -16,17 +16,18 @@ use crate::ordered::BTreeMap;
 use crate::runner::context::Context;
 use crate::script::program::JavaProgram;
 
-/// About a million lines.
+/// The most that a process may print, which is about a million lines.
 const OUTPUT_MAX_MIB: usize = 64;
 
-/// For all programs of a run. A closed client counts, because it stays a process of the run.
+/// The most clients that all programs of a run may create. A closed client counts, because it stays a process of the
+/// run.
 const CLIENTS_MAX: usize = 500;
 
 /// What a process has in memory outside the machine.
 #[derive(Debug, Clone, Default)]
 pub(super) struct HostState {
     pub kafka: KafkaCalls,
-    /// Only for a program whose run has facts to check.
+    /// The calls that go into the measures. `Some` only for a program whose run has facts to check.
     pub measured: Option<MeasuredCalls>,
     pub printed_bytes: usize,
     pub failing_call: FailingCall,
@@ -36,10 +37,11 @@ pub(super) struct RunHost<'a, 'b> {
     pub cx: &'a mut Context<'b>,
     pub state: &'a mut HostState,
     pub program: &'a JavaProgram,
+    /// The lines of the polls that run a given number of times.
     pub counted_polls: &'a [u32],
     pub activity: &'a mut Activity,
     pub is_own_cluster: bool,
-    /// Without it, the caller of the run takes the exact output.
+    /// The lines that the page shows. If this is `None`, the caller of the run takes the exact output.
     pub output: Option<&'a mut Output>,
     /// Why the program must stop. The rest of its time slice has no effect.
     pub failure: Option<Exit>,
@@ -50,6 +52,7 @@ impl Host for RunHost<'_, '_> {
         if self.failure.is_some() {
             return;
         }
+
         self.state.printed_bytes += text.len();
         if stream == Stream::Out {
             self.activity.printed_bytes += text.len();
@@ -59,7 +62,11 @@ impl Host for RunHost<'_, '_> {
             self.failure = Some(Exit::Stopped { why, at: None });
             return;
         }
-        let Some(output) = &mut self.output else { return self.cx.recorder.write(stream, text) };
+
+        let Some(output) = &mut self.output else {
+            self.cx.recorder.write(stream, text);
+            return;
+        };
         output.write(stream, text, &mut |line| {
             if self.state.measured.is_some() {
                 self.cx.print(line.to_owned());
@@ -71,6 +78,7 @@ impl Host for RunHost<'_, '_> {
         if self.failure.is_some() {
             return Data::Null;
         }
+
         enter(caller.line, self.cx);
         let mut arguments = Arguments::new(arguments);
         let line = caller.line.filter(|at| at.source == 0).map(|at| at.line);
@@ -84,7 +92,8 @@ impl Host for RunHost<'_, '_> {
         if let Some(result) = effects.call(method, &mut arguments) {
             return result;
         }
-        let mut clients = OwnClients {
+
+        let mut clients = ProgramClients {
             cx: self.cx,
             measured: self.state.measured.as_mut(),
             program: self.program,
@@ -93,35 +102,36 @@ impl Host for RunHost<'_, '_> {
             is_counted_poll: line.is_some_and(|line| self.counted_polls.contains(&line)),
             line,
         };
-        self.state
-            .kafka
-            .call(method, &mut arguments, caller, &mut clients)
-            .unwrap_or_else(|why| {
+        match self.state.kafka.call(method, &mut arguments, caller, &mut clients) {
+            Ok(result) => result,
+            Err(why) => {
                 self.failure = Some(Exit::Stopped { why, at: caller.line });
                 Data::Null
-            })
+            }
+        }
     }
 }
 
-/// Later orders belong to that line. One of another file, or of the set-up, keeps the previous line.
+/// Attributes later orders to the line of `at`. A line of another file, or of the set-up, keeps the previous line.
 pub(super) fn enter(at: Option<Location>, cx: &mut Context<'_>) {
     if let Some(at) = at.filter(|at| at.source == 0) {
         cx.enter_line(at.line.saturating_sub(1));
     }
 }
 
-struct OwnClients<'a, 'b> {
+/// The program's clients, during one call of a native method.
+struct ProgramClients<'a, 'b> {
     cx: &'a mut Context<'b>,
     measured: Option<&'a mut MeasuredCalls>,
     program: &'a JavaProgram,
     activity: &'a mut Activity,
     is_own_cluster: bool,
     is_counted_poll: bool,
-    /// Of the call.
+    /// The source line of the call.
     line: Option<u32>,
 }
 
-impl Clients for OwnClients<'_, '_> {
+impl Clients for ProgramClients<'_, '_> {
     fn fixed(&self) -> &BTreeMap<String, String> {
         &self.program.fixed
     }
@@ -138,17 +148,22 @@ impl Clients for OwnClients<'_, '_> {
         if self.cx.created_clients() >= CLIENTS_MAX {
             return Err(message!("runner-java-client-limit", max = CLIENTS_MAX));
         }
+
         if kind == ClientKind::Admin {
             // Kafka's default. An experiment's admin client has a shorter one.
             config
                 .entry("request.timeout.ms".to_owned())
                 .or_insert_with(|| "30000".to_owned());
         }
-        let rebalance = FirstRebalance::of(&config, self.cx.experiment).filter(|_| kind == ClientKind::Consumer);
+
+        let rebalance = match kind {
+            ClientKind::Consumer => FirstRebalance::of(&config, self.cx.experiment),
+            _ => None,
+        };
         let client = self.cx.create_client(kind, config)?;
-        self.activity
-            .first_rebalances
-            .extend(rebalance.map(|rebalance| (client, rebalance)));
+        if let Some(rebalance) = rebalance {
+            self.activity.first_rebalances.insert(client, rebalance);
+        }
         Ok(client)
     }
 
@@ -156,15 +171,18 @@ impl Clients for OwnClients<'_, '_> {
         if let Command::Poll { timeout } = &mut command {
             *timeout = self.program.min_poll.max(*timeout);
         }
+
         if let Some(rebalance) = self.activity.first_rebalances.get_mut(&client) {
             rebalance.called(&command, self.is_counted_poll, self.cx.now);
         }
+
         let followed = ClientCall::of(&command);
         let pending = Pending::of(&command);
         let call = match &mut self.measured {
             Some(measured) => measured.order(client, command, self.cx),
             None => self.cx.order_to(client, command),
         };
+
         self.activity.called(call, pending);
         if let Some(followed) = followed {
             Operation::Called(call, followed).note(self.line, self.cx);

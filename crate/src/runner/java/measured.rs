@@ -26,14 +26,14 @@ impl MeasuredCalls {
     pub fn reply(&mut self, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
         let result = match reply {
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
-                return cx.recorder.add_polled(records, cx.suffix);
+                cx.recorder.add_polled(records, cx.suffix);
+                return;
             }
             Reply::Returned => {
-                return self
-                    .sends
-                    .get(&call)
-                    .into_iter()
-                    .for_each(|id| cx.recorder.send_returned(cx.now, *id));
+                if let Some(id) = self.sends.get(&call) {
+                    cx.recorder.send_returned(cx.now, *id);
+                }
+                return;
             }
             Reply::Acked(metadata) => {
                 let partition = metadata.partition.partition;
@@ -45,9 +45,10 @@ impl MeasuredCalls {
             }
             _ => return,
         };
+
         if let Some(id) = self.sends.remove(&call) {
-            cx.recorder
-                .complete_send(cx.now, id, result, matches!(reply, Reply::Threw(_)));
+            let threw = matches!(reply, Reply::Threw(_));
+            cx.recorder.complete_send(cx.now, id, result, threw);
         }
     }
 }

@@ -35,8 +35,9 @@ use crate::script::program::JavaProgram;
 /// How long the shutdown hooks may take: twice the timeout of a consumer's `close()`.
 pub(crate) const HOOKS_MAX: Duration = Duration::from_ms(60_000);
 
-/// How much of its standard error the failure of a program quotes.
+/// How many lines of its standard error the failure of a program quotes.
 const QUOTED_LINES_MAX: usize = 6;
+/// How many earlier starts keep their output.
 const EARLIER_RUNS_MAX: usize = 8;
 
 /// What a run mode supplies to its Java programs.
@@ -58,7 +59,7 @@ pub(super) struct Java {
     setup: JavaSetup,
     source: Arc<JavaProgram>,
     compiled: Result<Arc<Compilation>, Vec<CompileError>>,
-    /// The reader has added it. It is no part of the experiment's result.
+    /// Whether the reader has added the program. If so, it is no part of the experiment's result.
     is_added: bool,
     has_jitter: bool,
     /// See [`JavaFault::AutoCommit`].
@@ -66,9 +67,9 @@ pub(super) struct Java {
     state: State,
     /// Why it has exited with an error, each time.
     errors: Vec<Message>,
-    /// Of its last start.
+    /// The output of its last start.
     output: Output,
-    /// That of the runs which crashed right before this one.
+    /// The output of the starts that crashed right before this one.
     earlier_output: Vec<Output>,
     activity: Activity,
 }
@@ -89,6 +90,7 @@ struct Jvm {
     /// When it gets Ctrl-C, or after that, when it is killed.
     deadline: Option<Instant>,
     is_interrupted: bool,
+    /// Whether it got Ctrl-C because its `stop_at` had come.
     is_timed: bool,
     is_paused: bool,
 }
@@ -107,6 +109,7 @@ impl Java {
         if setup.is_external {
             compiled = compiled.and_then(|program| program.confined_to(experiment.own_topics()));
         }
+
         Java {
             setup,
             source: Arc::new(source.clone()),
@@ -130,56 +133,71 @@ impl Java {
         if let State::Running(jvm) = &self.state { Some(jvm) } else { None }
     }
 
-    /// A process that is running again after its end starts at once.
+    /// When the program can run next. A process that is running again after its end starts at once.
     fn next_run(&self) -> Option<Instant> {
         match &self.state {
             State::New | State::Ended(_) => Some(Instant::ZERO),
             State::StartsAt(at) => Some(*at),
-            State::Running(jvm) => jvm.machine.next_run_us().filter(|_| !jvm.is_paused).map(Instant),
+            State::Running(jvm) if jvm.is_paused => None,
+            State::Running(jvm) => jvm.machine.next_run_us().map(Instant),
         }
     }
 
-    /// Each start has its own random numbers.
+    /// Starts the process, or makes it wait for its `start_at`.
     fn start(&mut self, cx: &mut Context<'_>) {
+        self.rotate_output();
+        self.activity = Activity::default();
+
         let begun = cx.recorder.begun().unwrap_or(cx.now);
+        let start_at = begun + self.source.start_at;
+        let code = self.compiled.clone().and_then(|compiled| compiled.code());
+        if cx.now < start_at {
+            self.state = State::StartsAt(start_at);
+            return;
+        }
+
+        let code = match code {
+            Ok(code) => code,
+            Err(errors) => {
+                let why = Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n");
+                self.end(Ending::Stopped { why, at: None }, cx);
+                return;
+            }
+        };
+
+        cx.revive();
+        Operation::Started.note(None, cx);
+
+        // Each start has its own random numbers.
+        let mut seeds = Rng::new(self.setup.seed).fork(&format!("java {} {}", cx.client().name, cx.now.0));
+        let is_measured = !self.is_added && !self.setup.is_command;
+        let stop_at = self.source.stop_at.map(|stop_at| begun + stop_at);
+        self.state = State::Running(Box::new(Jvm {
+            machine: Machine::new(code, seeds.next_u64(), self.setup.stops_at_lines),
+            host: HostState { measured: is_measured.then(Default::default), ..HostState::default() },
+            deadline: stop_at.filter(|at| *at >= cx.now),
+            is_interrupted: false,
+            is_timed: false,
+            is_paused: false,
+        }));
+    }
+
+    /// Clears the output for a new start. The old output is kept, unless the program exited and has no automatic restart.
+    fn rotate_output(&mut self) {
+        let output = std::mem::take(&mut self.output);
         match self.ending() {
             Some(Ending::Exited { code: Some(_), .. }) if self.source.restart_after.is_empty() => {
                 self.earlier_output.clear()
             }
-            Some(_) => self.earlier_output.push(self.output.clone()),
+            Some(_) => self.earlier_output.push(output),
             None => {}
         }
-        self.earlier_output
-            .drain(..self.earlier_output.len().saturating_sub(EARLIER_RUNS_MAX));
-        (self.output, self.activity) = Default::default();
-        match self.compiled.clone().and_then(|compiled| compiled.code()) {
-            _ if cx.now < begun + self.source.start_at => self.state = State::StartsAt(begun + self.source.start_at),
-            Err(errors) => {
-                let why = Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n");
-                self.end(Ending::Stopped { why, at: None }, cx);
-            }
-            Ok(code) => {
-                cx.revive();
-                Operation::Started.note(None, cx);
-                let mut seeds = Rng::new(self.setup.seed).fork(&format!("java {} {}", cx.client().name, cx.now.0));
-                let measured = (!self.is_added && !self.setup.is_command).then(Default::default);
-                self.state = State::Running(Box::new(Jvm {
-                    machine: Machine::new(code, seeds.next_u64(), self.setup.stops_at_lines),
-                    host: HostState { measured, ..HostState::default() },
-                    deadline: self
-                        .source
-                        .stop_at
-                        .map(|stop_at| begun + stop_at)
-                        .filter(|at| *at >= cx.now),
-                    is_interrupted: false,
-                    is_timed: false,
-                    is_paused: false,
-                }));
-            }
-        }
+
+        let surplus = self.earlier_output.len().saturating_sub(EARLIER_RUNS_MAX);
+        self.earlier_output.drain(..surplus);
     }
 
-    /// Its clients are killed with it, so the records that they have not sent are lost.
+    /// Ends the process. Its clients are killed with it, so the records that they have not sent are lost.
     fn end(&mut self, ending: Ending, cx: &mut Context<'_>) {
         cx.kill();
         self.note_stop(None, cx);
@@ -187,10 +205,14 @@ impl Java {
             self.activity.exited(cx.now);
             Operation::Exited(code).note(None, cx);
         }
+
         let has_exited = matches!(ending, Ending::Exited { .. });
         self.state = State::Ended(ending);
         let failure = self.failure();
-        self.errors.extend(failure.clone().filter(|_| has_exited));
+        if has_exited && let Some(failure) = &failure {
+            self.errors.push(failure.clone());
+        }
+
         match failure {
             Some(_) if has_exited && !self.source.restart_after.is_empty() => self.restart_later(cx),
             Some(failure) if !self.is_added => cx.fail(failure),
@@ -198,20 +220,18 @@ impl Java {
         }
     }
 
+    /// Schedules the start that follows the latest error. The program ends instead if `restart_after` has no further
+    /// pause, or if the pause lasts until `stop_at`.
     fn restart_later(&mut self, cx: &mut Context<'_>) {
-        let stop = cx
-            .recorder
-            .begun()
-            .zip(self.source.stop_at)
-            .map(|(begun, stop_at)| begun + stop_at);
-        let start = self
-            .source
-            .restart_after
-            .get(self.errors.len() - 1)
-            .map(|pause| cx.now + *pause);
-        match start.filter(|start| stop.is_none_or(|stop| *start < stop)) {
-            Some(start) => self.state = State::StartsAt(start),
-            None => cx.exit(),
+        let Some(pause) = self.source.restart_after.get(self.errors.len() - 1) else {
+            cx.exit();
+            return;
+        };
+
+        let start = cx.now + *pause;
+        match (cx.recorder.begun(), self.source.stop_at) {
+            (Some(begun), Some(stop_at)) if start >= begun + stop_at => cx.exit(),
+            _ => self.state = State::StartsAt(start),
         }
     }
 
@@ -222,7 +242,7 @@ impl Java {
         act: &dyn Fn(&mut Machine, &mut RunHost<'_, '_>) -> Option<Location>,
     ) {
         let State::Running(jvm) = &mut self.state else { return };
-        let output = (!self.setup.is_command).then_some(&mut self.output);
+        let output = if self.setup.is_command { None } else { Some(&mut self.output) };
         let mut host = RunHost {
             cx,
             state: &mut jvm.host,
@@ -233,8 +253,10 @@ impl Java {
             output,
             failure: None,
         };
+
         let line = act(&mut jvm.machine, &mut host);
         host.activity.may_print_times = jvm.machine.has_read_clock() && host.state.printed_bytes > 0;
+
         let is_timed = jvm.is_timed;
         match host.failure.or_else(|| jvm.machine.exit().cloned()) {
             Some(Exit::Code(code)) => self.end(Ending::Exited { code: Some(code), is_timed }, cx),
@@ -260,8 +282,10 @@ impl Program for Java {
     /// Runs one time slice.
     fn resume(&mut self, cx: &mut Context<'_>) {
         if self.jvm().is_none() {
-            return self.start(cx);
+            self.start(cx);
+            return;
         }
+
         let now = Clock { us: cx.now.0, epoch_ms: self.setup.epoch_ms.saturating_add_unsigned(cx.now.0 / 1000) };
         let has_jitter = self.has_jitter;
         self.with_host(cx, &|machine, host| {
@@ -283,30 +307,31 @@ impl Program for Java {
     fn reply(&mut self, client: usize, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
         let State::Running(jvm) = &mut self.state else { return };
         if let Reply::Extended(ExtendedReply::Log(event)) = reply {
-            return match jvm.host.kafka.log_line(client, event) {
-                Some(line) if self.setup.is_command => cx
-                    .recorder
-                    .write(Stream::Error, &format!("{}{}\n", line.prefix, line.text)),
-                Some(line) => self.output.add_to_log(line),
-                None => {}
-            };
+            let Some(line) = jvm.host.kafka.log_line(client, event) else { return };
+            if self.setup.is_command {
+                cx.recorder
+                    .write(Stream::Error, &format!("{}{}\n", line.prefix, line.text));
+            } else {
+                self.output.add_to_log(line);
+            }
+            return;
         }
+
         if self.expires_auto_commit && matches!(reply, Reply::Polled { records, .. } if !records.is_empty()) {
             cx.order_to(client, Command::Extended(ExtendedCommand::ExpireAutoCommit));
         }
+
         self.activity.replied(client, call, reply, cx.now);
         if let Some(operation) = Operation::of_reply(call, reply) {
             operation.note(None, cx);
         }
-        jvm.host
-            .measured
-            .iter_mut()
-            .for_each(|measured| measured.reply(call, reply, cx));
-        jvm.host
-            .kafka
-            .reply(client, call, reply)
-            .into_iter()
-            .for_each(|thread| jvm.machine.wake(thread));
+        if let Some(measured) = &mut jvm.host.measured {
+            measured.reply(call, reply, cx);
+        }
+
+        for thread in jvm.host.kafka.reply(client, call, reply) {
+            jvm.machine.wake(thread);
+        }
     }
 
     fn next_timeout(&self) -> Option<Instant> {
@@ -315,14 +340,17 @@ impl Program for Java {
 
     fn on_timeout(&mut self, cx: &mut Context<'_>) {
         let State::Running(jvm) = &mut self.state else { return };
-        let is_timed = jvm.is_timed;
-        match jvm.deadline {
-            Some(at) if at <= cx.now && jvm.is_interrupted => self.end(Ending::Exited { code: None, is_timed }, cx),
-            Some(at) if at <= cx.now => {
-                jvm.is_timed = true;
-                self.interrupt(cx);
-            }
-            _ => {}
+        if jvm.deadline.is_none_or(|deadline| cx.now < deadline) {
+            return;
+        }
+
+        if jvm.is_interrupted {
+            // The shutdown hooks have not finished in time.
+            let ending = Ending::Exited { code: None, is_timed: jvm.is_timed };
+            self.end(ending, cx);
+        } else {
+            jvm.is_timed = true;
+            self.interrupt(cx);
         }
     }
 
@@ -332,10 +360,9 @@ impl Program for Java {
                 jvm.is_interrupted = true;
                 jvm.deadline = Some(cx.now + HOOKS_MAX);
                 jvm.machine.signal();
-                self.activity
-                    .first_rebalances
-                    .values_mut()
-                    .for_each(|rebalance| rebalance.interrupted());
+                for rebalance in self.activity.first_rebalances.values_mut() {
+                    rebalance.interrupted();
+                }
             }
             State::New | State::StartsAt(_) => self.end(Ending::Killed, cx),
             State::Running(_) | State::Ended(_) => {}
@@ -398,12 +425,10 @@ impl Program for Java {
                 Some(Message::joined(vec![Message::verbatim(position), why.clone()], ": "))
             }
             Ending::Exited { code: Some(code), is_timed: false } if *code != 0 && !self.setup.is_command => {
-                let errors = self
-                    .output
-                    .lines()
-                    .rev()
-                    .take_while(|(stream, _)| *stream == Stream::Error);
-                let mut lines: Vec<_> = errors
+                // Quote the end of standard error. The lines are collected from last to first.
+                let newest_first = self.output.lines().rev();
+                let mut lines: Vec<_> = newest_first
+                    .take_while(|(stream, _)| *stream == Stream::Error)
                     .take(QUOTED_LINES_MAX)
                     .map(|(_, line)| Message::verbatim(line.replace('\t', "  ")))
                     .collect();
@@ -416,6 +441,10 @@ impl Program for Java {
     }
 
     fn inspect(&self, with_threads: bool) -> Option<Inspection<'_>> {
+        let threads = match self.jvm() {
+            Some(jvm) if with_threads => jvm.machine.threads(),
+            _ => Vec::new(),
+        };
         Some(Inspection {
             files: &self.source.files,
             output: self.output.lines().collect(),
@@ -427,10 +456,7 @@ impl Program for Java {
             scrollback: &self.output.scrollback,
             log: self.output.log(),
             activity: &self.activity,
-            threads: self
-                .jvm()
-                .filter(|_| with_threads)
-                .map_or_else(Vec::new, |jvm| jvm.machine.threads()),
+            threads,
         })
     }
 

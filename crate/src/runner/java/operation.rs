@@ -9,21 +9,22 @@ use crate::node::{
 use crate::runner::ProgramNote;
 use crate::runner::context::Context;
 
+/// One thing that a Java program has done, or a result that it has got.
 #[derive(Debug, Clone)]
 pub(crate) enum Operation {
     Started,
-    /// Without a code if its shutdown hooks did not finish.
+    /// The process has exited with this code, which is `None` if its shutdown hooks did not finish.
     Exited(Option<i32>),
     Called(CallId, ClientCall),
-    /// With the class of its exception, if it has failed. A send that has not failed continues.
+    /// A call has completed, with the class of its exception if it has failed. A send that has not failed continues.
     Completed(CallId, Option<&'static str>),
     /// A send has succeeded. With `acks=0` the offset is −1.
     Acknowledged(CallId, TopicPartition, i64),
-    /// A poll has returned these.
+    /// A poll has returned these records.
     Polled(Vec<ConsumerRecord>),
-    /// It takes effect at that instant.
+    /// The program has begun an effect, which is complete at this instant.
     Effect(Effect, Instant),
-    /// It has thrown an injected exception instead.
+    /// The call for this effect has thrown an injected exception instead.
     Threw(Effect),
     RollBackDatabase,
     /// `insertIfAbsent` has returned false.
@@ -44,7 +45,7 @@ pub(crate) enum Operation {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Effect {
     Handle(ConsumerRecord),
-    /// Without a value, it deletes the key.
+    /// Writes a row. A `value` of `None` deletes the key.
     Write {
         table: String,
         key: String,
@@ -59,9 +60,9 @@ pub(crate) enum ClientCall {
     /// The last poll has not returned the records from these offsets on, because it has thrown or stopped early.
     Unread(Vec<(TopicPartition, i64)>),
     Seek,
-    /// With the record's value.
+    /// Sends a record with this value.
     Send(Option<Bytes>),
-    /// To the group or to a transaction. Without offsets, the consumer's positions.
+    /// Commits offsets to the group or to a transaction. `None` stands for the consumer's positions.
     CommitOffsets(Option<Vec<(TopicPartition, i64)>>),
     EndTransaction {
         commits: bool,
@@ -70,11 +71,12 @@ pub(crate) enum ClientCall {
 
 impl ClientCall {
     pub(super) fn of(command: &Command) -> Option<ClientCall> {
-        let plain = |(partition, it): &(TopicPartition, OffsetAndMetadata)| (partition.clone(), it.offset);
+        let without_metadata =
+            |(partition, position): &(TopicPartition, OffsetAndMetadata)| (partition.clone(), position.offset);
         Some(match command {
             Command::Poll { .. } => ClientCall::Poll,
             Command::Extended(ExtendedCommand::Unread { positions, .. }) => {
-                ClientCall::Unread(positions.iter().map(plain).collect())
+                ClientCall::Unread(positions.iter().map(without_metadata).collect())
             }
             Command::Seek { .. } | Command::Extended(ExtendedCommand::Seek { .. }) => ClientCall::Seek,
             Command::Send(record) => ClientCall::Send(record.value.clone()),
@@ -85,7 +87,7 @@ impl ClientCall {
             Command::Transaction(TransactionCommand::Abort) => ClientCall::EndTransaction { commits: false },
             Command::Extended(
                 ExtendedCommand::Commit { offsets, .. } | ExtendedCommand::SendOffsets { offsets, .. },
-            ) => ClientCall::CommitOffsets(Some(offsets.iter().map(plain).collect())),
+            ) => ClientCall::CommitOffsets(Some(offsets.iter().map(without_metadata).collect())),
             Command::Extended(ExtendedCommand::WithTimeout { command, .. }) => ClientCall::of(command)?,
             _ => return None,
         })
@@ -103,7 +105,7 @@ impl Operation {
         })
     }
 
-    /// `line` counts from 1 in the program's own file.
+    /// Adds the operation to the run's notes. `line` counts from 1 in the program's own file.
     pub(super) fn note(self, line: Option<u32>, cx: &mut Context<'_>) {
         cx.note(ProgramNote::Operation { operation: self, line });
     }

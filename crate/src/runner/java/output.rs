@@ -7,13 +7,13 @@ use super::kafka::ClientLogLine;
 use crate::java::Stream;
 use crate::scrollback::Scrollback;
 
-/// Older lines are not shown. It is more than the frames of a StackOverflowError.
+/// How many lines are shown, which is more than the frames of a StackOverflowError. Older ones go to the scrollback.
 const LINES_MAX: usize = 2_000;
 const LOG_LINES_MAX: usize = 200;
-/// The rest of a longer line is dropped.
+/// The length of the longest line. The rest of a longer one is dropped.
 const LINE_BYTES_MAX: usize = 10_000;
 
-/// A clone shares the lines, which keeps keyframes small.
+/// The output of one start of a program. A clone shares the lines, which keeps keyframes small.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Output {
     lines: Arc<VecDeque<(Stream, Arc<str>)>>,
@@ -24,20 +24,24 @@ pub(super) struct Output {
 }
 
 impl Output {
-    /// Calls `on_line` with each line that `text` completes.
+    /// Appends `text` to a stream, and calls `on_line` with each line that it completes.
     pub(super) fn write(&mut self, stream: Stream, text: &str, on_line: &mut dyn FnMut(&str)) {
         let open = &mut self.open[stream as usize];
         for piece in text.split_inclusive('\n') {
             let content = piece.strip_suffix('\n').unwrap_or(piece);
-            *open += &content[..content.floor_char_boundary(LINE_BYTES_MAX.saturating_sub(open.len()))];
-            if content.len() < piece.len() {
-                on_line(open);
-                let lines = Arc::make_mut(&mut self.lines);
-                for (stream, text) in lines.drain(..(lines.len() + 1).saturating_sub(LINES_MAX)) {
-                    self.scrollback.push(&text, stream == Stream::Error);
-                }
-                lines.push_back((stream, std::mem::take(open).into()));
+            let room = LINE_BYTES_MAX.saturating_sub(open.len());
+            *open += &content[..content.floor_char_boundary(room)];
+            if !piece.ends_with('\n') {
+                continue;
             }
+
+            on_line(open);
+            let lines = Arc::make_mut(&mut self.lines);
+            let surplus = (lines.len() + 1).saturating_sub(LINES_MAX);
+            for (stream, text) in lines.drain(..surplus) {
+                self.scrollback.push(&text, stream == Stream::Error);
+            }
+            lines.push_back((stream, std::mem::take(open).into()));
         }
     }
 
@@ -51,7 +55,7 @@ impl Output {
         &self.log
     }
 
-    /// The open lines come last.
+    /// The lines of both streams, in order. Those that have no line break yet come last.
     pub fn lines(&self) -> impl DoubleEndedIterator<Item = (Stream, &str)> {
         let open = [Stream::Out, Stream::Error]
             .into_iter()

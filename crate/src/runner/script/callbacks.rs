@@ -14,7 +14,7 @@ use crate::script::{Acked, Thrown};
 #[derive(Debug, Clone, Default)]
 pub(super) struct Callbacks {
     sends: BTreeMap<CallId, InFlight>,
-    /// What `await` waits for.
+    /// The latest send, which `await` waits for.
     last_send: Option<InFlight>,
     last_send_error: Option<Thrown>,
     async_commits: BTreeMap<CallId, InFlight>,
@@ -28,7 +28,7 @@ pub(super) struct Callbacks {
 pub(super) struct InFlight {
     pub call: CallId,
     pub at: Location,
-    /// `Some` for a send that is in the measures.
+    /// The id of a send that is in the measures.
     pub send_id: Option<usize>,
 }
 
@@ -95,11 +95,11 @@ impl Callbacks {
             Reply::Threw(exception) => (On::Throw, Err(exception)),
             _ => return,
         };
+
         let Some(sent) = self.sends.remove(&call) else { return };
-        let Some(StatementKind::Send(SendRecord { topic, .. })) = source.steps.get(sent.at.step).map(|step| &step.what)
-        else {
-            return;
-        };
+        let Some(step) = source.steps.get(sent.at.step) else { return };
+        let StatementKind::Send(SendRecord { topic, .. }) = &step.what else { return };
+
         let words = match &result {
             Ok(Acked { partition, offset, timestamp }) => vec![
                 ("metadata", format!("{topic}-{partition}@{offset}")),
@@ -110,6 +110,7 @@ impl Callbacks {
             ],
             Err(exception) => exception_words(exception, cx),
         };
+
         let result = result.map_err(|exception| Thrown {
             class: exception.class.to_string(),
             message: cx.without_suffix(&exception.message),
@@ -120,6 +121,7 @@ impl Callbacks {
         if let Some(id) = sent.send_id {
             cx.recorder.complete_send(cx.now, id, result, on == On::Throw);
         }
+
         run_actions(source, sent.at, on, &words, cx);
     }
 
@@ -150,11 +152,13 @@ impl Callbacks {
         self.run_listener(Listener { on, partitions: partitions.to_vec(), actions_run: 0 }, source, cx);
     }
 
+    /// Runs the listener's remaining actions. It pauses at a commit, and continues when that has its reply.
     fn run_listener(&mut self, mut listener: Listener, source: &Source, cx: &mut Context<'_>) {
         let words = [
             ("partitions", format!("[{}]", cx.suffix.labels(&listener.partitions).join(", "))),
             ("partition_count", listener.partitions.len().to_string()),
         ];
+
         for action in actions(source, self.subscribed_at, listener.on).skip(listener.actions_run) {
             listener.actions_run += 1;
             match action {
@@ -171,6 +175,7 @@ impl Callbacks {
                 Action::Print(_) | Action::Count(_) => print_or_count(source, self.subscribed_at, action, &words, cx),
             }
         }
+
         cx.follow_up(Command::ListenerReturned);
     }
 }

@@ -19,8 +19,9 @@ pub(super) const EARLIEST: i64 = -2;
 
 #[derive(Debug, Clone)]
 pub(super) struct ClusterQuery {
-    /// At least one. They run in order; `at` is the index of the current one.
+    /// The questions, at least one, which run in order.
     questions: Vec<Question>,
+    /// The index of the current question.
     at: usize,
     progress: Progress,
     command: AdminCommand,
@@ -35,7 +36,7 @@ pub(super) struct ClusterQuery {
 struct Progress {
     result: QueryResult,
     replicas: Vec<i32>,
-    /// Parallel to the start of `replicas`. The last one may be incomplete.
+    /// The logs of the first of `replicas`, in the same order. The last one is still being read.
     logs: Vec<ReplicaLog>,
 }
 
@@ -53,6 +54,19 @@ struct ReplicaLog {
 const UNAVAILABLE: ReplicaLog =
     ReplicaLog { log_start: -1, log_end: -1, high_watermark: -1, digest: 0, epochs: Vec::new(), next_offset: -1 };
 
+impl ReplicaLog {
+    /// Each leader epoch with its first offset, such as `0@0 2@5`.
+    fn epochs_text(&self) -> String {
+        let epochs: Vec<String> = self
+            .epochs
+            .iter()
+            .map(|(epoch, start)| format!("{epoch}@{start}"))
+            .collect();
+        epochs.join(" ")
+    }
+}
+
+/// What a query does after a reply.
 enum Next {
     Request(AdminCommand),
     Done,
@@ -60,7 +74,7 @@ enum Next {
 }
 
 impl ClusterQuery {
-    /// `None` without questions.
+    /// Sends the first request of the first question. Returns `None` if there are no questions.
     pub fn start(questions: Vec<Question>, cx: &mut Context<'_>) -> Option<ClusterQuery> {
         let command = first_command(questions.first()?, cx);
         let call = Some(cx.order(Command::Admin(command.clone())));
@@ -87,6 +101,7 @@ impl ClusterQuery {
         if self.call.is_some() && is_for_replica {
             return self.on_reply(&Reply::Failed(Exception::new("TimeoutException", String::new())), cx);
         }
+
         self.request(self.command.clone(), cx);
         None
     }
@@ -94,8 +109,8 @@ impl ClusterQuery {
     /// Returns the result of the current question, or sends its next request.
     pub fn on_reply(&mut self, reply: &Reply, cx: &mut Context<'_>) -> Option<Result<QueryResult, Exception>> {
         let question = &self.questions[self.at];
-        let of = question.of.as_ref().map(|partition| cx.suffix.partition(partition));
-        match self.progress.next(question.asks, of, reply) {
+        let partition = question.of.as_ref().map(|partition| cx.suffix.partition(partition));
+        match self.progress.next(question.asks, partition, reply) {
             Next::Request(command) => {
                 self.request(command, cx);
                 None
@@ -105,7 +120,7 @@ impl ClusterQuery {
         }
     }
 
-    /// Returns false after the last question.
+    /// Sends the first request of the next question. Returns false after the last question.
     pub fn start_next_question(&mut self, cx: &mut Context<'_>) -> bool {
         let Some(question) = self.questions.get(self.at + 1) else { return false };
         let command = first_command(question, cx);
@@ -129,8 +144,8 @@ impl ClusterQuery {
 }
 
 fn first_command(question: &Question, cx: &Context<'_>) -> AdminCommand {
-    let of = question.of.as_ref().map(|partition| cx.suffix.partition(partition));
-    match (question.asks, of) {
+    let partition = question.of.as_ref().map(|partition| cx.suffix.partition(partition));
+    match (question.asks, partition) {
         (QueryKind::Describe | QueryKind::Logs, Some(partition)) => AdminCommand::DescribePartition { partition },
         (QueryKind::Offsets, Some(partition)) => AdminCommand::ListOffset { partition, timestamp: EARLIEST, of: None },
         _ => AdminCommand::DescribeQuorum,
@@ -138,18 +153,19 @@ fn first_command(question: &Question, cx: &Context<'_>) -> AdminCommand {
 }
 
 impl Progress {
-    /// Handles one reply. `of` is the partition, with the run's suffix.
-    fn next(&mut self, asks: QueryKind, of: Option<TopicPartition>, reply: &Reply) -> Next {
+    /// Handles one reply. `partition` has the run's suffix.
+    fn next(&mut self, kind: QueryKind, partition: Option<TopicPartition>, reply: &Reply) -> Next {
         let list = |nodes: &[i32]| Value::List(nodes.iter().map(|node| i64::from(*node)).collect());
         let set = |nodes: &[i32]| {
             let mut nodes = nodes.to_vec();
             nodes.shared_sort();
             list(&nodes)
         };
-        match (asks, reply) {
+
+        match (kind, reply) {
             (QueryKind::Logs, Reply::Partition(state)) => {
                 self.replicas = state.replicas.clone();
-                self.next_replica(of)
+                self.next_replica(partition)
             }
             (_, Reply::Partition(state)) => {
                 self.result = vec![
@@ -173,84 +189,75 @@ impl Progress {
             }
             (QueryKind::Offsets, Reply::Offset(offset)) => {
                 let is_first = self.result.is_empty();
-                self.result
-                    .push((if is_first { Field::Earliest } else { Field::Latest }, Value::Int(*offset)));
-                match of {
+                let field = if is_first { Field::Earliest } else { Field::Latest };
+                self.result.push((field, Value::Int(*offset)));
+                match partition {
                     Some(partition) if is_first => {
                         Next::Request(AdminCommand::ListOffset { partition, timestamp: LATEST, of: None })
                     }
                     _ => Next::Done,
                 }
             }
-            (QueryKind::Logs, Reply::Offset(offset)) => self.offset(of, *offset),
-            (_, Reply::Replica(read)) => self.read(of, read),
+            (QueryKind::Logs, Reply::Offset(offset)) => self.add_offset(partition, *offset),
+            (_, Reply::Replica(read)) => self.add_fetched(partition, read),
             // An unavailable replica does not fail the query.
             (QueryKind::Logs, Reply::Failed(_)) if !self.logs.is_empty() => {
                 if let Some(log) = self.logs.last_mut() {
                     *log = UNAVAILABLE;
                 }
-                self.next_replica(of)
+                self.next_replica(partition)
             }
             (_, Reply::Failed(exception)) => Next::Failed(exception.clone()),
             _ => Next::Failed(Exception::new("IllegalStateException", String::new())),
         }
     }
 
-    fn next_replica(&mut self, of: Option<TopicPartition>) -> Next {
-        match (self.replicas.get(self.logs.len()), of) {
-            (Some(node), Some(partition)) => {
-                self.logs.push(UNAVAILABLE);
-                Next::Request(AdminCommand::ListOffset { partition, timestamp: EARLIEST, of: Some(*node) })
-            }
-            _ => {
-                let each = |what: fn(&ReplicaLog) -> i64| Value::List(self.logs.iter().map(what).collect());
-                let epochs = |log: &ReplicaLog| {
-                    let each = log.epochs.iter().map(|(epoch, start)| format!("{epoch}@{start}"));
-                    each.collect::<Vec<String>>().join(" ")
-                };
-                self.result = vec![
-                    (Field::LogStart, each(|log| log.log_start)),
-                    (Field::LogEnd, each(|log| log.log_end)),
-                    (Field::HighWatermark, each(|log| log.high_watermark)),
-                    (Field::Digest, each(|log| log.digest.into())),
-                    (Field::Epochs, Value::Texts(self.logs.iter().map(epochs).collect())),
-                ];
-                Next::Done
-            }
+    /// Starts reading the next replica, or completes the result after the last one.
+    fn next_replica(&mut self, partition: Option<TopicPartition>) -> Next {
+        if let Some(partition) = partition
+            && let Some(node) = self.replicas.get(self.logs.len())
+        {
+            self.logs.push(UNAVAILABLE);
+            return Next::Request(AdminCommand::ListOffset { partition, timestamp: EARLIEST, of: Some(*node) });
         }
+
+        let column = |field: fn(&ReplicaLog) -> i64| Value::List(self.logs.iter().map(field).collect());
+        self.result = vec![
+            (Field::LogStart, column(|log| log.log_start)),
+            (Field::LogEnd, column(|log| log.log_end)),
+            (Field::HighWatermark, column(|log| log.high_watermark)),
+            (Field::Digest, column(|log| log.digest.into())),
+            (Field::Epochs, Value::Texts(self.logs.iter().map(ReplicaLog::epochs_text).collect())),
+        ];
+        Next::Done
+    }
+
+    /// The node of the replica that is being read, and what is known of its log.
+    fn current_replica(&mut self) -> Option<(i32, &mut ReplicaLog)> {
+        let index = self.logs.len().checked_sub(1)?;
+        Some((*self.replicas.get(index)?, &mut self.logs[index]))
     }
 
     /// Records a replica's log start offset, or on the second call its log end offset.
-    fn offset(&mut self, of: Option<TopicPartition>, offset: i64) -> Next {
-        let node = self
-            .logs
-            .len()
-            .checked_sub(1)
-            .and_then(|at| self.replicas.get(at))
-            .copied();
-        let (Some(log), Some(of_node), Some(partition)) = (self.logs.last_mut(), node, of.clone()) else {
-            return self.next_replica(of);
-        };
+    fn add_offset(&mut self, partition: Option<TopicPartition>, offset: i64) -> Next {
+        let Some(partition) = partition else { return self.next_replica(None) };
+        let Some((node, log)) = self.current_replica() else { return self.next_replica(Some(partition)) };
+
         if log.log_start < 0 {
             log.log_start = offset;
-            return Next::Request(AdminCommand::ListOffset { partition, timestamp: LATEST, of: Some(of_node) });
+            return Next::Request(AdminCommand::ListOffset { partition, timestamp: LATEST, of: Some(node) });
         }
+
         log.log_end = offset;
         log.next_offset = log.log_start;
-        Next::Request(AdminCommand::FetchReplica { partition, offset: log.next_offset, of: of_node })
+        Next::Request(AdminCommand::FetchReplica { partition, offset: log.next_offset, of: node })
     }
 
     /// Adds one fetch response to the replica's digest and leader epochs.
-    fn read(&mut self, of: Option<TopicPartition>, read: &ReplicaRead) -> Next {
-        let node = self
-            .logs
-            .len()
-            .checked_sub(1)
-            .and_then(|at| self.replicas.get(at))
-            .copied();
-        let (Some(log), Some(node), Some(partition)) = (self.logs.last_mut(), node, of.clone()) else {
-            return self.next_replica(of);
-        };
+    fn add_fetched(&mut self, partition: Option<TopicPartition>, read: &ReplicaRead) -> Next {
+        let Some(partition) = partition else { return self.next_replica(None) };
+        let Some((node, log)) = self.current_replica() else { return self.next_replica(Some(partition)) };
+
         log.high_watermark = read.high_watermark;
         for batch in Batches::new(read.records.clone()).map_while(Result::ok) {
             let epoch = batch.partition_leader_epoch();
@@ -260,9 +267,10 @@ impl Progress {
             log.digest = crc32c_append(log.digest, batch.bytes());
             log.next_offset = batch.next_offset();
         }
-        match read.records.is_empty() || log.next_offset >= log.high_watermark {
-            true => self.next_replica(of),
-            false => Next::Request(AdminCommand::FetchReplica { partition, offset: log.next_offset, of: node }),
+
+        if read.records.is_empty() || log.next_offset >= log.high_watermark {
+            return self.next_replica(Some(partition));
         }
+        Next::Request(AdminCommand::FetchReplica { partition, offset: log.next_offset, of: node })
     }
 }

@@ -16,19 +16,41 @@ use crate::script::program::{Datum, Number, RawSend, SendRecord, StartAt};
 use crate::script::suffix::Suffix;
 
 pub(super) fn send(send: &SendRecord, source: &Source, scope: &Scope, cx: &mut Context<'_>) -> InFlight {
-    let at = scope.cursor.location();
+    let record = record_to_send(send, scope, cx.suffix);
+
+    let topic = cx.experiment.topics.iter().find(|topic| topic.name == send.topic);
+    let replicas = topic.map_or(1, |topic| usize::from(topic.replication_factor.unsigned_abs()));
+    cx.recorder.add_bytes(
+        payload_bytes(&record)
+            .saturating_mul(replicas)
+            .saturating_add(ITEM_BYTES),
+    );
+
+    // The sends in `repeat forever` would make the measures grow without limit.
+    let mut send_id = None;
+    if scope.cursor.endless_head().is_none() {
+        // A consumer will read the value with the interceptors' prefixes.
+        let value = identifying_value(&prefix_of(&source.interceptors), record.key.as_deref(), record.value.as_deref());
+        let producer = cx.producer_name();
+        send_id = Some(cx.recorder.add_send(cx.now, producer, &send.topic, value));
+    }
+
+    InFlight { call: cx.order(Command::Send(record)), at: scope.cursor.location(), send_id }
+}
+
+fn record_to_send(send: &SendRecord, scope: &Scope, suffix: &Suffix) -> ProducerRecord {
     let bytes = |datum: &Option<Datum>| {
-        datum
-            .as_ref()
-            .map(|datum| Bytes::from(datum.padded(scope.fill(&datum.text))))
+        let datum = datum.as_ref()?;
+        Some(Bytes::from(datum.padded(scope.fill(&datum.text))))
     };
-    let record = ProducerRecord {
-        topic: cx.suffix.topic(&send.topic),
+    let added_ms = if send.timestamp_counts { scope.cursor.location().iteration } else { 0 };
+
+    ProducerRecord {
+        topic: suffix.topic(&send.topic),
         partition: send.partition,
-        timestamp: send.timestamp.map(|timestamp| match send.timestamp_counts {
-            true => timestamp.saturating_add_unsigned(at.iteration),
-            false => timestamp,
-        }),
+        timestamp: send
+            .timestamp
+            .map(|timestamp| timestamp.saturating_add_unsigned(added_ms)),
         key: bytes(&send.key),
         value: bytes(&send.value),
         headers: send
@@ -36,23 +58,14 @@ pub(super) fn send(send: &SendRecord, source: &Source, scope: &Scope, cx: &mut C
             .iter()
             .map(|(name, value)| (name.clone(), bytes(value)))
             .collect(),
-    };
-    let parts = [&record.key, &record.value]
-        .into_iter()
-        .chain(record.headers.iter().map(|(_, value)| value));
-    let size: usize = parts.flatten().map(Bytes::len).sum();
-    let topic = cx.experiment.topics.iter().find(|topic| topic.name == send.topic);
-    let replicas = topic.map_or(1, |topic| usize::from(topic.replication_factor.unsigned_abs()));
-    cx.recorder
-        .add_bytes(size.saturating_mul(replicas).saturating_add(ITEM_BYTES));
-    // The sends in `repeat forever` would make the measures grow without limit.
-    let send_id = scope.cursor.endless_head().is_none().then(|| {
-        // A consumer will read the value with the interceptors' prefixes.
-        let value = identifying_value(&prefix_of(&source.interceptors), record.key.as_deref(), record.value.as_deref());
-        let producer = cx.producer_name();
-        cx.recorder.add_send(cx.now, producer, &send.topic, value)
-    });
-    InFlight { call: cx.order(Command::Send(record)), at, send_id }
+    }
+}
+
+/// The size of a record's key, value and header values.
+fn payload_bytes(record: &ProducerRecord) -> usize {
+    let size = |bytes: &Option<Bytes>| bytes.as_ref().map_or(0, Bytes::len);
+    let header_bytes: usize = record.headers.iter().map(|(_, value)| size(value)).sum();
+    size(&record.key) + size(&record.value) + header_bytes
 }
 
 pub(super) fn produce_raw(raw: &RawSend, scope: &Scope, cx: &mut Context<'_>) -> CallId {
@@ -73,6 +86,7 @@ pub(super) fn produce_raw(raw: &RawSend, scope: &Scope, cx: &mut Context<'_>) ->
         .iter()
         .find(|(field, _)| *field == RawField::Size)
         .map_or(0, |(_, size)| number(size));
+
     cx.recorder.add_bytes(ITEM_BYTES + usize::try_from(size).unwrap_or(0));
     cx.order(Command::ProduceRaw(RawProduce { partition, fields }))
 }
@@ -81,11 +95,15 @@ pub(super) fn produce_raw(raw: &RawSend, scope: &Scope, cx: &mut Context<'_>) ->
 pub(super) fn with_suffix(mut command: AdminCommand, suffix: &Suffix) -> AdminCommand {
     match &mut command {
         AdminCommand::CreateTopics { topics } => {
-            topics
-                .iter_mut()
-                .for_each(|topic| topic.name = suffix.topic(&topic.name));
+            for topic in topics {
+                topic.name = suffix.topic(&topic.name);
+            }
         }
-        AdminCommand::DeleteTopics { topics } => topics.iter_mut().for_each(|topic| *topic = suffix.topic(topic)),
+        AdminCommand::DeleteTopics { topics } => {
+            for topic in topics {
+                *topic = suffix.topic(topic);
+            }
+        }
         AdminCommand::AlterConfigs { resource: ConfigResource::Topic(topic), .. }
         | AdminCommand::CreatePartitions { topic, .. } => *topic = suffix.topic(topic),
         AdminCommand::AlterConfigs { resource: ConfigResource::Group(id), .. } => *id = suffix.id(id),

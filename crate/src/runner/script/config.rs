@@ -9,12 +9,9 @@ pub(super) fn setting(client: &Client, key: &str) -> Option<String> {
     if let Some(given) = client.config.get(key) {
         return Some(given.clone());
     }
-    client
-        .kind
-        .known_keys()
-        .into_iter()
-        .find(|known| known.name == key)?
-        .default
+
+    let known = client.kind.known_keys().into_iter().find(|known| known.name == key)?;
+    known.default
 }
 
 /// Why a client's constructor fails, if it does.

@@ -22,7 +22,12 @@ pub(super) fn consumer_calls(
             .any(|on| handles(source, scope.cursor.location(), *on));
         Command::Subscribe { to, listener }
     };
-    let explicit = |offsets: &Offsets| (*offsets != Offsets::Polled).then(|| offsets_to_commit(offsets, scope, cx));
+    // Without offsets, a commit takes the consumer's positions.
+    let explicit = |offsets: &Offsets| match offsets {
+        Offsets::Polled => None,
+        _ => Some(offsets_to_commit(offsets, scope, cx)),
+    };
+
     let command = match statement {
         ConsumerCall::Subscribe(topics) => {
             subscribe(SubscribeTo::Topics(topics.iter().map(|topic| cx.suffix.topic(topic)).collect()))
@@ -35,12 +40,10 @@ pub(super) fn consumer_calls(
             let partition = cx.suffix.partition(partition);
             let timestamps = vec![(partition.clone(), *timestamp)];
             let found = call!(calls, Command::OffsetsForTimes { timestamps } => Offsets);
-            Command::Seek {
-                partition,
-                to: found
-                    .first()
-                    .map_or(SeekTo::End, |(_, offset)| SeekTo::Offset(*offset)),
-            }
+            let to = found
+                .first()
+                .map_or(SeekTo::End, |(_, offset)| SeekTo::Offset(*offset));
+            Command::Seek { partition, to }
         }
         ConsumerCall::Acknowledge(kind) => {
             let Some(record) = scope.current_record() else { return Ok(()) };
@@ -89,6 +92,7 @@ fn offsets_to_commit(offsets: &Offsets, scope: &Scope, cx: &Context<'_>) -> Vec<
         Offsets::Polled => scope.records(),
         Offsets::Record => scope.current_record().map_or(&[][..], std::slice::from_ref),
     };
+
     let mut next = BTreeMap::new();
     for record in records {
         next.insert(&record.partition, record.offset.saturating_add(1));
@@ -103,6 +107,7 @@ fn is_caught_up(calls: &mut Calls<'_>) -> Result<bool, Interrupt> {
     if partitions.is_empty() {
         return Ok(false);
     }
+
     for (partition, end) in call!(calls, Command::EndOffsets { partitions } => Offsets) {
         if call!(calls, Command::Position { partition: partition.clone() } => Offset) < end {
             return Ok(false);

@@ -11,7 +11,7 @@ pub(super) struct Cursor {
     iterations: Vec<u64>,
     /// The index in `iterations` of the innermost `for each record`.
     for_each: Option<usize>,
-    /// The outermost `repeat forever` that it is in.
+    /// The outermost `repeat forever` that the cursor is in.
     endless_loop: Option<EndlessLoop>,
 }
 
@@ -27,7 +27,7 @@ struct EndlessLoop {
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Location {
     pub step: usize,
-    /// Of the innermost loop.
+    /// The iteration of the innermost loop.
     pub iteration: u64,
 }
 
@@ -40,7 +40,7 @@ impl Cursor {
         Some(&source.steps.get(self.next_step.checked_sub(1)?)?.what)
     }
 
-    /// Of the innermost loop.
+    /// The iteration of the innermost loop.
     pub fn iteration(&self) -> Option<u64> {
         self.iterations.last().copied()
     }
@@ -50,7 +50,7 @@ impl Cursor {
         usize::try_from(*self.iterations.get(self.for_each?)?).ok()
     }
 
-    /// The index of the outermost `repeat forever` that it is in.
+    /// The index of the first step of the outermost `repeat forever` that the cursor is in.
     pub fn endless_head(&self) -> Option<usize> {
         self.endless_loop.map(|endless| endless.head)
     }
@@ -91,6 +91,7 @@ impl Cursor {
             StatementKind::Catch { .. } => false,
             _ => holds.unwrap_or(true),
         };
+
         if !enters {
             self.next_step = head.block_end().map_or(self.next_step, |end| end + 1);
         } else if head.is_loop() {
@@ -107,21 +108,24 @@ impl Cursor {
     /// Runs the end of a block: starts the next iteration or leaves the block. `is_done` is whether the condition of a
     /// `repeat until` holds. Returns the pause before the next statement.
     pub fn end_block(&mut self, source: &Source, head: usize, is_done: bool, record_count: usize) -> Duration {
-        let what = source.steps.get(head).map(|step| &step.what);
-        if let Some(StatementKind::If { .. } | StatementKind::Else { .. }) = what {
+        let opener = source.steps.get(head).map(|step| &step.what);
+        if let Some(StatementKind::If { .. } | StatementKind::Else { .. }) = opener {
             self.next_step = source.statement_end(head) + 1;
         }
+
         let Some(iteration) = self.iterations.last_mut() else { return Duration::ZERO };
-        let (repeats, pause) = match what {
+        let (repeats, pause) = match opener {
             Some(StatementKind::Repeat { times, every, .. }) => (*iteration + 1 < *times, *every),
             Some(StatementKind::RepeatUntil { every, .. }) => (!is_done, *every),
             Some(StatementKind::ForEachRecord { .. }) => (*iteration + 1 < record_count as u64, Duration::ZERO),
             _ => return Duration::ZERO,
         };
+
         if !repeats {
             self.jump(source, self.next_step);
             return Duration::ZERO;
         }
+
         *iteration += 1;
         self.next_step = head + 1;
         pause

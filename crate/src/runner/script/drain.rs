@@ -59,8 +59,8 @@ impl Drain {
     pub fn advance(&mut self, reply: &Reply, cx: &mut Context<'_>) -> Result<(), Message> {
         let command = match (self.phase, reply) {
             (Phase::Partitions, Reply::Partitions(count)) => {
-                let of = |partition| TopicPartition { topic: self.topic.clone(), partition };
-                self.partitions = (0..*count).map(of).collect();
+                let partition = |partition| TopicPartition { topic: self.topic.clone(), partition };
+                self.partitions = (0..*count).map(partition).collect();
                 self.phase = Phase::Assign;
                 Command::Assign { partitions: self.partitions.clone() }
             }
@@ -94,6 +94,7 @@ impl Drain {
             // Other replies do not advance the drain.
             _ => return Ok(()),
         };
+
         if !self.is_complete() {
             self.call = cx.order(command);
         }
@@ -104,7 +105,7 @@ impl Drain {
         matches!(self.phase, Phase::Poll | Phase::Position) && self.missing.is_empty()
     }
 
-    /// Measures what it has read, and returns the records.
+    /// Adds what the drain has read to the measures, and returns the records.
     pub fn finish(self, cx: &mut Context<'_>) -> Vec<ConsumerRecord> {
         cx.recorder.add_drained(self.read);
         self.records
@@ -139,13 +140,11 @@ impl Drain {
     fn add_polled(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch], cx: &mut Context<'_>) {
         for record in records {
             // Records at or after the end offset were written after the drain started.
-            if self
-                .missing
-                .get(&record.partition)
-                .is_none_or(|end| record.offset >= *end)
-            {
+            let end = self.missing.get(&record.partition);
+            if end.is_none_or(|end| record.offset >= *end) {
                 continue;
             }
+
             match cx.recorder.id_of(record, cx.suffix) {
                 Some(id) => self.read.ids.push(id),
                 None => self.read.strangers += 1,
@@ -153,15 +152,17 @@ impl Drain {
             cx.recorder.add_bytes_of(record);
             self.records.push(record.clone());
         }
-        for batch in batches
-            .iter()
-            .filter(|batch| self.missing.contains_key(&batch.partition))
-        {
+
+        for batch in batches {
+            if !self.missing.contains_key(&batch.partition) {
+                continue;
+            }
             let partition = TopicPartition { topic: self.name.clone(), ..batch.partition };
             self.read
                 .batches
                 .push(FetchedBatch { partition, bytes: batch.bytes.clone() });
         }
+
         if !batches.is_empty() {
             self.last_batch_at = cx.now;
         }
@@ -170,15 +171,17 @@ impl Drain {
     /// Removes the finished partitions from `missing`. The records of one batch may span several polls, and the last
     /// offsets of a batch may have no records.
     fn remove_finished(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch]) {
-        for batch in batches {
-            let next = Batch::new(&batch.bytes).map(|batch| batch.next_offset());
-            if let Some(next) = next
-                .ok()
-                .filter(|next| self.missing.get(&batch.partition).is_some_and(|end| next >= end))
+        for fetched in batches {
+            if let Ok(batch) = Batch::new(&fetched.bytes)
+                && let Some(end) = self.missing.get(&fetched.partition)
+                && batch.next_offset() >= *end
             {
-                self.last_batches.insert(batch.partition.clone(), next);
+                self.last_batches
+                    .insert(fetched.partition.clone(), batch.next_offset());
             }
         }
+
+        // A partition whose last batch is fetched stays only if this poll has stopped before the end of that batch.
         let Drain { missing, last_batches, .. } = self;
         missing.retain(|partition, _| {
             let Some(next) = last_batches.get(partition) else { return true };

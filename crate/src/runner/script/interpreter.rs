@@ -47,7 +47,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         let scope = &mut self.script.scope;
         let cx = &mut *self.cx;
         match statement {
-            // No script has it.
+            // No script has this statement.
             StatementKind::Java(_) => State::Ready,
             StatementKind::Repeat { .. }
             | StatementKind::ForEachRecord { .. }
@@ -89,11 +89,10 @@ impl<'s, 'a> Interpreter<'s, 'a> {
                 self.script.callbacks.add_send(sent);
                 State::Sending { sent, awaited: send.awaited }
             }
-            StatementKind::Await => self
-                .script
-                .callbacks
-                .last_send()
-                .map_or(State::Ready, |sent| self.await_send(sent)),
+            StatementKind::Await => match self.script.callbacks.last_send() {
+                Some(sent) => self.await_send(sent),
+                None => State::Ready,
+            },
             StatementKind::Print(text) => {
                 cx.print(scope.fill(text));
                 State::Ready
@@ -109,14 +108,12 @@ impl<'s, 'a> Interpreter<'s, 'a> {
                 Some(call) => State::ClosingProducer(call),
                 None => State::Calling(cx.order(CLOSE)),
             },
-            // The reader's time is spent in `handle`.
-            StatementKind::Wait(_)
-                if cx.processing_time().is_some()
-                    && source.processing_time_at(scope.cursor.location().step).is_some() =>
-            {
-                State::Ready
+            StatementKind::Wait(span) => {
+                // A processing time that the reader has set replaces the program's own, and is spent in `handle`.
+                let step = scope.cursor.location().step;
+                let is_replaced = cx.processing_time().is_some() && source.processing_time_at(step).is_some();
+                if is_replaced { State::Ready } else { sleep(*span, cx) }
             }
-            StatementKind::Wait(span) => sleep(*span, cx),
             StatementKind::WaitFor { client: name } => {
                 let client = cx.experiment.clients.iter().position(|client| client.name == *name);
                 client.map_or(State::Ready, |client| State::WaitingFor { client })
@@ -251,13 +248,16 @@ impl<'s, 'a> Interpreter<'s, 'a> {
                 Ok(result) => break Ok(result),
             }
         };
-        let error = result.map(|result| self.store_result(result)).err();
+
+        let error = self.store_if_ok(result);
+        // A query with `until` repeats, even after an error, until its condition holds.
         if let Some(StatementKind::Query { until: Some(condition), .. }) = self.statement()
             && (error.is_some() || !self.script.scope.holds(condition, self.cx))
         {
             self.script.scope.cursor.repeat_statement();
             return sleep(QUERY_INTERVAL, self.cx);
         }
+
         self.complete_call(error.as_ref())
     }
 
@@ -276,6 +276,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         if let Reply::Failed(exception) = reply {
             return self.throw(exception);
         }
+
         if let Err(what) = drain.advance(reply, self.cx) {
             self.cx.fail(what);
             return State::Ended;
@@ -283,17 +284,19 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         if !drain.is_complete() {
             return State::Draining(drain);
         }
+
         self.script.scope.set_records(drain.finish(self.cx), self.cx);
         State::Ready
     }
 
-    /// `result` is that of the current question, if it has one yet.
+    /// Continues a query of the cluster. `result` is that of the current question, if it has one yet.
     fn continue_query(&mut self, mut query: ClusterQuery, result: Option<Result<QueryResult, Exception>>) -> State {
         let Some(result) = result else { return State::Querying(query) };
         if self.result_name().is_some() {
-            let error = result.map(|result| self.store_result(result)).err();
+            let error = self.store_if_ok(result);
             return self.complete_call(error.as_ref());
         }
+
         // `wait until` retries after any error.
         let has_succeeded = result.is_ok();
         self.cx.recorder.set_asked(query.question(), result.ok());
@@ -311,27 +314,22 @@ impl<'s, 'a> Interpreter<'s, 'a> {
     fn handle(&mut self, all: bool) -> State {
         let Some(list) = self.result_name() else { return State::Ready };
         let scope = &self.script.scope;
-        let deliveries = match all {
-            true => (0..scope.records().len())
+        let deliveries = if all {
+            (0..scope.records().len())
                 .filter_map(|index| scope.delivery(index))
-                .collect(),
-            false => Vec::from_iter(scope.current_delivery()),
+                .collect()
+        } else {
+            Vec::from_iter(scope.current_delivery())
         };
+
         // The program of a consumer that the reader has added was not there at the start.
         self.cx.recorder.declare_list(list, self.cx.experiment);
         for &(record, delivery_count) in &deliveries {
             self.cx.add_processed(list, record.clone(), delivery_count);
         }
-        sleep(
-            Duration(
-                self.cx
-                    .processing_time()
-                    .unwrap_or_default()
-                    .0
-                    .saturating_mul(deliveries.len() as u64),
-            ),
-            self.cx,
-        )
+
+        let per_record = self.cx.processing_time().unwrap_or_default();
+        sleep(Duration(per_record.0.saturating_mul(deliveries.len() as u64)), self.cx)
     }
 
     fn workers_call(&mut self, call: &WorkersCall) -> State {
@@ -342,8 +340,8 @@ impl<'s, 'a> Interpreter<'s, 'a> {
                 None
             }
             WorkersCall::Submit { duration, .. } => {
-                if let Some(((record, delivery_count), list)) =
-                    self.script.scope.current_delivery().zip(self.result_name())
+                if let Some((record, delivery_count)) = self.script.scope.current_delivery()
+                    && let Some(list) = self.result_name()
                 {
                     let task =
                         Task { record: record.clone(), delivery_count, list: list.to_string(), output: String::new() };
@@ -354,6 +352,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
             }
             WorkersCall::Wait => self.cx.workers().last_finish(),
         };
+
         self.cx.finish_due_tasks();
         blocked_until.map_or(State::Ready, |until| State::Waiting { until })
     }
@@ -376,10 +375,16 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         self.source.kept.get(*kept as usize).map(|(name, _)| name.as_str())
     }
 
-    fn store_result(&mut self, result: QueryResult) {
+    /// Stores a result under the current statement's name, if that has one. Returns the exception of a failure.
+    fn store_if_ok(&mut self, result: Result<QueryResult, Exception>) -> Option<Exception> {
+        let result = match result {
+            Ok(result) => result,
+            Err(exception) => return Some(exception),
+        };
         if let Some(name) = self.result_name() {
             self.cx.recorder.keep(name, result);
         }
+        None
     }
 
     fn store_raw_response(&mut self, response: RawResponse) -> State {

@@ -30,7 +30,7 @@ use crate::script::program::{Program as Source, StatementKind};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Script {
-    /// Into the experiment's programs.
+    /// The script's index in the experiment's programs.
     index: usize,
     state: State,
     scope: Scope,
@@ -86,7 +86,7 @@ enum State {
 }
 
 impl Script {
-    /// Before its first line. `index` is into the experiment's programs.
+    /// A script before its first line. `index` is its index in the experiment's programs.
     pub fn new(index: usize) -> Script {
         Script { index, ..Script::default() }
     }
@@ -95,7 +95,7 @@ impl Script {
         &experiment.programs[self.index]
     }
 
-    /// The `repeat forever` that it is in, if its body is one send, and its interval.
+    /// The stream that the script sends, and its interval, if it is in a `repeat forever` whose body is one send.
     fn stream(&self, source: &Source) -> Option<(Stream, Duration)> {
         let head = self.scope.cursor.endless_head()?;
         let steps = source.steps.get(head..head + 3)?;
@@ -104,14 +104,17 @@ impl Script {
         else {
             return None;
         };
-        let stream = Stream {
-            topic: send.topic.clone(),
-            per_second: US_PER_SECOND.div_ceil(every.0.max(1)) as u32,
-            keys: send
-                .key
-                .as_ref()
-                .map_or(0, |key| key.text.modulus().and_then(|n| n.try_into().ok()).unwrap_or(1)),
+
+        let keys = match &send.key {
+            Some(key) => key
+                .text
+                .modulus()
+                .and_then(|modulus| modulus.try_into().ok())
+                .unwrap_or(1),
+            None => 0,
         };
+        let per_second = US_PER_SECOND.div_ceil(every.0.max(1)) as u32;
+        let stream = Stream { topic: send.topic.clone(), per_second, keys };
         Some((stream, *every))
     }
 }
@@ -134,8 +137,10 @@ impl Program for Script {
     fn reply(&mut self, _client: usize, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
         let source = self.source(cx.experiment);
         if let Reply::Rebalance { event, partitions } = reply {
-            return self.callbacks.start_listener(*event, partitions, source, cx);
+            self.callbacks.start_listener(*event, partitions, source, cx);
+            return;
         }
+
         self.callbacks.reply(call, reply, source, cx);
         if cx.is_running() {
             let state = std::mem::take(&mut self.state);

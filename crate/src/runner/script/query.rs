@@ -56,11 +56,13 @@ pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Resu
 fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     let description = call!(calls, Admin(AdminCommand::DescribeGroup { group: group.clone() }) => Group);
     let offsets = description.offsets::<Interrupt>(&group, |list| Ok(call!(calls, Admin(list) => Offsets).clone()))?;
+
     let mut committed: Vec<_> = offsets
         .iter()
         .map(|(partition, offset, lag)| (partition, *offset, *lag))
         .collect();
     committed.shared_sort_by_key(|&(partition, ..)| (suffix.strip(&partition.topic), partition.partition));
+
     let mut lag = Vec::new();
     for &(partition, offset, reported) in &committed {
         lag.push(match reported {
@@ -68,6 +70,7 @@ fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryR
             None => calls.list_offset(partition, LATEST)?.saturating_sub(offset),
         });
     }
+
     let mut members: Vec<&MemberDescription> = description.members.iter().collect();
     members.shared_sort_by_key(|&member| &member.client_id);
     let assignment = |member: &&MemberDescription| {
@@ -75,6 +78,7 @@ fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryR
             .trim_end()
             .to_string()
     };
+
     Ok(vec![
         (Field::State, Value::Text(description.state.clone())),
         (Field::Protocol, Value::Text(description.protocol.clone())),
@@ -91,6 +95,7 @@ fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryR
 fn markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     let (batches, high_watermark) = read_log(&partition, calls)?;
     let last_stable_offset = *call!(calls, Admin(AdminCommand::LastStableOffset { partition }) => Offset);
+
     let markers: Vec<_> = batches
         .iter()
         .filter_map(|batch| Some((batch, EndTransactionMarker::of(batch)?)))
@@ -98,19 +103,13 @@ fn markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<QueryResu
     let types = markers
         .iter()
         .map(|(_, marker)| if marker.committed { "COMMIT" } else { "ABORT" }.to_string());
+    let producer_epochs = markers.iter().map(|(batch, _)| batch.producer_epoch().into());
+
     Ok(vec![
         (Field::Count, Value::Int(markers.len() as i64)),
         (Field::Offsets, Value::List(markers.iter().map(|(batch, _)| batch.base_offset()).collect())),
         (Field::Types, Value::Texts(types.collect())),
-        (
-            Field::ProducerEpochs,
-            Value::List(
-                markers
-                    .iter()
-                    .map(|(batch, _)| batch.producer_epoch().into())
-                    .collect(),
-            ),
-        ),
+        (Field::ProducerEpochs, Value::List(producer_epochs.collect())),
         (Field::LastStableOffset, Value::Int(last_stable_offset)),
         (Field::HighWatermark, Value::Int(high_watermark)),
     ])
@@ -121,14 +120,18 @@ fn transaction_states(id: &str, calls: &mut Calls<'_>) -> Result<Vec<String>, In
     let topic = TRANSACTION_STATE_TOPIC.to_string();
     let partitions = *call!(calls, Admin(AdminCommand::CountPartitions { topic: topic.clone() }) => Partitions);
     let partition = TopicPartition { topic, partition: partition_for(id, partitions) };
+
     let mut states = Vec::new();
-    for batch in read_log(&partition, calls)?.0 {
-        let records = batch.records().into_iter().flatten().map_while(Result::ok);
-        states.extend(
-            records
-                .filter_map(|record| state_of(id, record.key?, record.value?))
-                .map(str::to_string),
-        );
+    let (batches, _) = read_log(&partition, calls)?;
+    for batch in batches {
+        let Ok(records) = batch.records() else { continue };
+        for record in records.map_while(Result::ok) {
+            if let (Some(key), Some(value)) = (record.key, record.value)
+                && let Some(state) = state_of(id, key, value)
+            {
+                states.push(state.to_string());
+            }
+        }
     }
     Ok(states)
 }
@@ -145,12 +148,15 @@ fn state_of(id: &str, key: &[u8], value: &[u8]) -> Option<&'static str> {
         "Dead",
         "PrepareEpochFence",
     ];
+
     let key: TransactionLogKey = decode_key(&Bytes::copy_from_slice(key)).ok()?;
     let value: TransactionLogValue = decode_versioned(&Bytes::copy_from_slice(value)).ok()?;
-    STATES
-        .get(usize::try_from(value.transaction_status).ok()?)
-        .copied()
-        .filter(|_| key.transactional_id == id)
+    if key.transactional_id != id {
+        return None;
+    }
+
+    let status = usize::try_from(value.transaction_status).ok()?;
+    STATES.get(status).copied()
 }
 
 /// A partition's batches, including control batches, and its high watermark.
@@ -158,6 +164,7 @@ fn read_log(partition: &TopicPartition, calls: &mut Calls<'_>) -> Result<(Vec<Ba
     let mut offset = calls.list_offset(partition, EARLIEST)?;
     let leader =
         call!(calls, Admin(AdminCommand::DescribePartition { partition: partition.clone() }) => Partition).leader;
+
     let mut batches = Vec::new();
     loop {
         let fetch = AdminCommand::FetchReplica { partition: partition.clone(), offset, of: leader };

@@ -18,8 +18,9 @@ pub(super) struct Scope {
     pub cursor: Cursor,
     /// What the last poll, drain or select returned, without the run's suffix.
     records: Arc<Vec<ConsumerRecord>>,
-    /// Parallel to `records` if a share consumer has polled them, and otherwise empty.
+    /// The delivery count of each of `records` if a share consumer has polled them, and otherwise empty.
     delivery_counts: Vec<i16>,
+    /// The placeholders of the last exception that was caught.
     caught: Words,
 }
 
@@ -42,7 +43,7 @@ impl Scope {
         self.cursor.enter_block(head, holds, self.records.len());
     }
 
-    /// Returns the pause before the next statement.
+    /// Runs the end of the block that starts at `head`, and returns the pause before the next statement.
     pub fn end_block(&mut self, source: &Source, head: usize, cx: &Context<'_>) -> Duration {
         let what = source.steps.get(head).map(|step| &step.what);
         let is_done = matches!(what, Some(StatementKind::RepeatUntil { condition, .. }) if self.holds(condition, cx));

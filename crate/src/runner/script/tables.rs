@@ -42,13 +42,9 @@ pub(super) fn run(
 /// The offset that `db.save_offset` stored for a partition.
 pub(super) fn saved_offset(table: &str, partition: &TopicPartition, cx: &mut Context<'_>) -> Option<i64> {
     let key = offset_key(partition, cx);
-    cx.database()
-        .rows(table)
-        .iter()
-        .find(|row| row.0 == key)?
-        .1
-        .parse()
-        .ok()
+    let database = cx.database();
+    let (_, offset) = database.rows(table).iter().find(|row| row.0 == key)?;
+    offset.parse().ok()
 }
 
 fn offset_key(partition: &TopicPartition, cx: &Context<'_>) -> String {

@@ -8,6 +8,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let [_, module, name, directory] = &Vec::from_iter(std::env::args())[..] else {
         return Err("usage: xtask-bind MODULE NAME DIRECTORY".into());
     };
+
     let mut bindgen = Bindgen::new();
     bindgen
         .input_path(module)

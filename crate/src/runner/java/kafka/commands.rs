@@ -5,11 +5,12 @@ use crate::node::{
 };
 use crate::runner::java::data::Arguments;
 
-/// `batches` are those of the client's last poll.
+/// The command with this name and these arguments. `batches` are those of the client's last poll.
 pub(super) fn parse(name: &str, args: &mut Arguments, batches: &[FetchedBatch]) -> Option<Command> {
     if let Some(name) = name.strip_prefix("admin.") {
         return admin(name, args).map(Command::Admin);
     }
+
     Some(match name {
         "close" => Command::Close { timeout: args.take()? },
         "send" => Command::Send(args.take()?),

@@ -28,11 +28,14 @@ const TYPES: &[(&str, &[&str])] = &[
 
 fn config_type(key: &KnownKey) -> &'static str {
     let matches = |part: &&str| key.name.starts_with(part) || key.name.ends_with(part);
-    match (TYPES.iter().find(|(_, parts)| parts.iter().any(matches)), key.default.as_deref()) {
-        (Some((name, _)), _) => name,
-        (None, Some("true" | "false")) => "BOOLEAN",
-        (None, Some(default)) if default.parse::<i32>().is_ok() => "INT",
-        (None, _) => "STRING",
+    if let Some((name, _)) = TYPES.iter().find(|(_, parts)| parts.iter().any(matches)) {
+        return name;
+    }
+
+    match key.default.as_deref() {
+        Some("true" | "false") => "BOOLEAN",
+        Some(default) if default.parse::<i32>().is_ok() => "INT",
+        _ => "STRING",
     }
 }
 

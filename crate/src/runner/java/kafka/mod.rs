@@ -42,13 +42,13 @@ struct Mailbox {
     replies: VecDeque<Data>,
     /// The threads that have found no reply since the last one.
     waiting: BTreeSet<u32>,
-    /// Those of the last poll, for [`ExtendedCommand::Unread`].
+    /// The batches of the last poll, for [`ExtendedCommand::Unread`].
     batches: Vec<FetchedBatch>,
     log: LogContext,
 }
 
 impl KafkaCalls {
-    /// An error stops the program.
+    /// Runs a native method. An error stops the program.
     pub fn call(
         &mut self,
         method: &str,
@@ -60,7 +60,7 @@ impl KafkaCalls {
         result.unwrap_or_else(|| Err(message!("java-invalid-code")))
     }
 
-    /// `None` if the arguments do not fit the method.
+    /// Runs a native method. Returns `None` if it is unknown, or the arguments do not fit it.
     fn dispatch(
         &mut self,
         method: &str,
@@ -122,10 +122,11 @@ impl KafkaCalls {
             }
             "take" => {
                 let mailbox = self.mailboxes.entry(arguments.take()?).or_default();
-                Ok(mailbox.replies.pop_front().unwrap_or_else(|| {
+                let reply = mailbox.replies.pop_front();
+                if reply.is_none() {
                     mailbox.waiting.insert(caller.thread);
-                    Data::Null
-                }))
+                }
+                Ok(reply.unwrap_or(Data::Null))
             }
             _ => return None,
         })
@@ -135,13 +136,14 @@ impl KafkaCalls {
         self.mailboxes.get(&client)?.log.line(event)
     }
 
-    /// Returns the threads to wake.
+    /// Puts a reply into the client's mailbox, and returns the threads to wake.
     pub fn reply(&mut self, client: usize, call: CallId, reply: &Reply) -> Vec<u32> {
         let Some((kind, value)) = replies::convert(reply) else { return Vec::new() };
         let mailbox = self.mailboxes.entry(client).or_default();
         if let Reply::Polled { batches, .. } = reply {
             mailbox.batches.clone_from(batches);
         }
+
         mailbox
             .replies
             .push_back(Data::List(vec![call.to_data(), kind.to_data(), value]));

@@ -44,10 +44,11 @@ pub(super) fn convert(reply: &Reply) -> Option<(&'static str, Data)> {
         }
         _ => return None,
     };
+
     Some(("result", result))
 }
 
-/// A record's timestamp type is only in its batch.
+/// Converts the records of a poll. A record's timestamp type is only in its batch.
 fn polled(records: &[ConsumerRecord], batches: &[FetchedBatch], delivery_counts: &[i16]) -> Data {
     let append_time_ranges: Vec<_> = batches
         .iter()
@@ -55,55 +56,62 @@ fn polled(records: &[ConsumerRecord], batches: &[FetchedBatch], delivery_counts:
         .filter(|(_, batch)| batch.timestamp_type() == TimestampType::LogAppendTime)
         .map(|(partition, batch)| (partition, batch.base_offset()..batch.next_offset()))
         .collect();
-    let convert = |(index, it): (usize, &ConsumerRecord)| {
+
+    let convert = |(index, record): (usize, &ConsumerRecord)| {
+        let ConsumerRecord { partition, offset, timestamp, key, value, headers, leader_epoch } = record;
         let is_append_time = append_time_ranges
             .iter()
-            .any(|(partition, range)| **partition == it.partition && range.contains(&it.offset));
-        let count = delivery_counts.get(index).copied().map(i32::from);
-        list![
-            it.partition,
-            it.offset,
-            it.timestamp,
-            is_append_time,
-            it.key,
-            it.value,
-            it.headers,
-            it.leader_epoch,
-            count
-        ]
+            .any(|(batch_partition, offsets)| *batch_partition == partition && offsets.contains(offset));
+        let delivery_count = delivery_counts.get(index).copied().map(i32::from);
+        list![partition, offset, timestamp, is_append_time, key, value, headers, leader_epoch, delivery_count]
     };
     Data::List(records.iter().enumerate().map(convert).collect())
 }
 
 to_data! {
-    it: TopicPartition => list![it.topic, it.partition];
-    it: RecordMetadata => list![it.partition.partition, it.offset, it.timestamp];
-    it: OffsetAndMetadata => list![it.offset, it.leader_epoch, it.metadata];
-    it: OffsetAndTimestamp => list![it.offset, it.leader_epoch, it.timestamp];
-    it: GroupMetadata => list![it.group_id, it.generation_id, it.member_id, it.group_instance_id];
-    it: RebalanceEvent => match it {
+    partition: TopicPartition => list![partition.topic, partition.partition];
+    record: RecordMetadata => list![record.partition.partition, record.offset, record.timestamp];
+    commit: OffsetAndMetadata => list![commit.offset, commit.leader_epoch, commit.metadata];
+    found: OffsetAndTimestamp => list![found.offset, found.leader_epoch, found.timestamp];
+    group: GroupMetadata => list![group.group_id, group.generation_id, group.member_id, group.group_instance_id];
+    event: RebalanceEvent => match event {
         RebalanceEvent::Assigned => "Assigned",
         RebalanceEvent::Revoked => "Revoked",
         RebalanceEvent::Lost => "Lost",
     }.to_data();
-    it: Uuid => Data::Bytes(it.0.to_vec());
-    it: ClusterNode => list![it.id, it.address.host, i32::from(it.address.port)];
-    it: ClusterMetadata => list![it.version.map(i64::from), it.cluster_id, it.controller, it.brokers, it.topics];
-    it: TopicDescription => list![it.name, it.id, it.is_internal, it.partitions];
-    it: PartitionInfo => {
-        let PartitionInfo { partition, state, offline_replicas } = it;
+    id: Uuid => Data::Bytes(id.0.to_vec());
+    node: ClusterNode => list![node.id, node.address.host, i32::from(node.address.port)];
+    cluster: ClusterMetadata => {
+        let version = cluster.version.map(i64::from);
+        list![version, cluster.cluster_id, cluster.controller, cluster.brokers, cluster.topics]
+    };
+    topic: TopicDescription => list![topic.name, topic.id, topic.is_internal, topic.partitions];
+    info: PartitionInfo => {
+        let PartitionInfo { partition, state, offline_replicas } = info;
         let elr = &state.eligible_leader_replicas;
         list![partition, state.leader, state.replicas, state.isr, offline_replicas, elr, state.last_known_elr]
     };
-    it: DescribedConfig => {
-        let (source, config_type) = (i32::from(it.source), i32::from(it.config_type));
-        list![it.entry.name, it.entry.value, source, it.entry.is_sensitive, it.is_read_only, config_type]
+    config: DescribedConfig => {
+        let entry = &config.entry;
+        let source = i32::from(config.source);
+        let config_type = i32::from(config.config_type);
+        list![entry.name, entry.value, source, entry.is_sensitive, config.is_read_only, config_type]
     };
-    it: GroupListing => list![it.group_id, it.group_type, it.protocol, it.state];
-    it: GroupDescription => {
-        let (epoch, target_epoch) = (it.group_epoch, it.target_assignment_epoch);
-        list![it.coordinator, it.protocol, it.state, it.assignor, epoch, it.members, it.is_simple, target_epoch]
+    group: GroupListing => list![group.group_id, group.group_type, group.protocol, group.state];
+    group: GroupDescription => list![
+        group.coordinator,
+        group.protocol,
+        group.state,
+        group.assignor,
+        group.group_epoch,
+        group.members,
+        group.is_simple,
+        group.target_assignment_epoch,
+    ];
+    member: MemberDescription => {
+        list![member.member_id, member.group_instance_id, member.client_id, member.assignment, member.details]
     };
-    it: MemberDescription => list![it.member_id, it.group_instance_id, it.client_id, it.assignment, it.details];
-    it: MemberDetails => list![it.host, it.rack, it.target_assignment, it.epoch, it.is_upgraded];
+    details: MemberDetails => {
+        list![details.host, details.rack, details.target_assignment, details.epoch, details.is_upgraded]
+    };
 }
