@@ -1,3 +1,5 @@
+//! The `steplog` command. All of it is in `native::cli`.
+
 #![cfg_attr(target_arch = "wasm32", no_main)]
 #![cfg(not(target_arch = "wasm32"))]
 

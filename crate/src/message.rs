@@ -10,8 +10,8 @@ use serde::ser::{Serialize, SerializeStruct, Serializer};
 
 include!(concat!(env!("OUT_DIR"), "/messages.rs"));
 
-/// `message!("unknown-key", key, table = name)`. The arguments are in the order of their first use in the English text,
-/// and are borrowed, as by `format!`.
+/// Creates a message from the catalogs: `message!("unknown-key", key, table = name)`. The arguments are in the order of
+/// their first use in the English text, and are borrowed, as by `format!`.
 macro_rules! message {
     (@value $name:ident) => { $name };
     (@value $name:ident $value:expr) => { $value };
@@ -43,7 +43,7 @@ pub(crate) enum Language {
 pub(crate) struct Id(u16);
 
 impl Id {
-    /// `signature` is the id and the names of the arguments, separated by spaces.
+    /// The message with exactly this signature, which is the id and the names of the arguments, separated by spaces.
     pub(crate) const fn of(signature: &str) -> Option<Id> {
         match Id::named(signature) {
             Some(id) if SIGNATURES[id.0 as usize].len() == signature.len() => Some(id),
@@ -53,19 +53,26 @@ impl Id {
 
     /// The message whose signature begins with these words.
     pub(crate) const fn named(words: &str) -> Option<Id> {
+        // `SIGNATURES` is sorted. The standard searches and comparisons cannot run in a constant.
         let wanted = words.as_bytes();
         let mut low = 0;
         let mut high = SIGNATURES.len();
         while low < high {
             let middle = (low + high) / 2;
-            let mut at = 0;
             let known = SIGNATURES[middle].as_bytes();
-            while at < known.len() && at < wanted.len() && known[at] == wanted[at] {
-                at += 1;
+            let mut common = 0;
+            while common < known.len() && common < wanted.len() && known[common] == wanted[common] {
+                common += 1;
             }
-            if at == wanted.len() && (at == known.len() || known[at] == b' ') {
+
+            let has_wanted_ended = common == wanted.len();
+            let has_known_ended = common == known.len();
+            if has_wanted_ended && (has_known_ended || known[common] == b' ') {
                 return Some(Id(middle as u16));
-            } else if at == known.len() || (at < wanted.len() && known[at] < wanted[at]) {
+            }
+
+            let is_known_less = has_known_ended || (!has_wanted_ended && known[common] < wanted[common]);
+            if is_known_less {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -75,7 +82,7 @@ impl Id {
     }
 }
 
-/// It is displayed in English, and serialized as `{ en, zh }`.
+/// A text for the user, in every language. It is displayed in English, and serialized as `{ en, zh }`.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Message(Arc<Content>);
 
@@ -103,17 +110,17 @@ impl Message {
         Content::Translated([english, chinese]).into()
     }
 
-    /// With the same separator in every language, such as a line break.
+    /// Joins the parts with a separator that is the same in every language, such as a line break.
     pub(crate) fn joined(parts: Vec<Message>, separator: &str) -> Message {
         Content::Joined { parts, separator: Message::verbatim(separator) }.into()
     }
 
-    /// `a, b, c`
+    /// Joins the parts as a list: `a, b, c`.
     pub(crate) fn list(parts: Vec<Message>) -> Message {
         Content::Joined { parts, separator: message!("list-separator") }.into()
     }
 
-    /// `self: detail`
+    /// Appends a detail: `self: detail`.
     pub(crate) fn with_detail(&self, detail: &Message) -> Message {
         message!("with-detail", subject = self, detail)
     }
@@ -144,30 +151,40 @@ impl Message {
     }
 }
 
+/// A message's template. English has a second one for a count of 1.
 fn template(Id(id): Id, arguments: &[Message], language: Language) -> &'static str {
-    let is_one = |count: usize| language == Language::English && *arguments[count].0 == Content::Number(1);
-    let singular = ENGLISH_SINGULARS
-        .iter()
-        .find(|(of, count, _)| *of == id && is_one(*count));
-    singular.map_or(TEMPLATES[language as usize][usize::from(id)], |(_, _, template)| template)
+    if language == Language::English {
+        for &(singular_id, count_argument, singular) in ENGLISH_SINGULARS {
+            if singular_id == id && *arguments[count_argument].0 == Content::Number(1) {
+                return singular;
+            }
+        }
+    }
+    TEMPLATES[language as usize][usize::from(id)]
 }
 
+/// Replaces U+0001 to U+0008 in a template with the first to eighth argument.
+///
 /// In Chinese a space stands only beside Latin text, so one beside an argument is dropped between Chinese characters.
 fn fill(mut template: &str, arguments: &[Message], language: Language) -> String {
     let is_chinese = |c: char| language == Language::Chinese && matches!(c, '\u{3001}'..='\u{9fff}' | '！'..='？');
     let mut text = String::new();
     while let Some(at) = template.find(|c| matches!(c, '\u{1}'..='\u{8}')) {
         let argument = arguments[usize::from(template.as_bytes()[at] - 1)].text(language);
+
         text += &template[..at];
         if argument.starts_with(is_chinese) && text.strip_suffix(' ').is_some_and(|text| text.ends_with(is_chinese)) {
             text.pop();
         }
         text += &argument;
+
         template = &template[at + 1..];
-        let unspaced = template.strip_prefix(' ');
-        template = unspaced
-            .filter(|rest| argument.ends_with(is_chinese) && rest.starts_with(is_chinese))
-            .unwrap_or(template);
+        if let Some(rest) = template.strip_prefix(' ')
+            && argument.ends_with(is_chinese)
+            && rest.starts_with(is_chinese)
+        {
+            template = rest;
+        }
     }
     text + template
 }
@@ -221,8 +238,8 @@ impl Argument for Message {
 /// The operating system's text, unless the error was created from a message.
 impl Argument for std::io::Error {
     fn to_message(&self) -> Message {
-        let own = self.get_ref().and_then(|inner| inner.downcast_ref::<Message>());
-        own.cloned().unwrap_or_else(|| Message::verbatim(self))
+        let message = self.get_ref().and_then(|inner| inner.downcast_ref::<Message>());
+        message.cloned().unwrap_or_else(|| Message::verbatim(self))
     }
 }
 

@@ -1,12 +1,16 @@
 //! Finds an item among those that are left of a numbered sequence.
 
-/// The numbers must ascend. The newest items usually have no gaps, and are found without a search.
+/// The index of the item with this number. The numbers must ascend.
 pub(crate) fn index_of<T>(items: &[T], number: usize, number_of: impl Fn(&T) -> usize) -> Option<usize> {
-    let later = number_of(items.last()?).checked_sub(number)?;
-    let without_gaps = (items.len() - 1)
-        .checked_sub(later)
-        .filter(|index| number_of(&items[*index]) == number);
-    without_gaps.or_else(|| items.binary_search_by_key(&number, number_of).ok())
+    // The newest items usually have no gaps, so their distance from the last one finds them without a search.
+    let distance = number_of(items.last()?).checked_sub(number)?;
+    if let Some(index) = (items.len() - 1).checked_sub(distance)
+        && number_of(&items[index]) == number
+    {
+        return Some(index);
+    }
+
+    items.binary_search_by_key(&number, number_of).ok()
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@ use std::fmt;
 
 use crate::message::{Argument, Message, message};
 
+/// HTML entities, each with the text that it stands for.
 pub(crate) const ENTITIES: [(&str, &str); 9] = [
     ("&#34;", "\""),
     ("&apos;", "'"),
@@ -23,7 +24,7 @@ pub(crate) fn with_line_feeds(text: &str) -> String {
     text.replace("\r\n", "\n").replace('\r', "\n")
 }
 
-/// Displayed as the object of "has", with the remedy.
+/// A suspect character or sequence. Its text follows "has" in a sentence, and includes the remedy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Pasted {
     Invisible(char),
@@ -35,48 +36,65 @@ pub(crate) enum Pasted {
         meaning: &'static str,
     },
     CodeFence,
-    /// Around a whole value, where they become part of it.
+    /// Quotes around a whole value, where they become part of it.
     Quotes(char),
     MarkdownEscape,
 }
 
 impl Pasted {
-    /// Looks at a key, a value or an argument.
+    /// The first suspect thing in a key, a value or an argument.
     pub fn find(text: &str) -> Option<Pasted> {
+        if let Some(pasted) = Pasted::find_in_any_text(text) {
+            return Some(pasted);
+        }
+
+        let value = text.split_once('=').map_or(text, |(_, value)| value);
+        let is_quote = |c: char| matches!(half_width(c), '`' | '"' | '\'');
+        if let Some(first) = value.chars().next()
+            && is_quote(first)
+            && value[first.len_utf8()..].ends_with(is_quote)
+        {
+            return Some(Pasted::Quotes(first));
+        }
+        if text.contains("\\_") {
+            return Some(Pasted::MarkdownEscape);
+        }
+
         // Full-width punctuation is ordinary in Chinese text.
         let is_prose = text
             .chars()
             .any(|c| c.is_alphabetic() && !c.is_ascii() && half_width(c) == c);
-        let value = text.split_once('=').map_or(text, |(_, value)| value);
-        let is_quote = |c: char| matches!(half_width(c), '`' | '"' | '\'');
-        let opening = value
-            .chars()
-            .next()
-            .filter(|c| is_quote(*c) && value[c.len_utf8()..].ends_with(is_quote));
-        Pasted::find_in_any_text(text)
-            .or(opening.map(Pasted::Quotes))
-            .or_else(|| text.contains("\\_").then_some(Pasted::MarkdownEscape))
-            .or_else(|| Pasted::find_lookalike(text.chars().filter(|_| !is_prose)))
+        if is_prose { None } else { Pasted::find_lookalike(text.chars()) }
     }
 
-    /// Only what is suspect in a sentence too.
+    /// The first thing that is suspect even in a sentence.
     pub fn find_in_any_text(text: &str) -> Option<Pasted> {
-        let invisible = text.chars().find_map(|c| match c {
-            _ if is_invisible(c) => Some(Pasted::Invisible(c)),
-            _ => (c.is_whitespace() && !c.is_ascii()).then_some(Pasted::Space(c)),
-        });
-        let entity = ENTITIES.into_iter().find(|(entity, _)| text.contains(entity));
-        invisible
-            .or(entity.map(|(entity, meaning)| Pasted::Entity { entity, meaning }))
-            .or(text.trim_start().starts_with("```").then_some(Pasted::CodeFence))
+        for c in text.chars() {
+            if is_invisible(c) {
+                return Some(Pasted::Invisible(c));
+            }
+            if c.is_whitespace() && !c.is_ascii() {
+                return Some(Pasted::Space(c));
+            }
+        }
+
+        if let Some((entity, meaning)) = ENTITIES.into_iter().find(|(entity, _)| text.contains(entity)) {
+            return Some(Pasted::Entity { entity, meaning });
+        }
+        text.trim_start().starts_with("```").then_some(Pasted::CodeFence)
     }
 
     /// The first character that looks like an ASCII one.
-    pub fn find_lookalike(mut characters: impl Iterator<Item = char>) -> Option<Pasted> {
-        characters.find_map(|c| match c {
-            _ if half_width(c) != c => Some(Pasted::Punctuation(c)),
-            _ => (c != '-' && is_dash(c)).then_some(Pasted::Dash(c)),
-        })
+    pub fn find_lookalike(characters: impl Iterator<Item = char>) -> Option<Pasted> {
+        for c in characters {
+            if half_width(c) != c {
+                return Some(Pasted::Punctuation(c));
+            }
+            if c != '-' && is_dash(c) {
+                return Some(Pasted::Dash(c));
+            }
+        }
+        None
     }
 }
 
@@ -106,7 +124,7 @@ impl fmt::Display for Pasted {
 pub(crate) fn note_on_arguments(arguments: &[String]) -> Option<Message> {
     let note = |argument: &String| {
         let pasted = Pasted::find(argument)?;
-        // The rest may be a password.
+        // The value may be a password, so only the key is shown.
         let name = argument
             .split_once('=')
             .map_or(argument.clone(), |(key, _)| format!("{key}=…"));
@@ -135,6 +153,7 @@ pub(crate) fn as_typed(text: &str) -> String {
 /// The ASCII character that a Chinese input method replaces with `c`, or `c` itself.
 pub(crate) fn half_width(c: char) -> char {
     match c {
+        // The full-width forms of `!` to `~` are in the same order as in ASCII.
         '\u{ff01}'..='\u{ff5e}' => char::from_u32(c as u32 - 0xfee0).unwrap_or(c),
         '“' | '”' => '"',
         '‘' | '’' => '\'',

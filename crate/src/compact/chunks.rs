@@ -7,13 +7,17 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 const CHUNK_ITEMS_MAX: usize = 64;
-/// More than any index in a chunk.
+/// The distance between the positions of two chunks. It is more than any index in a chunk.
 const CHUNK_STRIDE: usize = 2 * CHUNK_ITEMS_MAX;
-/// With fewer items, the comparisons for wrong hints cost more than the right ones save.
+/// The length from which a search tries the hint. Below it, the comparisons for wrong hints cost more than the right
+/// ones save.
 const HINTED_ITEMS_MIN: usize = 256;
+/// How many items on each side of the hint are tried.
 const HINT_RADIUS: usize = 3;
 
-/// A chunk's index and an index in it, as one ordered number. Only the last chunk's end is a position.
+/// A chunk's index and an index in it, as one ordered number.
+///
+/// The position after a chunk's last item is the start of the next chunk, if there is one.
 #[derive(Clone, Copy, Default, PartialEq, PartialOrd)]
 pub struct Position(usize);
 
@@ -28,7 +32,7 @@ impl Position {
 }
 
 pub struct Chunks<T> {
-    /// None is empty.
+    /// The items, in order. No chunk is empty.
     chunks: Vec<Vec<T>>,
     len: usize,
     /// The position at which the last search ended. The next one often ends near it. Any value is safe.
@@ -84,7 +88,7 @@ impl<T> Chunks<T> {
         }
     }
 
-    /// As [`slice::binary_search_by`].
+    /// Returns the position of `key`, or else the one where it belongs, like [`slice::binary_search_by`].
     #[inline(never)]
     pub fn search<Q: ?Sized>(&self, key: &Q, compare: fn(&T, &Q) -> Ordering) -> Result<Position, Position> {
         let Some((_, others)) = self.chunks.split_last() else { return Err(Position(0)) };
@@ -93,17 +97,20 @@ impl<T> Chunks<T> {
         {
             found
         } else {
+            // The key belongs in the first chunk whose last item is not less, or else in the last chunk.
             let (Ok(chunk) | Err(chunk)) = bisect(others, |items| compare(&items[items.len() - 1], key));
             let position = |index| Position::new(chunk, index);
             bisect(&self.chunks[chunk], |item| compare(item, key))
                 .map(position)
                 .map_err(position)
         };
+
         let (Ok(at) | Err(at)) = found;
         self.hint.store(at.0, Relaxed);
         found
     }
 
+    /// Searches the items around the hint. Returns `None` if the key may lie outside them.
     #[inline(always)]
     fn search_near_hint<Q: ?Sized>(
         &self,
@@ -128,6 +135,7 @@ impl<T> Chunks<T> {
         &mut items[index]
     }
 
+    /// Splits the chunk at `at` if it is full. Returns the chunk and the index at which to insert.
     #[inline(never)]
     fn make_room(&mut self, at: Position) -> (&mut Vec<T>, usize) {
         let (mut chunk, mut index) = at.parts();
@@ -135,32 +143,35 @@ impl<T> Chunks<T> {
             // Many maps keep one large item, such as a log's only segment. A vector would begin with room for four.
             None => self.chunks = vec![Vec::with_capacity(1)],
             Some(full) if full.len() == CHUNK_ITEMS_MAX => {
-                // Ascending keys leave full chunks.
+                // An append starts a new chunk, so that ascending keys leave full chunks behind.
                 let kept = if index == CHUNK_ITEMS_MAX { index } else { CHUNK_ITEMS_MAX / 2 };
                 let rest = full.split_off(kept);
                 self.chunks.insert(chunk + 1, rest);
                 if index >= kept {
-                    chunk = chunk + 1;
-                    index = index - kept;
+                    chunk += 1;
+                    index -= kept;
                 }
             }
             Some(_) => {}
         }
+
         self.len += 1;
         (&mut self.chunks[chunk], index)
     }
 
-    /// `at` becomes the position of the next item.
+    /// Removes the item at `at`, which becomes the position of the next item.
     #[inline(never)]
     pub fn remove(&mut self, at: &mut Position) -> T {
         let (chunk, index) = at.parts();
         let items = &mut self.chunks[chunk];
         let item = items.remove(index);
         self.len -= 1;
+
         if items.is_empty() {
             self.chunks.remove(chunk);
             return item;
         }
+
         if items.capacity() > 4 * items.len() {
             items.shrink_to_fit();
         }
@@ -172,11 +183,15 @@ impl<T> Chunks<T> {
 
     #[inline(never)]
     pub fn pop_first(&mut self) -> Option<T> {
-        (self.len > 0).then(|| self.remove(&mut Position(0)))
+        if self.len == 0 {
+            return None;
+        }
+        Some(self.remove(&mut Position(0)))
     }
 
     pub fn pop_last(&mut self) -> Option<T> {
-        self.before(self.end()).map(|mut at| self.remove(&mut at))
+        let mut last = self.before(self.end())?;
+        Some(self.remove(&mut last))
     }
 
     pub fn retain(&mut self, mut keeps: impl FnMut(&mut T) -> bool) {
@@ -197,6 +212,7 @@ impl<T> Chunks<T> {
             self.chunks.push(chunks[0].drain(..index).collect());
             chunks.retain(|items| !items.is_empty());
         }
+
         let len = chunks.iter().map(Vec::len).sum();
         self.len -= len;
         Chunks::of(chunks, len)
@@ -217,9 +233,8 @@ impl<T> Chunks<T> {
     pub fn range_mut(&mut self, range: Range<Position>) -> impl DoubleEndedIterator<Item = &mut T> + use<'_, T> {
         let (first, start) = range.start.parts();
         let (last, end) = range.end.parts();
-        self.chunks
-            .get_mut(first..=last)
-            .unwrap_or_default()
+        let chunks = self.chunks.get_mut(first..=last).unwrap_or_default();
+        chunks
             .iter_mut()
             .zip(first..last + 1)
             .flat_map(move |(items, chunk)| {
@@ -230,8 +245,8 @@ impl<T> Chunks<T> {
     }
 }
 
-/// As [`slice::binary_search_by`], with fewer comparisons, since each is an indirect call. It stops at a match, and
-/// tries the last item first, because many keys are ascending ids or offsets.
+/// Searches like [`slice::binary_search_by`], but with fewer comparisons, since each is an indirect call. It stops at a
+/// match, and tries the last item first, because many keys are ascending ids or offsets.
 #[inline(always)]
 fn bisect<T>(items: &[T], compare: impl Fn(&T) -> Ordering) -> Result<usize, usize> {
     let mut start = 0;
@@ -274,6 +289,7 @@ impl<'a, T> Iter<'a, T> {
         if self.range.is_empty() {
             return None;
         }
+
         let at = self.range.start;
         self.range.start = self.chunks.after(at);
         self.chunks.get(at)
@@ -281,10 +297,11 @@ impl<'a, T> Iter<'a, T> {
 
     #[inline(never)]
     pub fn next_back(&mut self) -> Option<&'a T> {
-        self.range.end = self
-            .chunks
-            .before(self.range.end)
-            .filter(|_| !self.range.is_empty())?;
+        if self.range.is_empty() {
+            return None;
+        }
+
+        self.range.end = self.chunks.before(self.range.end)?;
         self.chunks.get(self.range.end)
     }
 }

@@ -140,7 +140,9 @@ impl<K, V> BTreeMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        Some(self.0.remove(&mut self.search(key).ok()?).1)
+        let mut at = self.search(key).ok()?;
+        let (_, value) = self.0.remove(&mut at);
+        Some(value)
     }
 
     pub fn split_off<Q: Ord + ?Sized>(&mut self, key: &Q) -> Self
@@ -157,6 +159,7 @@ impl<K, V> BTreeMap<K, V> {
     {
         let before = |key| self.search::<Q>(key).unwrap_or_else(|at| at);
         let after = |key| self.search::<Q>(key).map_or_else(|at| at, |at| self.0.after(at));
+
         let start = match range.start_bound() {
             Bound::Included(key) => before(key),
             Bound::Excluded(key) => after(key),
@@ -216,7 +219,9 @@ impl<'a, K, V> Iterator for Iter<'a, K, V> {
 
     #[inline(never)]
     fn next(&mut self) -> Option<Self::Item> {
-        self.range.next().inspect(|_| self.len -= 1)
+        let entry = self.range.next()?;
+        self.len -= 1;
+        Some(entry)
     }
 
     fn size_hint(&self) -> (usize, Option<usize>) {
@@ -226,7 +231,9 @@ impl<'a, K, V> Iterator for Iter<'a, K, V> {
 
 impl<K, V> DoubleEndedIterator for Iter<'_, K, V> {
     fn next_back(&mut self) -> Option<Self::Item> {
-        self.range.next_back().inspect(|_| self.len -= 1)
+        let entry = self.range.next_back()?;
+        self.len -= 1;
+        Some(entry)
     }
 }
 

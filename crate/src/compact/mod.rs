@@ -1,7 +1,7 @@
 //! The page's maps and sets: the interface and the order of the standard B-trees, in much less code.
 //!
-//! The engine has over 200 types of map, and each type of B-tree is 5 KB of wasm. Native builds keep the B-trees, so every
-//! comparison of trace hashes also compares the two. Add a method of the standard types when the crate needs it.
+//! The engine has over 200 types of map, and each type of B-tree is 5 KB of wasm. Native builds keep the B-trees, so
+//! every comparison of trace hashes also compares the two. Add a method of the standard types when the crate needs it.
 //!
 //! They differ in two ways: a reversed range is empty and does not panic, and only a map's `iter` knows its length.
 
@@ -14,7 +14,8 @@ mod tests;
 pub use self::map::BTreeMap;
 pub use self::set::BTreeSet;
 
-/// The traits that a map and a set derive from their entries. `$entry` is destructured into the arguments of `insert`.
+/// Implements `Default`, `Extend`, `FromIterator` and `From` an array for a map or a set. `$entry` destructures an item
+/// into the arguments of `insert`.
 macro_rules! collection {
     ($name:ident<$key:ident $(, $value:ident)?>, $item:ty, $entry:pat => ($($argument:ident),*)) => {
         impl<$key $(, $value)?> Default for $name<$key $(, $value)?> {
@@ -48,7 +49,9 @@ macro_rules! collection {
 }
 use collection;
 
-/// An iterator that maps each item of another. Unlike `impl Iterator`, its borrow ends with its last use.
+/// Defines an iterator that maps each item of another: `Name(inner) -> item, pattern => mapped`, and optionally `Clone`.
+///
+/// Unlike that of an `impl Iterator`, its borrow ends with its last use.
 macro_rules! iterator {
     ($name:ident<$($parameter:tt),*>($inner:ty) -> $item:ty, $entry:pat => $mapped:expr $(, $clone:ident)?) => {
         pub struct $name<$($parameter),*>($inner);

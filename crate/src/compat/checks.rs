@@ -10,9 +10,9 @@ use crate::session::{self as typed, FactView, Session, SessionError, ViolationEv
 #[non_exhaustive]
 pub struct Checks {
     pub facts: Vec<FactView>,
-    /// In the events computed so far; likewise `failures`.
+    /// The violations in the events computed so far.
     pub violations: Vec<Violation>,
-    /// The programs that could not continue, or did not finish in time.
+    /// The programs that could not continue, or did not finish in time, in the events computed so far.
     pub failures: Vec<String>,
 }
 
@@ -24,7 +24,7 @@ pub struct Violation {
     pub us: i64,
     pub kind: ViolationKind,
     pub partition: String,
-    /// See [`ViolationKind`]; likewise `b` and `node`. −1 if unused.
+    /// [`ViolationKind`] gives the meaning of `a`, `b` and `node`. An unused one is −1.
     pub a: i64,
     pub b: i64,
     quantities: Numbers,
@@ -43,6 +43,7 @@ pub enum ViolationKind {
     TwoLeaders,
 }
 
+/// Converts a violation to its released form.
 fn released(typed::Violation { event, us, partition, what, node }: typed::Violation) -> Violation {
     let (kind, numbers) = match what {
         ViolationEvent::AcknowledgedLost { offset, records } => {

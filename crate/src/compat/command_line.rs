@@ -68,6 +68,7 @@ pub fn parse(line: &str) -> Result<CommandLine, String> {
         }
         Ok(line) => line.script,
     };
+
     let mut stages = Vec::new();
     for operation in &script {
         match operation {
@@ -76,41 +77,46 @@ pub fn parse(line: &str) -> Result<CommandLine, String> {
             _ => return Err(ONE_COMMAND.to_owned()),
         }
     }
+
     let (piped, words) = match stages.as_slice() {
         [] => (None, &[][..]),
         [Some(words)] => (None, words.as_slice()),
-        [Some(source), Some(words)] => match source.split_first() {
-            Some((name, args)) if name == "echo" => {
-                (Some(sh::echo(args).map_err(|error| error.to_string())?), words.as_slice())
-            }
-            Some((name, args)) if name == "printf" => {
-                (Some(sh::printf(args).map_err(|error| error.to_string())?), words.as_slice())
-            }
-            _ => return Err(ONE_COMMAND.to_owned()),
-        },
+        [Some(source), Some(words)] => (Some(piped_text(source)?), words.as_slice()),
         _ => return Err(ONE_COMMAND.to_owned()),
     };
+
     let launch = Launch::of(words);
     let program = program(&launch, piped.map(|text| text.lines().map(str::to_owned).collect()))?;
     Ok(CommandLine { container: launch.container.map(str::to_owned), program })
 }
 
+/// The output of the command before the pipe, which must be `echo` or `printf`.
+fn piped_text(source: &[String]) -> Result<String, String> {
+    match source.split_first() {
+        Some((name, args)) if name == "echo" => sh::echo(args).map_err(|error| error.to_string()),
+        Some((name, args)) if name == "printf" => sh::printf(args).map_err(|error| error.to_string()),
+        _ => Err(ONE_COMMAND.to_owned()),
+    }
+}
+
+/// The words of a command. `None` if it has a redirection, or a word that needs expanding.
 fn words(command: &Command) -> Option<Vec<String>> {
-    command
-        .words
-        .iter()
-        .map(Word::unexpanded)
-        .collect::<Option<_>>()
-        .filter(|_| command.redirections.is_empty())
+    if !command.redirections.is_empty() {
+        return None;
+    }
+    command.words.iter().map(Word::unexpanded).collect()
 }
 
 fn program(Launch { name, args, .. }: &Launch<'_>, input: Option<Vec<String>>) -> Result<Program, String> {
     if let Some(kind) = ToolKind::from_name(name) {
         return Ok(Program::Tool { kind, args: args.to_vec(), input });
     }
+    if input.is_some() {
+        return Err(ONE_COMMAND.to_owned());
+    }
+
     let (flags, operands): (Vec<String>, Vec<String>) = args.iter().cloned().partition(|arg| arg.starts_with('-'));
     Ok(match (name.as_str(), operands.split_first()) {
-        _ if input.is_some() => return Err(ONE_COMMAND.to_owned()),
         ("", _) => Program::Empty,
         ("help", _) => Program::Help,
         ("clear" | "cls", _) => Program::Clear,

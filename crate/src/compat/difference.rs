@@ -22,32 +22,39 @@ impl Difference {
                 .filter(|mark| mark.event >= from && mark.at >= 0 && !mark.background);
             marks.copied().collect()
         };
-        let mut here = foreground_marks(new);
-        let there = foreground_marks(old);
-        here.retain(|mark| mark.event != action_event);
-        let same = |a: &Mark, b: &Mark| (a.lane, a.kind, content(new, a)) == (b.lane, b.kind, content(old, b));
-        let common = here
+
+        let mut new_marks = foreground_marks(new);
+        new_marks.retain(|mark| mark.event != action_event);
+        let old_marks = foreground_marks(old);
+
+        let is_same = |new_mark: &Mark, old_mark: &Mark| {
+            new_mark.lane == old_mark.lane
+                && new_mark.kind == old_mark.kind
+                && content(new, new_mark) == content(old, old_mark)
+        };
+        let common = new_marks
             .iter()
-            .zip(&there)
-            .take_while(|(a, b)| a.at == b.at && same(a, b))
+            .zip(&old_marks)
+            .take_while(|(new_mark, old_mark)| new_mark.at == old_mark.at && is_same(new_mark, old_mark))
             .count();
-        let a = here.get(common);
-        let b = there.get(common);
-        match (a, b) {
-            (Some(mark), other) if other.is_none_or(|other| mark.at < other.at) => {
-                let other = there.iter().skip(common).find(|other| same(mark, other));
-                Some(Difference { mark: *mark, here: true, other_at: other.map(|other| other.at) })
-            }
-            (_, Some(mark)) => {
-                let other = here.iter().skip(common).find(|other| same(other, mark));
-                Some(Difference { mark: *mark, here: false, other_at: other.map(|other| other.at) })
-            }
-            _ => None,
+        let new_rest = &new_marks[common..];
+        let old_rest = &old_marks[common..];
+
+        // The difference is the earlier of the two next marks, and on a tie the parent's.
+        if let Some(mark) = new_rest.first()
+            && old_rest.first().is_none_or(|other| mark.at < other.at)
+        {
+            let other = old_rest.iter().find(|other| is_same(mark, other));
+            return Some(Difference { mark: *mark, here: true, other_at: other.map(|other| other.at) });
         }
+
+        let mark = old_rest.first()?;
+        let other = new_rest.iter().find(|other| is_same(other, mark));
+        Some(Difference { mark: *mark, here: false, other_at: other.map(|other| other.at) })
     }
 }
 
-/// String ids are local to a story, so the text replaces its id.
+/// A mark's two numbers and its text, for comparison. String ids are local to a story, so the text replaces its id.
 fn content<'a>(story: &'a Story, mark: &Mark) -> (i64, i64, Option<&'a str>) {
     match story.text_of(mark) {
         None => (mark.a, mark.b, None),

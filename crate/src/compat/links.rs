@@ -31,15 +31,17 @@ impl Viewer {
             .count()
     }
 
-    /// As [`Viewer::apply_link`], for a link of release 0.1.0 on a newly opened viewer. `hash` is the link's experiment
-    /// hash, and `table` the experiment's translation table, or empty if it has none.
+    /// Applies a link of release 0.1.0 to a newly opened viewer, like [`Viewer::apply_link`]. `hash` is the link's
+    /// experiment hash, and `table` the experiment's translation table, or empty if it has none.
     pub fn apply_version_1_link(&mut self, table: &str, hash: &str, actions: &[String]) -> usize {
         let mut translation = Translation::new(table, hash, actions, self.experiment(), self.lab().seed());
+
         let placements = loop {
             if let Some(placements) = translation.advance() {
                 break placements;
             }
         };
+
         placements
             .iter()
             .take(ACTIONS_MAX)

@@ -13,6 +13,7 @@ impl Run {
     pub(super) fn segment(&self, partition: usize) -> Option<Inspected> {
         let shown = self.story().partitions.get(partition)?;
         let (ends, process) = self.leader(partition)?;
+
         // Reading mutates the disk, so it uses a clone. The clone shares the file contents.
         let mut disk = self.lab().world().machine(process)?.as_server()?.disk().clone();
         let base_offset = ends.active_segment?;

@@ -77,7 +77,7 @@ impl<'a> Names<'a> {
 }
 
 impl<'a> Cursor<'a> {
-    /// A text up to the next `"`, which is taken too.
+    /// Takes the text up to the next `"`, and that quote too.
     pub fn quoted(&mut self) -> Option<&'a str> {
         let (text, _) = self.rest().split_once('"')?;
         self.run(|c| c != '"');
@@ -95,7 +95,7 @@ impl<'a> Cursor<'a> {
 }
 
 impl Template {
-    /// As [`Template::fill`], with a record's fields. A null key, value or header is empty.
+    /// Fills the template like [`Template::fill`], with a record's fields. A null key, value or header is empty.
     pub fn fill_for(&self, iteration: u64, record: &ConsumerRecord) -> String {
         self.fill_with(iteration, &[], Some((record, 0)))
     }

@@ -16,7 +16,7 @@ pub struct SequenceView {
     pub us: i64,
     /// The last event that has happened.
     pub event: u64,
-    /// By the instant of sending.
+    /// The frames, in the order of sending.
     pub frames: Vec<FrameView>,
     pub marks: Vec<MarkView>,
 }
@@ -29,11 +29,11 @@ pub struct MarkView {
     pub us: i64,
     pub lane: usize,
     pub kind: MarkKind,
-    /// See [`MarkKind`]; likewise `b`. −1 if unused.
+    /// [`MarkKind`] gives the meaning of `a` and `b`. An unused one is −1.
     pub a: i64,
     pub b: i64,
     quantities: Numbers,
-    /// For a fault.
+    /// The fault's verb, for a mark about a fault.
     #[serde(skip_serializing_if = "Option::is_none")]
     verb: Option<Verb>,
     /// The mark's text, or the name of its error code.
@@ -64,6 +64,7 @@ impl Story {
     }
 }
 
+/// Converts a mark to its released form.
 fn released(story: &Story, view: typed::MarkView) -> MarkView {
     let typed::MarkView { index, event, us, lane, kind, what, record, partition, client, background, .. } = view;
     let mark = &story.marks[index];
@@ -72,11 +73,12 @@ fn released(story: &Story, view: typed::MarkView) -> MarkView {
         MarkEvent::Fault { fault, .. } => (Some(fault.verb), fault.error),
         _ => (None, None),
     };
-    let detail = error
-        .map(|error| error.name())
-        .or_else(|| story.text_of(mark))
-        .unwrap_or_default()
-        .to_owned();
+
+    let detail = match error {
+        Some(error) => error.name(),
+        None => story.text_of(mark).unwrap_or_default(),
+    };
+
     let a = mark.a;
     let b = mark.b;
     let quantities = what.numbers(None);
@@ -90,7 +92,7 @@ fn released(story: &Story, view: typed::MarkView) -> MarkView {
         b,
         quantities,
         verb,
-        detail,
+        detail: detail.to_owned(),
         record,
         partition,
         client,

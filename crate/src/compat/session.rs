@@ -7,12 +7,13 @@ use crate::session::{Progress, Session, SessionError};
 use crate::view::inspect::Inspected;
 
 impl Session {
-    /// Nothing is simulated yet. `seed` replaces the experiment's own, and a knob that is not named has its default.
+    /// Creates a session, and simulates nothing yet. `seed` replaces the experiment's own, and a knob that is not named
+    /// has its default.
     pub fn new(lesson: Lesson, seed: Option<u64>, knobs: &BTreeMap<String, String>) -> Result<Session, SessionError> {
         Session::create(lesson, seed, knobs).map_err(|localized| localized.error)
     }
 
-    /// `bytes` are the start of a journal, at least its header.
+    /// Opens a recording. `bytes` are the start of a journal, at least its header.
     pub fn of_recording(bytes: &[u8]) -> Result<Session, SessionError> {
         Session::open_recording(bytes).map_err(|localized| localized.error)
     }

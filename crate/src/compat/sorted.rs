@@ -27,6 +27,7 @@ fn indices<T, K: Borrow<Q>, Q: Ord + ?Sized>(
 ) -> Range<usize> {
     let below = |limit: &Q| sorted.partition_point(|item| key(item).borrow() < limit);
     let up_to = |limit: &Q| sorted.partition_point(|item| key(item).borrow() <= limit);
+
     let end = match range.end_bound() {
         Bound::Included(limit) => up_to(limit),
         Bound::Excluded(limit) => below(limit),
@@ -136,34 +137,44 @@ impl<K, V> BTreeMap<K, V> {
     pub fn iter(&self) -> Iter<'_, K, V> {
         Iter(self.entries.iter())
     }
+
     pub fn iter_mut(&mut self) -> IterMut<'_, K, V> {
         IterMut(self.entries.iter_mut())
     }
+
     pub fn keys(&self) -> impl DoubleEndedIterator<Item = &K> + ExactSizeIterator + Clone {
         self.iter().map(|(key, _)| key)
     }
+
     pub fn values(&self) -> impl DoubleEndedIterator<Item = &V> + ExactSizeIterator + Clone {
         self.iter().map(|(_, value)| value)
     }
+
     pub fn values_mut(&mut self) -> impl DoubleEndedIterator<Item = &mut V> + ExactSizeIterator {
         self.iter_mut().map(|(_, value)| value)
     }
+
     pub fn into_keys(self) -> impl DoubleEndedIterator<Item = K> + ExactSizeIterator {
         self.entries.into_iter().map(|(key, _)| key)
     }
+
     pub fn into_values(self) -> impl DoubleEndedIterator<Item = V> + ExactSizeIterator {
         self.entries.into_iter().map(|(_, value)| value)
     }
+
     pub fn first_key_value(&self) -> Option<(&K, &V)> {
         self.iter().next()
     }
+
     pub fn last_key_value(&self) -> Option<(&K, &V)> {
         self.iter().next_back()
     }
+
     pub fn last_entry(&mut self) -> Option<OccupiedEntry<'_, K, V>> {
         let at = self.entries.len().checked_sub(1)?;
         Some(OccupiedEntry { entries: &mut self.entries, at })
     }
+
     pub fn retain(&mut self, mut keep: impl FnMut(&K, &mut V) -> bool) {
         self.entries.retain_mut(|(key, value)| keep(key, value));
     }
@@ -177,53 +188,58 @@ impl<K: Ord, V> BTreeMap<K, V> {
     {
         self.entries.binary_search_by(|(known, _)| known.borrow().cmp(key))
     }
+
     pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,
     {
         self.search(key).ok().map(|at| &self.entries[at].1)
     }
+
     pub fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
     where
         K: Borrow<Q>,
     {
         self.search(key).ok().map(|at| &mut self.entries[at].1)
     }
+
     pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
     where
         K: Borrow<Q>,
     {
         self.search(key).is_ok()
     }
+
     /// Returns the previous value.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.search(&key) {
-            Ok(at) => self
-                .entries
-                .get_mut(at)
-                .map(|(_, place)| std::mem::replace(place, value)),
+            Ok(at) => Some(std::mem::replace(&mut self.entries[at].1, value)),
             Err(at) => {
                 self.entries.insert(at, (key, value));
                 None
             }
         }
     }
+
     pub fn remove<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<V>
     where
         K: Borrow<Q>,
     {
         self.search(key).ok().map(|at| self.entries.remove(at).1)
     }
+
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
         let at = self.search(&key);
         Entry { entries: &mut self.entries, at, key }
     }
+
     pub fn range<Q: Ord + ?Sized>(&self, range: impl RangeBounds<Q>) -> Iter<'_, K, V>
     where
         K: Borrow<Q>,
     {
         Iter(self.entries[indices(&self.entries, |(key, _)| key, &range)].iter())
     }
+
     pub fn range_mut<Q: Ord + ?Sized>(&mut self, range: impl RangeBounds<Q>) -> IterMut<'_, K, V>
     where
         K: Borrow<Q>,
@@ -231,6 +247,7 @@ impl<K: Ord, V> BTreeMap<K, V> {
         let range = indices(&self.entries, |(key, _)| key, &range);
         IterMut(self.entries[range].iter_mut())
     }
+
     /// Removes and returns the entries from `key` on.
     pub fn split_off<Q: Ord + ?Sized>(&mut self, key: &Q) -> Self
     where
@@ -256,15 +273,18 @@ impl<'a, K, V> Entry<'a, K, V> {
         }
         &mut self.entries[at].1
     }
+
     pub fn or_insert(self, value: V) -> &'a mut V {
         self.or_insert_with(|| value)
     }
+
     pub fn or_default(self) -> &'a mut V
     where
         V: Default,
     {
         self.or_insert_with(V::default)
     }
+
     pub fn and_modify(self, change: impl FnOnce(&mut V)) -> Self {
         if let Ok(at) = self.at {
             change(&mut self.entries[at].1);
@@ -282,9 +302,11 @@ impl<K, V> OccupiedEntry<'_, K, V> {
     pub fn key(&self) -> &K {
         &self.entries[self.at].0
     }
+
     pub fn get(&self) -> &V {
         &self.entries[self.at].1
     }
+
     pub fn get_mut(&mut self) -> &mut V {
         &mut self.entries[self.at].1
     }
@@ -294,12 +316,15 @@ impl<T> BTreeSet<T> {
     pub fn iter(&self) -> std::slice::Iter<'_, T> {
         self.entries.iter()
     }
+
     pub fn first(&self) -> Option<&T> {
         self.entries.first()
     }
+
     pub fn last(&self) -> Option<&T> {
         self.entries.last()
     }
+
     pub fn retain(&mut self, keep: impl FnMut(&T) -> bool) {
         self.entries.retain(keep);
     }
@@ -314,23 +339,24 @@ impl<T: Ord> BTreeSet<T> {
             .binary_search_by(|known| known.borrow().cmp(item))
             .is_ok()
     }
-    /// Returns whether it is new.
+
+    /// Adds an item, and returns whether it is new.
     pub fn insert(&mut self, item: T) -> bool {
-        self.entries
-            .binary_search(&item)
-            .map_err(|at| self.entries.insert(at, item))
-            .is_err()
+        let Err(at) = self.entries.binary_search(&item) else { return false };
+        self.entries.insert(at, item);
+        true
     }
-    /// Returns whether it was present.
+
+    /// Removes an item, and returns whether it was present.
     pub fn remove<Q: Ord + ?Sized>(&mut self, item: &Q) -> bool
     where
         T: Borrow<Q>,
     {
-        self.entries
-            .binary_search_by(|known| known.borrow().cmp(item))
-            .map(|at| self.entries.remove(at))
-            .is_ok()
+        let Ok(at) = self.entries.binary_search_by(|known| known.borrow().cmp(item)) else { return false };
+        self.entries.remove(at);
+        true
     }
+
     pub fn range<Q: Ord + ?Sized>(&self, range: impl RangeBounds<Q>) -> std::slice::Iter<'_, T>
     where
         T: Borrow<Q>,
@@ -342,12 +368,13 @@ impl<T: Ord> BTreeSet<T> {
 impl<'a, T> IntoIterator for &'a BTreeSet<T> {
     type Item = &'a T;
     type IntoIter = std::slice::Iter<'a, T>;
+
     fn into_iter(self) -> Self::IntoIter {
         self.iter()
     }
 }
 
-/// As a list of pairs, which is how postcard writes a standard map too.
+/// A map is serialized as a list of pairs, which is how postcard writes a standard map too.
 impl<K: Serialize, V: Serialize> Serialize for BTreeMap<K, V> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         self.entries.serialize(serializer)

@@ -20,9 +20,9 @@ use crate::runner::ProcessedRecord;
 pub struct StateView {
     pub groups: Vec<GroupView>,
     pub transactions: Vec<TransactionView>,
-    /// Parallel to the story's partitions. `None` without a leader, or before the first transactional write.
+    /// The log of each of the story's partitions. `None` without a leader, or before the first transactional write.
     pub logs: Vec<Option<TransactionalLogView>>,
-    /// Parallel to the experiment's programs.
+    /// The state of each of the experiment's programs.
     pub applications: Vec<ApplicationView>,
     /// The committed rows of the programs' database, by table.
     pub database: Vec<RowView>,
@@ -48,7 +48,7 @@ pub struct TransactionalLogView {
 #[non_exhaustive]
 pub struct ApplicationView {
     pub name: String,
-    /// In order, across restarts.
+    /// The records that it has processed, in order, across restarts.
     pub processed: Vec<ProcessedView>,
     /// The writes of its open database transaction, which a crash discards.
     pub uncommitted_rows: Vec<RowView>,
@@ -60,7 +60,7 @@ pub struct ApplicationView {
 pub struct ProcessedView {
     pub partition: TopicPartition,
     pub offset: i64,
-    /// Decoded as UTF-8, with invalid bytes replaced; likewise `value`.
+    /// The key and the value are decoded as UTF-8, with invalid bytes replaced.
     pub key: Option<String>,
     pub value: Option<String>,
     /// Microseconds since t = 0.
@@ -88,19 +88,18 @@ impl Viewer {
 
 fn log(viewer: &Viewer, partition: usize) -> Option<TransactionalLogView> {
     let shown = viewer.story().partitions.get(partition)?;
-    let server = viewer
-        .lab()
-        .world()
-        .machine(viewer.leader(partition)?.1)?
-        .as_server()?;
+    let (_, leader) = viewer.leader(partition)?;
+    let server = viewer.lab().world().machine(leader)?.as_server()?;
     let segments = segments(server, &shown.topic, shown.partition);
     let batches: Vec<_> = batches_from(&segments, 0).filter(Batch::is_transactional).collect();
     if batches.is_empty() {
         return None;
     }
+
     let markers: Vec<_> = batches.iter().filter_map(marker).collect();
     let mut aborted = Vec::new();
     let mut open = Vec::new();
+    // The producer's next marker decides the outcome of a batch.
     for batch in batches.iter().filter(|batch| !batch.is_control_batch()) {
         let offsets = batch.base_offset()..batch.next_offset();
         let later = &markers[markers.partition_point(|marker| marker.offset < offsets.end)..];
@@ -110,6 +109,7 @@ fn log(viewer: &Viewer, partition: usize) -> Option<TransactionalLogView> {
             None => open.extend(offsets),
         }
     }
+
     let last_stable_offset = server
         .partition_transactions(&shown.topic, shown.partition)?
         .last_stable_offset;

@@ -10,13 +10,11 @@ struct EventList<'a>(&'a [&'a Event]);
 
 impl Events for EventList<'_> {
     fn get(&self, id: EventId) -> Option<&Event> {
-        self.0
-            .get(
-                self.0
-                    .binary_search_by_key(&id.ordinal, |event| event.id.ordinal)
-                    .ok()?,
-            )
-            .copied()
+        let index = self
+            .0
+            .binary_search_by_key(&id.ordinal, |event| event.id.ordinal)
+            .ok()?;
+        Some(self.0[index])
     }
 }
 
@@ -40,6 +38,7 @@ impl Story {
         for (new, old) in order.iter().enumerate() {
             moved_to[*old] = new;
         }
+
         self.frames = order.iter().map(|old| self.frames[*old]).collect();
         for (_, index) in &mut self.writes {
             *index = moved_to[*index];
@@ -48,7 +47,8 @@ impl Story {
 
     /// The instants of a lane's first and last activity.
     pub fn span(&self, lane: usize, fold: bool) -> Option<(i64, i64)> {
-        self.spans().get(lane)?[usize::from(fold)]
+        let [unfolded, folded] = *self.spans().get(lane)?;
+        if fold { folded } else { unfolded }
     }
 
     /// The instants of key events, such as faults, ascending.
@@ -81,20 +81,26 @@ impl RecordStory {
         if !happened(self.sent) {
             return None;
         }
+
         let in_log = self.landing(ordinal).is_some();
         let ok = self.ok.is_some_and(|(event, _)| happened(event));
         let failed = self.failed.is_some_and(|(event, _)| happened(event));
-        let lost = self.lost.filter(|_| self.landings.is_empty()).is_some_and(happened)
-            || self.landings.iter().any(|landing| landing.gone.is_some_and(happened));
-        Some(match (ok, failed, in_log) {
-            (_, true, true) => RecordState::FailedButInLog,
-            (_, true, false) => RecordState::Failed,
-            (true, _, true) => RecordState::OkInLog,
-            (true, _, false) if lost => RecordState::Lost,
-            (true, _, false) => RecordState::OkOnTheWay,
-            (false, _, true) => RecordState::InLog,
-            (false, _, false) => RecordState::Pending,
-        })
+        let lost = if self.landings.is_empty() {
+            self.lost.is_some_and(happened)
+        } else {
+            self.landings.iter().any(|landing| landing.gone.is_some_and(happened))
+        };
+
+        if failed {
+            return Some(if in_log { RecordState::FailedButInLog } else { RecordState::Failed });
+        }
+        if in_log {
+            return Some(if ok { RecordState::OkInLog } else { RecordState::InLog });
+        }
+        if ok {
+            return Some(if lost { RecordState::Lost } else { RecordState::OkOnTheWay });
+        }
+        Some(RecordState::Pending)
     }
 
     /// Its offset when `ordinal` events have happened; −1 while it is in no log.

@@ -41,11 +41,12 @@ pub struct Journal<A> {
 struct Branch<T: Replayable> {
     /// The parent, and the action that created the branch. `None` for the root branch.
     fork: Option<(u32, Taken<T::Action>)>,
-    /// Sorted by ordinal. The first is at the fork.
+    /// Clones of the state, sorted by ordinal. The first is at the fork.
     keyframes: Vec<T>,
     /// State hashes by ordinal.
     checks: BTreeMap<u64, u64>,
     store: Store,
+    /// The state after the last computed event.
     frontier: T,
     ended: bool,
 }
@@ -166,12 +167,20 @@ impl<T: Replayable> Timeline<T> {
     /// Moves to just after the last event at or before `instant`.
     pub fn seek(&mut self, instant: Instant) -> Result<Position, ReplayDiverged> {
         self.compute_until(instant);
-        let later = self
+
+        // An instant before a fork lies on the parent, and no later than that fork.
+        let oldest_later_fork = self
             .forks(self.position.branch)
             .take_while(|(_, taken)| taken.at > instant)
             .last();
-        let (branch, end) = later.map_or((self.position.branch, u64::MAX), |(parent, taken)| (*parent, taken.ordinal));
-        self.go_to(self.branches[branch as usize].store.first_after(instant).min(end))?;
+        let (branch, end) = match oldest_later_fork {
+            Some((parent, taken)) => (*parent, taken.ordinal),
+            None => (self.position.branch, u64::MAX),
+        };
+        let ordinal = self.branches[branch as usize].store.first_after(instant);
+
+        self.go_to(ordinal.min(end))?;
+
         self.position.at = self.position.at.max(instant);
         Ok(self.position)
     }
@@ -219,6 +228,7 @@ impl<T: Replayable> Timeline<T> {
         let branch = self.branch_count();
         self.state.set_branch(branch);
         self.state.act(at, &action);
+
         let fork = (self.owner(current, ordinal), Taken { at, ordinal, action });
         self.branches
             .push(Branch::new(Some(fork), &self.state, Store::starting_at(ordinal)));
@@ -248,15 +258,14 @@ impl<T: Replayable> Timeline<T> {
             branch.ended = true;
             return false;
         }
+
         let ordinal = branch.frontier.next_ordinal();
         if ordinal.is_multiple_of(CHECK_EVERY) {
             branch.checks.insert(ordinal, branch.frontier.state_hash());
         }
-        if branch
-            .keyframes
-            .last()
-            .is_none_or(|last| ordinal - last.next_ordinal() >= self.keyframe_every)
-        {
+
+        let last_keyframe = branch.keyframes.last();
+        if last_keyframe.is_none_or(|last| ordinal - last.next_ordinal() >= self.keyframe_every) {
             branch.keyframes.push(branch.frontier.clone());
         }
         true
@@ -266,20 +275,24 @@ impl<T: Replayable> Timeline<T> {
     fn go_to(&mut self, ordinal: u64) -> Result<Position, ReplayDiverged> {
         let owner = self.owner(self.position.branch, ordinal);
         let Branch { keyframes, checks, .. } = &self.branches[owner as usize];
-        let keyframe = &keyframes[keyframes
-            .partition_point(|state| state.next_ordinal() <= ordinal)
-            .saturating_sub(1)];
+        let reached = keyframes.partition_point(|state| state.next_ordinal() <= ordinal);
+        let keyframe = &keyframes[reached.saturating_sub(1)];
+
         // If the current state lies between the keyframe and the target, replaying from it is cheaper.
-        if self.state_of != owner || !(keyframe.next_ordinal()..=ordinal).contains(&self.state.next_ordinal()) {
+        let is_on_the_way =
+            self.state_of == owner && (keyframe.next_ordinal()..=ordinal).contains(&self.state.next_ordinal());
+        if !is_on_the_way {
             self.state = keyframe.clone();
             self.state_of = owner;
         }
+
         while self.state.next_ordinal() < ordinal && self.state.step(&mut NoTrace) {
             let at = self.state.next_ordinal();
             if at.is_multiple_of(CHECK_EVERY) && checks.get(&at) != Some(&self.state.state_hash()) {
                 return Err(ReplayDiverged { branch: owner, ordinal: at });
             }
         }
+
         self.position.ordinal = self.state.next_ordinal();
         self.position.at = self.state.now();
         Ok(self.position)

@@ -23,10 +23,7 @@ pub fn why(events: &impl Events, event: EventId, limit: usize) -> Vec<Link> {
         // relevant.
         let is_first = chain.is_empty();
         let mut also = causes(events, event, |_| is_first);
-        next = event.cause.is_some().then(|| also.first().copied()).flatten();
-        if next.is_some() {
-            also.remove(0);
-        }
+        next = if event.cause.is_some() && !also.is_empty() { Some(also.remove(0)) } else { None };
         chain.push(Link { event: id, also });
     }
     chain

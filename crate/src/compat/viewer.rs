@@ -42,9 +42,9 @@ pub struct Acted {
 
 #[derive(Clone)]
 pub enum ViewerAction {
-    /// To a frame.
+    /// A fault that affects a frame.
     Frame { write: WriteId, action: FrameAction, frame: FrameRow },
-    /// To a client.
+    /// A change of a client's setting.
     Set(Setting),
 }
 
@@ -103,7 +103,7 @@ impl Viewer {
         self.lab().experiment()
     }
 
-    /// Of the current branch.
+    /// The story of the current branch.
     pub fn story(&self) -> &Story {
         self.run().story()
     }
@@ -191,13 +191,14 @@ impl Viewer {
     /// at the end if it was there. On an error nothing changes.
     pub fn rerun_with(&mut self, setting: Setting) -> Result<(), Unplayable> {
         let mut experiment = self.experiment().clone();
-        let Some(client) = experiment
+        let client = experiment
             .clients
             .iter_mut()
-            .find(|client| client.name == setting.client)
-        else {
+            .find(|client| client.name == setting.client);
+        let Some(client) = client else {
             return Err(Unplayable::Config(BadConfig { of: setting.client, why: "there is no such client".into() }));
         };
+
         client.config.insert(setting.key.clone(), setting.value.clone());
         let run = compute(experiment, Some(self.lab().seed()))?;
         let at = if self.at_end() { run.story().end } else { self.at() };
@@ -209,6 +210,7 @@ impl Viewer {
     pub(super) fn fork(&mut self, intervention: Intervention) -> Result<(), ReplayDiverged> {
         let at = self.at();
         let ordinal = self.ordinal();
+
         let deed = match intervention.clone() {
             Intervention::Reconfigure(setting) => Some(ViewerAction::Set(setting)),
             Intervention::FrameFault(write, action) => self.story().frame_of(write).map(|frame| ViewerAction::Frame {
@@ -218,6 +220,7 @@ impl Viewer {
             }),
             Intervention::Control(_) => None,
         };
+
         let mut run = self.run().clone();
         run.act(intervention);
         complete(&mut run);
@@ -232,9 +235,11 @@ impl Viewer {
             .ancestors()
             .find(|branch| self.branches[*branch as usize].shared() <= shared);
         let event = run.action_event().unwrap_or(shared);
-        let differs =
-            |parent| Difference::first(run.story(), self.branches[parent as usize].run.story(), shared, event);
-        let differs = parent.and_then(differs);
+        let differs = parent.and_then(|parent| {
+            let parent_story = self.branches[parent as usize].run.story();
+            Difference::first(run.story(), parent_story, shared, event)
+        });
+
         self.current = self.branches.len() as u32;
         self.branches.push(Branch { run, parent, acted, differs });
     }
@@ -249,6 +254,7 @@ impl Viewer {
         if branch as usize >= self.branches.len() {
             return Ok(());
         }
+
         let at = self.at();
         self.current = branch;
         self.run_mut().seek_unclamped(at)

@@ -17,7 +17,7 @@ pub struct WhyLink {
     pub at: i64,
     pub lane: Option<usize>,
     pub kind: WhyKind,
-    /// As for the mark of the same name; −1 if unused.
+    /// `a` and `b` mean what they do in the mark of the same name. An unused one is −1.
     pub a: i64,
     pub b: i64,
     /// Index into the story's frames.
@@ -27,17 +27,18 @@ pub struct WhyLink {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct Why {
-    /// Only for a record that is lost, duplicated, reordered, skipped, aborted, redelivered or archived.
+    /// The cause of the record's anomaly, if it is lost, duplicated, reordered, skipped, aborted, redelivered or
+    /// archived.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<WhyCause>,
-    /// Empty if nothing is known yet.
+    /// The chain of causes, which is empty if nothing is known yet.
     pub steps: Vec<WhyStep>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct WhyCause {
-    /// One of the steps: a fault, or without any what the application or the cluster did.
+    /// The step that is the cause: a fault, or if there is none, what the application or the cluster did.
     pub fault: WhyStep,
     pub reason: WhyReason,
 }
@@ -52,11 +53,11 @@ pub struct WhyStep {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lane: Option<usize>,
     pub kind: WhyKind,
-    /// As for the mark of the same name; likewise `b`.
+    /// `a` and `b` mean what they do in the mark of the same name.
     pub a: i64,
     pub b: i64,
     quantities: Numbers,
-    /// For a fault.
+    /// The fault's verb, for a step about a fault.
     #[serde(skip_serializing_if = "Option::is_none")]
     verb: Option<Verb>,
     /// The exception of a failed send, or the error of a failed request.
@@ -69,7 +70,7 @@ pub struct WhyStep {
     /// The name of a real client's card. Several cards can share a lane.
     #[serde(skip_serializing_if = "Option::is_none")]
     client: Option<String>,
-    /// For a call of a Java program: the program's name, and the line from 1.
+    /// The program's name and the line, from 1, for a call of a Java program.
     #[serde(skip_serializing_if = "Option::is_none")]
     java_line: Option<(String, u32)>,
 }
@@ -85,6 +86,7 @@ impl WhyLink {
     }
 }
 
+/// Converts a step to its released form.
 fn released(step: typed::WhyStep) -> WhyStep {
     let typed::WhyStep { event, us, lane, kind, what, frame, partition, client, java_line } = step;
     let verb = if let LinkEvent::Fault { fault, .. } = &what { Some(fault.verb) } else { None };
@@ -105,7 +107,7 @@ impl Session {
             .collect())
     }
 
-    /// As [`Session::why`] for one copy of a record, and with the cause of its anomaly.
+    /// The causes of the state of one copy of a record, as in [`Session::why`], and the cause of its anomaly.
     #[doc(hidden)]
     pub fn explain(&self, query: &WhyQuery) -> Result<Why, SessionError> {
         let typed::Why { cause, steps } = typed::Why::of(self.run()?, query);

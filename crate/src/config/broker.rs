@@ -44,7 +44,7 @@ const UNIT_SYNONYMS: &[&[&str]] = &[
     &["log.retention.ms", "log.retention.minutes", "log.retention.hours"],
 ];
 
-/// `DynamicBrokerConfig.brokerConfigSynonyms`.
+/// The keys that can give `name` its value, in order of precedence (`DynamicBrokerConfig.brokerConfigSynonyms`).
 fn synonym_names(name: &str) -> Vec<&str> {
     if name == "log.flush.interval.ms" {
         return vec![name, "log.flush.scheduler.interval.ms"];
@@ -64,10 +64,10 @@ pub(super) fn base_name(name: &str) -> Option<&str> {
 impl<'a> BrokerConfigs<'a> {
     /// The value of a key in one layer.
     pub(super) fn set(&self, source: ConfigSource, name: &str) -> Option<&'a str> {
-        let of = |layer: Option<&'a BTreeMap<String, String>>| layer?.get(name).map(String::as_str);
+        let in_layer = |layer: Option<&'a BTreeMap<String, String>>| layer?.get(name).map(String::as_str);
         match source {
-            ConfigSource::Broker => of(self.node),
-            ConfigSource::ClusterDefault => of(self.cluster),
+            ConfigSource::Broker => in_layer(self.node),
+            ConfigSource::ClusterDefault => in_layer(self.cluster),
             ConfigSource::StaticBroker => self.server.given(name),
             ConfigSource::Default => BROKER_KEYS.find(name)?.default,
             _ => None,
@@ -80,6 +80,7 @@ impl<'a> BrokerConfigs<'a> {
     pub fn synonyms(&self, name: &str) -> Vec<Synonym> {
         const LAYERS: [ConfigSource; 4] =
             [ConfigSource::Broker, ConfigSource::ClusterDefault, ConfigSource::StaticBroker, ConfigSource::Default];
+
         let names = synonym_names(name);
         let mut synonyms = Vec::new();
         for source in LAYERS {
@@ -99,7 +100,7 @@ impl<'a> BrokerConfigs<'a> {
         self.explicit(name).or_else(|| self.set(ConfigSource::Default, name))
     }
 
-    /// The same, unless it is the default.
+    /// The effective value, unless it is the default.
     fn explicit(&self, name: &str) -> Option<&'a str> {
         let dynamic = |name: &str| {
             self.set(ConfigSource::Broker, name)
@@ -108,10 +109,14 @@ impl<'a> BrokerConfigs<'a> {
         if let Some(value) = dynamic(name) {
             return Some(value);
         }
+
         // A dynamic value overrides the static values of all its synonyms.
-        let replaced = UNIT_SYNONYMS.iter().find(|names| names.contains(&name));
-        let replaced = replaced.is_some_and(|names| names.iter().any(|other| dynamic(other).is_some()));
-        self.set(ConfigSource::StaticBroker, name).filter(|_| !replaced)
+        let synonyms = UNIT_SYNONYMS.iter().find(|names| names.contains(&name));
+        if synonyms.is_some_and(|names| names.iter().any(|other| dynamic(other).is_some())) {
+            return None;
+        }
+
+        self.set(ConfigSource::StaticBroker, name)
     }
 
     /// The effective value of a key, including dynamic changes.
@@ -148,12 +153,15 @@ mod tests {
         let mut properties = ServerConfig::standalone_properties(1, &address);
         properties.insert("log.retention.hours".to_string(), "72".to_string());
         let server = ServerConfig::from_properties(&properties).expect("valid");
+
         let before = BrokerConfigs { node: None, cluster: None, server: &server };
         assert_eq!(before.value("log.retention.hours"), Some("72"));
         assert_eq!(before.synonyms("log.retention.ms"), []);
+
         let node = BTreeMap::from([("log.retention.ms".to_string(), "5".to_string())]);
         let after = BrokerConfigs { node: Some(&node), cluster: None, server: &server };
         assert_eq!((after.value("log.retention.ms"), after.value("log.retention.hours")), (Some("5"), Some("168")));
+
         let sources: Vec<ConfigSource> = after
             .synonyms("log.retention.ms")
             .into_iter()

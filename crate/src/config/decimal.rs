@@ -18,6 +18,7 @@ impl Decimal {
             Some(rest) => (true, rest),
             None => (false, text.strip_prefix('+').unwrap_or(text)),
         };
+
         let (mantissa, power) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
         let power: i64 = i64::from(power.parse::<i32>().ok()?);
         let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
@@ -25,64 +26,65 @@ impl Decimal {
         if digits.is_empty() || !digits.iter().all(u8::is_ascii_digit) {
             return None;
         }
-        let zeros = digits.iter().take_while(|digit| **digit == b'0').count();
-        let mut digits = digits.get(zeros..).unwrap_or_default().to_vec();
+
+        let leading_zeros = digits.iter().take_while(|digit| **digit == b'0').count();
+        let mut digits = digits[leading_zeros..].to_vec();
         while digits.last() == Some(&b'0') {
             digits.pop();
         }
-        let exponent = if digits.is_empty() { 0 } else { whole.len() as i64 - zeros as i64 + power };
+
+        let exponent = if digits.is_empty() { 0 } else { whole.len() as i64 - leading_zeros as i64 + power };
         Some(Decimal { negative: negative && !digits.is_empty(), digits, exponent })
     }
 
+    /// How the number compares with zero.
+    fn sign(&self) -> Ordering {
+        if self.digits.is_empty() {
+            Ordering::Equal
+        } else if self.negative {
+            Ordering::Less
+        } else {
+            Ordering::Greater
+        }
+    }
+
     pub fn compare(&self, other: &Decimal) -> Ordering {
-        let sign = |number: &Decimal| match (number.digits.is_empty(), number.negative) {
-            (true, _) => 0,
-            (false, negative) => 1 - 2 * i8::from(negative),
-        };
-        let by_size = self
+        let by_magnitude = self
             .exponent
             .cmp(&other.exponent)
             .then_with(|| self.digits.cmp(&other.digits));
-        sign(self)
-            .cmp(&sign(other))
-            .then(if self.negative { by_size.reverse() } else { by_size })
+        let with_same_sign = if self.negative { by_magnitude.reverse() } else { by_magnitude };
+        self.sign().cmp(&other.sign()).then(with_same_sign)
     }
 
     /// The first six decimal places of a number from 0 to 1, as an integer.
     pub fn millionths(&self) -> u32 {
-        let digits = self
-            .digits
-            .iter()
-            .chain(std::iter::repeat(&b'0'))
-            .take((self.exponent + 6).clamp(0, 7) as usize);
+        // The result for 1 has seven digits.
+        let length = (self.exponent + 6).clamp(0, 7) as usize;
+        let digits = self.digits.iter().chain(std::iter::repeat(&b'0')).take(length);
         digits.fold(0, |number, digit| number * 10 + u32::from(digit - b'0'))
     }
 
     /// Formats like `Double.toString`: always with a decimal point, and with an exponent below 0.001 or from 10^7.
     pub fn to_java(&self) -> String {
+        if self.digits.is_empty() {
+            return "0.0".to_string();
+        }
+
         let digits = String::from_utf8_lossy(&self.digits);
-        let split = |at: usize| {
-            let (whole, fraction) = digits.split_at(at.min(digits.len()));
-            format!(
-                "{}.{}",
-                if whole.is_empty() { "0" } else { whole },
-                if fraction.is_empty() { "0" } else { fraction }
-            )
+        let with_point_after = |count: usize| match digits.split_at(count) {
+            (whole, "") => format!("{whole}.0"),
+            (whole, fraction) => format!("{whole}.{fraction}"),
         };
+
         let sign = if self.negative { "-" } else { "" };
         match self.exponent {
-            exponent @ 1..=7 => {
-                let missing = (exponent as usize).saturating_sub(digits.len());
-                match missing {
-                    0 => format!("{sign}{}", split(exponent as usize)),
-                    _ => format!("{sign}{digits}{}.0", "0".repeat(missing)),
-                }
-            }
-            exponent @ -2..=0 if !digits.is_empty() => {
-                format!("{sign}0.{}{digits}", "0".repeat(exponent.unsigned_abs() as usize))
-            }
-            _ if digits.is_empty() => "0.0".to_string(),
-            exponent => format!("{sign}{}E{}", split(1), exponent - 1),
+            exponent @ 1..=7 => match (exponent as usize).saturating_sub(digits.len()) {
+                0 => format!("{sign}{}", with_point_after(exponent as usize)),
+                zeros => format!("{sign}{digits}{}.0", "0".repeat(zeros)),
+            },
+            exponent @ -2..=0 => format!("{sign}0.{}{digits}", "0".repeat(exponent.unsigned_abs() as usize)),
+            exponent => format!("{sign}{}E{}", with_point_after(1), exponent - 1),
         }
     }
 }

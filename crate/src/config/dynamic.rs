@@ -26,35 +26,27 @@ pub fn check_broker_change(
     is_per_broker: bool,
     current: BrokerConfigs<'_>,
 ) -> Result<(), ConfigError> {
-    let known = |name: &str| QUOTA_KEYS.find(name).or_else(|| BROKER_KEYS.find(name));
-    let reject = |why: &str, bad: &dyn Fn(&str) -> bool| {
-        let names: Vec<&str> = proposed.keys().map(String::as_str).filter(|name| bad(name)).collect();
-        match names.as_slice() {
-            [] => Ok(()),
-            _ => Err(ConfigError::Conflict(format!("{why}: [{}]", names.join(", ")))),
-        }
-    };
-    reject("Cannot update these configs dynamically", &|name| known(name).is_some_and(|key| !key.is_dynamic()))?;
-    reject("These security configs can be dynamically updated only per-listener using the listener prefix", &|name| {
-        known(name).is_some_and(|key| key.is_per_listener())
+    reject_keys(proposed, "Cannot update these configs dynamically", &|name| {
+        known_key(name).is_some_and(|key| !key.is_dynamic())
     })?;
-    for (name, value) in proposed {
-        if let Some(key) = known(base_name(name).unwrap_or(name)).filter(Key::is_dynamic) {
-            let parsed = value::check(&key, value)?;
-            // Plugins are not supported, so only the default class is accepted.
-            if key.kind == Type::Class && key.default != Some(parsed.as_str()) {
-                return Err(invalid(key.name, parsed.as_str(), format!("Class {parsed} could not be found.")));
-            }
-        }
-    }
+    reject_keys(
+        proposed,
+        "These security configs can be dynamically updated only per-listener using the listener prefix",
+        &|name| known_key(name).is_some_and(|key| key.is_per_listener()),
+    )?;
+    check_values(proposed)?;
     if !is_per_broker {
-        reject("Cannot update these configs at default cluster level, broker id must be specified", &|name| {
-            known(base_name(name).unwrap_or(name)).is_some_and(|key| key.is_per_broker())
-        })?;
+        reject_keys(
+            proposed,
+            "Cannot update these configs at default cluster level, broker id must be specified",
+            &|name| known_base_key(name).is_some_and(|key| key.is_per_broker()),
+        )?;
     }
-    let changed = match is_per_broker {
-        true => BrokerConfigs { node: Some(proposed), ..current },
-        false => BrokerConfigs { cluster: Some(proposed), ..current },
+
+    let changed = if is_per_broker {
+        BrokerConfigs { node: Some(proposed), ..current }
+    } else {
+        BrokerConfigs { cluster: Some(proposed), ..current }
     };
     check_requirements(changed)?;
     check_reconfiguration(current, changed).map_err(|error| {
@@ -66,25 +58,64 @@ pub fn check_broker_change(
     })
 }
 
+fn known_key(name: &str) -> Option<Key> {
+    QUOTA_KEYS.find(name).or_else(|| BROKER_KEYS.find(name))
+}
+
+/// The definition of a key whose name may have a listener prefix.
+fn known_base_key(name: &str) -> Option<Key> {
+    known_key(base_name(name).unwrap_or(name))
+}
+
+/// Fails with `why` and the names of the rejected keys, if there are any.
+fn reject_keys(
+    proposed: &BTreeMap<String, String>,
+    why: &str,
+    is_rejected: &dyn Fn(&str) -> bool,
+) -> Result<(), ConfigError> {
+    let names: Vec<&str> = proposed
+        .keys()
+        .map(String::as_str)
+        .filter(|name| is_rejected(name))
+        .collect();
+    if names.is_empty() {
+        return Ok(());
+    }
+    Err(ConfigError::Conflict(format!("{why}: [{}]", names.join(", "))))
+}
+
+/// Validates the value of each known dynamic key.
+fn check_values(proposed: &BTreeMap<String, String>) -> Result<(), ConfigError> {
+    for (name, value) in proposed {
+        let Some(key) = known_base_key(name).filter(Key::is_dynamic) else { continue };
+        let parsed = value::check(&key, value)?;
+
+        // Plugins are not supported, so only the default class is accepted.
+        if key.kind == Type::Class && key.default != Some(parsed.as_str()) {
+            return Err(invalid(key.name, parsed.as_str(), format!("Class {parsed} could not be found.")));
+        }
+    }
+    Ok(())
+}
+
 /// The checks of `KafkaConfig.validateValues` that involve dynamic configs.
 fn check_requirements(changed: BrokerConfigs<'_>) -> Result<(), ConfigError> {
     let failed = |why: String| Err(ConfigError::Conflict(format!("requirement failed: {why}")));
-    if changed
-        .get(broker_key!("log.roll.ms" as Option<i64>))
-        .is_some_and(|ms| ms < 1)
-    {
+
+    let roll_ms = changed.get(broker_key!("log.roll.ms" as Option<i64>));
+    if roll_ms.is_some_and(|ms| ms < 1) {
         return failed("log.roll.ms must be greater than or equal to 1".to_string());
     }
-    if changed
-        .get(broker_key!("log.roll.jitter.ms" as Option<i64>))
-        .is_some_and(|ms| ms < 0)
-    {
+    let jitter_ms = changed.get(broker_key!("log.roll.jitter.ms" as Option<i64>));
+    if jitter_ms.is_some_and(|ms| ms < 0) {
         return failed("log.roll.jitter.ms must be greater than or equal to 0".to_string());
     }
     if changed.get(broker_key!("log.retention.ms" as Option<i64>)) == Some(0) {
         return failed("log.retention.ms must be unlimited (-1) or, greater than or equal to 1".to_string());
     }
+
     changed.check_connections_per_ip()?;
+
     let cordoned = changed.get(broker_key!("cordoned.log.dirs" as Vec<String>));
     let is_known = |dir: &str| dir == "*" || changed.server.log_dirs.iter().any(|log_dir| log_dir == dir);
     let missing: Vec<String> = cordoned.into_iter().filter(|dir| !is_known(dir)).collect();
@@ -128,6 +159,7 @@ fn check_reconfiguration(current: BrokerConfigs<'_>, changed: BrokerConfigs<'_>)
             return conflict(format!("{failed}, value should not be greater than double the current value {old}"));
         }
     }
+
     let old = current.get(broker_key!("log.cleaner.threads" as i64));
     let new = changed.get(broker_key!("log.cleaner.threads" as i64));
     if new < 1 {
@@ -141,6 +173,7 @@ fn check_reconfiguration(current: BrokerConfigs<'_>, changed: BrokerConfigs<'_>)
             "Log cleaner threads cannot be increased to more than double the current value {old}"
         ));
     }
+
     check_local_retention(
         changed,
         broker_key!("log.local.retention.ms" as i64),
@@ -153,24 +186,29 @@ fn check_reconfiguration(current: BrokerConfigs<'_>, changed: BrokerConfigs<'_>)
     )
 }
 
+/// Checks that a local retention limit does not exceed the total one.
 fn check_local_retention(
     changed: BrokerConfigs<'_>,
-    local: BrokerKey<i64>,
-    total: BrokerKey<Option<i64>>,
+    local_key: BrokerKey<i64>,
+    total_key: BrokerKey<Option<i64>>,
 ) -> Result<(), ConfigError> {
-    let kept = changed.get(local);
-    let all = changed.get(total).unwrap_or(-1);
-    let local = local.name();
-    let total = total.name();
-    if all == -1 || kept == -2 {
+    const UNLIMITED: i64 = -1;
+    const SAME_AS_TOTAL: i64 = -2;
+
+    let local = changed.get(local_key);
+    let total = changed.get(total_key).unwrap_or(UNLIMITED);
+    if total == UNLIMITED || local == SAME_AS_TOTAL {
         return Ok(());
     }
-    if kept == -1 {
-        return Err(invalid(local, "-1", format!("Value must not be -1 as {total} value is set as {all}.")));
+
+    let total_name = total_key.name();
+    if local == UNLIMITED {
+        let why = format!("Value must not be -1 as {total_name} value is set as {total}.");
+        return Err(invalid(local_key.name(), "-1", why));
     }
-    if kept > all {
-        let why = format!("Value must not be more than {total} property value: {all}");
-        return Err(invalid(local, kept.to_string(), why));
+    if local > total {
+        let why = format!("Value must not be more than {total_name} property value: {total}");
+        return Err(invalid(local_key.name(), local.to_string(), why));
     }
     Ok(())
 }

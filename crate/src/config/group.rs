@@ -16,19 +16,20 @@ pub(crate) struct GroupConfigs<'a> {
 impl GroupConfigs<'_> {
     /// The effective value of a key.
     pub fn get<T: Value>(&self, key: TypedKey<Group, T>) -> T {
-        key.parse(
-            self.own_number(key.name())
-                .or_else(|| group_value(&key.key, self.group, self.broker).0)
-                .as_deref(),
-        )
+        let value = match self.bounded_override(key.name()) {
+            Some(number) => Some(number),
+            None => group_value(&key.key, self.group, self.broker).0,
+        };
+        key.parse(value.as_deref())
     }
 
     /// The group's own number within the broker's bounds, which may have changed since it was set (KIP-1240).
-    fn own_number(&self, name: &str) -> Option<String> {
-        let own: i64 = self.group?.get(name)?.trim().parse().ok()?;
-        let (lowest, highest) = bounds_of(name);
-        let bound = |name: &str| BROKER_KEYS.find(name).map(|_| self.broker.number(name));
-        Some(own.min(bound(&highest)?).max(bound(&lowest)?).to_string())
+    fn bounded_override(&self, name: &str) -> Option<String> {
+        let number: i64 = self.group?.get(name)?.trim().parse().ok()?;
+        let (min_key, max_key) = bounds_of(name);
+        let max = bound(self.broker, &max_key)?;
+        let min = bound(self.broker, &min_key)?;
+        Some(number.min(max).max(min).to_string())
     }
 }
 
@@ -40,53 +41,60 @@ fn broker_name(name: &str) -> Option<&'static str> {
 /// The effective value of a group key, and the broker key that supplies its default.
 pub fn group_value(
     key: &Key,
-    own: Option<&BTreeMap<String, String>>,
+    overrides: Option<&BTreeMap<String, String>>,
     broker: BrokerConfigs<'_>,
 ) -> (Option<String>, Option<&'static str>) {
     let broker_name = broker_name(key.name);
-    let own = own.and_then(|own| own.get(key.name)).map(String::as_str);
-    let value = own
+    let overridden = overrides
+        .and_then(|overrides| overrides.get(key.name))
+        .map(String::as_str);
+    let value = overridden
         .or_else(|| broker_name.and_then(|name| broker.value(name)))
         .or(key.default);
     (value.map(str::to_string), broker_name)
 }
 
 /// Validates a group's configs: names, values, and the bounds set by the broker.
-pub fn check_group_configs(own: &BTreeMap<String, String>, broker: BrokerConfigs<'_>) -> Result<(), ConfigError> {
+pub fn check_group_configs(overrides: &BTreeMap<String, String>, broker: BrokerConfigs<'_>) -> Result<(), ConfigError> {
     let conflict = |text: String| Err(ConfigError::Conflict(text));
-    if let Some(name) = own.keys().find(|name| GROUP_KEYS.find(name).is_none()) {
+    if let Some(name) = overrides.keys().find(|name| GROUP_KEYS.find(name).is_none()) {
         return conflict(format!("Unknown group config name: {name}"));
     }
-    value::check_all(GROUP_KEYS, own)?;
+    value::check_all(GROUP_KEYS, overrides)?;
+
     let number = |key: &Key| -> i64 {
-        group_value(key, Some(own), broker)
-            .0
-            .and_then(|value| value.trim().parse().ok())
-            .unwrap_or_default()
+        let (value, _) = group_value(key, Some(overrides), broker);
+        value.and_then(|value| value.trim().parse().ok()).unwrap_or_default()
     };
     for key in GROUP_KEYS.keys() {
         // The broker's default assignment interval may be outside the bounds that apply to group overrides.
-        if key.name.ends_with("assignment.interval.ms") && !own.contains_key(key.name) {
+        if key.name.ends_with("assignment.interval.ms") && !overrides.contains_key(key.name) {
             continue;
         }
-        let (lowest, highest) = bounds_of(key.name);
-        let bound = |name: &str| BROKER_KEYS.find(name).map(|_| broker.number(name));
-        if bound(&lowest).is_some_and(|bound| number(&key) < bound) {
-            return conflict(format!("{} must be greater than or equal to {lowest}", key.name));
+
+        let (min_key, max_key) = bounds_of(key.name);
+        if bound(broker, &min_key).is_some_and(|min| number(&key) < min) {
+            return conflict(format!("{} must be greater than or equal to {min_key}", key.name));
         }
-        if bound(&highest).is_some_and(|bound| number(&key) > bound) {
-            return conflict(format!("{} must be less than or equal to {highest}", key.name));
+        if bound(broker, &max_key).is_some_and(|max| number(&key) > max) {
+            return conflict(format!("{} must be less than or equal to {max_key}", key.name));
         }
     }
+
     for kind in ["consumer", "share", "streams"] {
         let session = format!("{kind}.session.timeout.ms");
         let heartbeat = format!("{kind}.heartbeat.interval.ms");
-        let of = |name: &str| GROUP_KEYS.find(name).map(|key| number(&key));
-        if of(&session) <= of(&heartbeat) {
+        let number_of = |name: &str| GROUP_KEYS.find(name).map(|key| number(&key));
+        if number_of(&session) <= number_of(&heartbeat) {
             return conflict(format!("{session} must be greater than {heartbeat}"));
         }
     }
     Ok(())
+}
+
+/// The value of a broker key that bounds a group key, if Kafka has such a key.
+fn bound(broker: BrokerConfigs<'_>, name: &str) -> Option<i64> {
+    BROKER_KEYS.find(name).is_some().then(|| broker.number(name))
 }
 
 /// The names of the broker keys that bound a group key: `group.KIND.min.REST` and `group.KIND.max.REST`. They may not

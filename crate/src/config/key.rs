@@ -54,8 +54,9 @@ impl Type {
 pub struct Key {
     pub name: &'static str,
     pub kind: Type,
-    /// `None` if there is no default or the default is null.
+    /// The default value. `None` if there is none, or if it is null.
     pub default: Option<&'static str>,
+    /// The validator, in the notation that the top of this file describes.
     pub(super) valid: &'static str,
     flags: &'static str,
 }
@@ -150,10 +151,12 @@ impl Table {
     pub const fn find(self, name: &str) -> Option<Key> {
         let mut rest = self.text;
         while !rest.is_empty() {
+            // Probe the line that has the middle byte, or in an unsorted table the first line.
             let mut start = if self.is_sorted { rest.len() / 2 } else { 0 };
             while start > 0 && rest.as_bytes()[start - 1] != b'\n' {
                 start -= 1;
             }
+
             let (before, from) = rest.split_at(start);
             let (line, after) = split(from, b'\n');
             match compare(name, split(line, b' ').0) {
@@ -167,7 +170,8 @@ impl Table {
 
     /// The key that `name` most likely misspells; `None` if no key is within a few edits.
     pub fn nearest(self, name: &str) -> Option<&'static str> {
-        nearest_within(name, self.keys().map(|key| key.name), (1 + name.len() / 8).min(3))
+        let edits_max = (1 + name.len() / 8).min(3);
+        nearest_within(name, self.keys().map(|key| key.name), edits_max)
     }
 }
 

@@ -56,7 +56,7 @@ const WILDCARD_HOST: &str = "0.0.0.0";
 /// One entry of `listeners` or `advertised.listeners`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Listener {
-    /// In upper case, e.g. `PLAINTEXT`.
+    /// The listener's name in upper case, such as `PLAINTEXT`.
     pub name: String,
     pub address: Address,
 }
@@ -66,7 +66,7 @@ pub struct Listener {
 pub struct ServerConfig {
     pub node_id: i32,
     pub process_roles: ProcessRoles,
-    /// Written when an empty directory is formatted. Generated from the seed if absent. Kafka takes it from
+    /// The cluster id to write when an empty directory is formatted. Generated from the seed if absent. Kafka takes it from
     /// `kafka-storage format --cluster-id`.
     pub cluster_id: Option<String>,
     /// Feature levels that override Kafka's defaults when the first controller bootstraps a new cluster. Kafka takes
@@ -112,118 +112,58 @@ impl ServerConfig {
         ServerConfig::parse(properties).map_err(|localized| localized.error)
     }
 
-    /// As [`ServerConfig::from_properties`], with an error in each language.
+    /// Parses the keys like [`ServerConfig::from_properties`], but has its error in each language.
     pub(crate) fn parse(properties: &BTreeMap<String, String>) -> Result<ServerConfig, Localized<ConfigError>> {
-        let mut given = BTreeMap::new();
-        for (name, value) in properties {
-            let key = BROKER_KEYS.find(name).ok_or_else(|| ConfigError::Unknown {
-                key: name.clone(),
-                nearest: BROKER_KEYS.nearest(name).unwrap_or_default(),
-            })?;
-            let checked = value::check(&key, value)?;
-            // Normalize the case of booleans and remove duplicates from lists.
-            let has_spellings = matches!(key.kind, Type::Boolean | Type::List);
-            given.insert(key.name, if has_spellings { checked } else { value.trim().to_string() });
-        }
+        let given = validated_keys(properties)?;
         let values = Values { given: &given };
         let process_roles = parse_roles(&values)?;
-        let node_id: i32 = values.required(broker_key!("node.id" as Option<i32>))?;
-        if values.given.contains_key("broker.id") && values.get(broker_key!("broker.id" as i32)) != node_id {
-            return Err(
-                ConfigError::Conflict("You must set `node.id` to the same value as `broker.id`.".to_string()).into()
-            );
-        }
+        let node_id = parse_node_id(&values)?;
+
         let controller_names = values.required(broker_key!("controller.listener.names" as Option<Vec<String>>))?;
         let controller_names: Vec<String> = controller_names
             .iter()
             .map(|name| name.to_ascii_uppercase())
             .collect();
-        let all = parse_listeners(&values, broker_key!("listeners" as Option<Vec<String>>))?;
-        if process_roles.controller && !all.iter().any(|listener| controller_names.contains(&listener.name)) {
-            return Err(ConfigError::Conflict(
-                "controller.listener.names must contain at least one value appearing in the 'listeners' configuration \
-                 when running the KRaft controller role"
-                    .to_string(),
-            )
-            .into());
+        let is_for_controller = |listener: &Listener| controller_names.contains(&listener.name);
+
+        let bound = parse_listeners(&values, broker_key!("listeners" as Option<Vec<String>>))?;
+        let (controller_listeners, listeners): (Vec<_>, Vec<_>) = bound.into_iter().partition(is_for_controller);
+        if process_roles.controller && controller_listeners.is_empty() {
+            let text = "controller.listener.names must contain at least one value appearing in the 'listeners' \
+                        configuration when running the KRaft controller role";
+            return Err(ConfigError::Conflict(text.to_string()).into());
         }
-        let (controller_listeners, listeners): (Vec<Listener>, Vec<Listener>) = all
-            .into_iter()
-            .partition(|listener| controller_names.contains(&listener.name));
+
         let advertised = parse_listeners(&values, broker_key!("advertised.listeners" as Option<Vec<String>>))?;
-        let (of_controller, advertised_listeners): (Vec<Listener>, Vec<Listener>) = advertised
-            .into_iter()
-            .partition(|listener| controller_names.contains(&listener.name));
-        let inter_broker_listener_name = values
-            .get(broker_key!("inter.broker.listener.name" as Option<String>))
+        let (advertised_for_controller, advertised_listeners): (Vec<_>, Vec<_>) =
+            advertised.into_iter().partition(is_for_controller);
+
+        let mut voters = parse_voters(&values.get(broker_key!("controller.quorum.voters" as Vec<String>)))?;
+        check_bootstrap_servers(&values, process_roles, &voters)?;
+        let advertised_controller_listeners =
+            advertised_by_controller(&controller_listeners, &advertised_for_controller, voters.get(&node_id));
+
+        // As after formatting with `--standalone`: without configured voters, the controller is the only voter.
+        if process_roles.controller
+            && voters.is_empty()
+            && let Some(listener) = advertised_controller_listeners.first()
+        {
+            voters.insert(node_id, listener.address.clone());
+        }
+        check_roles(process_roles, node_id, &voters, &controller_listeners, &listeners)?;
+
+        let inter_broker_listener_name = values.get(broker_key!("inter.broker.listener.name" as Option<String>));
+        let inter_broker_listener_name = inter_broker_listener_name
             .as_deref()
             .unwrap_or("PLAINTEXT")
             .to_ascii_uppercase();
-        let mut voters = parse_voters(&values.get(broker_key!("controller.quorum.voters" as Vec<String>)))?;
-        let bootstrap = values.get(broker_key!("controller.quorum.bootstrap.servers" as Vec<String>));
-        for entry in &bootstrap {
-            Address::parse(entry).map_err(|why| malformed("controller.quorum.bootstrap.servers", entry, why))?;
-        }
-        if voters.is_empty() && process_roles.controller && bootstrap.len() > 1 {
-            let text = message!("server-config-dynamic-quorum");
-            let message = message!("server-config-unsupported", text);
-            return Err(Localized { error: ConfigError::NotYet(text.to_string()), message });
-        }
-        let advertised_controller_listeners =
-            advertised_by_controller(&controller_listeners, &of_controller, voters.get(&node_id));
-        // As after formatting with `--standalone`: without configured voters, the controller is the only voter.
-        if let Some(own) = advertised_controller_listeners
-            .first()
-            .filter(|_| process_roles.controller && voters.is_empty())
-        {
-            voters.insert(node_id, own.address.clone());
-        }
-        if voters.is_empty() && bootstrap.is_empty() {
-            return Err(ConfigError::Conflict(
-                "If using process.roles, either controller.quorum.bootstrap.servers must contain the set of bootstrap \
-                 controllers or controller.quorum.voters must contain a parseable set of controllers."
-                    .to_string(),
-            )
-            .into());
-        }
-        check_roles(process_roles, node_id, &voters, &controller_listeners, &listeners)?;
-        let reachable = if advertised_listeners.is_empty() { &listeners } else { &advertised_listeners };
-        if process_roles.broker
-            && !reachable
-                .iter()
-                .any(|listener| listener.name == inter_broker_listener_name)
-        {
-            return Err(ConfigError::Conflict(format!(
-                "inter.broker.listener.name must be a listener name defined in advertised.listeners. The valid options \
-                 based on currently configured listeners are {}",
-                names(reachable)
-            ))
-            .into());
-        }
-        if !reachable.iter().all(|advertised_listener| {
-            listeners
-                .iter()
-                .any(|listener| listener.name == advertised_listener.name)
-        }) {
-            return Err(ConfigError::Conflict(format!(
-                "advertised.listeners listener names must be equal to or a subset of the ones defined in listeners. Found \
-                 {}. The valid options based on the current configuration are {}",
-                names(reachable),
-                names(&listeners)
-            )).into());
-        }
-        let log_dirs = values
-            .get(broker_key!("log.dirs" as Option<Vec<String>>))
-            .unwrap_or_else(|| values.get(broker_key!("log.dir" as Vec<String>)));
-        let Some(first) = log_dirs.first() else {
-            return Err(ConfigError::Conflict(
-                "At least one log directory must be defined via log.dirs or log.dir.".into(),
-            )
-            .into());
-        };
+        check_advertised(process_roles, &listeners, &advertised_listeners, &inter_broker_listener_name)?;
+
+        let log_dirs = parse_log_dirs(&values)?;
         let metadata_log_dir = values
             .get(broker_key!("metadata.log.dir" as Option<String>))
-            .unwrap_or_else(|| first.clone());
+            .unwrap_or_else(|| log_dirs[0].clone());
+
         let mut config = ServerConfig {
             node_id,
             process_roles,
@@ -250,6 +190,7 @@ impl ServerConfig {
             listener_max_connections: BTreeMap::new(),
             given,
         };
+
         // `broker.id` is the former name of `node.id` and has the same value.
         config.given.insert("broker.id", node_id.to_string());
         Ok(config)
@@ -339,6 +280,44 @@ impl Values<'_> {
     }
 }
 
+/// Validates each key by itself, and returns the normalized values.
+fn validated_keys(properties: &BTreeMap<String, String>) -> Result<BTreeMap<&'static str, String>, ConfigError> {
+    let mut given = BTreeMap::new();
+    for (name, value) in properties {
+        let key = BROKER_KEYS.find(name).ok_or_else(|| ConfigError::Unknown {
+            key: name.clone(),
+            nearest: BROKER_KEYS.nearest(name).unwrap_or_default(),
+        })?;
+        let checked = value::check(&key, value)?;
+
+        // Normalize the case of booleans and remove duplicates from lists.
+        let has_spellings = matches!(key.kind, Type::Boolean | Type::List);
+        given.insert(key.name, if has_spellings { checked } else { value.trim().to_string() });
+    }
+    Ok(given)
+}
+
+fn parse_node_id(values: &Values<'_>) -> Result<i32, ConfigError> {
+    let node_id = values.required(broker_key!("node.id" as Option<i32>))?;
+    if values.given.contains_key("broker.id") && values.get(broker_key!("broker.id" as i32)) != node_id {
+        return Err(ConfigError::Conflict("You must set `node.id` to the same value as `broker.id`.".to_string()));
+    }
+    Ok(node_id)
+}
+
+/// The log directories, of which there is at least one.
+fn parse_log_dirs(values: &Values<'_>) -> Result<Vec<String>, ConfigError> {
+    let log_dirs = values
+        .get(broker_key!("log.dirs" as Option<Vec<String>>))
+        .unwrap_or_else(|| values.get(broker_key!("log.dir" as Vec<String>)));
+    if log_dirs.is_empty() {
+        return Err(ConfigError::Conflict(
+            "At least one log directory must be defined via log.dirs or log.dir.".into(),
+        ));
+    }
+    Ok(log_dirs)
+}
+
 fn parse_roles(values: &Values<'_>) -> Result<ProcessRoles, ConfigError> {
     let roles = values.required(broker_key!("process.roles" as Option<Vec<String>>))?;
     let roles: Vec<&str> = roles.iter().map(String::as_str).collect();
@@ -346,7 +325,7 @@ fn parse_roles(values: &Values<'_>) -> Result<ProcessRoles, ConfigError> {
     if roles.broker || roles.controller { Ok(roles) } else { Err(ConfigError::Missing { key: "process.roles" }) }
 }
 
-/// `id@host:port,…`
+/// Parses the entries of `controller.quorum.voters`, each `id@host:port`.
 fn parse_voters(entries: &[String]) -> Result<BTreeMap<i32, Address>, Localized<ConfigError>> {
     let mut voters = BTreeMap::new();
     for entry in entries {
@@ -363,18 +342,49 @@ fn parse_voters(entries: &[String]) -> Result<BTreeMap<i32, Address>, Localized<
     Ok(voters)
 }
 
+/// Validates `controller.quorum.bootstrap.servers`, and checks that the node can find its quorum.
+fn check_bootstrap_servers(
+    values: &Values<'_>,
+    roles: ProcessRoles,
+    voters: &BTreeMap<i32, Address>,
+) -> Result<(), Localized<ConfigError>> {
+    let bootstrap = values.get(broker_key!("controller.quorum.bootstrap.servers" as Vec<String>));
+    for entry in &bootstrap {
+        Address::parse(entry).map_err(|why| malformed("controller.quorum.bootstrap.servers", entry, why))?;
+    }
+    if !voters.is_empty() {
+        return Ok(());
+    }
+
+    // Without voters, a controller can only be a quorum by itself, and a broker needs a bootstrap server.
+    if roles.controller && bootstrap.len() > 1 {
+        let text = message!("server-config-dynamic-quorum");
+        let message = message!("server-config-unsupported", text);
+        return Err(Localized { error: ConfigError::NotYet(text.to_string()), message });
+    }
+    if !roles.controller && bootstrap.is_empty() {
+        let text = "If using process.roles, either controller.quorum.bootstrap.servers must contain the set of bootstrap \
+                    controllers or controller.quorum.voters must contain a parseable set of controllers.";
+        return Err(ConfigError::Conflict(text.to_string()).into());
+    }
+    Ok(())
+}
+
 /// The advertised controller listeners. One without an advertised address uses its bind address, except that the first
 /// uses the node's voter address if it binds every interface (`KafkaConfig.effectiveAdvertisedControllerListeners`).
 fn advertised_by_controller(listeners: &[Listener], advertised: &[Listener], voter: Option<&Address>) -> Vec<Listener> {
-    let of = |(index, listener): (usize, &Listener)| {
-        let given = advertised
-            .iter()
-            .find(|given| given.name == listener.name)
-            .map(|given| &given.address);
-        let voter = voter.filter(|_| index == 0 && listener.address.host == WILDCARD_HOST);
-        Listener { name: listener.name.clone(), address: given.or(voter).unwrap_or(&listener.address).clone() }
-    };
-    listeners.iter().enumerate().map(of).collect()
+    let mut effective = Vec::new();
+    for (index, listener) in listeners.iter().enumerate() {
+        let address = if let Some(given) = advertised.iter().find(|given| given.name == listener.name) {
+            &given.address
+        } else if index == 0 && listener.address.host == WILDCARD_HOST {
+            voter.unwrap_or(&listener.address)
+        } else {
+            &listener.address
+        };
+        effective.push(Listener { name: listener.name.clone(), address: address.clone() });
+    }
+    effective
 }
 
 /// Checks that the voters and listeners are consistent with `process.roles` (`KafkaConfig.validateValues`).
@@ -417,6 +427,34 @@ fn check_roles(
     Ok(())
 }
 
+/// Checks that the advertised listeners include the inter-broker listener, and that each of them is bound.
+fn check_advertised(
+    roles: ProcessRoles,
+    listeners: &[Listener],
+    advertised: &[Listener],
+    inter_broker_listener_name: &str,
+) -> Result<(), ConfigError> {
+    let has_name = |listeners: &[Listener], name: &str| listeners.iter().any(|listener| listener.name == name);
+    let advertised = if advertised.is_empty() { listeners } else { advertised };
+
+    if roles.broker && !has_name(advertised, inter_broker_listener_name) {
+        return Err(ConfigError::Conflict(format!(
+            "inter.broker.listener.name must be a listener name defined in advertised.listeners. The valid options \
+             based on currently configured listeners are {}",
+            names(advertised)
+        )));
+    }
+    if !advertised.iter().all(|listener| has_name(listeners, &listener.name)) {
+        return Err(ConfigError::Conflict(format!(
+            "advertised.listeners listener names must be equal to or a subset of the ones defined in listeners. Found \
+             {}. The valid options based on the current configuration are {}",
+            names(advertised),
+            names(listeners)
+        )));
+    }
+    Ok(())
+}
+
 fn names(listeners: &[Listener]) -> String {
     listeners
         .iter()
@@ -425,7 +463,7 @@ fn names(listeners: &[Listener]) -> String {
         .join(",")
 }
 
-/// `NAME://host:port,…`. An empty host means every interface.
+/// Parses a list of listeners, each `NAME://host:port`. An empty host means every interface.
 fn parse_listeners(
     values: &Values<'_>,
     key: BrokerKey<Option<Vec<String>>>,
@@ -437,23 +475,22 @@ fn parse_listeners(
         let (name, address) = parts.ok_or_else(|| invalid(message!("server-config-listener-form")))?;
         let Address { host, port } = Address::parse(address).map_err(invalid)?;
         let host = if host.is_empty() { WILDCARD_HOST } else { &host };
+
         let name = name.to_ascii_uppercase();
         if listeners.iter().any(|listener| listener.name == name) {
             return Err(invalid(Message::verbatim("Each listener must have a different name")));
         }
-        if port != 0
-            && listeners
-                .iter()
-                .any(|listener| listener.address.port == port && listener.address.host == host)
-        {
+        let has_same_address = |listener: &Listener| listener.address.port == port && listener.address.host == host;
+        if port != 0 && listeners.iter().any(has_same_address) {
             return Err(invalid(Message::verbatim("Each listener must have a different port")));
         }
+
         listeners.push(Listener { name, address: Address { host: host.to_string(), port } });
     }
     Ok(listeners)
 }
 
-/// For a refused setting: whether `internal.segment.bytes` is what it needs.
+/// Whether a refused setting is a positive segment size, for which `internal.segment.bytes` is the key to use.
 pub(crate) fn is_small_segment(key: &str, value: &str) -> bool {
     matches!(key, "log.segment.bytes" | "segment.bytes") && value.parse::<i32>().is_ok_and(|bytes| bytes > 0)
 }
@@ -514,8 +551,10 @@ mod tests {
         let broker = [("process.roles", "broker"), ("listeners", "PLAINTEXT://127.0.0.1:9092"), voters];
         let roles = standalone(&broker).expect("a broker").process_roles;
         assert_eq!(roles, ProcessRoles { broker: true, controller: false });
-        let own = [("process.roles", "controller"), ("listeners", "CONTROLLER://127.0.0.1:9093"), ("node.id", "100")];
-        let config = standalone(&[own[0], own[1], own[2], voters]).expect("a controller");
+
+        let controller =
+            [("process.roles", "controller"), ("listeners", "CONTROLLER://127.0.0.1:9093"), ("node.id", "100"), voters];
+        let config = standalone(&controller).expect("a controller");
         assert_eq!(config.voters.get(&100).map(|address| address.port), Some(9093));
     }
 

@@ -40,7 +40,7 @@ pub fn write(keys: &std::collections::BTreeMap<String, String>) -> String {
         .collect()
 }
 
-/// Lines without comments and blanks, with continued lines joined.
+/// The lines without comments and blanks, with continued lines joined, each with the number of its first line.
 fn logical_lines(text: &str) -> impl Iterator<Item = (usize, String)> {
     let mut lines = text.lines().enumerate();
     std::iter::from_fn(move || {
@@ -48,6 +48,7 @@ fn logical_lines(text: &str) -> impl Iterator<Item = (usize, String)> {
             let line = trim_start(line);
             !line.is_empty() && !line.starts_with(['#', '!'])
         })?;
+
         let mut joined = trim_start(first).to_owned();
         while ends_in_continuation(&joined) {
             joined.pop();
@@ -64,7 +65,8 @@ fn trim_start(line: &str) -> &str {
     line.trim_start_matches([' ', '\t', '\x0c'])
 }
 
-/// Only an odd number of trailing backslashes continues the line; each pair is a literal backslash.
+/// Whether the entry continues on the next line. It takes an odd number of trailing backslashes, because each pair is a
+/// literal backslash.
 fn ends_in_continuation(line: &str) -> bool {
     line.chars().rev().take_while(|c| *c == '\\').count() % 2 == 1
 }
@@ -72,14 +74,18 @@ fn ends_in_continuation(line: &str) -> bool {
 fn parse_entry(line: usize, text: &str) -> Result<Property, MalformedEscape> {
     let mut rest = text.chars().peekable();
     let key = unescape(&mut rest, line, |c| matches!(c, '=' | ':' | ' ' | '\t' | '\x0c'))?;
+
+    // The separator is blanks, with at most one `=` or `:` among them.
     let blank = |c: &char| matches!(c, ' ' | '\t' | '\x0c');
     while rest.next_if(blank).is_some() {}
     rest.next_if(|c| matches!(c, '=' | ':'));
     while rest.next_if(blank).is_some() {}
+
     let value = unescape(&mut rest, line, |_| false)?;
     Ok(Property { key, value, line })
 }
 
+/// Reads up to the first unescaped character for which `is_end` holds, and resolves the escapes.
 fn unescape(
     rest: &mut Peekable<Chars<'_>>,
     line: usize,
@@ -88,30 +94,32 @@ fn unescape(
     // UTF-16, because two escapes can form a surrogate pair.
     let mut units = Vec::new();
     while let Some(c) = rest.next_if(|c| !is_end(*c)) {
-        let c = match (c == '\\').then(|| rest.next()) {
-            None => c,
-            Some(Some('t')) => '\t',
-            Some(Some('n')) => '\n',
-            Some(Some('r')) => '\r',
-            Some(Some('f')) => '\x0c',
-            Some(Some('u')) => {
-                let mut unit = 0;
-                for _ in 0..4 {
-                    let digit = rest
-                        .next()
-                        .and_then(|c| c.to_digit(16))
-                        .ok_or(MalformedEscape { line })?;
-                    unit = unit * 16 + digit as u16;
-                }
-                units.push(unit);
-                continue;
-            }
-            Some(Some(other)) => other,
-            Some(None) => break,
-        };
-        units.extend_from_slice(c.encode_utf16(&mut [0; 2]));
+        if c != '\\' {
+            units.extend_from_slice(c.encode_utf16(&mut [0; 2]));
+            continue;
+        }
+
+        match rest.next() {
+            Some('t') => units.push(u16::from(b'\t')),
+            Some('n') => units.push(u16::from(b'\n')),
+            Some('r') => units.push(u16::from(b'\r')),
+            Some('f') => units.push(u16::from(b'\x0c')),
+            Some('u') => units.push(code_unit(rest).ok_or(MalformedEscape { line })?),
+            Some(other) => units.extend_from_slice(other.encode_utf16(&mut [0; 2])),
+            None => break,
+        }
     }
     Ok(String::from_utf16_lossy(&units))
+}
+
+/// Reads the four hexadecimal digits of a `\u` escape.
+fn code_unit(rest: &mut Peekable<Chars<'_>>) -> Option<u16> {
+    let mut unit = 0;
+    for _ in 0..4 {
+        let digit = rest.next()?.to_digit(16)?;
+        unit = unit * 16 + digit as u16;
+    }
+    Some(unit)
 }
 
 #[cfg(test)]

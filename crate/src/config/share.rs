@@ -22,12 +22,14 @@ pub(crate) enum ShareOffsetReset {
 }
 
 impl GroupConfigs<'_> {
-    /// Every ShareFetch calls this, so it searches the key tables only for the group's own values.
+    /// The group's share settings. Every ShareFetch calls this, so it searches the key tables only for the group's own
+    /// values.
     pub fn share(&self) -> ShareConfig {
-        let is_set = |name: &str| self.group.is_some_and(|own| own.contains_key(name));
-        let number = |own: TypedKey<Group, i32>, default: BrokerKey<i32>| {
-            if is_set(own.name()) { self.get(own) } else { self.broker.get(default) }
+        let is_set = |name: &str| self.group.is_some_and(|overrides| overrides.contains_key(name));
+        let number = |key: TypedKey<Group, i32>, default: BrokerKey<i32>| {
+            if is_set(key.name()) { self.get(key) } else { self.broker.get(default) }
         };
+
         let lock_ms = number(
             group_key!("share.record.lock.duration.ms" as i32),
             broker_key!("group.share.record.lock.duration.ms" as i32),
@@ -42,6 +44,7 @@ impl GroupConfigs<'_> {
         );
         let renew = group_key!("share.renew.acknowledge.enable" as bool);
         let isolation = group_key!("share.isolation.level" as String);
+
         ShareConfig {
             record_lock_duration: Duration::from_ms(u64::try_from(lock_ms).unwrap_or(0)),
             delivery_count_limit: i16::try_from(deliveries).unwrap_or(i16::MAX),

@@ -59,6 +59,7 @@ pub fn check_topic_configs(configs: &BTreeMap<String, String>, broker: BrokerCon
         return conflict(format!("Unknown topic config name: {name}"));
     }
     value::check_all(TOPIC_KEYS, configs)?;
+
     let layers = TopicConfigs { topic: Some(configs), broker };
     let min = layers.get(topic_key!("min.compaction.lag.ms" as i64));
     let max = layers.get(topic_key!("max.compaction.lag.ms" as i64));
@@ -67,6 +68,7 @@ pub fn check_topic_configs(configs: &BTreeMap<String, String>, broker: BrokerCon
             "conflict topic config setting min.compaction.lag.ms ({min}) > max.compaction.lag.ms ({max})"
         ));
     }
+
     if layers.get(topic_key!("remote.storage.enable" as bool)) {
         return conflict(
             "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log \
@@ -91,31 +93,32 @@ impl TopicConfigs<'_> {
         self.explicit(name).or_else(|| default_value(&TOPIC_KEYS.find(name)?))
     }
 
-    /// The same, unless it is the default.
+    /// The effective value and where it comes from, unless it is the default.
     fn explicit(&self, name: &str) -> Option<(String, ConfigSource)> {
         if let Some(value) = self.topic.and_then(|configs| configs.get(name)) {
             return Some((value.clone(), ConfigSource::Topic));
         }
+
         let synonyms = synonyms(name);
-        [ConfigSource::Broker, ConfigSource::ClusterDefault, ConfigSource::StaticBroker]
-            .into_iter()
-            .find_map(|source| {
-                synonyms
-                    .iter()
-                    .find_map(|(key, factor)| Some((scaled(self.broker.set(source, key)?, *factor), source)))
-            })
+        for source in [ConfigSource::Broker, ConfigSource::ClusterDefault, ConfigSource::StaticBroker] {
+            for (key, factor) in synonyms {
+                if let Some(value) = self.broker.set(source, key) {
+                    return Some((scaled(value, *factor), source));
+                }
+            }
+        }
+        None
     }
 
     /// Every topic key sorted by name, as CreateTopics lists them. Internal keys appear only if the topic sets them.
     pub fn all(&self) -> impl Iterator<Item = (&'static str, String, ConfigSource)> + '_ {
-        let own = |name: &str| self.topic.is_some_and(|configs| configs.contains_key(name));
+        let is_set = |name: &str| self.topic.is_some_and(|configs| configs.contains_key(name));
         TOPIC_KEYS
             .keys()
-            .filter(move |key| !key.is_internal() || own(key.name))
+            .filter(move |key| !key.is_internal() || is_set(key.name))
             .filter_map(|key| {
-                self.explicit(key.name)
-                    .or_else(|| default_value(&key))
-                    .map(|(value, source)| (key.name, value, source))
+                let (value, source) = self.explicit(key.name).or_else(|| default_value(&key))?;
+                Some((key.name, value, source))
             })
     }
 
@@ -134,6 +137,7 @@ impl TopicConfigs<'_> {
         let segment_bytes = self
             .get(topic_key!("internal.segment.bytes" as Option<i32>))
             .unwrap_or_else(|| self.get(topic_key!("segment.bytes" as i32)));
+
         TopicConfig {
             max_message_bytes: self.get(topic_key!("max.message.bytes" as i32)),
             log_append_time: self.get(topic_key!("message.timestamp.type" as String)) == "LogAppendTime",
@@ -176,7 +180,7 @@ pub struct TopicConfig {
     pub timestamp_after_max_ms: i64,
     pub min_insync_replicas: i32,
     pub unclean_leader_election: bool,
-    /// `None` keeps the producer's compression.
+    /// The codec with which the broker stores batches. `None` keeps the producer's compression.
     pub compression: Option<Compression>,
     pub compact: bool,
     pub segment_bytes: i32,
@@ -207,6 +211,7 @@ mod tests {
         let node = BTreeMap::from([("log.segment.bytes".to_string(), "3000000".to_string())]);
         let broker = BrokerConfigs { node: Some(&node), cluster: Some(&cluster), server: &server };
         let configs = TopicConfigs { topic: Some(&own), broker };
+
         assert_eq!(configs.effective("retention.ms"), Some(("5".into(), ConfigSource::Topic)));
         assert_eq!(configs.effective("segment.bytes"), Some(("3000000".into(), ConfigSource::Broker)));
         assert_eq!(configs.effective("min.insync.replicas"), Some(("1".into(), ConfigSource::ClusterDefault)));

@@ -18,7 +18,7 @@ pub(crate) trait Value {
     const UNIT: &'static str = "";
     const NULLABLE: bool = false;
 
-    /// `text` is trimmed, and was validated when it was set. It is `None` for null.
+    /// Parses a value. `text` is trimmed, and was validated when it was set. It is `None` for null.
     fn parse(text: Option<&str>) -> Self;
 }
 
@@ -92,7 +92,7 @@ impl<T: Value> Value for Option<T> {
 /// The kind of resource that a key configures.
 pub(crate) trait Scope {
     const KEYS: Table;
-    /// A key without a default takes the value of a broker key, so it is never null.
+    /// Whether a key without a default takes the value of a broker key, and so is never null.
     const INHERITS_DEFAULTS: bool = false;
 }
 
@@ -130,14 +130,17 @@ impl<S, T> Clone for TypedKey<S, T> {
 impl<S, T> Copy for TypedKey<S, T> {}
 
 impl<S: Scope, T: Value> TypedKey<S, T> {
-    /// The macros call this in a constant, where a panic is a compile error.
+    /// Finds a key, and checks that it can be read as `T`. The macros call this in a constant, where a panic is a compile
+    /// error.
     pub const fn checked(name: &str) -> Self {
         let Some(key) = S::KEYS.find(name) else { panic!("unknown configuration key") };
+
         let mut index = 0;
         while index < T::TYPES.len() && T::TYPES[index] as u8 != key.kind as u8 {
             index += 1;
         }
         assert!(index < T::TYPES.len(), "the configuration key has another type");
+
         let (_, unit) = name.split_at(name.len() - T::UNIT.len());
         assert!(super::key::compare(unit, T::UNIT).is_eq(), "the configuration key has another unit");
         assert!(

@@ -58,7 +58,7 @@ pub(crate) fn invalid(key: &str, value: impl Into<String>, why: impl Into<String
     ConfigError::Invalid { key: key.to_string(), value: value.into(), why: why.into() }
 }
 
-/// As [`invalid`], for a reason that is ours and not Kafka's.
+/// The error for an invalid value, like [`invalid`], but for a reason that is ours and so has translations.
 pub(super) fn malformed(key: &str, value: &str, why: Message) -> Localized<ConfigError> {
     Localized { error: invalid(key, value, why.to_string()), message: invalid_value(key, value, why) }
 }
@@ -76,9 +76,12 @@ pub fn check(key: &Key, value: &str) -> Result<String, ConfigError> {
 
 /// Validates the value of each key that `table` has.
 pub(super) fn check_all(table: Table, configs: &BTreeMap<String, String>) -> Result<(), ConfigError> {
-    configs
-        .iter()
-        .try_for_each(|(name, value)| table.find(name).map_or(Ok(()), |key| check(&key, value).map(drop)))
+    for (name, value) in configs {
+        if let Some(key) = table.find(name) {
+            check(&key, value)?;
+        }
+    }
+    Ok(())
 }
 
 /// The key's value as DescribeConfigs returns it.
@@ -92,6 +95,7 @@ fn parse(key: &Key, value: &str) -> Result<String, &'static str> {
     if !has_list_validator(key) {
         return Ok(parsed);
     }
+
     let mut elements = list(&parsed);
     let mut seen = BTreeSet::new();
     elements.retain(|element| seen.insert(*element));
@@ -110,63 +114,74 @@ pub fn shown(kind: Type, value: &str) -> String {
 /// Parses a value and formats it like `ConfigDef.convertToString`. The error is the reason why parsing failed.
 fn canonical(kind: Type, value: &str) -> Result<String, &'static str> {
     let value = value.trim();
-    let parsed = match kind {
+    let integer = match kind {
+        Type::Int => value
+            .parse::<i32>()
+            .map(i64::from)
+            .map_err(|_| "Not a number of type INT")?,
+        Type::Short => value
+            .parse::<i16>()
+            .map(i64::from)
+            .map_err(|_| "Not a number of type SHORT")?,
+        Type::Long => value.parse::<i64>().map_err(|_| "Not a number of type LONG")?,
         Type::Boolean if value.eq_ignore_ascii_case("true") || value.eq_ignore_ascii_case("false") => {
             return Ok(value.to_ascii_lowercase());
         }
         Type::Boolean => return Err("Expected value to be either true or false"),
-        Type::Int => value
-            .parse::<i32>()
-            .map(i64::from)
-            .map_err(|_| "Not a number of type INT"),
-        Type::Short => value
-            .parse::<i16>()
-            .map(i64::from)
-            .map_err(|_| "Not a number of type SHORT"),
-        Type::Long => value.parse::<i64>().map_err(|_| "Not a number of type LONG"),
         Type::Double if value == "NaN" => return Ok(value.to_string()),
         Type::Double => {
-            return Decimal::parse(value)
-                .map(|number| number.to_java())
-                .ok_or("Not a number of type DOUBLE");
+            let number = Decimal::parse(value).ok_or("Not a number of type DOUBLE")?;
+            return Ok(number.to_java());
         }
         Type::List => return Ok(list(value).join(",")),
         Type::Class | Type::Password | Type::String => return Ok(value.to_string()),
     };
-    parsed.map(|number| number.to_string())
+    Ok(integer.to_string())
 }
 
+/// Applies the key's validator to a value in canonical form.
 fn check_valid(key: &Key, parsed: &str) -> Result<(), ConfigError> {
-    let why = match key.valid.split(':').next().unwrap_or_default() {
-        "-" => return Ok(()),
-        _ if has_list_validator(key) => return check_list(key, parsed),
-        "in" | "IN" => return check_choice(key, parsed),
-        "nonempty" => parsed.is_empty().then(|| "String must be non-empty".to_string()),
-        "throttled" => return check_throttled_replicas(key.name, parsed),
-        "reset" => check_offset_reset(parsed),
-        rule => out_of_range(rule, parsed),
-    };
-    why.map_or(Ok(()), |why| Err(invalid(key.name, parsed, why)))
+    if has_list_validator(key) {
+        return check_list(key, parsed);
+    }
+
+    match key.valid.split(':').next().unwrap_or_default() {
+        "nonempty" if parsed.is_empty() => Err(invalid(key.name, parsed, "String must be non-empty")),
+        "-" | "nonempty" => Ok(()),
+        "in" | "IN" => check_choice(key, parsed),
+        "throttled" => check_throttled_replicas(key.name, parsed),
+        "reset" => check_offset_reset(key.name, parsed),
+        rule => match out_of_range(rule, parsed) {
+            Some(why) => Err(invalid(key.name, parsed, why)),
+            None => Ok(()),
+        },
+    }
 }
 
-/// Numbers: `>=1`, `1..9`, `-1|1..9`.
+/// Why a number violates a rule such as `>=1`, `1..9` or `-1|1..9`, if it does.
 fn out_of_range(rule: &str, parsed: &str) -> Option<String> {
     let number = Decimal::parse(parsed)?;
-    let is = |ordering, bound| Decimal::parse(bound).is_some_and(|bound| number.compare(&bound) == ordering);
+    let compare_with = |bound| Decimal::parse(bound).map(|bound| number.compare(&bound));
     if let Some(low) = rule.strip_prefix(">=") {
-        return is(Ordering::Less, low).then(|| format!("Value must be at least {low}"));
+        let too_low = compare_with(low) == Some(Ordering::Less);
+        return too_low.then(|| format!("Value must be at least {low}"));
     }
-    let (or_minus_one, range) = rule.strip_prefix("-1|").map_or((false, rule), |range| (true, range));
-    let (low, high) = range.split_once("..")?;
-    let too_low = is(Ordering::Less, low);
-    let too_high = is(Ordering::Greater, high);
-    match (too_low || too_high, or_minus_one) {
-        (false, _) => None,
-        (true, true) if parsed == "-1" => None,
-        (true, true) => Some(format!("Value must be between {low} and {high} or equal to -1")),
-        (true, false) if too_low => Some(format!("Value must be at least {low}")),
-        (true, false) => Some(format!("Value must be no more than {high}")),
+
+    let allows_minus_one = rule.starts_with("-1|");
+    let (low, high) = rule.strip_prefix("-1|").unwrap_or(rule).split_once("..")?;
+    let too_low = compare_with(low) == Some(Ordering::Less);
+    let too_high = compare_with(high) == Some(Ordering::Greater);
+    if !(too_low || too_high) || (allows_minus_one && parsed == "-1") {
+        return None;
     }
+
+    Some(if allows_minus_one {
+        format!("Value must be between {low} and {high} or equal to -1")
+    } else if too_low {
+        format!("Value must be at least {low}")
+    } else {
+        format!("Value must be no more than {high}")
+    })
 }
 
 /// `ConfigDef.ValidList`.
@@ -182,6 +197,7 @@ fn check_list(key: &Key, parsed: &str) -> Result<(), ConfigError> {
             key.name
         )));
     }
+
     for element in list(parsed) {
         if element.is_empty() {
             return Err(ConfigError::Conflict(format!("Configuration '{}' values must not be empty.", key.name)));
@@ -197,10 +213,11 @@ fn check_list(key: &Key, parsed: &str) -> Result<(), ConfigError> {
 fn check_choice(key: &Key, value: &str) -> Result<(), ConfigError> {
     let (rule, choices) = key.valid.split_once(':').unwrap_or_default();
     let any_case = rule == "IN";
-    let is = |choice: &str| if any_case { choice.eq_ignore_ascii_case(value) } else { choice == value };
-    if choices.split(',').any(is) {
+    let is_match = |choice: &str| if any_case { choice.eq_ignore_ascii_case(value) } else { choice == value };
+    if choices.split(',').any(is_match) {
         return Ok(());
     }
+
     let case = if any_case { " (case insensitive)" } else { "" };
     Err(invalid(key.name, value, format!("String must be one of{case}: {}", choices.replace(',', ", "))))
 }
@@ -208,12 +225,11 @@ fn check_choice(key: &Key, value: &str) -> Result<(), ConfigError> {
 /// `ThrottledReplicaListValidator`.
 fn check_throttled_replicas(name: &str, parsed: &str) -> Result<(), ConfigError> {
     let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-    let is_replica = |entry: &str| {
-        entry.is_empty()
-            || entry
-                .split_once(':')
-                .is_some_and(|(left, right)| is_number(left) && is_number(right))
+    let is_replica = |entry: &str| match entry.split_once(':') {
+        Some((partition, broker)) => is_number(partition) && is_number(broker),
+        None => entry.is_empty(),
     };
+
     let entries = list(parsed);
     if entries.iter().all(|entry| is_replica(entry)) || entries.concat() == "*" {
         return Ok(());
@@ -226,19 +242,20 @@ fn check_throttled_replicas(name: &str, parsed: &str) -> Result<(), ConfigError>
 }
 
 /// `ShareGroupAutoOffsetResetStrategy.Validator`.
-fn check_offset_reset(parsed: &str) -> Option<String> {
-    let known = parsed == "earliest"
-        || parsed == "latest"
-        || parsed
-            .strip_prefix("by_duration:")
-            .and_then(super::duration_ms)
-            .is_some();
-    (!known).then(|| {
-        format!(
-            "Invalid value `{parsed}` for configuration share.auto.offset.reset. The value must be either 'earliest', \
-             'latest' or of the format 'by_duration:<PnDTnHnMn.nS>'."
-        )
-    })
+fn check_offset_reset(name: &str, parsed: &str) -> Result<(), ConfigError> {
+    let is_valid = match parsed.strip_prefix("by_duration:") {
+        Some(duration) => super::duration_ms(duration).is_some(),
+        None => matches!(parsed, "earliest" | "latest"),
+    };
+    if is_valid {
+        return Ok(());
+    }
+
+    let why = format!(
+        "Invalid value `{parsed}` for configuration share.auto.offset.reset. The value must be either 'earliest', \
+         'latest' or of the format 'by_duration:<PnDTnHnMn.nS>'."
+    );
+    Err(invalid(name, parsed, why))
 }
 
 /// Splits a comma-separated list and trims its elements. A blank string is the empty list.

@@ -73,70 +73,73 @@ pub enum SeekTo {
 /// An application's call to a client, or an operator's to a server.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Command {
-    /// To a server: controlled shutdown (SIGTERM). Ends in `Exit`.
+    /// Starts a server's controlled shutdown (SIGTERM), which ends in `Exit`.
     Shutdown,
-    /// To a producer, consumer or raw client: waits until the topic's metadata is known. Reply: `Partitions` or
+    /// Makes a producer, consumer or raw client wait until the topic's metadata is known. Reply: `Partitions` or
     /// `Failed`.
     PartitionsFor { topic: String },
-    /// To a producer. Replies: `Returned` when `send()` returns, and `Acked` or `Failed` when the callback fires. An
-    /// ApiException inside `send()` itself fires the callback first, as in KafkaProducer; any other is thrown, and
-    /// `Threw` is the only reply.
+    /// Gives a producer a record to send. Replies: `Returned` when `send()` returns, and `Acked` or `Failed` when the
+    /// callback fires. An ApiException inside `send()` itself fires the callback first, as in KafkaProducer; any other
+    /// is thrown, and `Threw` is the only reply.
     Send(ProducerRecord),
-    /// To a producer. Reply: `Done` once every record sent before has had its callback.
+    /// Flushes a producer. Reply: `Done` once every record sent before has had its callback.
     Flush,
-    /// To any client. Reply: `Done`. Records that are still unsent after `timeout` fail.
+    /// Closes any client. Reply: `Done`. Records that are still unsent after `timeout` fail.
     Close { timeout: Duration },
-    /// To a consumer: replaces the assignment; positions by auto.offset.reset. Reply: `Done`.
+    /// Replaces a consumer's assignment. The positions follow `auto.offset.reset`. Reply: `Done`.
     Assign { partitions: Vec<TopicPartition> },
-    /// To a consumer. Reply: `Done`, or `Failed` if the partition is not assigned.
+    /// Moves a consumer's position. Reply: `Done`, or `Failed` if the partition is not assigned.
     Seek { partition: TopicPartition, to: SeekTo },
-    /// To a consumer. Reply: `Polled`, with no records after `timeout`.
+    /// Polls a consumer. Reply: `Polled`, with no records after `timeout`.
     Poll { timeout: Duration },
-    /// To a consumer: the end offset of each partition (ListOffsets, latest). Reply: `Offsets` or `Failed`.
+    /// Asks a consumer for the end offset of each partition (ListOffsets, latest). Reply: `Offsets` or `Failed`.
     EndOffsets { partitions: Vec<TopicPartition> },
-    /// To an admin client. Retried until a broker responds, for at most `default.api.timeout.ms`.
+    /// Runs an operation of an admin client. It is retried until a broker responds, for at most
+    /// `default.api.timeout.ms`.
     Admin(AdminCommand),
-    /// To a producer or consumer: replaces its configuration with `keys`, of which `set` is the one that changed. Real
+    /// Replaces a producer's or consumer's configuration with `keys`, of which `set` is the one that changed. Real
     /// clients cannot do this; it lets a user try a different setting in the middle of a run. No reply.
     Configure { set: String, keys: BTreeMap<String, String> },
-    /// To a raw client: sends the request as given, without retries. Reply: `Produced`, or `Failed` if no node was
+    /// Makes a raw client send the request as given, without retries. Reply: `Produced`, or `Failed` if no node was
     /// reachable.
     ProduceRaw(RawProduce),
-    /// To a consumer: replaces the subscription; the next `Poll` joins the group. Reply: `Done` or `Failed`.
+    /// Replaces a consumer's subscription; the next `Poll` joins the group. Reply: `Done` or `Failed`.
     /// With `listener`, `Poll`, `Unsubscribe` and `Close` may reply [`Reply::Rebalance`] before their final reply.
     Subscribe { to: SubscribeTo, listener: bool },
-    /// To a consumer: gives up all partitions and leaves the group. Reply: `Done`.
+    /// Makes a consumer give up all partitions and leave the group. Reply: `Done`.
     Unsubscribe,
-    /// To a consumer: ends the callback that [`Reply::Rebalance`] started. No reply.
+    /// Ends the consumer's callback that [`Reply::Rebalance`] started. No reply.
     ListenerReturned,
-    /// To a consumer: commits `offsets`, or with `None` the position of every assigned partition. Retries for up to
+    /// Makes a consumer commit `offsets`, or with `None` the position of every assigned partition. Retries for up to
     /// `default.api.timeout.ms`. Reply: `Offsets` with what was committed, or `Failed`.
     CommitSync { offsets: Option<Vec<(TopicPartition, i64)>> },
-    /// Like `CommitSync`, without retries. Replies: `Returned` at once, then the callback (`Offsets` or `Failed`)
-    /// during a later poll, commit or close. If the call itself throws, `Threw` is the only reply.
+    /// Commits like `CommitSync`, without retries. Replies: `Returned` at once, then the callback (`Offsets` or
+    /// `Failed`) during a later poll, commit or close. If the call itself throws, `Threw` is the only reply.
     CommitAsync { offsets: Option<Vec<(TopicPartition, i64)>> },
-    /// To a consumer: its group's committed offsets. Reply: `Offsets` (partitions without one are omitted) or `Failed`.
+    /// Asks a consumer for its group's committed offsets. Reply: `Offsets` (partitions without one are omitted) or
+    /// `Failed`.
     Committed { partitions: Vec<TopicPartition> },
-    /// To a consumer: the offset of the next record that `Poll` returns. Reply: `Offset` or `Failed`.
+    /// Asks a consumer for the offset of the next record that `Poll` returns. Reply: `Offset` or `Failed`.
     Position { partition: TopicPartition },
-    /// To a consumer. Reply: `Assignment`.
+    /// Asks a consumer for its assigned partitions. Reply: `Assignment`.
     Assignment,
-    /// To a consumer: the log start offset of each partition. Reply: `Offsets` or `Failed`.
+    /// Asks a consumer for the log start offset of each partition. Reply: `Offsets` or `Failed`.
     BeginningOffsets { partitions: Vec<TopicPartition> },
-    /// To a consumer: the first offset at or after each timestamp. Reply: `Offsets` (partitions without such a record
-    /// are omitted) or `Failed`.
+    /// Asks a consumer for the first offset at or after each timestamp. Reply: `Offsets` (partitions without such a
+    /// record are omitted) or `Failed`.
     OffsetsForTimes { timestamps: Vec<(TopicPartition, i64)> },
-    /// To a consumer. Reply: `GroupMetadata`, or `Failed` without a `group.id`.
+    /// Asks a consumer for its identity in its group. Reply: `GroupMetadata`, or `Failed` without a `group.id`.
     GroupMetadata,
-    /// To a producer with a `transactional.id`. Reply: `Done` or `Failed`, within `max.block.ms`.
+    /// Calls a transactional method of a producer with a `transactional.id`. Reply: `Done` or `Failed`, within
+    /// `max.block.ms`.
     Transaction(TransactionCommand),
-    /// To the run mode of an experiment: kills the client without closing it. No reply.
+    /// Tells the run mode of an experiment to kill the client without closing it. No reply.
     Crash,
-    /// To the run mode of an experiment: starts a new client after `Crash`. Reply: `Done`.
+    /// Tells the run mode of an experiment to start a new client after `Crash`. Reply: `Done`.
     Restart,
-    /// To a command-line tool. Reply: `Returned` once a line of input is consumed; none for the others.
+    /// Gives input to a command-line tool. Reply: `Returned` once a line of input is consumed; none for the others.
     Console(ConsoleInput),
-    /// To a share consumer: acknowledges a record of the last poll. The next poll, commit or close sends that to the
+    /// Makes a share consumer acknowledge a record of the last poll. The next poll, commit or close sends that to the
     /// leader. Reply: `Done` or `Failed`.
     #[doc(hidden)]
     Acknowledge { partition: TopicPartition, offset: i64, kind: super::AcknowledgeType },
@@ -216,7 +219,7 @@ pub enum AdminCommand {
         offset: i64,
         of: i32,
     },
-    /// A classic or consumer group. Reply: `Group`; GroupIdNotFoundException if it does not exist.
+    /// Describes a classic or consumer group. Reply: `Group`; GroupIdNotFoundException if it does not exist.
     DescribeGroup {
         group: String,
     },
@@ -293,10 +296,10 @@ pub struct ConfigEntry {
 /// One partition as the cluster describes it (Kafka's TopicPartitionInfo, with the leader epoch).
 #[derive(Debug, Clone, PartialEq, Eq, Default, serde::Serialize)]
 pub struct PartitionState {
-    /// −1 if there is no leader.
+    /// The leader's node id, or −1 if there is no leader.
     pub leader: i32,
     pub leader_epoch: i32,
-    /// The preferred leader first.
+    /// The replicas, with the preferred leader first.
     pub replicas: Vec<i32>,
     pub isr: Vec<i32>,
     pub eligible_leader_replicas: Vec<i32>,
@@ -412,15 +415,15 @@ pub enum Reply {
     GroupMetadata(GroupMetadata),
     Group(GroupDescription),
     Transaction(TransactionDescription),
-    /// From a command-line tool, with [`CallId::NONE`].
+    /// The output of a command-line tool, which arrives with [`CallId::NONE`].
     Console(ConsoleOutput),
     /// A share consumer's reply to `Poll`.
     #[doc(hidden)]
     Acquired {
         records: Vec<ConsumerRecord>,
-        /// One for each record.
+        /// The delivery count of each record.
         delivery_counts: Vec<i16>,
-        /// As in `Polled`. Renewed records have none.
+        /// The batches from which `records` were taken, as in `Polled`. Renewed records have none.
         batches: Vec<FetchedBatch>,
     },
     #[doc(hidden)]

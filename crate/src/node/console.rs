@@ -12,9 +12,9 @@ pub enum ConsoleInput {
     EndOfInput,
     /// Ctrl-C. The tool closes its client first; a second interrupt ends it at once.
     Interrupt,
-    /// With flow control: the oldest unconfirmed [`ConsoleOutput::Stdout`] was written.
+    /// Confirms that the oldest unconfirmed [`ConsoleOutput::Stdout`] was written. Only a tool with flow control needs it.
     OutputWritten,
-    /// With flow control: it could not be written, for example because the pipe is closed.
+    /// Tells a tool with flow control that its output could not be written, for example because the pipe is closed.
     OutputClosed,
 }
 

@@ -8,7 +8,7 @@ use crate::disk::{FileId, Slice};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Causes {
     pub now: EventId,
-    /// In chronological order.
+    /// The earlier events, in chronological order.
     pub earlier: Vec<EventId>,
 }
 

@@ -11,29 +11,30 @@ use super::{
 };
 use crate::wire::Uuid;
 
-/// To a consumer, unless stated otherwise. Reply: `Done` unless stated otherwise, or `Failed`.
+/// A further command, which is for a consumer unless stated otherwise. Reply: `Done` unless stated otherwise, or
+/// `Failed`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum ExtendedCommand {
-    /// To a consumer, share consumer or admin client: `timeout` replaces `default.api.timeout.ms` for one command.
+    /// Runs a command of a consumer, share consumer or admin client with `timeout` in place of `default.api.timeout.ms`.
     WithTimeout {
         timeout: Duration,
         command: Box<Command>,
     },
-    /// Also to a share consumer. Fails `call` with WakeupException if it is still blocked. No reply.
+    /// Fails `call` with WakeupException if it is still blocked. A share consumer accepts it too. No reply.
     Wakeup {
         call: CallId,
     },
-    /// A paused partition is not fetched, and keeps its buffered records. A revocation resumes it.
+    /// Pauses or resumes partitions. A paused one is not fetched, and keeps its buffered records. A revocation resumes it.
     SetPaused {
         partitions: Vec<TopicPartition>,
         paused: bool,
     },
-    /// Reply: `Assignment`.
+    /// Lists the paused partitions. Reply: `Assignment`.
     Paused,
-    /// Also to a share consumer. Reply: `Topics`, those that match if the subscription is a pattern.
+    /// Lists the subscribed topics, or for a pattern those that match. A share consumer accepts it too. Reply: `Topics`.
     Subscription,
-    /// Reply: `Offsets`, which a commit without arguments would commit.
+    /// Lists the positions that a commit without arguments would commit. Reply: `Offsets`.
     Positions,
     Seek {
         partition: TopicPartition,
@@ -44,7 +45,7 @@ pub enum ExtendedCommand {
         positions: Vec<(TopicPartition, OffsetAndMetadata)>,
         batches: Vec<FetchedBatch>,
     },
-    /// Replies as `CommitSync` or `CommitAsync` does.
+    /// Commits offsets with their metadata. Replies as `CommitSync` or `CommitAsync` does.
     Commit {
         offsets: Vec<(TopicPartition, OffsetAndMetadata)>,
         is_async: bool,
@@ -64,7 +65,7 @@ pub enum ExtendedCommand {
     TopicMetadata {
         topic: Option<String>,
     },
-    /// To a producer: the part of `send()` before the serializers, which waits for metadata. The next `Send` to the
+    /// Runs the part of a producer's `send()` before the serializers, which waits for metadata. The next `Send` to the
     /// topic then has the rest of `max.block.ms`, and its partition need not exist. From now on, a `Send` may reply
     /// `InBatch`. Reply: `Metadata`, or `Done` if that still has `known_version`.
     PrepareSend {
@@ -72,15 +73,15 @@ pub enum ExtendedCommand {
         partition: Option<i32>,
         known_version: Option<u32>,
     },
-    /// To a producer, as `TransactionCommand::SendOffsets`.
+    /// Adds offsets with their metadata to a producer's transaction, like `TransactionCommand::SendOffsets`.
     SendOffsets {
         offsets: Vec<(TopicPartition, OffsetAndMetadata)>,
         group: GroupMetadata,
     },
-    /// To any client. Replies from now on: `Log`.
+    /// Makes any client report what it logs. Replies from now on: `Log`.
     WatchLog,
-    /// Whether the client lacks a thread for its network I/O. A producer does while its sender runs callbacks. A classic
-    /// consumer does between its calls, until its first poll. No reply.
+    /// Sets whether the client lacks a thread for its network I/O. A producer does while its sender runs callbacks. A
+    /// classic consumer does between its calls, until its first poll. No reply.
     SuspendNetwork(bool),
     /// Reply: `Offset`, or `Done` if the lag is not known yet.
     CurrentLag {
@@ -101,7 +102,7 @@ impl Command {
     }
 }
 
-/// Reply: `Done` unless stated otherwise, or `Failed`.
+/// A further admin operation. Reply: `Done` unless stated otherwise, or `Failed`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum ExtendedAdminCommand {
@@ -158,7 +159,8 @@ pub enum ExtendedAdminCommand {
         operations: Vec<i8>,
         validate_only: bool,
     },
-    /// Of all partitions, with `None`. Reply: `Offsets`, with −1 for a partition that has none.
+    /// Fetches a group's offsets, of all partitions if `partitions` is `None`. Reply: `Offsets`, with −1 for a partition
+    /// that has none.
     #[non_exhaustive]
     FetchGroupOffsets {
         group: String,
@@ -235,11 +237,11 @@ pub enum ExtendedReply {
 /// What Kafka's client logs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct LogEvent {
-    /// Otherwise its level is INFO.
+    /// Whether its level is WARN, and not INFO.
     pub(crate) is_warning: bool,
-    /// Below `org.apache.kafka.clients`.
+    /// The logger's name, below `org.apache.kafka.clients`.
     pub(crate) logger: &'static str,
-    /// Otherwise the client's own thread logs it.
+    /// Whether the application's thread logs it, and not the client's own.
     pub(crate) is_in_application_thread: bool,
     /// Whether the line names the client. That of a static logger does not.
     pub(crate) has_context: bool,
@@ -281,7 +283,7 @@ pub struct ClusterMetadata {
     pub version: Option<u32>,
     pub cluster_id: Option<String>,
     pub controller: i32,
-    /// Each with its rack.
+    /// The brokers, each with its rack.
     pub brokers: Vec<(ClusterNode, Option<String>)>,
     pub topics: Vec<TopicDescription>,
 }
@@ -292,7 +294,7 @@ pub struct TopicDescription {
     pub name: String,
     pub id: Uuid,
     pub is_internal: bool,
-    /// In the broker's order.
+    /// The partitions, in the broker's order.
     pub partitions: Vec<PartitionInfo>,
 }
 
@@ -304,7 +306,7 @@ pub struct PartitionInfo {
     pub offline_replicas: Vec<i32>,
 }
 
-/// `source` and `config_type` are the codes of DescribeConfigs.
+/// A config as DescribeConfigs returns it. `source` and `config_type` are that response's codes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct DescribedConfig {
     pub entry: ConfigEntry,

@@ -12,7 +12,8 @@ pub enum SubscribeTo {
     /// A regular expression that must match the whole topic name. The consumer evaluates it with
     /// `group.protocol=classic`, the coordinator with `group.protocol=consumer`.
     Pattern(String),
-    /// The same, but the consumer evaluates it with either protocol, as Kafka's does a `java.util.regex.Pattern`.
+    /// A regular expression that the consumer evaluates with either protocol, as Kafka's does a
+    /// `java.util.regex.Pattern`.
     ClientPattern(String),
 }
 
@@ -52,16 +53,16 @@ pub struct GroupDescription {
     pub coordinator: i32,
     /// `classic`, `consumer` or `share`.
     pub protocol: String,
-    /// For example `Stable`, `Empty`, `PreparingRebalance` or `Reconciling`.
+    /// The group's state, such as `Stable`, `Empty`, `PreparingRebalance` or `Reconciling`.
     pub state: String,
     pub assignor: String,
-    /// Classic groups do not report their generation.
+    /// The group epoch. `None` for a classic group, which does not report its generation.
     pub group_epoch: Option<i32>,
     pub members: Vec<MemberDescription>,
-    /// For a share group: each partition that has a start offset, with that offset and its lag.
+    /// Each partition of a share group that has a start offset, with that offset and its lag.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) share_offsets: Vec<(TopicPartition, i64, i64)>,
-    /// A classic group that only stores offsets.
+    /// Whether it is a classic group that only stores offsets.
     #[serde(skip)]
     pub(crate) is_simple: bool,
     #[serde(skip)]
@@ -81,6 +82,7 @@ impl GroupDescription {
                 .map(|(partition, offset, lag)| (partition.clone(), *offset, Some(*lag)))
                 .collect());
         }
+
         let committed = call(AdminCommand::ListGroupOffsets { group: group.to_owned(), require_stable: false })?;
         Ok(committed
             .into_iter()
@@ -117,7 +119,7 @@ pub(crate) struct MemberDetails {
 #[non_exhaustive]
 pub struct TransactionDescription {
     pub coordinator: i32,
-    /// For example `Ongoing`, `PrepareCommit` or `CompleteAbort`.
+    /// The transaction's state, such as `Ongoing`, `PrepareCommit` or `CompleteAbort`.
     pub state: String,
     pub producer_id: i64,
     pub producer_epoch: i16,

@@ -66,7 +66,7 @@ pub struct Address {
 }
 
 impl Address {
-    /// The reverse of `Display`. The host may be empty. The error says what is wrong.
+    /// Parses `host:port`, as `Display` writes it. The host may be empty. The error says what is wrong.
     pub(crate) fn parse(text: &str) -> Result<Address, Message> {
         let (host, port) = text.rsplit_once(':').ok_or_else(|| message!("address-no-port"))?;
         let port = port.parse().map_err(|_| message!("address-invalid-port"))?;

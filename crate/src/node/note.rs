@@ -31,10 +31,10 @@ pub enum Note {
     /// This node learned of a change to a partition's metadata. The active controller emits it first.
     PartitionChanged {
         partition: TopicPartition,
-        /// −1 while there is none.
+        /// The leader's node id, or −1 while there is none.
         leader: i32,
         leader_epoch: i32,
-        /// Incremented with every change.
+        /// The version of the partition's metadata, which increases with every change.
         partition_epoch: i32,
         in_sync_replicas: Vec<i32>,
         eligible_leader_replicas: Vec<i32>,
@@ -232,7 +232,7 @@ pub enum Note {
         group: String,
         partition: TopicPartition,
         offset: i64,
-        /// Set if the offset takes effect only when this producer's transaction commits.
+        /// The producer whose transaction must commit for the offset to take effect, if the commit is transactional.
         producer_id: Option<i64>,
     },
     /// A committed offset expired, or was deleted by request or with its topic.
@@ -278,7 +278,7 @@ pub enum Note {
         first_dirty_offset: i64,
         end_offset: i64,
         dirty_bytes: u64,
-        /// With the clean segments before the dirty range.
+        /// The size of the dirty range and of the clean segments before it.
         total_bytes: u64,
     },
     /// A pass has compacted the log below `end_offset`. The counts are of the segments that it rewrote.

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{ConsumerRecord, TopicPartition};
 
-/// `client` numbers the producers and consumers that share one `client.id`, from 0.
+/// A fact about a real client. `client` numbers the producers and consumers that share one `client.id`, from 0.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Observation {
@@ -15,7 +15,7 @@ pub enum Observation {
         batch: u64,
         partition: TopicPartition,
         acks: i16,
-        /// −1 without idempotence.
+        /// The batch's producer id, or −1 without idempotence.
         producer_id: i64,
         is_transactional: bool,
         records: Vec<ObservedRecord>,
@@ -23,15 +23,15 @@ pub enum Observation {
     /// One partition of a Fetch response, without an error.
     Fetched {
         client: usize,
-        /// `None` unless the frames show for which group the consumer fetches.
+        /// The group for which the consumer fetches, if the frames show it.
         group: Option<String>,
         partition: TopicPartition,
         fetch_offset: i64,
-        /// After the last complete batch. Equal to `fetch_offset` if there is none.
+        /// The offset after the last complete batch, or `fetch_offset` if there is none.
         next_offset: i64,
-        /// Without transaction markers, and without those before `fetch_offset`.
+        /// The number of records, without transaction markers, and without those before `fetch_offset`.
         records: u32,
-        /// The last of them, each with the first bytes of its key and value.
+        /// The last of those records, each with the first bytes of its key and value.
         newest: Vec<ConsumerRecord>,
         high_watermark: i64,
         last_stable_offset: i64,
@@ -50,9 +50,9 @@ pub enum Observation {
         client: usize,
         partition: TopicPartition,
         error_code: i16,
-        /// A producer normally retries it by itself.
+        /// Whether a producer normally retries this error by itself.
         is_retriable: bool,
-        /// For each record, a hash of its key and value.
+        /// A hash of each record's key and value.
         #[serde(skip)]
         payloads: Vec<u64>,
     },
@@ -68,13 +68,14 @@ pub struct ObservedRecord {
     /// it goes to another partition.
     pub id: u64,
     pub is_retry: bool,
-    /// A retry whose first attempt had other headers.
+    /// Whether it is a retry whose first attempt had other headers.
     pub(crate) has_other_headers: bool,
     /// A hash of its key and value.
     #[serde(skip)]
     pub(crate) payload: u64,
     pub(crate) timestamp: i64,
-    /// The first bytes; likewise of the value.
+    /// The first bytes of the key.
     pub key: Option<Bytes>,
+    /// The first bytes of the value.
     pub value: Option<Bytes>,
 }

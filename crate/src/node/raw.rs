@@ -28,7 +28,7 @@ impl RawProduce {
 pub enum RawResponse {
     Answered {
         error_code: i16,
-        /// −1 with most errors.
+        /// The offset of the batch, which is −1 with most errors.
         base_offset: i64,
         /// The number of per-record errors in the response.
         record_errors: u32,

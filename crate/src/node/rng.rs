@@ -1,5 +1,8 @@
 //! One small seeded generator per node and per link.
 
+/// SplitMix64's increment: 2^64 divided by the golden ratio.
+const GOLDEN_GAMMA: u64 = 0x9e37_79b9_7f4a_7c15;
+
 /// SplitMix64 (Steele, Lea, Flood 2014): 64 bits of state, good enough for jitter and ids, and cheap to fork.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Rng(u64);
@@ -11,7 +14,7 @@ impl Rng {
 
     /// Derives an independent generator for `name`, so that draws from one fork do not affect another.
     pub fn fork(&self, name: &str) -> Rng {
-        let mut state = self.0 ^ 0x9e37_79b9_7f4a_7c15;
+        let mut state = self.0 ^ GOLDEN_GAMMA;
         for byte in name.bytes() {
             state = mix(state ^ u64::from(byte));
         }
@@ -19,7 +22,7 @@ impl Rng {
     }
 
     pub fn next_u64(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        self.0 = self.0.wrapping_add(GOLDEN_GAMMA);
         mix(self.0)
     }
 
@@ -36,6 +39,7 @@ impl Rng {
     }
 }
 
+/// SplitMix64's output function.
 fn mix(mut z: u64) -> u64 {
     z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);

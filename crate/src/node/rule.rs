@@ -108,17 +108,18 @@ rules! {
 /// The set of enabled rules. By default all are enabled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, serde::Serialize, serde::Deserialize)]
 pub struct Rules {
+    /// One bit for each disabled rule.
     off: u32,
 }
 
 impl Rules {
     pub fn holds(self, rule: Rule) -> bool {
-        self.off & 1 << rule as u32 == 0
+        (self.off & (1 << rule as u32)) == 0
     }
 
     #[must_use]
     pub fn without(self, rule: Rule) -> Rules {
-        Rules { off: self.off | 1 << rule as u32 }
+        Rules { off: self.off | (1 << rule as u32) }
     }
 }
 

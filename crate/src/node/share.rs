@@ -39,7 +39,7 @@ pub struct ShareTransition {
     pub cause: TransitionCause,
     /// The member that holds the records, or held them until now. Empty if there is none.
     pub member_id: String,
-    /// For acquired records, the time until their lock expires.
+    /// The time until the records' lock expires, if they are acquired.
     pub lock: Option<Duration>,
 }
 

@@ -12,12 +12,15 @@ pub struct Duration(pub u64);
 
 impl Duration {
     pub const ZERO: Duration = Duration(0);
+
     pub const fn from_us(us: u64) -> Duration {
         Duration(us)
     }
+
     pub const fn from_ms(ms: u64) -> Duration {
         Duration(ms.saturating_mul(1000))
     }
+
     pub const fn as_ms(self) -> u64 {
         self.0 / 1000
     }
@@ -25,6 +28,7 @@ impl Duration {
 
 impl Instant {
     pub const ZERO: Instant = Instant(0);
+
     /// The span since `earlier`; zero if `earlier` is later.
     pub const fn since(self, earlier: Instant) -> Duration {
         Duration(self.0.saturating_sub(earlier.0))

@@ -1,4 +1,4 @@
-//! What a console tool does with its client. Its calls stay inside the tool, so the views need these.
+//! What a console tool does with its client. Its calls stay inside the tool, so the views need these notes.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -24,6 +24,6 @@ pub enum ToolNote {
         partition: Option<i32>,
     },
     SendFailed(CallId),
-    /// The last of those that [`super::Note::RecordsPolled`] has counted.
+    /// The last of the records that [`super::Note::RecordsPolled`] has counted.
     Polled(Vec<ConsumerRecord>),
 }

@@ -28,6 +28,7 @@ pub(crate) fn compile(pattern: &str) -> Parsed<Regex> {
     while !translator.rest.is_empty() {
         translator.translate_next()?;
     }
+
     if !translator.outer_flags.is_empty() {
         return Err("missing closing )");
     }
@@ -46,10 +47,10 @@ struct Translator<'a> {
     rest: &'a str,
     output: String,
     flags: Flags,
-    /// For each open group, the flags that apply again after it.
+    /// The flags that apply again after each open group, outermost first.
     outer_flags: Vec<Flags>,
     group_names: BTreeSet<&'a str>,
-    /// The output ends with something that can be repeated.
+    /// Whether the output ends with something that can be repeated.
     has_operand: bool,
     follows_repetition: bool,
 }
@@ -67,7 +68,7 @@ impl<'a> Translator<'a> {
         Some(next)
     }
 
-    /// Skips `end` too. Without an `end`, it takes nothing.
+    /// Takes the text before `end`, and skips `end` too. Without an `end`, it takes nothing.
     fn take_until(&mut self, end: &str) -> Option<&'a str> {
         let (taken, rest) = self.rest.split_once(end)?;
         self.rest = rest;
@@ -93,7 +94,9 @@ impl<'a> Translator<'a> {
             let quoted = self
                 .take_until(r"\E")
                 .unwrap_or_else(|| std::mem::take(&mut self.rest));
-            quoted.chars().for_each(|literal| self.add_literal(literal.into()));
+            for literal in quoted.chars() {
+                self.add_literal(literal.into());
+            }
         } else if let Some(operand) = self.take_dot_or_anchor() {
             self.add_operand(operand);
         } else if self.skip("[") {
@@ -137,7 +140,8 @@ impl<'a> Translator<'a> {
             .map(|(_, translation)| translation)
     }
 
-    /// The least and the most repetitions. A brace that begins no such counts is a literal.
+    /// Reads a repetition operator, and returns its least and greatest count. A brace that begins no such counts is a
+    /// literal.
     fn take_repetition(&mut self) -> Parsed<Option<(u32, Option<u32>)>> {
         for (operator, counts) in [("*", (0, None)), ("+", (1, None)), ("?", (0, Some(1)))] {
             if self.skip(operator) {
@@ -152,6 +156,7 @@ impl<'a> Translator<'a> {
             max = count.map(|(max, _)| max);
             rest = count.map_or(after_comma, |(_, rest)| rest);
         }
+
         let Some(rest) = rest.strip_prefix('}') else { return Ok(None) };
         if !(min..=REPEATS_MAX).contains(&max.unwrap_or(min)) {
             return Err("invalid repeat count");
@@ -169,6 +174,7 @@ impl<'a> Translator<'a> {
         if !self.has_operand {
             return Err("missing argument to repetition operator");
         }
+
         let max = max.map(|max| max.to_string()).unwrap_or_default();
         self.output.push_str(&format!("{{{min},{max}}}"));
         self.follows_repetition = true;
@@ -189,13 +195,14 @@ impl<'a> Translator<'a> {
         } else if self.skip("?") && self.take_flags()? == ')' {
             return Ok(());
         }
+
         self.outer_flags.push(outer);
         self.output.push_str("(?:");
         self.has_operand = false;
         Ok(())
     }
 
-    /// Returns the `:` or `)` that ends the flags.
+    /// Reads and applies flags, and returns the `:` or `)` that ends them.
     fn take_flags(&mut self) -> Parsed<char> {
         let mut is_on = true;
         let mut previous = '?';
@@ -245,11 +252,12 @@ impl<'a> Translator<'a> {
         Ok(self.folded(CharacterSet::range(first, last)))
     }
 
-    /// A `^` before the name negates the set.
+    /// Finds a class by its name. A `^` before the name negates it.
     fn named_set(&self, name: &str, find: fn(&str) -> Option<CharacterSet>) -> Parsed<CharacterSet> {
         let negated_name = name.strip_prefix('^');
         let name = negated_name.unwrap_or(name);
         let mut set = find(name).ok_or(INVALID_RANGE)?;
+
         if name == "Ll" && self.flags.ignores_case {
             // RE2/J's table of this class's other cases has only two ASCII letters.
             set.add(CharacterSet::of_pairs("KKSS"));
@@ -281,7 +289,8 @@ impl<'a> Translator<'a> {
         Ok(Some(if letter.is_ascii_uppercase() { set.negated() } else { set }))
     }
 
-    /// Returns a code point. The pattern can end before a literal only between brackets.
+    /// Reads a character or an escape, and returns its code point. The pattern can end before a literal only between
+    /// brackets.
     fn take_literal(&mut self) -> Parsed<u32> {
         let first = self.take_char().ok_or("missing closing ]")?;
         if first != '\\' {
@@ -325,7 +334,8 @@ impl<'a> Translator<'a> {
             digits
         };
         let code_point = u32::from_str_radix(digits, 16).ok()?;
-        (!digits.starts_with('+') && code_point <= char::MAX.into()).then_some(code_point)
+        let is_valid = !digits.starts_with('+') && code_point <= char::MAX.into();
+        is_valid.then_some(code_point)
     }
 }
 

@@ -57,15 +57,13 @@ impl CharacterSet {
         CharacterSet(vec![(first, last)])
     }
 
-    /// Each two ASCII characters are the first and the last of a range.
+    /// Reads a set in which each two ASCII characters are the first and the last of a range, such as `09AZ`.
     pub fn of_pairs(pairs: &str) -> CharacterSet {
-        CharacterSet(
-            pairs
-                .as_bytes()
-                .chunks_exact(2)
-                .map(|pair| (pair[0].into(), pair[1].into()))
-                .collect(),
-        )
+        let ranges = pairs
+            .as_bytes()
+            .chunks_exact(2)
+            .map(|pair| (pair[0].into(), pair[1].into()));
+        CharacterSet(ranges.collect())
     }
 
     /// The class `\d`, `\s` or `\w`.
@@ -104,14 +102,16 @@ impl CharacterSet {
         self.0.extend(other.0);
     }
 
+    fn contains(&self, code_point: u32) -> bool {
+        self.0
+            .iter()
+            .any(|&(first, last)| (first..=last).contains(&code_point))
+    }
+
     pub fn with_both_cases(mut self) -> CharacterSet {
         for lower in u32::from('a')..=u32::from('z') {
             let upper = lower - u32::from(b'a' - b'A');
-            if self
-                .0
-                .iter()
-                .any(|&(first, last)| (first..=last).contains(&lower) || (first..=last).contains(&upper))
-            {
+            if self.contains(lower) || self.contains(upper) {
                 self.0.extend([(lower, lower), (upper, upper)]);
             }
         }
@@ -120,6 +120,7 @@ impl CharacterSet {
 
     pub fn negated(mut self) -> CharacterSet {
         self.0.shared_sort();
+
         let mut gaps = Vec::new();
         let mut next = 0;
         for (first, last) in self.0 {
@@ -128,6 +129,7 @@ impl CharacterSet {
             }
             next = next.max(last + 1);
         }
+
         if next <= char::MAX.into() {
             gaps.push((next, char::MAX.into()));
         }
