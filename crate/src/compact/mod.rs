@@ -49,7 +49,8 @@ macro_rules! collection {
 }
 use collection;
 
-/// Defines an iterator that maps each item of another: `Name(inner) -> item, pattern => mapped`, and optionally `Clone`.
+/// Defines an iterator that maps each item of another: `Name(inner) -> item, pattern => mapped`, and optionally
+/// `Clone`.
 ///
 /// Unlike that of an `impl Iterator`, its borrow ends with its last use.
 macro_rules! iterator {

@@ -66,8 +66,8 @@ pub struct Listener {
 pub struct ServerConfig {
     pub node_id: i32,
     pub process_roles: ProcessRoles,
-    /// The cluster id to write when an empty directory is formatted. Generated from the seed if absent. Kafka takes it from
-    /// `kafka-storage format --cluster-id`.
+    /// The cluster id to write when an empty directory is formatted. Generated from the seed if absent. Kafka takes it
+    /// from `kafka-storage format --cluster-id`.
     pub cluster_id: Option<String>,
     /// Feature levels that override Kafka's defaults when the first controller bootstraps a new cluster. Kafka takes
     /// them from `kafka-storage format --feature`.
@@ -396,6 +396,7 @@ fn check_roles(
     listeners: &[Listener],
 ) -> Result<(), ConfigError> {
     let reject = |text: String| Err(ConfigError::Conflict(text));
+
     if roles.controller && !voters.contains_key(&node_id) {
         return reject(format!(
             "If process.roles contains the 'controller' role, the node id {node_id} must be included in the set of \
@@ -410,6 +411,7 @@ fn check_roles(
             voters.keys().collect::<Vec<_>>()
         ));
     }
+
     if !roles.controller && !controller_listeners.is_empty() {
         return reject(
             "controller.listener.names must not contain a value appearing in the 'listeners' configuration when running \

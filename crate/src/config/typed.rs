@@ -130,8 +130,8 @@ impl<S, T> Clone for TypedKey<S, T> {
 impl<S, T> Copy for TypedKey<S, T> {}
 
 impl<S: Scope, T: Value> TypedKey<S, T> {
-    /// Finds a key, and checks that it can be read as `T`. The macros call this in a constant, where a panic is a compile
-    /// error.
+    /// Finds a key, and checks that it can be read as `T`. The macros call this in a constant, where a panic is a
+    /// compile error.
     pub const fn checked(name: &str) -> Self {
         let Some(key) = S::KEYS.find(name) else { panic!("unknown configuration key") };
 

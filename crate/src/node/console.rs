@@ -12,7 +12,8 @@ pub enum ConsoleInput {
     EndOfInput,
     /// Ctrl-C. The tool closes its client first; a second interrupt ends it at once.
     Interrupt,
-    /// Confirms that the oldest unconfirmed [`ConsoleOutput::Stdout`] was written. Only a tool with flow control needs it.
+    /// Confirms that the oldest unconfirmed [`ConsoleOutput::Stdout`] was written. Only a tool with flow control needs
+    /// it.
     OutputWritten,
     /// Tells a tool with flow control that its output could not be written, for example because the pipe is closed.
     OutputClosed,

@@ -16,7 +16,8 @@ use crate::wire::Uuid;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum ExtendedCommand {
-    /// Runs a command of a consumer, share consumer or admin client with `timeout` in place of `default.api.timeout.ms`.
+    /// Runs a command of a consumer, share consumer or admin client with `timeout` in place of
+    /// `default.api.timeout.ms`.
     WithTimeout {
         timeout: Duration,
         command: Box<Command>,
@@ -25,14 +26,16 @@ pub enum ExtendedCommand {
     Wakeup {
         call: CallId,
     },
-    /// Pauses or resumes partitions. A paused one is not fetched, and keeps its buffered records. A revocation resumes it.
+    /// Pauses or resumes partitions. A paused one is not fetched, and keeps its buffered records. A revocation resumes
+    /// it.
     SetPaused {
         partitions: Vec<TopicPartition>,
         paused: bool,
     },
     /// Lists the paused partitions. Reply: `Assignment`.
     Paused,
-    /// Lists the subscribed topics, or for a pattern those that match. A share consumer accepts it too. Reply: `Topics`.
+    /// Lists the subscribed topics, or for a pattern those that match. A share consumer accepts it too. Reply:
+    /// `Topics`.
     Subscription,
     /// Lists the positions that a commit without arguments would commit. Reply: `Offsets`.
     Positions,
@@ -159,8 +162,8 @@ pub enum ExtendedAdminCommand {
         operations: Vec<i8>,
         validate_only: bool,
     },
-    /// Fetches a group's offsets, of all partitions if `partitions` is `None`. Reply: `Offsets`, with −1 for a partition
-    /// that has none.
+    /// Fetches a group's offsets, of all partitions if `partitions` is `None`. Reply: `Offsets`, with −1 for a
+    /// partition that has none.
     #[non_exhaustive]
     FetchGroupOffsets {
         group: String,

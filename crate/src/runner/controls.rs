@@ -119,7 +119,6 @@ impl Programs {
         let index = self.programs.len();
         let Some(client) = self.experiment.clients.get(index).cloned() else { return };
         self.load(&client);
-
         self.start(index, action, out);
     }
 

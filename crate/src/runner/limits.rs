@@ -1,4 +1,5 @@
-//! Stops a run whose programs grow without bound. The reader rejects what it can foresee, but not a loop without a count.
+//! Stops a run whose programs grow without bound. The reader rejects what it can foresee, but not a loop without a
+//! count.
 
 use super::recorder::Recorder;
 use crate::message::{Message, message};

@@ -1,8 +1,8 @@
 //! The application process around each client: whether it is up, and which client receives a command.
 //!
-//! A producer named by `use` belongs to the process of its consumer, which is its owner. A client that a program creates
-//! belongs to that program's process. Every order passes through [`Processes`], and an owner numbers the calls of all its
-//! clients.
+//! A producer named by `use` belongs to the process of its consumer, which is its owner. A client that a program
+//! creates belongs to that program's process. Every order passes through [`Processes`], and an owner numbers the calls
+//! of all its clients.
 
 use std::ops::{Deref, DerefMut};
 
@@ -43,7 +43,8 @@ pub(super) struct Process {
 /// ones.
 #[derive(Debug, Clone)]
 struct Created {
-    /// The client whose program creates this one. It is this client itself, if the experiment declares it for the program.
+    /// The client whose program creates this one. It is this client itself, if the experiment declares it for the
+    /// program.
     owner: usize,
     kind: ClientKind,
     /// The client's settings. `None` until the program has created it.
@@ -208,8 +209,8 @@ impl Processes {
         self[client].created.get_or_insert(Created::new(owner, kind, None));
     }
 
-    /// Starts a client in the process of `owner`, and returns its index. The declaration's name is used only if no place
-    /// is free.
+    /// Starts a client in the process of `owner`, and returns its index. The declaration's name is used only if no
+    /// place is free.
     pub fn create(&mut self, owner: usize, declaration: Client, out: &mut Vec<Order>) -> usize {
         let kind = declaration.kind;
         let config = declaration.config.clone();

@@ -69,8 +69,8 @@ pub(super) trait Program: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
         None
     }
 
-    /// What a debugger shows of the program. `None` if it has no files or output of its own. Threads are costly, and are
-    /// left out unless asked for.
+    /// What a debugger shows of the program. `None` if it has no files or output of its own. Threads are costly, and
+    /// are left out unless asked for.
     fn inspect(&self, _with_threads: bool) -> Option<Inspection<'_>> {
         None
     }

@@ -46,7 +46,8 @@ impl WarmUp {
     ) -> Result<(), &'a Exception> {
         if self.pending.remove(&(client, call)) {
             match reply {
-                // Topic names are unique to this run, so if they exist, an earlier attempt of this request created them.
+                // Topic names are unique to this run, so if they exist, an earlier attempt of this request created
+                // them.
                 Reply::Failed(exception) if exception.class != "TopicExistsException" => return Err(exception),
                 _ => self.fetch_metadata(processes, out),
             }

@@ -1,7 +1,8 @@
 //! Notices a program that relies on getting its partitions sooner than Kafka gives them by default.
 //!
-//! Kafka delays an empty classic group's first rebalance by 3 s, and our clusters by less. That only slows down a program
-//! that polls until it has what it needs. One that polls a given number of times, or stops at an empty poll, gets nothing.
+//! Kafka delays an empty classic group's first rebalance by 3 s, and our clusters by less. That only slows down a
+//! program that polls until it has what it needs. One that polls a given number of times, or stops at an empty poll,
+//! gets nothing.
 
 use crate::experiment::{Experiment, INITIAL_REBALANCE_DELAY_KEY, KAFKA_INITIAL_REBALANCE_DELAY as DELAY};
 use crate::node::{Command, Duration, Instant, Reply};

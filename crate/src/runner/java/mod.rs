@@ -182,7 +182,8 @@ impl Java {
         }));
     }
 
-    /// Clears the output for a new start. The old output is kept, unless the program exited and has no automatic restart.
+    /// Clears the output for a new start. The old output is kept, unless the program exited and has no automatic
+    /// restart.
     fn rotate_output(&mut self) {
         let output = std::mem::take(&mut self.output);
         match self.ending() {
