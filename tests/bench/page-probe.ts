@@ -73,7 +73,8 @@ function createProbe() {
     for (const start = performance.now(); performance.now() - start < TIMEOUT_MS;) {
       // Waiting for frames would make the browser render them.
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-      let [root, element]: [ParentNode | null | undefined, HTMLElement | null | undefined] = [document, undefined];
+      let root: ParentNode | null | undefined = document;
+      let element: HTMLElement | null | undefined;
       for (const selector of selectors) {
         element = root?.querySelector<HTMLElement>(selector);
         root = element?.shadowRoot;

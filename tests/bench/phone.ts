@@ -173,7 +173,10 @@ export async function phoneRows({ runs }: { runs: number }, checkout = root): Pr
   const directory = mkdtempSync(join(tmpdir(), "steplog-report-"));
   const requests = new EventEmitter();
   const server = await serveSite(join(checkout, "www/dist"), 0, ({ url = "" }, response, next) => {
-    if (url === PAINTED) return void requests.emit(PAINTED, response);
+    if (url === PAINTED) {
+      requests.emit(PAINTED, response);
+      return;
+    }
     if (!url.includes("experiment=playground")) return next();
     // Puppeteer cannot reach a prerendered page. Such a page paints nothing before the click.
     const script = `<script>${PROBE_SCRIPT}; ${reporting(shown(PLAYGROUND))}</script>`;

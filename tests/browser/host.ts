@@ -56,10 +56,13 @@ export const test = base.extend<{ errors: string[]; events: LabEvent[]; host: Ho
       const path = new URL(request.url ?? "", host.origin).pathname;
       response.setHeader("Content-Security-Policy", host.policy);
       // Without an agent no connection is reused, which would fail if the site's server closed it just then.
-      if (path.startsWith(SITE))
-        return void forward(`${baseURL}/${path.slice(SITE.length)}`, { agent: false }, (file) =>
+      if (path.startsWith(SITE)) {
+        forward(`${baseURL}/${path.slice(SITE.length)}`, { agent: false }, (file) =>
           file.pipe(response.writeHead(file.statusCode ?? 502, file.headers)),
         ).end();
+        return;
+      }
+
       const body = host.files.get(path);
       const type = `${TYPES[extname(path)] ?? "text/plain"}; charset=utf-8`;
       response.writeHead(body === undefined ? 404 : 200, { "Content-Type": type }).end(body);

@@ -240,13 +240,11 @@ test("an application opens on its flow, and one order is followed across its top
   const counts = "shop.counts";
   const node = (name: string): Locator => page.locator(`step-flow .node[title^="${name}\\a "]`);
   const rows = page.locator("step-records .row");
-  const [admin, audit, shop, billing] = [
-    live.client("setup").admin(),
-    // Its commit is in the lane of a producer to other topics.
-    live.client("billing").admin(),
-    live.client("shop").producer(),
-    live.client("billing").producer(),
-  ];
+  const admin = live.client("setup").admin();
+  // Its commit is in the lane of a producer to other topics.
+  const audit = live.client("billing").admin();
+  const shop = live.client("shop").producer();
+  const billing = live.client("billing").producer();
   const value = '{"id":"order-1","cents":12345678901234567890}';
   try {
     await admin.createTopics({

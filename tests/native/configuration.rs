@@ -145,16 +145,14 @@ fn a_wildcard_listener_serves_ipv4_and_ipv6() {
 
 #[test]
 fn a_loopback_listener_serves_ipv4_and_ipv6() {
+    let ipv6_hosts: &[&str] = if has_ipv6() { &["[::1]"] } else { &[] };
     let assert_serves_both = |address: &str| {
         let port: u16 = address.rsplit_once(':').unwrap().1.parse().unwrap();
-        for host in ["127.0.0.1"].into_iter().chain(has_ipv6().then_some("[::1]")) {
+        for host in [&["127.0.0.1"], ipv6_hosts].concat() {
             assert_eq!(advertised(&format!("{host}:{port}")).port, port, "{address} through {host}");
         }
     };
-    for host in ["localhost", "127.0.0.1"]
-        .into_iter()
-        .chain(has_ipv6().then_some("[::1]"))
-    {
+    for host in [&["localhost", "127.0.0.1"], ipv6_hosts].concat() {
         assert_serves_both(&Broker::spawn(command(&["--set", &format!("listeners=PLAINTEXT://{host}:0")])).address);
     }
     assert_serves_both(

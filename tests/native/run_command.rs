@@ -69,7 +69,9 @@ fn the_json_report_has_exactly_the_documented_keys() {
     for fact in facts {
         let keys: Vec<&str> = fact.as_object().unwrap().keys().map(String::as_str).collect();
         let mut documented = vec!["name", "kind", "value", "expected", "holds", "book", "expected_text"];
-        documented.extend((fact["value"].is_array() || fact["value"].is_string()).then_some("value_text"));
+        if fact["value"].is_array() || fact["value"].is_string() {
+            documented.push("value_text");
+        }
         assert_eq!(keys, documented);
         assert_eq!(fact["holds"], if fact["kind"] == "timing" { Json::Null } else { Json::from(true) }, "{fact}");
     }

@@ -86,8 +86,9 @@ export function definition({ nodes, features, topics, clients, faults }) {
   return { nodes, ...(Object.keys(features).length > 0 && { features }), topics, clients: clients.map(stored), faults };
 }
 
-/** Created once per process. */
-let directory, runner;
+// These are created once per process.
+let directory;
+let runner;
 
 /** Runs one experiment on a cluster that is up. `proxies` are needed only for faults of frames and links. */
 export async function runPrograms(experiment, { port, address, proxies }) {

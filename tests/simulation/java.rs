@@ -137,9 +137,8 @@ fn every_listing_is_part_of_its_complete_program_and_raw_clients_have_none() {
                     .iter()
                     .any(|it| matches!(it.what, StatementKind::Java(_)))
             };
-            let program = program
-                .filter(is_script)
-                .filter(|_| client.kind != steplog::experiment::ClientKind::Raw);
+            let is_raw = client.kind == steplog::experiment::ClientKind::Raw;
+            let program = if is_raw { None } else { program.filter(is_script) };
             let java = experiment.java(&client.name);
             assert_eq!(java.is_some(), program.is_some(), "{label}");
             let (Some(java), Some(program)) = (java, program) else { continue };

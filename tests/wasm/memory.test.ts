@@ -16,6 +16,7 @@ test("50 setting changes need about as much memory as 5", () => {
     assert.ok(session.work(Infinity).done);
     return memory.buffer.byteLength;
   });
-  const [early = 0, last = 0] = [sizes[4], sizes[49]];
+  const early = sizes[4] ?? 0;
+  const last = sizes[49] ?? 0;
   assert.ok(last <= early * 1.25, `${String(early)} bytes grew to ${String(last)}`);
 });

@@ -221,7 +221,8 @@ function sweep(name: string, { language, options, setup, check }: Case, variant:
     script ? [`--${option}`, shellLine([...python("orders.py"), script])] : [],
   );
   const application = [...PROGRAMS[language](), name, variant];
-  const [file = "", ...args] = [...npmSteplog(), "sweep", "--json", "--strict", ...options.split(" "), ...scripts];
+  const command = [...npmSteplog(), "sweep", "--json", "--strict", ...options.split(" "), ...scripts];
+  const [file = "", ...args] = command;
   const started = performance.now();
   const { status, stdout, stderr, error } = spawnSync(file, [...args, "--", ...application], {
     cwd: temporaryDirectory("bugs"),

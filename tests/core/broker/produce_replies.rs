@@ -828,7 +828,7 @@ fn broken_batches(run: &mut Run) {
         c.send_bytes("one bit of a value flipped", flipped);
         c.send("partitionLeaderEpoch changed (outside the CRC)", b().n(1).with(|b| b.leader_epoch = 77));
         c.send("baseOffset 5", b().n(1).with(|b| b.base_offset = 5));
-        c.send("baseOffset 5 and bad CRC", b().n(1).with(|b| (b.base_offset, b.crc_flip) = (5, 1)));
+        c.send("baseOffset 5 and bad CRC", b().n(1).with(|b| b.base_offset = 5).with(|b| b.crc_flip = 1));
     });
     run.case("magic", |c| {
         for magic in [0, 1, 3, -1, 127] {
@@ -901,7 +901,8 @@ fn records_and_times(run: &mut Run) {
     run.case("counts", |c| {
         let counts = |records: usize, count: Option<i32>, last: Option<i32>| {
             b().n(records)
-                .with(|b| (b.count, b.last_offset_delta) = (count, last))
+                .with(|b| b.count = count)
+                .with(|b| b.last_offset_delta = last)
         };
         c.send("2 records, count 3, lastOffsetDelta 1", counts(2, Some(3), None));
         c.send("2 records, count 3, lastOffsetDelta 2", counts(2, Some(3), Some(2)));

@@ -180,7 +180,10 @@ fn random_requests_expiries_and_crashes_agree_with_a_model_of_single_records() {
         match rng.below(40) {
             _ if step % 170 == 0 => {
                 // Acquisitions are not stored.
-                held.for_each(|record| (record.holder, record.deliveries) = (None, record.deliveries - 1));
+                for record in held {
+                    record.holder = None;
+                    record.deliveries -= 1;
+                }
                 let shell = Shell::start_on(config(&CONFIG), queue.shell.kill(), step);
                 queue = Queue { shell, topic_id: queue.topic_id, sessions: [None; 3] };
             }

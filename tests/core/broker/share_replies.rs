@@ -138,7 +138,9 @@ fn remove_variation(value: &mut Value) {
         Value::Array(items) => items.iter_mut().for_each(remove_variation),
         Value::Object(fields) => fields.retain(|name, field| {
             remove_variation(field);
-            if let Some(items) = field.as_array_mut().filter(|_| UNORDERED.contains(&name.as_str())) {
+            if UNORDERED.contains(&name.as_str())
+                && let Some(items) = field.as_array_mut()
+            {
                 items.sort_by_cached_key(Value::to_string);
             }
             !VARYING.contains(&name.as_str())

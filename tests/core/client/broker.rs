@@ -212,7 +212,10 @@ impl Broker {
                 });
                 let mut response = PartitionProduceResponse { index: data.index, ..Default::default() };
                 match &outcome {
-                    Outcome::Error(code) => (response.error_code, response.base_offset) = (*code, -1),
+                    Outcome::Error(code) => {
+                        response.error_code = *code;
+                        response.base_offset = -1;
+                    }
                     Outcome::Append | Outcome::AppendAndSilence => {
                         response.base_offset = self.append(&name, data.index, batch);
                     }

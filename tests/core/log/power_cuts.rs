@@ -181,7 +181,8 @@ fn committed_state(log: &Log, disk: &MemoryDisk) -> String {
         let is_aborted = aborted.iter().any(|txn| {
             txn.producer_id == batch.producer_id() && (txn.first_offset..txn.last_offset).contains(&batch.base_offset())
         });
-        for record in describe(batch).iter().filter(|_| !is_aborted) {
+        let visible = if is_aborted { Vec::new() } else { describe(batch) };
+        for record in &visible {
             let record = record.split_once(':').unwrap().1;
             assert!(!record.ends_with('X'), "an aborted record is visible");
             match record.split_once('=') {

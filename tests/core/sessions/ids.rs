@@ -67,7 +67,9 @@ impl Ids {
                     }
                 }
                 (Label::Field("session_id"), Leaf::Int(id)) => {
-                    if let Some(id) = self.sessions.get(id).filter(|_| *id != 0) {
+                    if *id != 0
+                        && let Some(id) = self.sessions.get(id)
+                    {
                         bytes[end - 4..end].copy_from_slice(&(*id as i32).to_be_bytes());
                     }
                     // The epoch is the next field; 0 and −1 do not continue a session.

@@ -84,7 +84,7 @@ fn seeds() -> Vec<Vec<u8>> {
     let mut all: Vec<Vec<u8>> = files.map(|file| sampled(join(FILE, [file]))).collect();
     let lines = |key: &str, default: Option<&str>| {
         let is_number = default.is_none_or(|value| value.parse::<f64>().is_ok());
-        let extremes = words("0 1 -1 2147483647 9223372036854775807").filter(|_| is_number);
+        let extremes = words(if is_number { "0 1 -1 2147483647 9223372036854775807" } else { "" });
         extremes
             .chain(default.map(str::to_owned))
             .map(|value| format!("{key}={value}\n"))

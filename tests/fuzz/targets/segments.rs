@@ -68,7 +68,9 @@ fn file(part: &[u8], options: u8) -> Option<(&str, Bytes)> {
 fn dump(disk: &mut MemoryDisk, files: &BTreeMap<&str, Bytes>, options: u8) {
     let decoders = ["--print-data-log", "--offsets-decoder", "--transaction-log-decoder", "--cluster-metadata-decoder"];
     let mut arguments = vec![decoders[usize::from((options >> 4) & 3)].to_owned()];
-    arguments.extend(bit(options, CLEAN_SHUTDOWN).then(|| "--index-sanity-check".to_owned()));
+    if bit(options, CLEAN_SHUTDOWN) {
+        arguments.push("--index-sanity-check".to_owned());
+    }
     arguments.extend(files.keys().map(|name| format!("{PARTITION}/{name}")));
     dump_log::run(&arguments, disk, &mut |_, _| ControlFlow::Continue(()));
 }
@@ -196,7 +198,9 @@ fn seeds() -> Vec<Vec<u8>> {
             // Most of the metadata log is no-op records at its end.
             let bytes = &bytes[..bytes.len().min(3000)];
             all.push(join(1 << SERVER, [part(path, bytes)]));
-            if let Some((_, name)) = path.split_once('/').filter(|_| path.ends_with(".log")) {
+            if path.ends_with(".log")
+                && let Some((_, name)) = path.split_once('/')
+            {
                 all.extend([1, 2, 3].map(|decoder| join(decoder << 4, [part(name, bytes)])));
             }
         }

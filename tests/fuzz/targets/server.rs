@@ -169,7 +169,10 @@ impl TestServer {
     fn feed(&mut self, input: Input) {
         let mut inputs = VecDeque::from([input]);
         for _ in 0..INPUTS_PER_INSTANT_MAX {
-            let Some(input) = inputs.pop_front().filter(|_| self.exit.is_none()) else { return };
+            if self.exit.is_some() {
+                return;
+            }
+            let Some(input) = inputs.pop_front() else { return };
             self.events += 1;
             let now = Now { mono: self.now, wall_ms: WALL_MS + self.now.0 as i64 / 1000 };
             let mut effects = Vec::new();

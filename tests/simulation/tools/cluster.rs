@@ -161,9 +161,8 @@ impl Cluster {
         let Program::Tool { kind, args, input } = parsed.program else { panic!("not a tool: {line}") };
         self.environment.seed += 1;
         let mut environment = self.environment.clone();
-        if let Some(lines) = input
-            .as_ref()
-            .filter(|_| kind.files(&args).iter().any(|(_, path)| path == STDIN))
+        if let Some(lines) = &input
+            && kind.files(&args).iter().any(|(_, path)| path == STDIN)
         {
             environment
                 .text_files
@@ -228,8 +227,11 @@ impl Cluster {
         };
         let mut commands = Vec::from([TransactionCommand::Init, TransactionCommand::Begin].map(Command::Transaction));
         commands.push(Command::Send(record));
-        commands.extend((end == "commit").then_some(Command::Transaction(TransactionCommand::Commit)));
-        commands.extend((end == "abort").then_some(Command::Transaction(TransactionCommand::Abort)));
+        match end {
+            "commit" => commands.push(Command::Transaction(TransactionCommand::Commit)),
+            "abort" => commands.push(Command::Transaction(TransactionCommand::Abort)),
+            _ => {}
+        }
         for (call, command) in (0..).zip(commands) {
             self.world
                 .command(self.world.now(), producer, CallId(call), command, None);

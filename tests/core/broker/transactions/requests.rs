@@ -81,7 +81,7 @@ impl<B: Broker> Session<B> {
         } else {
             let (id, producer_id, producer_epoch) = self.producer(step);
             (
-                Some(id).filter(|_| !step.has("idempotent")),
+                if step.has("idempotent") { None } else { Some(id) },
                 ProducerIdentity { producer_id, producer_epoch, base_sequence: step.get("sequence", 0) },
             )
         };
