@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { describe, test, type TestContext } from "node:test";
 import kafkajs, { type ConsumerConfig, type Producer, type ProducerConfig } from "kafkajs";
 import { type ClusterOptions, createCluster, type Finding } from "steplog";
-import type { Cluster } from "../../www/src/cluster/cluster.ts";
+import type { WasmCluster } from "../../www/src/cluster/cluster.ts";
 import { eventually } from "../clients/harness/program.ts";
 
 const topic = "orders";
@@ -96,7 +96,7 @@ async function start(t: TestContext, options: ClusterOptions = {}) {
   }
 
   const log = async () => (await cluster.consume(topic)).map(({ value }) => value).join("");
-  const { engine } = (cluster as unknown as Cluster).loop;
+  const { engine } = (cluster as unknown as WasmCluster).loop;
   engine.resetTraffic();
   const traffic = () => engine.traffic();
   return { cluster, kafka, traffic, newProducer, newMember, expectFindings, failOverAfter, log };
