@@ -97,7 +97,7 @@ impl Replayable for Counter {
         let id = self.next;
         let what = EventKind::Woke { token: self.sum };
         self.next.ordinal = id.ordinal + 1;
-        self.sum = self.sum + self.increment;
+        self.sum += self.increment;
         trace.event(Event { id, at: self.now(), cause: self.last.replace(id).map(Into::into), earlier: vec![], what });
         true
     }

@@ -62,7 +62,7 @@ impl Client {
     }
 
     pub fn connect_to(&mut self, broker: i32) {
-        self.socket = self.socket + 1;
+        self.socket += 1;
         self.is_closed = false;
         self.cluster.socket_input(self.socket, SocketInput::Open { broker });
     }
