@@ -15,6 +15,7 @@
 //! | `help` | its description |
 //! | `short`, `values` | in the npm package's own commands: its letter, and a description of each value |
 
+pub(crate) mod cluster_command;
 pub(crate) mod explanation;
 pub(crate) mod file_text;
 pub(crate) mod grade;

@@ -8,6 +8,7 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Knobs, Result, to_js};
+use crate::commands::cluster_command::{ClusterCommand, CommandParser};
 use crate::commands::explanation::explain;
 use crate::commands::grade::Grade;
 use crate::commands::java_run::{
@@ -293,4 +294,11 @@ fn chosen_variant<'a>(
 
 fn output_to_js(Output { stdout, stderr, status }: Output) -> Result<Ts<CommandOutput>> {
     to_js(CommandOutput { stdout, stderr, status: status as u32 })
+}
+
+/// Parses a line on the standard input of `steplog broker`. `help` is the list of its commands.
+#[wasm_bindgen(js_name = parseClusterCommand)]
+pub fn parse_cluster_command(line: &str, nodes: &[i32], help: &str) -> Result<Ts<ClusterCommand>> {
+    let parser = CommandParser { nodes, heals_links: false, help };
+    to_js(parser.parse(line).map_err(Message::verbatim)?)
 }

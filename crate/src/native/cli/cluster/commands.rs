@@ -10,20 +10,23 @@ use tokio::sync::mpsc;
 use super::layout::Properties;
 use super::leaders::LeaderCommand;
 use super::network::Network;
-use super::requests;
+use crate::commands::cluster_command::{ClusterCommand, CommandParser};
 use crate::experiment::{Party, Role};
+use crate::intercept::LoggedRequest;
 use crate::native::logging;
 use crate::native::nodes::topology::Roles;
 use crate::native::nodes::{NodeProcess, ProcessEvent};
 use crate::native::os::{self, Signal};
-use crate::native::proxy::{BrokerPort, Listening, route_arguments};
+use crate::native::proxy::{BrokerPort, Interception, Listening, route_arguments};
+use crate::node::TopicPartition;
 use crate::sim::Verb;
 
 const HELP: &str = "kill N, shutdown N, restart N, pause N, resume N, cut N M (block traffic between two nodes), \
                     heal N M, leader TOPIC PARTITION, move-leader TOPIC PARTITION N, inject KIND [KEY=VALUE…], \
                     cancel ID, faults, requests [KEY=VALUE…], nodes, help; Ctrl-C stops the cluster";
 
-const PROCESS_VERBS: [Verb; 5] = [Verb::Kill, Verb::Shutdown, Verb::Restart, Verb::Pause, Verb::Resume];
+/// A command's response, or `None` if that follows as an [`Event`].
+type Handled = Result<Option<String>, String>;
 
 pub enum Event {
     /// A node became ready or exited.
@@ -43,7 +46,7 @@ struct Node {
     roles: Vec<Role>,
     /// HOST:PORT, while it serves.
     serves_at: Option<String>,
-    /// Of a broker, with `--intercept`.
+    /// The proxy's port for the clients of a broker, with `--intercept`.
     port: Option<BrokerPort>,
     listening: Option<Listening>,
     is_paused: bool,
@@ -64,32 +67,34 @@ impl Nodes {
         network: Network,
     ) -> (Nodes, mpsc::UnboundedReceiver<Event>) {
         let (events, receiver) = mpsc::unbounded_channel();
-        let nodes = properties.iter().map(|(id, properties)| {
+
+        let mut nodes = BTreeMap::new();
+        for (id, properties) in properties {
             let mut arguments = vec![properties.file.clone().into()];
-            arguments.extend(memory.then(|| "--memory".into()));
-            arguments.extend(
-                properties
-                    .cluster_id
-                    .iter()
-                    .map(|id| format!("--cluster-id={id}").into()),
-            );
+            if memory {
+                arguments.push("--memory".into());
+            }
+            if let Some(cluster_id) = &properties.cluster_id {
+                arguments.push(format!("--cluster-id={cluster_id}").into());
+            }
             arguments.extend(route_arguments(network.routes(*id)));
+
+            let is_only_controller = properties.config.voters.keys().eq([id]);
+            let proxy = network.clients.as_ref();
             let node = Node {
                 process: NodeProcess::new(steplog.to_owned(), arguments).with_log(log),
-                is_irreplaceable: memory && roles.len() > 1 && properties.config.voters.keys().eq([id]),
+                is_irreplaceable: memory && roles.len() > 1 && is_only_controller,
                 roles: roles.get(id).cloned().unwrap_or_default(),
                 serves_at: None,
-                port: network
-                    .clients
-                    .as_ref()
-                    .and_then(|proxy| proxy.port(&properties.config, &network.ports)),
+                port: proxy.and_then(|proxy| proxy.port(&properties.config, &network.ports)),
                 listening: None,
                 is_paused: false,
                 pending: Vec::new(),
             };
-            (*id, node)
-        });
-        (Nodes { nodes: nodes.collect(), events, network }, receiver)
+            nodes.insert(*id, node);
+        }
+
+        (Nodes { nodes, events, network }, receiver)
     }
 
     /// Starts every node and waits until all serve.
@@ -98,6 +103,7 @@ impl Nodes {
             node.start(*id, &self.events)
                 .map_err(|error| format!("cannot start node {id}: {error}"))?;
         }
+
         while self.nodes.values().any(|node| node.serves_at.is_none())
             && let Some(Event::Process(id, change)) = events.recv().await
             && let Some(node) = self.nodes.get_mut(&id)
@@ -136,8 +142,8 @@ impl Nodes {
             .nodes
             .values()
             .filter(|node| node.roles.contains(&Role::Controller));
-        let (running, all) = voters.fold((0, 0), |(running, all), node| (running + usize::from(node.runs()), all + 1));
-        running > all / 2
+        let running = voters.clone().filter(|node| node.runs());
+        running.count() > voters.count() / 2
     }
 
     pub fn signal_all(&self, signal: Signal) {
@@ -150,43 +156,71 @@ impl Nodes {
 
     /// Runs one command, and returns its response if it is already done.
     pub fn handle_command(&mut self, line: &str) -> Option<String> {
-        let words: Vec<&str> = line.split_whitespace().collect();
-        // `stop` is the released name, as in `docker stop`.
-        let verb = words
-            .first()
-            .and_then(|word| if *word == "stop" { Some(Verb::Shutdown) } else { Verb::named(word) });
-        let response = match (verb, words.as_slice()) {
-            (_, []) => return None,
-            (_, ["help"]) => Ok(Some(HELP.to_owned())),
-            (_, ["nodes"]) => Ok(Some(self.status())),
-            (_, [word @ ("help" | "nodes"), ..]) => Err(format!("{word} takes no arguments")),
-            (_, ["leader" | "move-leader", ..]) => self.start_leader_command(&words).map(|()| None),
-            (_, [word, ..]) if requests::COMMANDS.contains(word) => match &self.network.clients {
-                Some(proxy) => {
-                    let arguments = line.trim().strip_prefix(word).unwrap_or_default().trim_start();
-                    requests::execute(&proxy.interception, word, arguments).map(Some)
-                }
-                None => Err(format!("{word} needs a cluster started with --intercept")),
-            },
-            (Some(verb @ (Verb::CutLink | Verb::Heal)), [word, nodes @ ..]) => match nodes {
-                [one, other] => self.link([one, other], verb == Verb::CutLink),
-                _ => Err(format!("{word} needs two nodes, e.g. `{word} 1 2`")),
-            },
-            (Some(verb), [word, nodes @ ..]) if PROCESS_VERBS.contains(&verb) => match nodes {
-                [node] => self.inject(verb, node),
-                _ => Err(format!("{word} needs one node, e.g. `{word} 1`")),
-            },
-            (Some(Verb::PowerCut | Verb::Isolate), [word, ..]) | (_, [word @ ("findings" | "save-report"), ..]) => {
-                Err(format!("{word} needs the npm package's `npx steplog broker`"))
-            }
-            _ => Err(format!("unknown command {:?}. Commands: {HELP}", line.trim())),
-        };
-        // A message can quote a value that contains line breaks.
-        response.unwrap_or_else(|text| Some(format!("error: {}", text.replace(['\r', '\n'], " "))))
+        if line.trim().is_empty() {
+            return None;
+        }
+
+        let ids: Vec<i32> = self.nodes.keys().copied().collect();
+        let parser = CommandParser { nodes: &ids, heals_links: true, help: HELP };
+        match parser.parse(line).and_then(|command| self.execute(command)) {
+            Ok(response) => response,
+            // A message can quote a value that contains line breaks.
+            Err(text) => Some(format!("error: {}", text.replace(['\r', '\n'], " "))),
+        }
     }
 
-    fn start_leader_command(&self, words: &[&str]) -> Result<(), String> {
-        let command = LeaderCommand::parse(words)?;
+    fn execute(&mut self, command: ClusterCommand) -> Handled {
+        let response = match command {
+            ClusterCommand::Help => HELP.to_owned(),
+            ClusterCommand::Nodes => self.status(),
+            ClusterCommand::OnNode { verb: verb @ (Verb::PowerCut | Verb::Isolate), .. } => {
+                return Err(needs_npm_package(verb.name()));
+            }
+            ClusterCommand::OnNode { verb, node } => return self.act_on_node(verb, node),
+            ClusterCommand::OnLink { verb, one, other } => self.act_on_link(verb, one, other)?,
+            ClusterCommand::Leader { topic, partition } => {
+                self.start_leader_command(LeaderCommand {
+                    partition: TopicPartition { topic, partition },
+                    move_to: None,
+                });
+                return Ok(None);
+            }
+            ClusterCommand::MoveLeader { topic, partition, broker } => {
+                let partition = TopicPartition { topic, partition };
+                self.start_leader_command(LeaderCommand { partition, move_to: Some(broker) });
+                return Ok(None);
+            }
+            ClusterCommand::Inject { fault } => {
+                format!("injected {}", self.interception("inject")?.inject(fault.parse()?)?)
+            }
+            ClusterCommand::Cancel { id } => {
+                self.interception("cancel")?.cancel(id)?;
+                format!("cancelled {id}")
+            }
+            ClusterCommand::Faults => {
+                let faults = self.interception("faults")?.faults();
+                serde_json::to_string(&faults).map_err(|error| error.to_string())?
+            }
+            ClusterCommand::Requests { filter } => {
+                let requests = self.interception("requests")?.requests(&filter.parse()?);
+                let objects: Vec<String> = requests.iter().map(LoggedRequest::to_json).collect();
+                format!("[{}]", objects.join(","))
+            }
+            ClusterCommand::Findings => return Err(needs_npm_package("findings")),
+            ClusterCommand::SaveReport { .. } => return Err(needs_npm_package("save-report")),
+        };
+        Ok(Some(response))
+    }
+
+    fn interception(&self, command: &str) -> Result<&Interception, String> {
+        match &self.network.clients {
+            Some(proxy) => Ok(&proxy.interception),
+            None => Err(format!("{command} needs a cluster started with --intercept")),
+        }
+    }
+
+    /// Runs the command on another thread, because it waits for the brokers.
+    fn start_leader_command(&self, command: LeaderCommand) {
         let ports = &self.network.ports;
         let brokers = self
             .nodes
@@ -196,6 +230,7 @@ impl Nodes {
             .map(|(id, _)| (*id, ports.direct_address(*id, Role::Broker).to_string()))
             .collect();
         let routes = ports.direct_routes();
+
         let events = self.events.clone();
         tokio::task::spawn_blocking(move || {
             let response = command
@@ -204,85 +239,53 @@ impl Nodes {
             // It fails only while the cluster is exiting.
             let _ = events.send(Event::Response(response));
         });
-        Ok(())
     }
 
-    /// The node of this name.
-    fn find(&mut self, name: &str) -> Result<(i32, &mut Node), String> {
-        let ids: Vec<String> = self.nodes.keys().map(i32::to_string).collect();
-        let found = name.parse().ok().and_then(|id| Some((id, self.nodes.get_mut(&id)?)));
-        found.ok_or_else(|| format!("unknown node {name}; the nodes are {}", ids.join(", ")))
-    }
-
-    fn link(&mut self, ends: [&str; 2], is_cut: bool) -> Result<Option<String>, String> {
-        let [one, other] = [self.find(ends[0])?.0, self.find(ends[1])?.0];
+    fn act_on_link(&self, verb: Verb, one: i32, other: i32) -> Result<String, String> {
         if one == other {
             return Err("cut and heal need two different nodes".to_owned());
         }
-        let proxies = self
-            .network
-            .links
-            .as_ref()
-            .ok_or("cut and heal need a cluster started with --links")?;
+        let Some(proxies) = &self.network.links else {
+            return Err("cut and heal need a cluster started with --links".to_owned());
+        };
+
+        let is_cut = verb == Verb::CutLink;
         proxies
             .cut_links
             .set(&[Party::Node(one), Party::Node(other)], false, is_cut);
-        Ok(Some(format!("{} {one} {other}", if is_cut { "cut" } else { "healed" })))
+        Ok(format!("{} {one} {other}", if is_cut { "cut" } else { "healed" }))
     }
 
-    fn inject(&mut self, verb: Verb, name: &str) -> Result<Option<String>, String> {
-        let events = self.events.clone();
-        let (id, node) = self.find(name)?;
-        match (verb, node.runs()) {
-            (Verb::Restart, runs) if node.is_irreplaceable && (!runs || !node.pending.is_empty()) => {
-                return Err(format!(
-                    "node {id} is the only controller, and cannot restart because --memory lost its metadata"
-                ));
-            }
-            (Verb::Restart, true) if node.pending.iter().skip(1).any(|pending| *pending == Verb::Restart) => {
-                return Err(format!("node {id} is already waiting to start"));
-            }
-            // It starts as soon as it has ended.
-            (Verb::Restart, true)
-                if node
-                    .pending
-                    .iter()
-                    .any(|pending| matches!(pending, Verb::Kill | Verb::Shutdown)) => {}
-            (Verb::Restart, true) if node.is_paused => return Err(format!("node {id} is paused; use `resume {id}`")),
-            (Verb::Restart, true) => return Err(format!("node {id} is already running")),
-            (Verb::Restart, false) => {
-                node.start(id, &events)
-                    .map_err(|error| format!("cannot start node {id}: {error}"))?;
-            }
-            (Verb::Resume, false) => return Err(format!("node {id} is not running; use `restart {id}`")),
-            (_, false) => return Err(format!("node {id} is not running")),
-            (Verb::Pause | Verb::Resume, true) if !os::CAN_PAUSE_PROCESSES => {
+    fn act_on_node(&mut self, verb: Verb, id: i32) -> Handled {
+        let node = self.nodes.get_mut(&id).ok_or_else(|| format!("unknown node {id}"))?;
+
+        match verb {
+            Verb::Restart => node.restart(id, &self.events)?,
+            Verb::Resume if !node.runs() => return Err(format!("node {id} is not running; use `restart {id}`")),
+            _ if !node.runs() => return Err(format!("node {id} is not running")),
+            Verb::Pause | Verb::Resume if !os::CAN_PAUSE_PROCESSES => {
                 return Err("pause and resume need Unix signals. Use kill, or cut with --links".to_owned());
             }
-            (Verb::Pause | Verb::Resume, true) => {
+            Verb::Pause | Verb::Resume => {
                 node.process.inject(verb);
                 node.is_paused = verb == Verb::Pause;
                 return Ok(Some(format!("{} {id}", if node.is_paused { "paused" } else { "continued" })));
             }
-            (_, true) => node.process.inject(verb),
+            _ => node.process.inject(verb),
         }
+
         node.pending.push(verb);
         Ok(None)
     }
 
     /// The state of every node, on one line.
     fn status(&self) -> String {
-        let states = self.nodes.iter().map(|(id, node)| {
-            let state = match (node.process.pid(), &node.serves_at) {
-                (None, _) => return format!("{id} is down"),
-                (Some(_), _) if node.is_paused => "is paused".to_owned(),
-                (Some(_), Some(address)) => format!("serves at {address}"),
-                (Some(_), None) => "is starting".to_owned(),
-            };
-            let pid = node.process.pid().unwrap_or(0);
-            format!("{id} {state}, pid {pid}")
-        });
-        states.collect::<Vec<_>>().join("; ")
+        let states: Vec<String> = self
+            .nodes
+            .iter()
+            .map(|(id, node)| format!("{id} {}", node.state()))
+            .collect();
+        states.join("; ")
     }
 
     /// Applies an event, and returns the responses of the commands that it completes.
@@ -295,46 +298,99 @@ impl Nodes {
 
     fn on_process_event(&mut self, id: i32, change: ProcessEvent) -> Vec<String> {
         let Some(node) = self.nodes.get_mut(&id) else { return Vec::new() };
+
         match change {
-            ProcessEvent::Ready(address) => {
-                let response = match node.serve(address) {
-                    Ok(address) => format!("ready {id} {address}"),
-                    Err(cause) => format!("error: cannot start node {id}: {cause}"),
-                };
-                let pending = node.pending.len();
-                node.pending.retain(|verb| *verb != Verb::Restart);
-                if node.pending.len() < pending { vec![response] } else { Vec::new() }
-            }
+            ProcessEvent::Ready(address) => Vec::from_iter(node.on_ready(id, address)),
             ProcessEvent::Exited { how, is_requested } => {
-                node.serves_at = None;
-                node.listening = None;
-                node.is_paused = false;
-                let pending = std::mem::take(&mut node.pending);
-                if !is_requested && !pending.contains(&Verb::Restart) {
+                if !is_requested && !node.pending.contains(&Verb::Restart) {
                     tracing::error!(target: logging::SERVER, node = id, status = how, "A node exited unexpectedly");
                 }
-                let mut responses = Vec::new();
-                for verb in pending {
-                    responses.push(match verb {
-                        Verb::Kill => format!("killed {id}"),
-                        Verb::Shutdown => format!("stopped {id}"),
-                        _ if responses.is_empty() => format!("error: node {id} exited before it was ready: {how}"),
-                        _ => match node.start(id, &self.events) {
-                            Ok(()) => {
-                                node.pending.push(verb);
-                                continue;
-                            }
-                            Err(error) => format!("error: cannot start node {id}: {error}"),
-                        },
-                    });
-                }
-                responses
+                node.on_exit(id, &how, &self.events)
             }
         }
     }
 }
 
+fn needs_npm_package(command: &str) -> String {
+    format!("{command} needs the npm package's `npx steplog broker`")
+}
+
 impl Node {
+    fn state(&self) -> String {
+        let Some(pid) = self.process.pid() else { return "is down".to_owned() };
+
+        match &self.serves_at {
+            _ if self.is_paused => format!("is paused, pid {pid}"),
+            Some(address) => format!("serves at {address}, pid {pid}"),
+            None => format!("is starting, pid {pid}"),
+        }
+    }
+
+    /// Starts the node if it is down. One that is about to end is started by `on_exit`.
+    fn restart(&mut self, id: i32, events: &mpsc::UnboundedSender<Event>) -> Result<(), String> {
+        if self.is_irreplaceable && (!self.runs() || !self.pending.is_empty()) {
+            return Err(format!(
+                "node {id} is the only controller, and cannot restart because --memory lost its metadata"
+            ));
+        }
+        if !self.runs() {
+            return self
+                .start(id, events)
+                .map_err(|error| format!("cannot start node {id}: {error}"));
+        }
+
+        // A restart in the first place is the start that is under way.
+        if self.pending.iter().skip(1).any(|verb| *verb == Verb::Restart) {
+            Err(format!("node {id} is already waiting to start"))
+        } else if self
+            .pending
+            .iter()
+            .any(|verb| matches!(verb, Verb::Kill | Verb::Shutdown))
+        {
+            Ok(())
+        } else if self.is_paused {
+            Err(format!("node {id} is paused; use `resume {id}`"))
+        } else {
+            Err(format!("node {id} is already running"))
+        }
+    }
+
+    /// Returns the response to `restart`, if that has started the node.
+    fn on_ready(&mut self, id: i32, address: String) -> Option<String> {
+        let response = match self.serve(address) {
+            Ok(address) => format!("ready {id} {address}"),
+            Err(cause) => format!("error: cannot start node {id}: {cause}"),
+        };
+
+        let was_restarted = self.pending.contains(&Verb::Restart);
+        self.pending.retain(|verb| *verb != Verb::Restart);
+        was_restarted.then_some(response)
+    }
+
+    /// Returns the responses to the commands that have waited for the exit, and carries out a waiting restart.
+    fn on_exit(&mut self, id: i32, how: &str, events: &mpsc::UnboundedSender<Event>) -> Vec<String> {
+        self.serves_at = None;
+        self.listening = None;
+        self.is_paused = false;
+
+        let mut responses = Vec::new();
+        for verb in std::mem::take(&mut self.pending) {
+            match verb {
+                Verb::Kill => responses.push(format!("killed {id}")),
+                Verb::Shutdown => responses.push(format!("stopped {id}")),
+                // No kill or shutdown came before this restart, so it has started the process that has exited.
+                _ if responses.is_empty() => {
+                    responses.push(format!("error: node {id} exited before it was ready: {how}"));
+                }
+                _ => match self.start(id, events) {
+                    Ok(()) => self.pending.push(verb),
+                    Err(error) => responses.push(format!("error: cannot start node {id}: {error}")),
+                },
+            }
+        }
+        responses
+    }
+
     fn start(&mut self, id: i32, events: &mpsc::UnboundedSender<Event>) -> std::io::Result<()> {
         let events = events.clone();
         self.process.start(move |change| {
@@ -347,11 +403,12 @@ impl Node {
     fn serve(&mut self, direct_address: String) -> Result<&str, String> {
         let listening = self.port.as_ref().map(BrokerPort::listen).transpose();
         self.listening = listening.inspect_err(|_| self.process.signal(Signal::Kill))?;
-        Ok(self.serves_at.insert(
-            self.port
-                .as_ref()
-                .map_or(direct_address, |port| port.advertised.to_string()),
-        ))
+
+        let address = match &self.port {
+            Some(port) => port.advertised.to_string(),
+            None => direct_address,
+        };
+        Ok(self.serves_at.insert(address))
     }
 
     fn runs(&self) -> bool {

@@ -26,6 +26,7 @@ pub fn ports(roles: &Roles, clients: ClientAddresses, has_proxy: bool) -> Result
             listeners.len()
         )));
     }
+
     Ports::reserve_for_clients(&listeners, clients, has_proxy).map_err(|(address, error)| {
         let why = match error.kind() {
             io::ErrorKind::AddrInUse => {
@@ -43,34 +44,23 @@ pub struct Properties {
     pub file: PathBuf,
     pub config: ServerConfig,
     pub(super) unknown_keys: Vec<UnknownKey>,
-    /// Of the cluster that the directory held before.
+    /// The id of the cluster that the directory already holds.
     pub cluster_id: Option<String>,
 }
 
-/// Writes every node's file, each checked as the node itself will.
+/// Writes every node's file, after checking its settings as the node itself will. `set` has the `--set` arguments.
 pub fn write(
     roles: &Roles,
     ports: &Ports,
     set: &[String],
     directory: &Path,
 ) -> Result<BTreeMap<i32, Properties>, Outcome> {
-    let keys_set = set.iter().map(|argument| {
-        argument
-            .split_once('=')
-            .map_or(argument.as_str(), |(key, _)| key)
-            .trim()
-    });
-    if let Some(key) = keys_set.into_iter().find(|key| MANAGED_KEYS.contains(key)) {
-        let instead = match key {
-            _ if key.contains("log.dir") => "Use --directory instead.",
-            _ if key.ends_with("listeners") => "Use --port instead, or run each node with `steplog broker`.",
-            _ => "Use N and --controllers to choose the nodes.",
-        };
-        return Err(Outcome::Wrong(format!("--set: {key} is set per node. {instead}")));
-    }
+    check_settings(set)?;
+
     let failed = |path: &Path, error: io::Error| Outcome::Failed(format!("cannot write {}: {error}", path.display()));
     let directory = std::path::absolute(directory).map_err(|error| failed(directory, error))?;
-    let (cluster_id, controllers) = held(&directory).unzip();
+
+    let (cluster_id, controllers) = existing_cluster(&directory).unzip();
     if let Some(controllers) = controllers
         && !with_role(roles, Role::Controller).eq(controllers.iter().copied())
     {
@@ -82,6 +72,7 @@ pub fn write(
             controllers.join(", ")
         )));
     }
+
     let file_of = |id: &i32| directory.join(format!("node-{id}.properties"));
     if let Some(id) = roles.keys().find(|id| is_foreign(&file_of(id), **id)) {
         return Err(Outcome::Wrong(format!(
@@ -90,20 +81,40 @@ pub fn write(
             file_of(id).display()
         )));
     }
-    let written = roles.keys().map(|id| {
+
+    let mut written = BTreeMap::new();
+    for id in roles.keys() {
         let mut keys = keys(roles, ports, *id, &directory);
         let ours = keys.iter().map(|(key, value)| format!("{key}={value}"));
         let arguments: Vec<String> = ours.chain(set.iter().cloned()).collect();
-        let (config, unknown_keys) = Sources { set: &arguments, ..Sources::default() }
-            .load()
-            .map_err(|error| Outcome::Wrong(error.to_string()))?;
-        let set = set.iter().filter_map(|argument| argument.split_once('='));
-        keys.extend(set.map(|(key, value)| (key.trim().to_owned(), value.to_owned())));
+        let sources = Sources { set: &arguments, ..Sources::default() };
+        let (config, unknown_keys) = sources.load().map_err(|error| Outcome::Wrong(error.to_string()))?;
+
+        let settings = set.iter().filter_map(|argument| argument.split_once('='));
+        keys.extend(settings.map(|(key, value)| (key.trim().to_owned(), value.to_owned())));
+
         let file = file_of(id);
         user_file::write(&file, properties::write(&keys).as_bytes()).map_err(|error| failed(&file, error))?;
-        Ok((*id, Properties { file, config, unknown_keys, cluster_id: cluster_id.clone() }))
-    });
-    written.collect()
+        written.insert(*id, Properties { file, config, unknown_keys, cluster_id: cluster_id.clone() });
+    }
+    Ok(written)
+}
+
+/// Refuses a `--set` of a key that the cluster sets for each node.
+fn check_settings(set: &[String]) -> Result<(), Outcome> {
+    let mut keys = set
+        .iter()
+        .map(|argument| argument.split('=').next().unwrap_or_default().trim());
+    let Some(key) = keys.find(|key| MANAGED_KEYS.contains(key)) else { return Ok(()) };
+
+    let instead = if key.contains("log.dir") {
+        "Use --directory instead."
+    } else if key.ends_with("listeners") {
+        "Use --port instead, or run each node with `steplog broker`."
+    } else {
+        "Use N and --controllers to choose the nodes."
+    };
+    Err(Outcome::Wrong(format!("--set: {key} is set per node. {instead}")))
 }
 
 /// Whether a file exists that is not in the form that [`write`] gives the file of this node. A crash may leave it empty.
@@ -118,8 +129,8 @@ fn is_foreign(file: &Path, node: i32) -> bool {
     !(text.is_empty() || has_our_directory && properties::write(&keys) == text)
 }
 
-/// The cluster that a directory holds already, by its first node: its id, and which nodes are its controllers.
-fn held(directory: &Path) -> Option<(String, Vec<i32>)> {
+/// The id and the controllers of the cluster that a directory already holds, according to its first node.
+fn existing_cluster(directory: &Path) -> Option<(String, Vec<i32>)> {
     let value = |file: &str, key: &str| {
         let text = std::fs::read_to_string(directory.join(file)).ok()?;
         let found = properties::parse(&text)
@@ -129,6 +140,7 @@ fn held(directory: &Path) -> Option<(String, Vec<i32>)> {
         Some(found.value)
     };
     let voters = value("node-1.properties", "controller.quorum.voters")?;
+
     let ids = voters
         .split(',')
         .filter_map(|voter| voter.split_once('@')?.0.parse().ok());

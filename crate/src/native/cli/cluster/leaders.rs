@@ -12,29 +12,11 @@ use crate::native::{probe, runtime};
 use crate::node::TopicPartition;
 
 pub struct LeaderCommand {
-    partition: TopicPartition,
-    move_to: Option<i32>,
+    pub partition: TopicPartition,
+    pub move_to: Option<i32>,
 }
 
 impl LeaderCommand {
-    pub fn parse(words: &[&str]) -> Result<LeaderCommand, &'static str> {
-        let parsed = || {
-            let (topic, index, move_to) = match *words {
-                ["leader", topic, index] => (topic, index, None),
-                ["move-leader", topic, index, broker] => (topic, index, Some(broker.parse().ok()?)),
-                _ => return None,
-            };
-            Some(LeaderCommand {
-                partition: TopicPartition { topic: topic.to_owned(), partition: index.parse().ok()? },
-                move_to,
-            })
-        };
-        parsed().ok_or(match words {
-            ["leader", ..] => "leader needs a topic and a partition, e.g. `leader orders 0`",
-            _ => "move-leader needs a topic, a partition and a broker, e.g. `move-leader orders 0 2`",
-        })
-    }
-
     /// Blocks until it is done, and returns the response. `addresses` are those of the brokers that are not paused.
     pub fn execute(self, addresses: BTreeMap<i32, String>, routes: Routes) -> Result<String, String> {
         let brokers = BrokerProcesses { addresses, routes, runtime: runtime().map_err(|error| error.to_string())? };

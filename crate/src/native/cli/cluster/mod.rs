@@ -7,7 +7,6 @@ mod commands;
 mod layout;
 mod leaders;
 mod network;
-mod requests;
 
 use std::path::PathBuf;
 
@@ -90,59 +89,58 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
 
 async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
     let Arguments { brokers, controllers, memory, mut topics, directory, links, port, log, until_eof, .. } = arguments;
+
     // Only the proxy leaves loopback, so replication never depends on the advertised addresses.
     let intercept = arguments.intercept || arguments.bind.is_some() || arguments.advertise.is_some();
     let addresses = AddressOptions { port, bind: arguments.bind, advertise: arguments.advertise };
     let addresses = addresses
         .check(brokers, ["--port", "--bind", "--advertise"])
         .map_err(Outcome::Wrong)?;
-    let timeouts = topology::FAST_FAILOVER.iter().filter(|_| arguments.fast_failover);
-    let timeouts = timeouts.map(|(key, value)| format!("{key}={value}"));
-    let set: Vec<String> = timeouts
-        .chain(arguments.set)
-        .chain(arguments.memory_limit.setting())
-        .collect();
-    for topic in topics
-        .iter_mut()
-        .filter(|topic| topic.replication_factor == DEFAULT_REPLICAS)
-    {
-        topic.replication_factor = i16::try_from(brokers).unwrap_or(REPLICAS).min(REPLICAS);
+
+    // The last value of a key counts, so `--set` overrides `--fast-failover`.
+    let mut set = Vec::new();
+    if arguments.fast_failover {
+        set.extend(
+            topology::FAST_FAILOVER
+                .iter()
+                .map(|(key, value)| format!("{key}={value}")),
+        );
     }
-    if let Some(directory) = &directory {
-        check_data_directory(directory)
-            .map_err(|error| Outcome::Wrong(format!("{error}. Choose another --directory.")))?;
+    set.extend(arguments.set);
+    set.extend(arguments.memory_limit.setting());
+
+    for topic in &mut topics {
+        if topic.replication_factor == DEFAULT_REPLICAS {
+            topic.replication_factor = i16::try_from(brokers).unwrap_or(REPLICAS).min(REPLICAS);
+        }
     }
-    let temporary = directory
-        .is_none()
-        .then(|| TemporaryDirectory::create("cluster"))
-        .transpose();
-    let temporary = temporary.map_err(|error| Outcome::failed("cannot create a temporary directory", error))?;
-    let directory = temporary
-        .as_ref()
-        .map(|temporary| temporary.path().to_owned())
-        .or(directory)
-        .unwrap_or_default();
+
+    let (directory, temporary) = data_directory(directory)?;
     let _lock = file_disk::lock(&directory).map_err(|error| match error {
         DiskError::Locked { path } => {
             Outcome::Failed(format!("another cluster is using {path}. Stop it, or choose another --directory."))
         }
         error => Outcome::Failed(format!("cannot use --directory {error}")),
     })?;
+
     let roles = topology::roles(brokers, controllers);
     let ports = layout::ports(&roles, addresses, intercept)?;
     let properties = layout::write(&roles, &ports, &set, &directory)?;
+
     if let Some((_, first)) = properties.first_key_value() {
         logging::warn_about_ignored_keys(&first.config, &first.unknown_keys);
     }
     if temporary.is_some() && !memory {
         tracing::info!(target: logging::SERVER, "Using a temporary directory that is deleted on exit; --directory keeps the data");
     }
+
     let steplog =
         std::env::current_exe().map_err(|error| Outcome::failed("cannot find the steplog executable", error))?;
     let mut signals =
         StopSignals::install().map_err(|error| Outcome::failed("cannot install signal handlers", error))?;
     let network = Network::start(&roles, ports, links, intercept).await?;
     let (mut nodes, mut events) = Nodes::new(&steplog, &roles, &properties, memory, log, network);
+
     let outcome = tokio::select! {
         result = run(&mut nodes, &mut events, topics, until_eof) => result.map_err(Outcome::Failed),
         _ = signals.next() => Ok(()),
@@ -152,6 +150,19 @@ async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
 }
 
 /// Starts all nodes and handles commands. Returns if a node fails to start, or with `until_eof` when the input ends.
+/// The directory for the nodes' data. Without `--directory` it is a temporary one, which is deleted when that is dropped.
+fn data_directory(chosen: Option<PathBuf>) -> Result<(PathBuf, Option<TemporaryDirectory>), Outcome> {
+    if let Some(directory) = chosen {
+        check_data_directory(&directory)
+            .map_err(|error| Outcome::Wrong(format!("{error}. Choose another --directory.")))?;
+        return Ok((directory, None));
+    }
+
+    let temporary = TemporaryDirectory::create("cluster")
+        .map_err(|error| Outcome::failed("cannot create a temporary directory", error))?;
+    Ok((temporary.path().to_owned(), Some(temporary)))
+}
+
 async fn run(
     nodes: &mut Nodes,
     events: &mut mpsc::UnboundedReceiver<Event>,
@@ -159,6 +170,7 @@ async fn run(
     until_eof: bool,
 ) -> Result<(), String> {
     nodes.start_all(events).await?;
+
     let bootstrap = nodes.bootstrap();
     if !topics.is_empty() {
         topics::create(bootstrap.clone(), nodes.network.ports.direct_routes(), topics)
@@ -166,6 +178,7 @@ async fn run(
             .map_err(|text| format!("--topic: {text}"))?;
     }
     print(&format!("ready {bootstrap}\n"));
+
     let mut lines = lines_of_stdin();
     let mut has_input = true;
     while has_input || !until_eof {
@@ -176,7 +189,9 @@ async fn run(
             }
             Some(event) = events.recv() => nodes.on_event(event),
         };
-        responses.iter().for_each(|response| print(&format!("{response}\n")));
+        for response in responses {
+            print(&format!("{response}\n"));
+        }
     }
     Ok(())
 }
@@ -184,6 +199,7 @@ async fn run(
 /// Shuts every node down cleanly. Kills the rest after a timeout or another signal.
 async fn end(nodes: &mut Nodes, events: &mut mpsc::UnboundedReceiver<Event>, signals: &mut StopSignals) {
     nodes.signal_all(Signal::Continue);
+
     let all_ended = async {
         // Dedicated controllers stop last, because a controlled shutdown needs them.
         nodes.signal_brokers(Signal::Terminate);
@@ -198,6 +214,7 @@ async fn end(nodes: &mut Nodes, events: &mut mpsc::UnboundedReceiver<Event>, sig
                 nodes.on_event(event);
             }
         }
+
         nodes.signal_all(Signal::Terminate);
         while nodes.any_runs()
             && let Some(event) = events.recv().await
@@ -205,6 +222,7 @@ async fn end(nodes: &mut Nodes, events: &mut mpsc::UnboundedReceiver<Event>, sig
             nodes.on_event(event);
         }
     };
+
     tokio::select! {
         () = all_ended => {}
         _ = signals.next() => {}

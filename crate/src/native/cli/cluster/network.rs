@@ -8,9 +8,9 @@ use crate::native::proxy::{ClientProxy, Proxies};
 use crate::native::shell::Routes;
 
 pub struct Network {
-    /// With `--links`.
+    /// The proxies between nodes, with `--links`.
     pub links: Option<Proxies>,
-    /// With `--intercept`.
+    /// The proxy between clients and brokers, with `--intercept`.
     pub clients: Option<ClientProxy>,
     pub ports: Ports,
 }
@@ -18,11 +18,13 @@ pub struct Network {
 impl Network {
     pub async fn start(roles: &Roles, ports: Ports, links: bool, intercept: bool) -> Result<Network, Outcome> {
         let mut network = Network { links: None, clients: None, ports };
+
         if links {
             let proxies = Proxies::between_nodes(roles, |id, role| network.ports.direct_address(id, role)).await;
             network.links =
                 Some(proxies.map_err(|error| Outcome::failed("cannot start the proxies for --links", error))?);
         }
+
         if intercept {
             let proxy = ClientProxy::start(with_role(roles, Role::Broker).collect());
             network.clients =
