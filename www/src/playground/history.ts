@@ -3,7 +3,7 @@
 import { html, nothing, type TemplateResult } from "lit";
 
 import { elapsed } from "../basics/format.js";
-import type { BranchInfo, JournalEntry, UserAction } from "../engine/index.js";
+import type { BranchInfo, UserAction } from "../engine/index.js";
 import { actionText as lessonActionText, targetText } from "../lab/branches.js";
 import { clientLabels, type LabelOf } from "../messages/client-labels.js";
 import { clusterMessages } from "../messages/cluster.js";
@@ -76,7 +76,7 @@ export function actionText(action: UserAction, labelOf: LabelOf, language: Langu
 interface Row {
   us: number;
   label: string;
-  error?: JournalEntry["error"] | string;
+  error?: string | undefined;
 }
 
 /** The History panel. `others` are actions that the journal lacks. */
@@ -92,7 +92,7 @@ export function historyPanel(
 
   const journalRows = journal
     .slice(-ROWS_MAX)
-    .map(({ us, action, error }) => ({ us, label: actionText(action, labelOf, language), error }));
+    .map(({ us, action, error }) => ({ us, label: actionText(action, labelOf, language), error: error?.[language] }));
   const rows = [...journalRows, ...others].sort((a, b) => a.us - b.us).slice(-ROWS_MAX);
   const rowItem = ({ us, label, error }: Row): TemplateResult =>
     html`<li class=${us > position.us ? "future" : ""}>
