@@ -35,7 +35,7 @@ pub(crate) enum ControllerCall {
 pub(crate) struct ControllerClient {
     node_id: i32,
     pub channel: ControllerChannel,
-    /// By request number.
+    /// The purpose of each request in flight, by request number.
     calls: BTreeMap<u64, ControllerCall>,
     /// Topics whose automatic creation is in flight.
     auto_creating: BTreeSet<String>,
@@ -76,14 +76,17 @@ impl ControllerClient {
         response: Option<CreateTopicsResponse>,
     ) {
         self.auto_creating.remove(&topic);
+
         let result = response.and_then(|mut response| response.topics.pop());
         let Some((internal, result)) = InternalTopic::named(&topic).zip(result) else { return };
         let code = ErrorCode(result.error_code);
         if !code.is_error() || code.is_retriable() || code == ErrorCode::TOPIC_ALREADY_EXISTS {
             return;
         }
+
         let error = result.error_message.unwrap_or_else(|| code.name().to_owned());
-        if self.reported_failures.insert(topic.clone(), error.clone()).as_ref() != Some(&error) {
+        let last_reported = self.reported_failures.insert(topic.clone(), error.clone());
+        if last_reported.as_ref() != Some(&error) {
             let key = internal.replication_factor_key().name();
             let replication_factor_key = (code == ErrorCode::INVALID_REPLICATION_FACTOR).then(|| key.to_owned());
             out.note(Note::InternalTopicNotCreated { topic, error, replication_factor_key });

@@ -39,7 +39,7 @@ pub(crate) enum BrokerState {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Lifecycle {
     pub stage: BrokerState,
-    /// −1 until registered.
+    /// The epoch that the controller assigned, or −1 until the broker is registered.
     pub broker_epoch: i64,
     pub incarnation_id: Uuid,
     /// The broker epoch of the previous run if it shut down cleanly, otherwise −1.
@@ -96,14 +96,9 @@ impl Broker {
             self.shares.on_partition_change(&self.replicas, key);
             self.try_complete_watchers(cx, key);
         }
-        if self
-            .replicas
-            .logs
-            .dirs
-            .all
-            .get(dir_index)
-            .is_some_and(|log_dir| log_dir.id.is_some())
-        {
+
+        let log_dir = self.replicas.logs.dirs.all.get(dir_index);
+        if log_dir.is_some_and(|log_dir| log_dir.id.is_some()) {
             self.report_log_dir_failure(cx);
             self.replicas.send_assignments(cx, &self.metadata.image);
         }
@@ -157,6 +152,7 @@ impl Broker {
             previous_broker_epoch: self.lifecycle.previous_broker_epoch,
             ..Default::default()
         };
+
         self.lifecycle.stage = BrokerState::Registering;
         let cause = cx.event();
         self.controller.call(&body, ControllerCall::Registration, cause);
@@ -166,6 +162,7 @@ impl Broker {
         if self.lifecycle.heartbeat_in_flight {
             return;
         }
+
         let offline_log_dirs: Vec<Uuid> = self
             .replicas
             .logs
@@ -174,6 +171,7 @@ impl Broker {
             .filter_map(|log_dir| log_dir.id)
             .collect();
         self.lifecycle.failures_reported = offline_log_dirs.len();
+
         let body = BrokerHeartbeatRequest {
             broker_id: self.metadata.config.node_id,
             broker_epoch: self.lifecycle.broker_epoch,
@@ -184,6 +182,7 @@ impl Broker {
             cordoned_log_dirs: self.replicas.logs.changed_cordoned_dirs(&self.metadata.image),
             ..Default::default()
         };
+
         self.lifecycle.heartbeat_in_flight = true;
         self.lifecycle.next_heartbeat = None;
         let cause = cx.event();
@@ -197,6 +196,7 @@ impl Broker {
             self.lifecycle.next_heartbeat = Some(cx.now() + self.metadata.config.heartbeat_interval);
             return;
         }
+
         self.lifecycle.broker_epoch = response.broker_epoch;
         self.replicas.broker_epoch = response.broker_epoch;
         self.lifecycle.stage = BrokerState::Registered;
@@ -210,6 +210,7 @@ impl Broker {
         if self.lifecycle.is_publishing || registered_at < 0 || self.metadata.image.end_offset <= registered_at {
             return;
         }
+
         self.lifecycle.is_publishing = true;
         self.publish_all(cx);
         self.queue_replica_requests();
@@ -219,20 +220,21 @@ impl Broker {
     pub fn handle_heartbeat_response(&mut self, cx: &mut Context<'_>, response: &BrokerHeartbeatResponse) {
         self.lifecycle.heartbeat_in_flight = false;
         if response.error_code == ErrorCode::NONE.0 && self.lifecycle.failure_due.is_some() {
-            if self.lifecycle.failures_reported
-                == self
-                    .replicas
-                    .logs
-                    .dirs
-                    .offline()
-                    .filter(|log_dir| log_dir.id.is_some())
-                    .count()
-            {
+            // Another directory may have failed while the heartbeat was in flight.
+            let failures = self
+                .replicas
+                .logs
+                .dirs
+                .offline()
+                .filter(|log_dir| log_dir.id.is_some())
+                .count();
+            if self.lifecycle.failures_reported == failures {
                 self.lifecycle.failure_due = None;
             } else {
                 self.send_heartbeat(cx);
             }
         }
+
         if self.lifecycle.stage == BrokerState::ControlledShutdown {
             if response.error_code != ErrorCode::NONE.0 || response.should_shut_down {
                 self.lifecycle.stage = BrokerState::Stopping;
@@ -246,6 +248,7 @@ impl Broker {
             }
             return;
         }
+
         self.lifecycle.next_heartbeat = Some(cx.now() + self.metadata.config.heartbeat_interval);
         if self.lifecycle.stage == BrokerState::Registered
             && response.error_code == ErrorCode::NONE.0
@@ -258,12 +261,11 @@ impl Broker {
     /// Reports a failed log directory in an immediate heartbeat, so that its partitions get new leaders. The broker
     /// shuts down cleanly if the report is not acknowledged in time.
     pub fn report_log_dir_failure(&mut self, cx: &mut Context<'_>) {
-        let due = cx.now()
-            + self
-                .metadata
-                .config
-                .get(broker_key!("log.dir.failure.timeout.ms" as Duration));
-        self.lifecycle.failure_due.get_or_insert(due);
+        let timeout = self
+            .metadata
+            .config
+            .get(broker_key!("log.dir.failure.timeout.ms" as Duration));
+        self.lifecycle.failure_due.get_or_insert(cx.now() + timeout);
         if self.lifecycle.broker_epoch >= 0 {
             self.send_heartbeat(cx);
         }

@@ -34,7 +34,7 @@ impl MetadataCache {
         }
     }
 
-    /// Fails with UNKNOWN_TOPIC_OR_PARTITION unless the partition exists.
+    /// The key of a partition. Fails with UNKNOWN_TOPIC_OR_PARTITION unless the partition exists.
     pub fn partition_key(&self, topic: &str, index: i32) -> Result<PartitionKey, ErrorCode> {
         let topic = self
             .image
@@ -48,10 +48,9 @@ impl MetadataCache {
     /// The unfenced broker that leads a partition.
     pub fn leader(&self, topic: &str, index: i32) -> Result<i32, ErrorCode> {
         let partition = self.image.topic(topic).and_then(|topic| topic.partitions.get(&index));
-        let leader = self
-            .image
-            .brokers
-            .get(&partition.ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?.leader);
+        let partition = partition.ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?;
+
+        let leader = self.image.brokers.get(&partition.leader);
         leader
             .filter(|broker| !broker.fenced)
             .map(|broker| broker.broker_id)
@@ -71,6 +70,7 @@ impl MetadataCache {
         if let Some(address) = self.forwarded.get(&(listener, broker.broker_id)) {
             return Some(address.clone());
         }
+
         let name = self
             .config
             .listeners

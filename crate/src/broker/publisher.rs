@@ -12,8 +12,8 @@ use super::lifecycle::BrokerState;
 use super::log_manager::{LOGS_PER_SLICE, is_replica};
 use super::replica::PartitionKey;
 
-/// Each partition may create a few files, and must not delay heartbeats and requests for long. An internal topic of 50
-/// partitions fits in one slice.
+/// The number of partitions that one slice handles. Each may create a few files, and a slice must not delay heartbeats
+/// and requests for long. An internal topic of 50 partitions fits in one slice.
 pub(crate) const PARTITIONS_PER_SLICE: usize = 64;
 /// A larger change is applied in shorter slices, because each request in the meantime waits for a slice.
 const PARTITIONS_PER_SHORT_SLICE: usize = 8;
@@ -37,6 +37,7 @@ impl Broker {
         if records.is_empty() {
             return;
         }
+
         let mut changed: BTreeSet<PartitionKey> = BTreeSet::new();
         let mut created_topics = Vec::new();
         for (offset, record) in &records {
@@ -55,6 +56,7 @@ impl Broker {
                 Change::Broker(_) | Change::Nothing => {}
             }
         }
+
         cx.out
             .note(Note::MetadataCommitted { offset: self.metadata.image.end_offset });
         for id in created_topics {
@@ -66,6 +68,7 @@ impl Broker {
                     .note(Note::TopicCreated { topic: topic.name.clone(), partitions });
             }
         }
+
         if self.lifecycle.is_publishing {
             self.publish(cx, &changed);
         } else {
@@ -82,6 +85,7 @@ impl Broker {
         if !self.lifecycle.is_publishing {
             return self.begin_publishing(cx);
         }
+
         let all = self
             .replicas
             .partitions()
@@ -99,7 +103,8 @@ impl Broker {
         let assigned = self
             .all_partitions()
             .filter(|key| is_replica(&self.metadata.image, self.metadata.config.node_id, *key));
-        // On a new disk there may be thousands of logs to create.
+
+        // On a new disk there may be thousands of logs to create, so all but the first of them wait for later slices.
         let (loaded, mut new): (Vec<_>, Vec<_>) = assigned.partition(|key| self.replicas.logs.is_loaded(*key));
         let later = new.split_off(new.len().min(LOGS_PER_SLICE));
         self.unpublished.assigned = loaded.into_iter().chain(new).collect();
@@ -119,6 +124,7 @@ impl Broker {
     /// Queues the changed partitions, and starts to apply their metadata.
     fn publish(&mut self, cx: &mut Context<'_>, changed: &BTreeSet<PartitionKey>) {
         self.shares.on_metadata_change(&self.metadata);
+
         let in_progress = !self.unpublished.is_empty();
         for key in changed.iter() {
             let is_assigned = is_replica(&self.metadata.image, self.metadata.config.node_id, *key);
@@ -127,6 +133,7 @@ impl Broker {
             add_to.insert(*key);
             remove_from.remove(key);
         }
+
         if in_progress {
             return;
         }
@@ -156,6 +163,7 @@ impl Broker {
         if self.unpublished.removed.is_empty() {
             self.replicas.checkpoint_after_deletions(cx);
         }
+
         let mut needs_assignment = false;
         while left > 0
             && let Some(key) = self.unpublished.assigned.pop_first()
@@ -168,6 +176,7 @@ impl Broker {
             self.shares.on_partition_change(&self.replicas, key);
             needs_assignment |= self.replicas.needs_assignment(&self.metadata.image, key);
         }
+
         if needs_assignment {
             self.replicas.send_assignments(cx, &self.metadata.image);
         }

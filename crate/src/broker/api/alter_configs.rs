@@ -86,17 +86,17 @@ impl ConfigsHandler<'_> {
 
     fn forward_remaining<M: Message>(&mut self, cx: &mut Context<'_>, call: AlterConfigsCall, rest: &M) {
         let has_remaining = call.results.iter().any(|result| result.outcome.is_none());
-        match encode_controller_request(self.metadata.config.node_id, rest).filter(|_| has_remaining) {
-            None => send_response(self.connections, cx, call, &[]),
-            Some(frame) => {
-                let cause = call.request.cause;
-                self.controller
-                    .forward(frame, ControllerCall::AlterConfigs(call), cause, cx.now());
-            }
+        if has_remaining && let Some(frame) = encode_controller_request(self.metadata.config.node_id, rest) {
+            let cause = call.request.cause;
+            self.controller
+                .forward(frame, ControllerCall::AlterConfigs(call), cause, cx.now());
+        } else {
+            send_response(self.connections, cx, call, &[]);
         }
     }
 }
 
+/// Responds to the client once the controller has responded to the forwarded resources.
 pub(crate) fn configs_altered(
     connections: &mut Connections,
     cx: &mut Context<'_>,
@@ -134,6 +134,7 @@ fn send_response(
             ..Default::default()
         }
     });
+
     let responses = responses.collect();
     if call.is_incremental {
         connections.respond(cx, call.request, &IncrementalAlterConfigsResponse { responses, ..Default::default() });
@@ -154,32 +155,43 @@ fn preprocess(
         .configs
         .iter()
         .filter(|config| config.config_operation != DELETE && config.value.is_none());
-    let checked = check_names(names, nulls.map(|config| config.name.as_str()));
-    let checked = checked.and_then(|()| match resource.resource_type {
+    if let Err(rejection) = check_names(names, nulls.map(|config| config.name.as_str())) {
+        return Some(rejection);
+    }
+
+    let checked = match resource.resource_type {
         BROKER_LOGGER_RESOURCE => {
-            alter_loggers(metadata, log_level, resource, validate_only)?;
             // Log levels are local, so nothing is forwarded.
-            Err((ErrorCode::NONE, None))
+            let altered = alter_loggers(metadata, log_level, resource, validate_only);
+            return Some(altered.err().unwrap_or((ErrorCode::NONE, None)));
         }
-        BROKER_RESOURCE => {
-            check_node_name(metadata, &resource.resource_name)?;
-            let current = metadata.image.configs_of(BROKER_RESOURCE, &resource.resource_name);
-            let mut proposed = current.cloned().unwrap_or_default();
-            for change in &resource.configs {
-                propose(&mut proposed, change)?;
-            }
-            check_broker_configs(metadata, &resource.resource_name, &proposed)
-        }
+        BROKER_RESOURCE => check_incremental_broker_change(metadata, resource),
         TOPIC_RESOURCE | CLIENT_METRICS_RESOURCE | GROUP_RESOURCE => Ok(()),
         other => invalid(format!("Unknown resource type {other}")),
-    });
+    };
     checked.err()
+}
+
+fn check_incremental_broker_change(
+    metadata: &MetadataCache,
+    resource: &IncrementalAlterConfigsResource,
+) -> Result<(), Rejection> {
+    check_node_name(metadata, &resource.resource_name)?;
+
+    let current = metadata.image.configs_of(BROKER_RESOURCE, &resource.resource_name);
+    let mut proposed = current.cloned().unwrap_or_default();
+    for change in &resource.configs {
+        propose(&mut proposed, change)?;
+    }
+
+    check_broker_configs(metadata, &resource.resource_name, &proposed)
 }
 
 fn preprocess_replacement(metadata: &MetadataCache, resource: &AlterConfigsResource) -> Result<(), Rejection> {
     let names = resource.configs.iter().map(|config| config.name.as_str());
     let nulls = resource.configs.iter().filter(|config| config.value.is_none());
     check_names(names, nulls.map(|config| config.name.as_str()))?;
+
     match resource.resource_type {
         BROKER_RESOURCE => {
             check_node_name(metadata, &resource.resource_name)?;
@@ -228,6 +240,7 @@ fn alter_loggers(
         }
         Ok(_) => {}
     }
+
     let mut level = None;
     for change in &resource.configs {
         let logger = change.name.as_str();
@@ -250,7 +263,8 @@ fn alter_loggers(
             _ => return Err((ErrorCode::UNKNOWN_SERVER_ERROR, None)),
         }
     }
-    if let Some(level) = level.filter(|_| !validate_only) {
+
+    if !validate_only && let Some(level) = level {
         *log_level = level;
     }
     Ok(())
@@ -268,17 +282,20 @@ fn check_each<R>(
         .map(|resource| owned(key(resource)))
         .filter(|key| !seen.insert(key.clone()))
         .collect();
+
     let mut results = Vec::new();
     resources.retain(|resource| {
         let key = owned(key(resource));
-        let outcome = match duplicates.contains(&key) {
-            true => Some((ErrorCode::INVALID_REQUEST, Some("Each resource must appear at most once.".to_owned()))),
-            false => check(resource),
+        let outcome = if duplicates.contains(&key) {
+            Some((ErrorCode::INVALID_REQUEST, Some("Each resource must appear at most once.".to_owned())))
+        } else {
+            check(resource)
         };
         let must_forward = outcome.is_none();
         results.push(ResourceResult { resource_type: key.0, resource_name: key.1, outcome });
         must_forward
     });
+
     results
 }
 
@@ -294,6 +311,7 @@ fn check_names<'a>(
     if !names.all(|name| seen.insert(name)) {
         return invalid("Error due to duplicate config keys");
     }
+
     let nulls: Vec<&str> = nulls.collect();
     match nulls.as_slice() {
         [] => Ok(()),
@@ -301,7 +319,7 @@ fn check_names<'a>(
     }
 }
 
-/// `ConfigAdminManager.prepareIncrementalConfigs`.
+/// Applies one change to the `proposed` configuration (`ConfigAdminManager.prepareIncrementalConfigs`).
 fn propose(proposed: &mut BTreeMap<String, String>, change: &IncrementalAlterableConfig) -> Result<(), Rejection> {
     let config = |text: String| Err((ErrorCode::INVALID_CONFIG, Some(text)));
     let name = change.name.as_str();
@@ -319,12 +337,14 @@ fn propose(proposed: &mut BTreeMap<String, String>, change: &IncrementalAlterabl
         SUBTRACT => "subtract",
         other => return invalid(format!("Unknown operations type {other}")),
     };
+
     let Some(key) = BROKER_KEYS.find(name) else {
         return config(format!("Unknown config name: {name}"));
     };
     if key.kind != Type::List {
         return config(format!("Config value {operation} is not allowed for config key: {name}"));
     }
+
     let current = proposed
         .get(name)
         .map(String::as_str)

@@ -11,6 +11,8 @@ use crate::wire::{ApiKey, ErrorCode, RequestFrame};
 
 /// The first version with the client's name and version, and with features.
 const FIRST_WITH_SOFTWARE: i16 = 3;
+/// The first version whose clients can read a feature with a minimum of 0 (KAFKA-17492).
+const FIRST_WITH_ZERO_MINIMUM: i16 = 4;
 
 /// Handles ApiVersions on a broker or controller listener. Returns false if the request is malformed.
 pub(crate) fn handle_api_versions(
@@ -26,6 +28,7 @@ pub(crate) fn handle_api_versions(
         connections.respond_in_version(cx, id, 0, &unsupported_version(listener));
         return true;
     }
+
     let Some(body) = request.read::<ApiVersionsRequest>() else { return false };
     let named = is_software_name(&body.client_software_name) && is_software_name(&body.client_software_version);
     let response = if id.api_version >= FIRST_WITH_SOFTWARE && !named {
@@ -33,6 +36,7 @@ pub(crate) fn handle_api_versions(
     } else {
         api_versions(image, id.api_version, listener)
     };
+
     connections.respond(cx, id, &response);
     true
 }
@@ -46,10 +50,10 @@ fn api_versions(image: &MetadataImage, version: i16, listener: ListenerKind) -> 
         max_version: *versions.end(),
         ..Default::default()
     });
-    // Old clients cannot read a feature whose minimum is 0 (KAFKA-17492).
+
     let readable = SUPPORTED_FEATURES
         .iter()
-        .filter(|feature| version > 3 || feature.min > 0);
+        .filter(|feature| version >= FIRST_WITH_ZERO_MINIMUM || feature.min > 0);
     let supported_features = readable
         .filter(|feature| is_feature_served(feature.name))
         .map(|feature| SupportedFeatureKey {
@@ -58,6 +62,7 @@ fn api_versions(image: &MetadataImage, version: i16, listener: ListenerKind) -> 
             max_version: feature.max,
             ..Default::default()
         });
+
     let finalized = image.features.iter().filter(|(name, _)| is_feature_served(name));
     let finalized_features = finalized.map(|(name, level)| FinalizedFeatureKey {
         name: name.clone(),
@@ -65,6 +70,7 @@ fn api_versions(image: &MetadataImage, version: i16, listener: ListenerKind) -> 
         min_version_level: *level,
         ..Default::default()
     });
+
     ApiVersionsResponse {
         api_keys: api_keys.collect(),
         supported_features: supported_features.collect(),
@@ -90,7 +96,7 @@ fn unsupported_version(listener: ListenerKind) -> ApiVersionsResponse {
     }
 }
 
-/// `[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?`
+/// Whether `name` consists of letters, digits, `-` and `.`, and begins and ends with a letter or digit.
 fn is_software_name(name: &str) -> bool {
     let ends = |end: Option<char>| end.is_some_and(|c| c.is_ascii_alphanumeric());
     ends(name.chars().next())

@@ -12,7 +12,7 @@ use crate::wire::messages::txn_offset_commit::TxnOffsetCommitRequest;
 use crate::wire::{ApiKey, RequestFrame};
 
 impl Broker {
-    /// `None` if the request is malformed or is no group request.
+    /// Submits a request to the group coordinator. Returns `None` if it is malformed or is no group request.
     pub(super) fn dispatch_group(
         &mut self,
         cx: &mut Context<'_>,
@@ -28,6 +28,7 @@ impl Broker {
             settings: &runtime.shared.settings,
             image: &self.metadata.image,
         };
+
         let call = match frame.api_key() {
             ApiKey::JOIN_GROUP => group::join_group(api, frame.read()?),
             ApiKey::SYNC_GROUP => group::sync_group(api, frame.read()?),
@@ -56,6 +57,7 @@ impl Broker {
             }
             _ => return None,
         };
+
         let (coordinators, mut host) = self.coordinators_with_host();
         coordinators
             .groups
@@ -63,7 +65,7 @@ impl Broker {
         Some(())
     }
 
-    /// `None` if the request is malformed or is not for the share coordinator.
+    /// Submits a request to the share coordinator. Returns `None` if it is malformed or is for another API.
     pub(super) fn dispatch_share_state(
         &mut self,
         cx: &mut Context<'_>,
@@ -78,7 +80,7 @@ impl Broker {
         Some(())
     }
 
-    /// `None` if the request is malformed or is not for the transaction coordinator.
+    /// Submits a request to the transaction coordinator. Returns `None` if it is malformed or is for another API.
     pub(super) fn dispatch_transaction(
         &mut self,
         cx: &mut Context<'_>,
@@ -92,6 +94,7 @@ impl Broker {
             config: &host.metadata.config,
             image: &host.metadata.image,
         };
+
         let call = match frame.api_key() {
             ApiKey::INIT_PRODUCER_ID => {
                 transaction::init_producer_id(api, &mut runtime.shared.producer_ids, &mut cx.out, frame.read()?)
@@ -103,6 +106,7 @@ impl Broker {
             ApiKey::LIST_TRANSACTIONS => transaction::list_transactions(runtime, cx.wall_ms(), &frame.read()?),
             _ => return None,
         };
+
         coordinators
             .transactions
             .submit(cx, &mut host, Caller::Client(request), call);

@@ -36,19 +36,18 @@ impl Broker {
         self.check_watchers(cx, key, &mut BTreeSet::new());
     }
 
-    /// A check looks at all of an operation's partitions. So those in `waiting` are not checked again for each of them,
-    /// until a completion may have changed something.
+    /// Tries to complete the operations that wait on one partition.
+    ///
+    /// A check looks at all of an operation's partitions. So an operation that must keep waiting is put in `waiting`,
+    /// and is not checked again until a completion may have changed something.
     fn check_watchers(&mut self, cx: &mut Context<'_>, key: PartitionKey, waiting: &mut BTreeSet<DelayedId>) {
         for id in self.replicas.purgatory.watchers(key) {
             if waiting.contains(&id) {
                 continue;
             }
-            match self
-                .replicas
-                .purgatory
-                .take(id)
-                .and_then(|operation| self.try_complete(cx, operation))
-            {
+
+            let operation = self.replicas.purgatory.take(id);
+            match operation.and_then(|operation| self.try_complete(cx, operation)) {
                 Some(operation) => {
                     self.replicas.purgatory.put_back(id, operation);
                     waiting.insert(id);

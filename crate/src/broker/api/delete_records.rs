@@ -33,14 +33,24 @@ struct Deleted {
 pub(crate) struct DelayedDeleteRecords {
     request: RequestId,
     response: DeleteRecordsResponse,
-    /// By partition: its topic and partition index in the response, and the offset that its low watermark must reach.
-    waiting: BTreeMap<PartitionKey, (usize, usize, i64)>,
+    waiting: BTreeMap<PartitionKey, Waiting>,
+}
+
+/// A partition whose low watermark has not reached the requested offset yet.
+#[derive(Debug, Clone, Copy)]
+struct Waiting {
+    /// The topic's position in the response.
+    topic_at: usize,
+    /// The partition's position in that topic.
+    partition_at: usize,
+    required_offset: i64,
 }
 
 impl DelayedDeleteRecords {
-    fn set(&mut self, (topic, partition, _): (usize, usize, i64), error: ErrorCode, low_watermark: Option<i64>) {
-        let topic = self.response.topics.get_mut(topic);
-        if let Some(partition_response) = topic.and_then(|topic| topic.partitions.get_mut(partition)) {
+    /// Writes a partition's result into the response.
+    fn set(&mut self, slot: Waiting, error: ErrorCode, low_watermark: Option<i64>) {
+        let topic = self.response.topics.get_mut(slot.topic_at);
+        if let Some(partition_response) = topic.and_then(|topic| topic.partitions.get_mut(slot.partition_at)) {
             partition_response.error_code = error.0;
             partition_response.low_watermark = low_watermark.unwrap_or(partition_response.low_watermark);
         }
@@ -60,6 +70,8 @@ impl DeleteRecordsHandler<'_> {
         let mut waiting = BTreeMap::new();
         for (topic_at, topic) in body.topics.iter().enumerate() {
             let mut partitions = Vec::with_capacity(topic.partitions.len());
+
+            // The response lists the partitions by index. The position in the key keeps duplicates apart.
             let requested = topic
                 .partitions
                 .iter()
@@ -70,7 +82,7 @@ impl DeleteRecordsHandler<'_> {
                 let (low_watermark, error) = match self.delete(cx, &topic.name, requested) {
                     Ok(Deleted { key, low_watermark, required_offset }) => {
                         if low_watermark < required_offset {
-                            waiting.insert(key, (topic_at, partition_at, required_offset));
+                            waiting.insert(key, Waiting { topic_at, partition_at, required_offset });
                         }
                         (low_watermark, ErrorCode::NONE)
                     }
@@ -85,10 +97,12 @@ impl DeleteRecordsHandler<'_> {
             }
             topics.push(DeleteRecordsTopicResult { name: topic.name.clone(), partitions, ..Default::default() });
         }
+
         let response = DeleteRecordsResponse { topics, ..Default::default() };
         if waiting.is_empty() {
             return self.connections.respond(cx, request, &response);
         }
+
         let timeout = Duration::from_ms(u64::try_from(body.timeout_ms).unwrap_or(0));
         let wait = Wait {
             partitions: waiting.keys().copied().collect(),
@@ -109,13 +123,16 @@ impl DeleteRecordsHandler<'_> {
         for (key, slot) in std::mem::take(&mut delete.waiting) {
             match self.replicas.low_watermark(&self.metadata.image, key, cx.now()) {
                 Err(error) => delete.set(slot, error, Some(INVALID_LOW_WATERMARK)),
-                Ok(reached) if reached >= slot.2 => delete.set(slot, ErrorCode::NONE, Some(reached)),
-                Ok(_) => _ = delete.waiting.insert(key, slot),
+                Ok(reached) if reached >= slot.required_offset => delete.set(slot, ErrorCode::NONE, Some(reached)),
+                Ok(_) => {
+                    delete.waiting.insert(key, slot);
+                }
             }
         }
         if !delete.waiting.is_empty() {
             return Some(delete);
         }
+
         self.connections.respond(cx, delete.request, &delete.response);
         None
     }
@@ -128,7 +145,7 @@ impl DeleteRecordsHandler<'_> {
         self.connections.respond(cx, delete.request, &delete.response);
     }
 
-    /// An offset below the log start offset succeeds and changes nothing.
+    /// Deletes one partition's records. An offset below the log start offset succeeds and changes nothing.
     fn delete(
         &mut self,
         cx: &mut Context<'_>,
@@ -140,11 +157,13 @@ impl DeleteRecordsHandler<'_> {
         if is_internal(topic) {
             return Err(ErrorCode::INVALID_TOPIC_EXCEPTION);
         }
+
         let high_watermark = replicas.led_partition(key)?.high_watermark();
         let configs = metadata.image.topic_configs(topic, &metadata.config);
         if configs.get(topic_key!("cleanup.policy" as Vec<String>)) == ["compact"] {
             return Err(ErrorCode::POLICY_VIOLATION);
         }
+
         let offset = if requested.offset == HIGH_WATERMARK { high_watermark } else { requested.offset };
         replicas.delete_records(cx, key, offset)?;
         let low_watermark = replicas.low_watermark(&metadata.image, key, cx.now())?;

@@ -28,6 +28,7 @@ fn describe(
         error_message: Some(text),
         ..Default::default()
     };
+
     let name = |endpoint_type: i8| if endpoint_type == BROKERS { "BROKER" } else { "CONTROLLER" };
     match body.endpoint_type {
         requested if requested == local_type => {}
@@ -43,6 +44,7 @@ fn describe(
             return error_response(ErrorCode::UNSUPPORTED_ENDPOINT_TYPE, format!("Unsupported endpoint type {other}"));
         }
     }
+
     let (controller_id, brokers) = nodes();
     let mut response = DescribeClusterResponse {
         endpoint_type: local_type,
@@ -59,7 +61,6 @@ fn describe(
 
 pub(crate) fn handle_describe_cluster(
     metadata: &MetadataCache,
-
     request: RequestId,
     body: &DescribeClusterRequest,
 ) -> DescribeClusterResponse {
@@ -81,14 +82,10 @@ pub(crate) fn handle_describe_cluster(
             })
         });
         let brokers: Vec<DescribeClusterBroker> = brokers.collect();
+
         // As in Kafka, any live broker is reported as the controller, since all of them forward requests to it.
-        (
-            brokers
-                .iter()
-                .find(|broker| !broker.is_fenced)
-                .map_or(-1, |broker| broker.broker_id),
-            brokers,
-        )
+        let controller = brokers.iter().find(|broker| !broker.is_fenced);
+        (controller.map_or(-1, |broker| broker.broker_id), brokers)
     })
 }
 
@@ -120,12 +117,10 @@ pub(crate) fn describe_controllers(
             })
         });
         let controllers: Vec<DescribeClusterBroker> = controllers.collect();
-        (
-            leader
-                .filter(|id| controllers.iter().any(|node| node.broker_id == *id))
-                .unwrap_or(-1),
-            controllers,
-        )
+
+        let listed_leader = leader.filter(|id| controllers.iter().any(|node| node.broker_id == *id));
+        (listed_leader.unwrap_or(-1), controllers)
     });
+
     request.response(&response)
 }

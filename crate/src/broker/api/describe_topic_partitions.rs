@@ -17,7 +17,6 @@ use super::metadata::{ALL_TOPIC_OPERATIONS, is_internal};
 
 pub(crate) fn handle_describe_topic_partitions(
     metadata: &MetadataCache,
-
     request: RequestId,
     body: &DescribeTopicPartitionsRequest,
 ) -> DescribeTopicPartitionsResponse {
@@ -37,6 +36,7 @@ pub(crate) fn handle_describe_topic_partitions(
             .filter(|name| *name >= start)
             .collect()
     };
+
     let is_valid = |cursor: &Cursor| cursor.partition_index >= 0 && (all || names.contains(start));
     if body.cursor.as_ref().is_none_or(is_valid) {
         page_of(metadata, &names, body, all, request.listener)
@@ -50,6 +50,8 @@ pub(crate) fn handle_describe_topic_partitions(
     }
 }
 
+/// Describes the topics of `names` from the request's cursor on, up to the partition limit. `all` means that the
+/// request names no topics.
 fn page_of(
     metadata: &MetadataCache,
     names: &BTreeSet<&str>,
@@ -63,6 +65,7 @@ fn page_of(
     let mut left = usize::try_from(body.response_partition_limit.min(limit))
         .unwrap_or(0)
         .max(1);
+
     let mut page = DescribeTopicPartitionsResponse::default();
     for name in names {
         if left == 0 {
@@ -76,6 +79,7 @@ fn page_of(
             }
             continue;
         };
+
         let cursor = body.cursor.as_ref().filter(|cursor| cursor.topic_name == topic.name);
         let first = cursor.map_or(0, |cursor| cursor.partition_index);
         let partitions: Vec<_> = topic
@@ -85,6 +89,7 @@ fn page_of(
             .map(|(index, partition)| described_partition(metadata, *index, partition, listener))
             .collect();
         left -= partitions.len();
+
         let next = partitions.last().map_or(first, |last| last.partition_index + 1);
         let more = topic.partitions.contains_key(&next);
         page.topics.push(described_topic(topic, partitions));
@@ -94,6 +99,7 @@ fn page_of(
             break;
         }
     }
+
     page
 }
 

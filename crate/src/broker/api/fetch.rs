@@ -28,7 +28,7 @@ const READ_COMMITTED: i8 = 1;
 #[derive(Debug, Clone)]
 pub(crate) struct DelayedFetch {
     request: RequestId,
-    /// Without its topics, which are in `requested`.
+    /// The request, without its topics, which are in `requested`.
     body: FetchRequest,
     context: FetchContext,
     requested: Vec<RequestedPartition>,
@@ -55,7 +55,7 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    /// −1 for a consumer.
+    /// The id of the fetching replica, or −1 for a consumer.
     fn replica_id(&self) -> i32 {
         replica_id(self.body)
     }
@@ -105,14 +105,18 @@ impl FetchHandler<'_> {
                 return;
             }
         };
+
         let budget = self.fetch_budget(&body);
         let min_bytes = u64::try_from(body.min_bytes).unwrap_or(0).min(budget);
         let read = self.read_all(cx, Reader { request, body: &body, delayed: false }, &requested);
+
         let immediate = body.max_wait_ms <= 0 || requested.is_empty() || read.immediate || read.bytes >= min_bytes;
-        if immediate || (read.positions.is_empty() && only_errors(&read)) {
+        let has_nothing_to_watch = read.positions.is_empty() && only_errors(&read);
+        if immediate || has_nothing_to_watch {
             self.send_response(cx, Reader { request, body: &body, delayed: false }, context, &requested, read);
             return;
         }
+
         let wait = Duration::from_ms(u64::try_from(body.max_wait_ms).unwrap_or(0));
         let partitions = read.positions.iter().map(|position| position.key).collect();
         let wait = Wait { partitions, deadline: cx.now() + wait, conn: Some(request.conn) };
@@ -131,6 +135,7 @@ impl FetchHandler<'_> {
     ) {
         let (session_id, error) = self.sessions.finish(context, requested, &mut read.data, cx.now());
         let mut response = FetchResponse { session_id, error_code: error.0, ..Default::default() };
+
         for (at, data) in read.data {
             let Some(RequestedPartition { topic, topic_id, .. }) = requested.get(at) else { continue };
             // Consecutive partitions of one topic share an entry.
@@ -144,6 +149,7 @@ impl FetchHandler<'_> {
                 }),
             }
         }
+
         self.add_leader_hints(reader, &mut response);
         self.connections.respond(cx, reader.request, &response);
     }
@@ -166,23 +172,26 @@ impl FetchHandler<'_> {
                     continue;
                 }
             };
+
             let is_recreated = reader.request.api_version >= FIRST_BY_ID && key.0 != *topic_id;
-            let one = if is_recreated {
+            let result = if is_recreated {
                 self.replicas
                     .partition(key)
                     .and(Err(ErrorCode::INCONSISTENT_TOPIC_ID))
             } else {
                 self.read_one(cx, reader, key, fetch, left, read.bytes == 0)
             };
-            let one = one.unwrap_or_else(|error| ReadOne::failed(fetch.partition, error));
-            left = left.saturating_sub(one.bytes);
-            read.bytes += one.bytes;
-            read.immediate |= one.immediate;
-            if let Some(start) = one.start {
+            let partition_read = result.unwrap_or_else(|error| ReadOne::failed(fetch.partition, error));
+
+            left = left.saturating_sub(partition_read.bytes);
+            read.bytes += partition_read.bytes;
+            read.immediate |= partition_read.immediate;
+            if let Some(start) = partition_read.start {
                 read.positions.push(Position { key, at, start });
             }
-            read.data.push((at, one.data));
+            read.data.push((at, partition_read.data));
         }
+
         read.data.append(&mut unknown);
         read
     }
@@ -195,18 +204,19 @@ impl FetchHandler<'_> {
         } else if image.topic_by_id(requested.topic_id).is_some() {
             Some(&requested.topic_id)
         } else {
-            image.topic_ids.get(
-                requested
-                    .resolved_name
-                    .as_deref()
-                    .ok_or(ErrorCode::UNKNOWN_TOPIC_ID)?,
-            )
+            let name = requested
+                .resolved_name
+                .as_deref()
+                .ok_or(ErrorCode::UNKNOWN_TOPIC_ID)?;
+            image.topic_ids.get(name)
         };
+
         let key = id.map(|id| (*id, requested.fetch.partition));
         key.filter(|key| image.partition(key.0, key.1).is_some())
             .ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
     }
 
+    /// Reads one partition. `left` is what remains of the request's byte limit.
     fn read_one(
         &mut self,
         cx: &mut Context<'_>,
@@ -221,6 +231,7 @@ impl FetchHandler<'_> {
         if let Some(data) = self.redirect(cx.now(), reader, partition, requested)? {
             return Ok(ReadOne { data, bytes: 0, immediate: true, start: None });
         }
+
         // A diverging follower has returned above: its fetch offset must not count towards the high watermark.
         let mut data = offsets_of(partition, reader, requested.partition);
         let leader_end = partition.log.log_end_offset();
@@ -231,6 +242,7 @@ impl FetchHandler<'_> {
             min_one_batch,
         };
         let read = self.replicas.read(cx.disk, key, params)?;
+
         // Only the first partition with data may exceed the size limit (KIP-74). Otherwise an oversized batch waits for
         // the next fetch.
         let fits = min_one_batch || !read.first_entry_incomplete;
@@ -246,9 +258,10 @@ impl FetchHandler<'_> {
                 });
             data.aborted_transactions = Some(aborted.collect());
         }
-        if let Some(records) = read.records.filter(|_| fits) {
+        if fits && let Some(records) = read.records {
             data.records = Some(records);
         }
+
         if reader.replica_id() >= 0 && !reader.delayed {
             let fetch = FollowerFetch {
                 fetch_offset: requested.fetch_offset,
@@ -260,6 +273,7 @@ impl FetchHandler<'_> {
             self.replicas
                 .follower_fetched(cx, &self.metadata.image, key, reader.replica_id(), &fetch)?;
         }
+
         Ok(ReadOne { data, bytes: if fits { read.size } else { 0 }, immediate: false, start: Some(read.fetch_offset) })
     }
 
@@ -290,11 +304,13 @@ impl FetchHandler<'_> {
                 ..offsets()
             }));
         }
+
         if reader.replica_id() >= 0 && !partition.followers.contains_key(&reader.replica_id()) {
             // One of the two brokers has stale metadata. Without an epoch it is unknown which.
             let has_epoch = requested.current_leader_epoch >= 0;
             return Err(if has_epoch { ErrorCode::UNKNOWN_LEADER_EPOCH } else { ErrorCode::NOT_LEADER_OR_FOLLOWER });
         }
+
         Ok(diverging_epoch(partition, requested)?.map(|diverging_epoch| PartitionData { diverging_epoch, ..offsets() }))
     }
 
@@ -306,6 +322,7 @@ impl FetchHandler<'_> {
         if request.api_version < FIRST_WITH_NODE_ENDPOINTS {
             return;
         }
+
         let mut endpoints: Vec<NodeEndpoint> = Vec::new();
         for topic in &mut response.responses {
             for data in topic
@@ -321,6 +338,7 @@ impl FetchHandler<'_> {
                     leader_epoch: partition.leader_epoch,
                     ..Default::default()
                 };
+
                 let node_id = partition.leader;
                 // Followers have the addresses in their own metadata.
                 if reader.replica_id() < 0
@@ -341,6 +359,7 @@ impl FetchHandler<'_> {
         if !self.has_enough(cx, &fetch) {
             return Some(fetch);
         }
+
         let mut causes: Vec<EventId> = Vec::new();
         if replica_id(&fetch.body) < 0 {
             let partitions = fetch
@@ -349,6 +368,7 @@ impl FetchHandler<'_> {
                 .filter_map(|position| self.replicas.partitions().get(&position.key));
             causes.extend(partitions.flat_map(|partition| partition.raised_by()));
         }
+
         self.complete(&mut cx.because(causes), fetch);
         None
     }
@@ -365,6 +385,7 @@ impl FetchHandler<'_> {
             if check_readable(partition, reader, requested).is_err() {
                 return true;
             }
+
             let bound = partition.read_limit(isolation(&fetch.body));
             let end = if bound >= partition.log.log_end_offset() {
                 partition.log.log_end_offset_metadata()
@@ -372,6 +393,7 @@ impl FetchHandler<'_> {
                 let Ok(end) = partition.log.offset_metadata(&*cx.disk, bound) else { return true };
                 end
             };
+
             if end.offset < position.start.offset {
                 // The log was truncated below the fetch offset.
                 return true;
@@ -384,10 +406,12 @@ impl FetchHandler<'_> {
                 let max = u64::try_from(requested.partition_max_bytes).unwrap_or(0);
                 available += end.position.saturating_sub(position.start.position).min(max);
             }
+
             if !matches!(diverging_epoch(partition, requested), Ok(None)) {
                 return true;
             }
         }
+
         available >= fetch.min_bytes
     }
 
@@ -468,6 +492,7 @@ fn diverging_epoch(partition: &Partition, requested: &FetchPartition) -> Result<
     if requested.last_fetched_epoch < 0 {
         return Ok(None);
     }
+
     let end = partition.log.log_end_offset();
     let Some(epoch_end) = partition
         .log
@@ -479,6 +504,7 @@ fn diverging_epoch(partition: &Partition, requested: &FetchPartition) -> Result<
     if requested.fetch_offset < partition.log.log_start_offset() {
         return Err(ErrorCode::OFFSET_OUT_OF_RANGE);
     }
+
     // The logs diverge if this one lacks the fetcher's last epoch, or ends that epoch before the fetch offset.
     let diverges = epoch_end.epoch < requested.last_fetched_epoch || epoch_end.end_offset < requested.fetch_offset;
     Ok(diverges.then(|| EpochEndOffset {

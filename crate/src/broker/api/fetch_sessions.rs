@@ -14,7 +14,7 @@ use crate::wire::{ErrorCode, Uuid};
 
 use super::fetch::FIRST_BY_ID;
 
-/// From `FetchMetadata`. The initial epoch requests a new session; the final epoch requests none.
+/// The special ids and epochs of `FetchMetadata`. The initial epoch requests a new session; the final epoch, none.
 const INVALID_SESSION_ID: i32 = 0;
 const INITIAL_EPOCH: i32 = 0;
 const FINAL_EPOCH: i32 = -1;
@@ -53,6 +53,7 @@ impl RequestedPartition {
     }
 }
 
+/// A topic's name and id, and a partition index.
 type CachedKey = (String, Uuid, i32);
 
 /// How a Fetch request relates to a session.
@@ -86,8 +87,9 @@ struct FetchSession {
     /// other.
     size: usize,
     was_old: bool,
-    /// In read order. A partition that returned records moves to the end, so that none is starved.
+    /// The partitions by position in the read order. One that returned records moves to the end, so none is starved.
     partitions: BTreeMap<u64, CachedPartition>,
+    /// Each partition's key in `partitions`.
     positions: BTreeMap<CachedKey, u64>,
     next_position: u64,
 }
@@ -136,6 +138,7 @@ impl FetchSession {
         else {
             return false;
         };
+
         let has_records = data
             .records
             .as_ref()
@@ -143,12 +146,14 @@ impl FetchSession {
         let failed = data.error_code != ErrorCode::NONE.0;
         let diverges = data.diverging_epoch.epoch >= 0;
         let moved = cached.high_watermark != data.high_watermark || cached.log_start_offset != data.log_start_offset;
+
         // Caching −1 makes the first response after the error has cleared include the partition.
         cached.high_watermark = if failed { -1 } else { data.high_watermark };
         cached.log_start_offset = data.log_start_offset;
         if has_records && let Some(cached) = self.remove(key) {
             self.add(cached);
         }
+
         has_records || failed || diverges || moved || data.preferred_read_replica >= 0
     }
 }
@@ -164,7 +169,7 @@ pub(crate) struct FetchSessions {
 }
 
 impl FetchSessions {
-    /// `slots`: `max.incremental.fetch.session.cache.slots`.
+    /// Creates a cache with `max.incremental.fetch.session.cache.slots` slots.
     pub fn new(slots: usize, rng: Rng) -> FetchSessions {
         FetchSessions { sessions: BTreeMap::new(), slots_per_shard: slots / SHARDS as usize, shard: SHARDS - 1, rng }
     }
@@ -180,9 +185,10 @@ impl FetchSessions {
     ) -> Result<(FetchContext, Vec<RequestedPartition>), ErrorCode> {
         let uses_topic_ids = version >= FIRST_BY_ID;
         let mut requested = take_requested(body);
-        requested
-            .iter_mut()
-            .for_each(|requested| requested.resolve_name(image));
+        for partition in &mut requested {
+            partition.resolve_name(image);
+        }
+
         let session_id = body.session_id;
         let epoch = body.session_epoch;
         if epoch == INITIAL_EPOCH || epoch == FINAL_EPOCH {
@@ -191,6 +197,7 @@ impl FetchSessions {
             let full = FetchContext::Full { privileged, uses_topic_ids };
             return Ok((if epoch == FINAL_EPOCH { FetchContext::Sessionless } else { full }, requested));
         }
+
         let session = self
             .sessions
             .get_mut(&session_id)
@@ -201,18 +208,20 @@ impl FetchSessions {
         if session.uses_topic_ids != uses_topic_ids {
             return Err(ErrorCode::FETCH_SESSION_TOPIC_ID_ERROR);
         }
+
         let given = requested.clone();
         session.update(requested, body);
         if session.partitions.is_empty() {
             self.sessions.remove(&session_id);
             return Ok((FetchContext::Sessionless, given));
         }
+
         session.touch(now);
         session.epoch = next_epoch(epoch);
-        session
-            .partitions
-            .values_mut()
-            .for_each(|cached| cached.requested.resolve_name(image));
+        for cached in session.partitions.values_mut() {
+            cached.requested.resolve_name(image);
+        }
+
         let all = session
             .partitions
             .values()
@@ -237,6 +246,7 @@ impl FetchSessions {
                 if !self.make_room(privileged, read.len(), now) {
                     return (INVALID_SESSION_ID, ErrorCode::NONE);
                 }
+
                 let mut session = FetchSession {
                     privileged,
                     uses_topic_ids,
@@ -257,6 +267,7 @@ impl FetchSessions {
                         log_start_offset: data.log_start_offset,
                     });
                 }
+
                 session.touch(now);
                 let id = self.new_id();
                 self.sessions.insert(id, session);
@@ -265,10 +276,12 @@ impl FetchSessions {
             FetchContext::Incremental { session_id, epoch } => {
                 // A session that was evicted during the fetch still gets this response. Its next request fails.
                 let Some(session) = self.sessions.get_mut(&session_id) else { return (session_id, ErrorCode::NONE) };
+
                 if session.epoch != epoch {
                     read.clear();
                     return (session_id, ErrorCode::INVALID_FETCH_SESSION_EPOCH);
                 }
+
                 read.retain(|(at, data)| {
                     requested
                         .get(*at)
@@ -301,15 +314,19 @@ impl FetchSessions {
         if in_shard.len() < self.slots_per_shard {
             return true;
         }
+
         let oldest = in_shard.iter().min_by_key(|(id, session)| (session.last_used, **id));
         let stale = oldest.filter(|(_, session)| now.since(session.last_used) > EVICTION);
+
         let is_evictable = |session: &FetchSession| session.was_old || (privileged && !session.privileged);
         let smallest = in_shard
             .iter()
             .filter(|(_, session)| is_evictable(session))
             .min_by_key(|(id, session)| (session.privileged, session.size, **id));
+        // Sessions rank by privilege, then size. Every id is above 0, so the new session loses a tie.
         let smaller =
             smallest.filter(|(id, session)| (privileged, size, 0) >= (session.privileged, session.size, **id));
+
         match stale.or(smaller).map(|(id, _)| **id) {
             Some(id) => self.sessions.remove(&id).is_some(),
             None => false,

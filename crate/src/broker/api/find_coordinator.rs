@@ -22,7 +22,6 @@ const SHARE: i8 = 2;
 pub(crate) fn handle_find_coordinator(
     metadata: &MetadataCache,
     controller: &mut ControllerClient,
-
     request: RequestId,
     body: &FindCoordinatorRequest,
 ) -> FindCoordinatorResponse {
@@ -39,25 +38,26 @@ pub(crate) fn handle_find_coordinator(
         }
     };
     let mut found: Vec<Coordinator> = keys.iter().map(coordinator).collect();
+
     let is_malformed = !(GROUP..=SHARE).contains(&body.key_type);
     let mut response = FindCoordinatorResponse::default();
     if request.api_version < FIRST_BATCHED {
-        let Some(one) = found.pop() else { return response };
-        let text = match ErrorCode(one.error_code) {
+        let Some(only) = found.pop() else { return response };
+        let text = match ErrorCode(only.error_code) {
             ErrorCode::NONE => "NONE",
             ErrorCode::COORDINATOR_NOT_AVAILABLE => "The coordinator is not available.",
             _ => INVALID_REQUEST_TEXT,
         };
-        response.error_code = one.error_code;
+        response.error_code = only.error_code;
         response.error_message = Some(text.to_string());
-        response.node_id = one.node_id;
-        response.host = one.host;
-        response.port = one.port;
+        response.node_id = only.node_id;
+        response.host = only.host;
+        response.port = only.port;
     } else {
         if is_malformed {
-            found
-                .iter_mut()
-                .for_each(|one| one.error_message = Some(INVALID_REQUEST_TEXT.to_string()));
+            for coordinator in &mut found {
+                coordinator.error_message = Some(INVALID_REQUEST_TEXT.to_string());
+            }
         }
         response.coordinators = found;
     }
@@ -77,9 +77,11 @@ fn coordinator_address(
         SHARE if request.api_version >= FIRST_WITH_SHARE_KEYS && is_share_key(key) => InternalTopic::ShareGroupState,
         _ => return Err(ErrorCode::INVALID_REQUEST),
     };
+
     if metadata.image.topic(topic.name()).is_none() {
         controller.auto_create(topic.creatable(&metadata.config), request.cause);
     }
+
     let id = metadata.coordinator(topic, key)?;
     let address = metadata
         .image
@@ -89,7 +91,8 @@ fn coordinator_address(
     Ok((id, address.ok_or(ErrorCode::COORDINATOR_NOT_AVAILABLE)?))
 }
 
-/// `group:topic id:partition`; the group may have colons of its own (`SharePartitionKey.getInstance`).
+/// Whether `key` has the form `group:topic id:partition`. The group may contain colons
+/// (`SharePartitionKey.getInstance`).
 fn is_share_key(key: &str) -> bool {
     let mut parts = key.rsplitn(3, ':');
     let partition = parts.next().is_some_and(|part| part.parse::<i32>().is_ok());

@@ -13,6 +13,7 @@ use crate::wire::messages::list_offsets::{
     ListOffsetsTopicResponse,
 };
 
+// The negative timestamps that stand for a position in the log.
 pub(crate) const LATEST: i64 = -1;
 pub(crate) const EARLIEST: i64 = -2;
 const MAX_TIMESTAMP: i64 = -3;
@@ -48,6 +49,7 @@ pub(crate) fn handle_list_offsets(
     body: &ListOffsetsRequest,
 ) -> ListOffsetsResponse {
     let duplicates = duplicate_partitions(body);
+
     let mut rejected = BTreeSet::new();
     let mut topics = Vec::with_capacity(body.topics.len());
     for topic in &body.topics {
@@ -57,6 +59,7 @@ pub(crate) fn handle_list_offsets(
             let found = if !duplicates.contains(&partition) {
                 list_offset(metadata, replicas, cx, request.api_version, body, &topic.name, requested)
             } else if rejected.insert(partition) {
+                // A partition that is listed more than once gets a single error.
                 Err(ErrorCode::INVALID_REQUEST)
             } else {
                 continue;
@@ -65,6 +68,7 @@ pub(crate) fn handle_list_offsets(
         }
         topics.push(ListOffsetsTopicResponse { name: topic.name.clone(), partitions, ..Default::default() });
     }
+
     ListOffsetsResponse { topics, ..Default::default() }
 }
 
@@ -80,11 +84,13 @@ fn list_offset(
     if first_version(requested.timestamp).is_none_or(|first| version < first) {
         return Err(ErrorCode::UNSUPPORTED_VERSION);
     }
+
     let partition = replicas.partition(metadata.partition_key(topic, requested.partition_index)?)?;
     match partition.check_leadership(requested.current_leader_epoch) {
         Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) if body.replica_id == DEBUGGING => {}
         checked => checked?,
     }
+
     let isolation = Isolation::of(body.replica_id == CONSUMER, body.isolation_level);
     look_up(cx, partition, isolation, requested.timestamp).map_err(|error| match error {
         ErrorCode::OFFSET_NOT_AVAILABLE if version < FIRST_WITH_NOT_AVAILABLE => ErrorCode::LEADER_NOT_AVAILABLE,
@@ -108,6 +114,7 @@ pub(crate) fn look_up(
     let start = log.log_start_offset();
     let at = |offset: i64, leader_epoch: i32| Ok(Some(TimestampAndOffset { timestamp: -1, offset, leader_epoch }));
     let epoch_of_start = || log.leader_epochs().epoch_for_offset(start).unwrap_or(-1);
+
     let found = match timestamp {
         LATEST if high_watermark_lags => return Err(ErrorCode::OFFSET_NOT_AVAILABLE),
         LATEST => return at(bound, partition.leader_epoch()),
@@ -117,6 +124,7 @@ pub(crate) fn look_up(
         MAX_TIMESTAMP => log.offset_of_max_timestamp(&*cx.disk),
         _ => log.offset_for_timestamp(&*cx.disk, timestamp),
     };
+
     // Like Kafka, return no offset rather than the best one below the bound.
     match found.map_err(|_| ErrorCode::KAFKA_STORAGE_ERROR)? {
         Some(found) if found.offset < bound => Ok(Some(found)),

@@ -18,11 +18,14 @@ use crate::wire::{ErrorCode, Uuid};
 
 /// The first version in which a topic can be requested by id (KIP-516).
 const FIRST_BY_ID: i16 = 12;
+/// The first version whose clients know LISTENER_NOT_FOUND.
+const FIRST_WITH_LISTENER_NOT_FOUND: i16 = 6;
 
 /// The operations allowed without an authorizer, as bits by `AclOperation` code: read, write, create, delete, alter,
 /// describe, describe configs, alter configs.
 pub(crate) const ALL_TOPIC_OPERATIONS: i32 = 0b1101_1111_1000;
-/// Create, alter, describe, cluster action, describe configs, alter configs, idempotent write.
+/// The same bits for the cluster: create, alter, describe, cluster action, describe configs, alter configs, idempotent
+/// write.
 pub(crate) const ALL_CLUSTER_OPERATIONS: i32 = 0b1_1111_1010_0000;
 
 /// Whether this is one of Kafka's internal topics.
@@ -42,6 +45,7 @@ pub(crate) fn handle_metadata(
         Some(topics) => version == 0 && topics.is_empty(),
     };
     let requested: &[MetadataRequestTopic] = body.topics.as_deref().unwrap_or_default();
+
     let response = if all {
         let topics = metadata
             .image
@@ -73,6 +77,7 @@ fn metadata_response(
             ..Default::default()
         })
         .collect();
+
     MetadataResponse {
         // As in Kafka, any live broker is reported as the controller, since all of them forward requests to it.
         controller_id: brokers.first().map_or(-1, |broker| broker.node_id),
@@ -110,6 +115,7 @@ fn requested_topics(
             })
             .collect();
     }
+
     let mut seen = BTreeSet::new();
     let names = requested
         .iter()
@@ -123,6 +129,7 @@ fn requested_topics(
             None => missing.push(name),
         }
     }
+
     let create = allow_auto_topic_creation && metadata.config.auto_create_topics;
     for name in missing {
         topics.push(missing_topic(metadata, controller, request, name, create));
@@ -146,6 +153,7 @@ fn missing_topic(
         }
         ErrorCode::UNKNOWN_TOPIC_OR_PARTITION
     };
+
     MetadataResponseTopic {
         error_code: error.0,
         name: Some(name.to_string()),
@@ -158,6 +166,7 @@ fn auto_create(metadata: &MetadataCache, controller: &mut ControllerClient, requ
     if let Some(internal) = InternalTopic::named(name) {
         return controller.auto_create(internal.creatable(&metadata.config), request.cause);
     }
+
     let topic = CreatableTopic {
         name: name.to_string(),
         num_partitions: metadata.config.num_partitions,
@@ -180,7 +189,7 @@ fn topic_metadata(metadata: &MetadataCache, topic: &TopicImage, request: Request
     }
 }
 
-/// `KRaftMetadataCache.getPartitionMetadata`.
+/// Describes one partition as the request's listener sees it (`KRaftMetadataCache.getPartitionMetadata`).
 fn partition_metadata(
     metadata: &MetadataCache,
     index: i32,
@@ -192,6 +201,7 @@ fn partition_metadata(
     // Version 0 omits unreachable replicas and reports them as REPLICA_NOT_AVAILABLE.
     let is_visible = |id: &i32| version > 0 || metadata.is_reachable(*id, listener);
     let visible = |ids: &[i32]| ids.iter().copied().filter(is_visible).collect::<Vec<_>>();
+
     let leader = metadata
         .image
         .brokers
@@ -199,8 +209,7 @@ fn partition_metadata(
         .filter(|broker| !broker.fenced);
     let (error, leader_id) = match leader {
         None => (ErrorCode::LEADER_NOT_AVAILABLE, -1),
-        // Clients before version 6 do not know LISTENER_NOT_FOUND.
-        Some(leader) if metadata.endpoint(leader, listener).is_none() && version < 6 => {
+        Some(leader) if metadata.endpoint(leader, listener).is_none() && version < FIRST_WITH_LISTENER_NOT_FOUND => {
             (ErrorCode::LEADER_NOT_AVAILABLE, -1)
         }
         Some(leader) if metadata.endpoint(leader, listener).is_none() => (ErrorCode::LISTENER_NOT_FOUND, -1),
@@ -209,6 +218,7 @@ fn partition_metadata(
         }
         Some(_) => (ErrorCode::NONE, partition.leader),
     };
+
     MetadataResponsePartition {
         error_code: error.0,
         partition_index: index,
@@ -223,11 +233,11 @@ fn partition_metadata(
 
 fn with_authorized_operations(mut response: MetadataResponse, body: &MetadataRequest) -> MetadataResponse {
     if body.include_topic_authorized_operations {
-        let found = response
-            .topics
-            .iter_mut()
-            .filter(|topic| topic.error_code == ErrorCode::NONE.0);
-        found.for_each(|topic| topic.topic_authorized_operations = ALL_TOPIC_OPERATIONS);
+        for topic in &mut response.topics {
+            if topic.error_code == ErrorCode::NONE.0 {
+                topic.topic_authorized_operations = ALL_TOPIC_OPERATIONS;
+            }
+        }
     }
     if body.include_cluster_authorized_operations {
         response.cluster_authorized_operations = ALL_CLUSTER_OPERATIONS;
@@ -246,6 +256,7 @@ fn invalid_topics(requested: &[MetadataRequestTopic], version: i16) -> Option<Me
     if !requested.iter().any(invalid) {
         return None;
     }
+
     let topics = requested.iter().map(|topic| MetadataResponseTopic {
         error_code: ErrorCode::INVALID_REQUEST.0,
         name: Some(topic.name.clone().unwrap_or_default()),

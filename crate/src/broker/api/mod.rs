@@ -53,20 +53,23 @@ impl Broker {
             versions.is_some_and(|versions| versions.contains(&request.api_version))
                 && self.dispatch(cx, request, frame).is_some()
         };
+
         if !is_handled {
             self.connections.refuse(cx, request.conn);
         }
     }
 
-    /// `None` if the request is malformed or has no handler.
+    /// Passes a request to its handler. Returns `None` if the request is malformed or has no handler.
     fn dispatch(&mut self, cx: &mut Context<'_>, request: RequestId, frame: &RequestFrame) -> Option<()> {
         let Broker { metadata, replicas, controller, connections, log_level, telemetry_rng, .. } = self;
+
         macro_rules! respond {
             ($response:expr) => {{
                 let response = $response;
                 connections.respond(cx, request, &response);
             }};
         }
+
         match frame.api_key() {
             ApiKey::PRODUCE => self
                 .produce_handler()

@@ -11,7 +11,6 @@ use crate::wire::messages::offset_for_leader_epoch::{
 pub(crate) fn handle_offset_for_leader_epoch(
     metadata: &MetadataCache,
     replicas: &ReplicaManager,
-
     body: &OffsetForLeaderEpochRequest,
 ) -> OffsetForLeaderEpochResponse {
     let topics = body.topics.iter().map(|topic| OffsetForLeaderTopicResult {
@@ -38,9 +37,11 @@ fn end_of_epoch(
         Ok(partition) => partition,
         Err(error) => return EpochEndOffset { error_code: error.0, ..unknown },
     };
+
     if let Err(error) = partition.check_leadership(requested.current_leader_epoch) {
         return EpochEndOffset { error_code: error.0, ..unknown };
     }
+
     match partition
         .log
         .leader_epochs()

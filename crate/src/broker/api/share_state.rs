@@ -9,8 +9,9 @@ use crate::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
 /// The topics of a request, each with its partitions.
 type Topics = Vec<(Uuid, Vec<i32>)>;
 
-/// `None` if the request is malformed or is not for the share coordinator.
+/// Turns a request into operations on the share coordinator. Returns `None` if it is malformed or is for another API.
 pub(super) fn share_state_call(metadata: &MetadataCache, frame: &RequestFrame) -> Option<Call<ShareShard>> {
+    // `$operation` converts a requested partition, and `$partition` converts its result. `$action` is for error messages.
     macro_rules! call {
         // The responses that have only an error for each partition.
         ($request:ident, $operation:expr, $response:ident, $action:literal) => {
@@ -18,9 +19,10 @@ pub(super) fn share_state_call(metadata: &MetadataCache, frame: &RequestFrame) -
         };
         ($request:ident, $operation:expr, $response:ident, $topic:ident, $partition:expr, $action:literal) => {{
             let body: $request = frame.read()?;
-            let (mut topics, mut operations) = (Topics::new(), Vec::new());
+            let mut topics = Topics::new();
+            let mut operations = Vec::new();
             for topic in body.topics {
-                topics.push((topic.topic_id, topic.partitions.iter().map(|one| one.partition).collect()));
+                topics.push((topic.topic_id, topic.partitions.iter().map(|requested| requested.partition).collect()));
                 operations.extend(topic.partitions.into_iter().map($operation));
             }
             discard_incomplete(frame.api_key(), &body.group_id, &mut topics);
@@ -35,16 +37,20 @@ pub(super) fn share_state_call(metadata: &MetadataCache, frame: &RequestFrame) -
             })
         }};
     }
+
     Some(match frame.api_key() {
         ApiKey::INITIALIZE_SHARE_GROUP_STATE => call!(
             InitializeShareGroupStateRequest,
-            |one| StateOperation::Initialize { state_epoch: one.state_epoch, start_offset: one.start_offset },
+            |requested| StateOperation::Initialize {
+                state_epoch: requested.state_epoch,
+                start_offset: requested.start_offset
+            },
             InitializeShareGroupStateResponse,
             "initialize share group state"
         ),
         ApiKey::READ_SHARE_GROUP_STATE => call!(
             ReadShareGroupStateRequest,
-            |one| StateOperation::Read { leader_epoch: one.leader_epoch },
+            |requested| StateOperation::Read { leader_epoch: requested.leader_epoch },
             ReadShareGroupStateResponse,
             ReadStateResult,
             partition_state,

@@ -30,7 +30,7 @@ pub(crate) enum MarkerSource {
 #[derive(Debug, Clone)]
 pub(crate) struct DelayedMarkers {
     source: MarkerSource,
-    /// By producer id, topic and partition.
+    /// The result of each marker, by producer id, topic and partition.
     results: BTreeMap<i64, BTreeMap<String, BTreeMap<i32, MarkerResult>>>,
     causes: Vec<EventId>,
 }
@@ -67,12 +67,13 @@ impl MarkerHandler<'_> {
                 }
             }
         }
+
         if let Some(markers) = self.try_complete(cx, markers) {
-            let deadline = cx.now()
-                + self
-                    .metadata
-                    .config
-                    .get(broker_key!("request.timeout.ms" as Duration));
+            let timeout = self
+                .metadata
+                .config
+                .get(broker_key!("request.timeout.ms" as Duration));
+            let deadline = cx.now() + timeout;
             let conn = match source {
                 MarkerSource::Remote(request) => Some(request.conn),
                 MarkerSource::Local => None,
@@ -91,9 +92,10 @@ impl MarkerHandler<'_> {
         index: i32,
     ) -> Result<MarkerResult, ErrorCode> {
         let key = self.metadata.partition_key(topic, index)?;
-        self.replicas
-            .partition(key)
-            .map_err(|_| ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?;
+        if self.replicas.partition(key).is_err() {
+            return Err(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
+        }
+
         let marker = TxnMarker {
             producer_id: marker.producer_id,
             producer_epoch: marker.producer_epoch,
@@ -105,7 +107,7 @@ impl MarkerHandler<'_> {
         Ok(MarkerResult::Replicating { key, end_offset: appended.last_offset + 1 })
     }
 
-    /// Returns the operation if it must keep waiting.
+    /// Responds if all markers are done. Returns the operation if it must keep waiting.
     pub fn try_complete(&mut self, cx: &mut Context<'_>, mut markers: DelayedMarkers) -> Option<DelayedMarkers> {
         let mut is_waiting = false;
         for result in markers
@@ -120,6 +122,7 @@ impl MarkerHandler<'_> {
                 None => is_waiting = true,
             }
         }
+
         if is_waiting {
             return Some(markers);
         }
@@ -138,6 +141,7 @@ impl MarkerHandler<'_> {
                 ..Default::default()
             });
         let response = WriteTxnMarkersResponse { markers: results.collect(), ..Default::default() };
+
         match markers.source {
             MarkerSource::Remote(request) => {
                 self.connections

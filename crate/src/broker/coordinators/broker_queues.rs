@@ -4,7 +4,7 @@ use crate::ordered::{BTreeMap, BTreeSet};
 
 #[derive(Debug, Clone)]
 pub(super) struct BrokerQueues<T> {
-    /// No list in it is empty.
+    /// The items that wait, by broker id. A broker without items has no entry.
     queued: BTreeMap<i32, Vec<T>>,
     in_flight: BTreeMap<i32, Vec<T>>,
 }
@@ -31,6 +31,7 @@ impl<T> BrokerQueues<T> {
         self.start_batch(|item| *oldest.get_or_insert_with(|| kind(item)) == kind(item))
     }
 
+    /// Moves the items that `takes` selects into flight, for the first broker that has items and no request in flight.
     fn start_batch(&mut self, takes: impl FnMut(&mut T) -> bool) -> Option<(i32, &[T])> {
         let (&broker, queue) = self
             .queued

@@ -29,7 +29,7 @@ impl<S: Shard<Request: Clone>> Clone for Call<S> {
 }
 
 impl<S: Shard> Call<S> {
-    /// `respond` receives one result for each part, in order, and the metadata at that time.
+    /// A call of several operations. `respond` receives one result for each, in order, and the metadata at that time.
     pub fn many<M: Message>(
         parts: Vec<Part<S>>,
         respond: impl Fn(Vec<PartResult<S>>, &MetadataImage) -> M + Send + Sync + 'static,

@@ -77,6 +77,7 @@ impl InternalTopic {
                 ],
             ),
         };
+
         let entry = |name: &str, value| CreatableTopicConfig {
             name: name.to_owned(),
             value: Some(value),
@@ -86,6 +87,7 @@ impl InternalTopic {
         let configured = configured
             .iter()
             .map(|(name, key)| entry(name, config.get(*key).to_string()));
+
         CreatableTopic {
             name: self.name().to_owned(),
             num_partitions: self.configured_partitions(config),

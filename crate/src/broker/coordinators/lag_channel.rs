@@ -26,6 +26,7 @@ pub(super) struct LagQuery {
 }
 
 impl Broker {
+    /// Passes a result to the group coordinator. If it has completed offsets, the latest offset is looked up first.
     pub(super) fn report_with_lag(
         &mut self,
         cx: &mut Context<'_>,
@@ -58,6 +59,7 @@ impl Broker {
             .ok_or(ErrorCode::OFFSET_NOT_AVAILABLE)
     }
 
+    /// Sends the next batch of queries. Returns false if there is none.
     pub(super) fn advance_lag_queries(&mut self, cx: &mut Context<'_>, peers: &mut Peers) -> bool {
         let Some((broker, batch)) = self
             .coordinators
@@ -66,6 +68,7 @@ impl Broker {
         else {
             return false;
         };
+
         let cx = &mut cx.because(batch.iter().map(|query| query.cause));
         let body = latest_offsets_request(batch);
         if !send(cx, peers, &self.metadata, Channel::LatestOffsets, broker, &body) {
@@ -86,10 +89,8 @@ impl Broker {
                 .iter()
                 .flat_map(|response| &response.topics)
                 .filter(|topic| topic.name == *name);
-            let latest = match topics
-                .flat_map(|topic| &topic.partitions)
-                .find(|one| one.partition_index == *partition)
-            {
+            let mut partitions = topics.flat_map(|topic| &topic.partitions);
+            let latest = match partitions.find(|result| result.partition_index == *partition) {
                 Some(latest) if latest.error_code == 0 => Ok(latest.offset),
                 Some(latest) => Err(ErrorCode(latest.error_code)),
                 None => Err(ErrorCode::NETWORK_EXCEPTION),

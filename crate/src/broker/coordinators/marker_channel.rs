@@ -15,6 +15,7 @@ use crate::wire::messages::write_txn_markers::{
 };
 
 impl Broker {
+    /// Does one step: handles a local response, routes a new marker, or sends a batch. Returns false if there is none.
     pub(super) fn advance_markers(&mut self, cx: &mut Context<'_>, peers: &mut Peers) -> bool {
         let local = self.metadata.config.node_id;
         if let Some(response) = self.marker_responses.pop_front() {
@@ -35,6 +36,7 @@ impl Broker {
         true
     }
 
+    /// Splits a marker by the leaders of its partitions, and queues each part.
     fn route_marker(&mut self, cx: &mut Context<'_>, mut marker: Marker) {
         let mut by_leader = BTreeMap::<_, Vec<_>>::new();
         for partition in std::mem::take(&mut marker.partitions) {
@@ -43,6 +45,7 @@ impl Broker {
                 .or_default()
                 .push(partition);
         }
+
         for (leader, partitions) in by_leader {
             let mut marker = marker.clone();
             marker.partitions = partitions;
@@ -72,11 +75,12 @@ impl Broker {
                 }
             }
         }
+
         for marker in self.coordinators.markers.finish(broker, response.is_some()) {
             let id = marker.producer.id;
-            self.report_marker(cx, marker, |one| {
+            self.report_marker(cx, marker, |partition| {
                 errors
-                    .get(&(id, &one.topic, one.partition))
+                    .get(&(id, &partition.topic, partition.partition))
                     .copied()
                     .unwrap_or(ErrorCode::NETWORK_EXCEPTION)
             });

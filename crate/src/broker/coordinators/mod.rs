@@ -58,6 +58,7 @@ impl Coordinators {
         let groups = Runtime::new(group::Shared::new(config), commit_timeout, rng.fork("groups"));
         let transactions = Runtime::new(Shared::default(), request_timeout(config), rng.fork("transactions"));
         let write_timeout = config.get(broker_key!("share.coordinator.write.timeout.ms" as Duration));
+
         Coordinators {
             groups: Service::new(InternalTopic::ConsumerOffsets, groups),
             transactions: Service::new(InternalTopic::TransactionState, transactions),
@@ -103,14 +104,12 @@ impl Coordinators {
                 break;
             }
         }
-        let is_loading = self
-            .groups
-            .runtime
-            .next_load()
-            .or(self.transactions.runtime.next_load())
-            .is_some()
+
+        let is_loading = self.groups.runtime.next_load().is_some()
+            || self.transactions.runtime.next_load().is_some()
             || self.shares.runtime.next_load().is_some();
-        if is_loading && !std::mem::replace(&mut self.is_load_scheduled, true) {
+        if is_loading && !self.is_load_scheduled {
+            self.is_load_scheduled = true;
             cx.out.emit(EffectKind::Slice(SliceToken::LOAD_COORDINATOR));
         }
     }
@@ -124,10 +123,8 @@ impl Coordinators {
 
     pub(super) fn on_producer_ids(&mut self, response: Option<AllocateProducerIdsResponse>) {
         let block = response.filter(|response| response.error_code == 0).map(|response| {
-            response.producer_id_start
-                ..response
-                    .producer_id_start
-                    .saturating_add(i64::from(response.producer_id_len))
+            let start = response.producer_id_start;
+            start..start.saturating_add(i64::from(response.producer_id_len))
         });
         self.transactions.runtime.shared.producer_ids.on_allocated(block);
     }
@@ -151,27 +148,24 @@ impl Broker {
                 Channel::LatestOffsets(broker) => self.on_latest_offsets(cx, broker, decode(response)),
                 Channel::Quorum(_) | Channel::Controller(..) | Channel::Replicas(_) => {}
             }
-        } else if self
-            .coordinators
-            .transactions
-            .runtime
-            .shared
-            .producer_ids
-            .begin_allocation()
-        {
+            return true;
+        }
+
+        let producer_ids = &mut self.coordinators.transactions.runtime.shared.producer_ids;
+        if producer_ids.begin_allocation() {
             let body = AllocateProducerIdsRequest {
                 broker_id: self.metadata.config.node_id,
                 broker_epoch: self.replicas.broker_epoch,
                 ..Default::default()
             };
             self.controller.call(&body, ControllerCall::ProducerIds, cx.event());
-        } else {
-            return self.advance_markers(cx, peers)
-                || self.advance_verifications(cx, peers)
-                || self.advance_persister(cx, peers)
-                || self.advance_lag_queries(cx, peers);
+            return true;
         }
-        true
+
+        self.advance_markers(cx, peers)
+            || self.advance_verifications(cx, peers)
+            || self.advance_persister(cx, peers)
+            || self.advance_lag_queries(cx, peers)
     }
 }
 

@@ -1,5 +1,6 @@
-//! The way from partition leaders and the group coordinator to the share coordinator (`PersisterStateManager`). It finds
-//! the coordinator, batches operations and retries them. Those of one share partition run one after another.
+//! Sends the operations of partition leaders and the group coordinator to the share coordinator
+//! (`PersisterStateManager`). It finds the coordinator, batches operations and retries them. The operations of one share
+//! partition run one after another.
 
 use std::collections::VecDeque;
 use std::mem::discriminant;
@@ -41,7 +42,7 @@ enum Waiter {
 pub(super) struct Pending {
     pub key: SharePartitionKey,
     pub operation: StateOperation,
-    /// Several if writes were merged.
+    /// Who receives the result. There are several if writes were merged.
     waiters: Vec<(Waiter, EventId)>,
     failures: u64,
     first_failure: Option<Instant>,
@@ -55,13 +56,13 @@ impl Pending {
 
 #[derive(Clone)]
 pub(crate) struct Persister {
-    /// For each share partition with an open operation, those that wait for it.
+    /// For each share partition with an open operation, the operations that are queued behind it.
     waiting: BTreeMap<SharePartitionKey, VecDeque<Pending>>,
     unrouted: VecDeque<Pending>,
-    /// At this broker's coordinator, by ascending token.
+    /// The operations at this broker's coordinator, by ascending token.
     local: VecDeque<(u64, Pending)>,
     remote: BrokerQueues<Pending>,
-    /// By ascending time of the next attempt.
+    /// The failed operations, by ascending time of their next attempt.
     retries: VecDeque<(Instant, Pending)>,
     completions: VecDeque<Completion>,
 }
@@ -93,6 +94,7 @@ impl Persister {
             self.waiting.insert(pending.key.clone(), VecDeque::new());
             return self.unrouted.push_back(pending);
         };
+
         if let Some(last) = queue.back_mut()
             && merge_writes(&mut last.operation, &pending.operation)
         {
@@ -105,7 +107,9 @@ impl Persister {
     fn start_next(&mut self, key: &SharePartitionKey) {
         match self.waiting.get_mut(key).and_then(VecDeque::pop_front) {
             Some(next) => self.unrouted.push_back(next),
-            None => _ = self.waiting.remove(key),
+            None => {
+                self.waiting.remove(key);
+            }
         }
     }
 
@@ -126,12 +130,14 @@ impl Persister {
     }
 }
 
-/// Makes one write of two, so that a partition's throughput is not one acknowledgement per round trip.
+/// Merges `second` into `first` if both are writes in the same epochs, and returns whether it did. Without this, a
+/// partition could handle only one acknowledgement per round trip.
 fn merge_writes(first: &mut StateOperation, second: &StateOperation) -> bool {
     let (StateOperation::Write(first), StateOperation::Write(second)) = (first, second) else { return false };
     if (first.state_epoch, first.leader_epoch) != (second.state_epoch, second.leader_epoch) {
         return false;
     }
+
     if second.start_offset != NO_START_OFFSET {
         first.start_offset = second.start_offset;
     }
@@ -141,6 +147,7 @@ fn merge_writes(first: &mut StateOperation, second: &StateOperation) -> bool {
 }
 
 impl Broker {
+    /// Moves one operation a step forward. Returns false if there is none.
     pub(super) fn advance_persister(&mut self, cx: &mut Context<'_>, peers: &mut Peers) -> bool {
         let persister = &mut self.coordinators.persister;
         if let Some(StateRequest { part, key, operation, cause }) =
@@ -156,7 +163,7 @@ impl Broker {
             self.route_state_operation(&mut cx.because(pending.causes()), pending);
         } else if let Some((broker, batch)) = persister
             .remote
-            .next_uniform_batch(|one| (one.key.group.clone(), discriminant(&one.operation)))
+            .next_uniform_batch(|pending| (pending.key.group.clone(), discriminant(&pending.operation)))
         {
             let cx = &mut cx.because(batch.iter().flat_map(Pending::causes));
             if !state_requests::send_batch(cx, peers, &self.metadata, broker, batch) {
@@ -200,14 +207,15 @@ impl Broker {
                 .iter()
                 .position(|(id, _)| *id == (pending.key.topic_id, pending.key.partition));
             let found = index.and_then(|index| results.swap_remove_front(index));
-            self.finish_attempt(
-                cx,
-                pending,
-                found.map_or(Err((ErrorCode::NETWORK_EXCEPTION, None)), |(_, result)| result),
-            );
+            let result = match found {
+                Some((_, result)) => result,
+                None => Err((ErrorCode::NETWORK_EXCEPTION, None)),
+            };
+            self.finish_attempt(cx, pending, result);
         }
     }
 
+    /// Schedules a retry, or passes the result to the waiters and starts the share partition's next operation.
     fn finish_attempt(&mut self, cx: &mut Context<'_>, mut pending: Pending, mut result: StateResult) {
         if let Err((error, message)) = &mut result {
             let name = state_requests::name(&pending.operation);
@@ -226,6 +234,7 @@ impl Broker {
             }
             *message = Some(format!("Error in {name} RPC. {}", message.as_deref().unwrap_or(error.message())));
         }
+
         self.coordinators.persister.start_next(&pending.key);
         let copies = std::iter::repeat_n((pending.key, result), pending.waiters.len());
         for ((waiter, cause), (key, result)) in pending.waiters.into_iter().zip(copies) {

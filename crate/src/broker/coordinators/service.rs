@@ -52,9 +52,9 @@ pub(crate) struct Service<S: Shard> {
     /// The results of [`Self::submit_direct`], with their tokens.
     pub(super) direct_results: VecDeque<(u64, PartResult<S>)>,
     topic: InternalTopic,
-    /// Known from the first election on.
+    /// The id of the internal topic, which is known from the first election on.
     topic_id: Uuid,
-    /// By the token of the first part. The other parts have the tokens that follow it.
+    /// The open calls, by the token of their first part. The other parts have the tokens that follow it.
     calls: BTreeMap<u64, OpenCall<S>>,
     next_token: u64,
 }
@@ -82,6 +82,7 @@ impl<S: Shard> Service<S> {
         if count == 0 {
             return self.respond(cx, host, open);
         }
+
         self.calls.insert(first, open);
         for (token, part) in (first..).map(RequestToken).zip(call.parts) {
             match part {
@@ -123,7 +124,7 @@ impl<S: Shard> Service<S> {
             let cx = &mut cx.because([cause]);
             match output {
                 Output::Append { partition, base_offset, batch } => {
-                    if self.append(cx, host, partition, base_offset, batch).is_none() {
+                    if !self.append(cx, host, partition, base_offset, batch) {
                         self.runtime.roll_back(cx.event(), partition);
                     }
                 }
@@ -139,35 +140,31 @@ impl<S: Shard> Service<S> {
         }
     }
 
-    /// `None` if the append fails, or if the log has records that the shard has not seen.
-    fn append(
-        &self,
-        cx: &mut Context<'_>,
-        host: &mut Host<'_>,
-        index: i32,
-        base_offset: i64,
-        batch: Bytes,
-    ) -> Option<()> {
+    /// Appends a shard's batch. Returns false if that fails, or if the log has records that the shard has not seen.
+    fn append(&self, cx: &mut Context<'_>, host: &mut Host<'_>, index: i32, base_offset: i64, batch: Bytes) -> bool {
         let key = (self.topic_id, index);
-        host.replicas
-            .led_partition(key)
-            .ok()
-            .filter(|partition| partition.log.log_end_offset() == base_offset)?;
-        let batch = Batch::new(batch).ok()?;
+        let Ok(partition) = host.replicas.led_partition(key) else { return false };
+        if partition.log.log_end_offset() != base_offset {
+            return false;
+        }
+
+        let Ok(batch) = Batch::new(batch) else { return false };
         host.replicas
             .append(cx, &host.metadata.image, key, AppendOrigin::Coordinator, &batch)
-            .ok()
-            .map(drop)
+            .is_ok()
     }
 
     fn finish_part(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>, token: RequestToken, result: PartResult<S>) {
+        // A token outside the range of every open call comes from `submit_direct`.
         let call = self.calls.range_mut(..=token.0).next_back();
         let Some((&first, call)) = call.filter(|(first, call)| token.0 - **first < call.results.len() as u64) else {
             return self.direct_results.push_back((token.0, result));
         };
+
         let Some(slot) = call.results.get_mut((token.0 - first) as usize) else { return };
         *slot = result;
         call.remaining -= 1;
+
         if call.remaining == 0
             && let Some(call) = self.calls.remove(&first)
         {
@@ -230,19 +227,17 @@ impl<S: Shard> Service<S> {
         let log = &host.replicas.led_partition(key).map_err(ErrorCode::name)?.log;
         let offset = offset.max(log.log_start_offset());
         let end = log.log_end_offset();
+
         let params =
             ReadParams { offset, max_bytes: LOAD_BYTES_PER_SLICE, isolation: Isolation::LogEnd, min_one_batch: true };
-        let replayed = match host
-            .replicas
-            .read(cx.disk, key, params)
-            .map_err(ErrorCode::name)?
-            .records
-        {
+        let read = host.replicas.read(cx.disk, key, params).map_err(ErrorCode::name)?;
+        let replayed = match read.records {
             Some(records) => self
                 .runtime
                 .replay(index, records.to_bytes().map_err(|error| error.to_string())?)?,
             None => end,
         };
+
         if replayed >= end {
             self.drive(cx, host, |runtime, env| runtime.finish_load(env, index, end));
         }

@@ -35,6 +35,8 @@ pub(super) fn send_batch(
     batch: &[Pending],
 ) -> bool {
     let Some(first) = batch.first() else { return false };
+
+    // Builds a `$request` with one `$partition` for each pair of index and operation that matches `$pattern`, and sends it.
     macro_rules! request {
         ($request:ident, $topic:ident, $pattern:pat => $partition:expr) => {{
             let mut body = $request { group_id: first.key.group.clone(), ..Default::default() };
@@ -52,6 +54,7 @@ pub(super) fn send_batch(
             send(cx, peers, metadata, Channel::ShareState, broker, &body)
         }};
     }
+
     match first.operation {
         Initialize { .. } => request!(InitializeShareGroupStateRequest, InitializeStateData,
             (partition, &Initialize { state_epoch, start_offset }) =>
@@ -71,30 +74,31 @@ pub(super) fn send_batch(
 pub(super) fn results(kind: &StateOperation, frame: Option<Bytes>) -> VecDeque<(PartitionKey, StateResult)> {
     let mut results = VecDeque::new();
     macro_rules! read {
-        ($response:ident, $one:ident => $state:expr) => {
+        ($response:ident, $partition:ident => $state:expr) => {
             for topic in decode::<$response>(frame).unwrap_or_default().results {
-                for $one in topic.partitions {
-                    let error = ErrorCode($one.error_code);
-                    let result = if error.is_error() { Err((error, $one.error_message)) } else { Ok($state) };
-                    results.push_back(((topic.topic_id, $one.partition), result));
+                for $partition in topic.partitions {
+                    let error = ErrorCode($partition.error_code);
+                    let result = if error.is_error() { Err((error, $partition.error_message)) } else { Ok($state) };
+                    results.push_back(((topic.topic_id, $partition.partition), result));
                 }
             }
         };
     }
+
     match kind {
         // The three responses have the same fields.
-        Initialize { .. } | Write(_) | Delete => read!(WriteShareGroupStateResponse, one => ShareState::default()),
-        Read { .. } => read!(ReadShareGroupStateResponse, one => ShareState {
-            state_epoch: one.state_epoch,
-            start_offset: one.start_offset,
-            batches: one.state_batches,
+        Initialize { .. } | Write(_) | Delete => read!(WriteShareGroupStateResponse, state => ShareState::default()),
+        Read { .. } => read!(ReadShareGroupStateResponse, state => ShareState {
+            state_epoch: state.state_epoch,
+            start_offset: state.start_offset,
+            batches: state.state_batches,
             ..Default::default()
         }),
-        ReadSummary => read!(ReadShareGroupStateSummaryResponse, one => ShareState {
-            state_epoch: one.state_epoch,
-            leader_epoch: one.leader_epoch,
-            start_offset: one.start_offset,
-            delivery_complete_count: one.delivery_complete_count,
+        ReadSummary => read!(ReadShareGroupStateSummaryResponse, state => ShareState {
+            state_epoch: state.state_epoch,
+            leader_epoch: state.leader_epoch,
+            start_offset: state.start_offset,
+            delivery_complete_count: state.delivery_complete_count,
             batches: Vec::new(),
         }),
     }

@@ -20,7 +20,7 @@ use crate::wire::messages::add_partitions_to_txn::{
 use crate::wire::{ErrorCode, Message};
 
 const FIRST_OFFSET_COMMIT_WITH_ABORTABLE: i16 = 4;
-/// From this version the client sends no AddOffsetsToTxn.
+/// The first version of TxnOffsetCommit whose client sends no AddOffsetsToTxn.
 const FIRST_OFFSET_COMMIT_THAT_ADDS_PARTITION: i16 = 5;
 
 #[derive(Clone)]
@@ -52,6 +52,7 @@ impl Broker {
         let Some(&Ok((shard, _))) = call.parts.first() else {
             return self.submit_offset_commit(cx, request, call, Ok(()));
         };
+
         let verify_only = request.api_version < FIRST_OFFSET_COMMIT_THAT_ADDS_PARTITION;
         match self.take_offsets_guard(shard, producer, verify_only, cx.wall_ms()) {
             Ok(Some((key, guard))) => {
@@ -68,7 +69,7 @@ impl Broker {
         }
     }
 
-    /// `None` if the transaction coordinator need not be asked.
+    /// Starts the verification of a `__consumer_offsets` partition. Returns `None` if none is needed.
     fn take_offsets_guard(
         &mut self,
         shard: i32,
@@ -80,9 +81,11 @@ impl Broker {
         let key = self
             .metadata
             .partition_key(InternalTopic::ConsumerOffsets.name(), shard)?;
+
         if verify_only && !self.replicas.is_verification_enabled(&self.metadata.image) {
             return self.replicas.check_verification(key, id, epoch, None).map(|()| None);
         }
+
         let guard = self
             .replicas
             .start_verification(key, id, epoch, NO_SEQUENCE, !verify_only, now_ms)?;
@@ -104,12 +107,14 @@ impl Broker {
             }
             Err(error) => call.rejected(client_error(error)),
         };
+
         let (coordinators, mut host) = self.coordinators_with_host();
         coordinators
             .groups
             .submit(&mut cx.because([request.cause]), &mut host, Caller::Client(request), call);
     }
 
+    /// Does one step: handles a local response, routes a new request, or sends a batch. Returns false if there is none.
     pub(super) fn advance_verifications(&mut self, cx: &mut Context<'_>, peers: &mut Peers) -> bool {
         let local = self.metadata.config.node_id;
         if let Some(frame) = self.coordinators.transactions.local_responses.pop_front() {
@@ -127,9 +132,9 @@ impl Broker {
         } else if let Some((broker, batch)) = self
             .coordinators
             .verifications
-            .next_batch(|one| one.transactional_id.clone())
+            .next_batch(|verification| verification.transactional_id.clone())
         {
-            let cx = &mut cx.because(batch.iter().map(|one| one.cause));
+            let cx = &mut cx.because(batch.iter().map(|verification| verification.cause));
             let body = AddPartitionsToTxnRequest {
                 transactions: batch.iter().map(transaction).collect(),
                 ..Default::default()
@@ -179,10 +184,11 @@ impl Broker {
                 }
             }
         }
+
         for verification in self.coordinators.verifications.finish(broker, response.is_some()) {
-            self.resume(cx, verification, |id, one| {
+            self.resume(cx, verification, |id, partition| {
                 errors
-                    .get(&(id, &one.topic, one.partition))
+                    .get(&(id, &partition.topic, partition.partition))
                     .copied()
                     .unwrap_or(ErrorCode::NETWORK_EXCEPTION)
             });
@@ -199,8 +205,9 @@ impl Broker {
         let Verification { transactional_id, producer, partitions, waiter, .. } = verification;
         let results: Vec<_> = partitions
             .iter()
-            .map(|one| (one.clone(), error_of(&transactional_id, one)))
+            .map(|partition| (partition.clone(), error_of(&transactional_id, partition)))
             .collect();
+
         match waiter {
             Waiter::Produce { id } => self.produce_handler().complete_verification(cx, id, &results),
             Waiter::OffsetCommit { request, call, key, guard } => {

@@ -19,7 +19,7 @@ pub(super) fn predates_cleanup(topic: &TopicImage) -> bool {
     !has_cleanup_marker(topic.id) && InternalTopic::named(&topic.name).is_none()
 }
 
-/// Also returns whether the topic's settings would remove records, but are suspended.
+/// Resolves a topic's cleanup settings. Also returns whether they would remove records, but are suspended.
 pub(super) fn cleanup_config(configs: TopicConfigs<'_>, predates_cleanup: bool) -> (CleanupConfig, bool) {
     let policy = configs.get(topic_key!("cleanup.policy" as Vec<String>));
     let has_policy = |name: &str| policy.iter().any(|policy| policy == name);
@@ -36,12 +36,15 @@ pub(super) fn cleanup_config(configs: TopicConfigs<'_>, predates_cleanup: bool) 
         flush_ms: Some(configs.get(topic_key!("flush.ms" as i64))).filter(|ms| *ms < i64::MAX),
         segment_jitter_ms: configs.get(topic_key!("segment.jitter.ms" as i64)),
     };
+
     let has_limit = config.retention_ms.is_some() || config.retention_bytes.is_some();
-    let is_suspended = (config.compact || (config.delete && has_limit))
+    let removes_records = config.compact || (config.delete && has_limit);
+    let is_suspended = removes_records
         && predates_cleanup
         && !configs
             .broker
             .get(broker_key!("steplog.cleanup.existing.topics" as bool));
+
     if is_suspended {
         config.delete = false;
         config.compact = false;

@@ -32,7 +32,7 @@ impl Deletions {
     pub fn forget(&mut self, disk: &mut dyn Disk, is_in_dir: impl Fn(&str) -> bool) {
         self.0.retain(|(_, directory), log| {
             let is_gone = is_in_dir(directory);
-            if let Some(log) = log.take_if(|_| is_gone) {
+            if is_gone && let Some(log) = log.take() {
                 log.close(disk);
             }
             !is_gone
@@ -49,14 +49,15 @@ impl LogManager {
         }
     }
 
-    /// Returns the log's new path; `None` if its directory fails. If a power cut undoes this, the next start finds a stray.
+    /// Renames a log's directory, and returns the new path, or `None` on failure. If a power cut undoes the rename, the
+    /// next start finds a stray log.
     pub fn rename_log(&mut self, cx: &mut Context<'_>, log: &Log, suffix: &str) -> Option<String> {
         let renamed = renamed_path(&mut self.rng, log.directory(), suffix)?;
         self.dirs.remove(log);
-        cx.disk
-            .rename_deferred(log.directory(), &renamed)
-            .map_err(|error| self.dirs.failed(error))
-            .ok()?;
+        if let Err(error) = cx.disk.rename_deferred(log.directory(), &renamed) {
+            self.dirs.failed(error);
+            return None;
+        }
         Some(renamed)
     }
 
@@ -79,7 +80,7 @@ impl LogManager {
         self.delete_due_by(cx, cx.now());
     }
 
-    /// With a later instant than now, frees space ahead of the delay.
+    /// Removes one slice of what is due by `instant`. An instant later than now frees space ahead of the delay.
     pub fn delete_due_by(&mut self, cx: &mut Context<'_>, instant: Instant) {
         for _ in 0..PARTITIONS_PER_SLICE {
             let Some((directory, log)) = self.deletions.take_due(instant) else { break };
@@ -99,13 +100,13 @@ pub(super) fn vacate(cx: &mut Context<'_>, rng: &mut Rng, log_dir: &str, path: &
     if !cx.disk.exists(path) {
         return Ok(true);
     }
-    if cx
-        .disk
-        .list(log_dir)
-        .is_ok_and(|names| names.iter().all(|name| name != log_name(path)))
-    {
+
+    let names = cx.disk.list(log_dir);
+    let differs_in_case = names.is_ok_and(|names| names.iter().all(|name| name != log_name(path)));
+    if differs_in_case {
         return Ok(false);
     }
+
     if let Some(directory) = renamed_path(rng, path, STRAY_SUFFIX) {
         cx.disk.rename(path, &directory)?;
         cx.out.note(Note::StrayLog { directory });

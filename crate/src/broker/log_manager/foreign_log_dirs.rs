@@ -15,37 +15,23 @@ pub(crate) fn check_log_dirs(
     config: &ServerConfig,
     found: &[(LogDir, Option<MetaProperties>)],
 ) -> Result<Result<(), String>, DiskError> {
-    let formatted = || {
-        found
-            .iter()
-            .filter_map(|(log_dir, meta)| Some((log_dir, meta.as_ref()?)))
-    };
-    let other = formatted().next();
-    let cluster_id = config.cluster_id.as_ref().or(other.map(|(_, meta)| &meta.cluster_id));
+    let formatted = found
+        .iter()
+        .find_map(|(log_dir, meta)| Some((log_dir, meta.as_ref()?)));
+    let cluster_id = config
+        .cluster_id
+        .as_ref()
+        .or(formatted.map(|(_, meta)| &meta.cluster_id));
+
     for (at, (log_dir, meta)) in found.iter().enumerate() {
-        let refusal = match (meta, other) {
+        let refusal = match (meta, formatted) {
             (Some(meta), _) => {
-                let twins = found.iter().take(at).filter(|(_, twin)| {
-                    twin.as_ref()
-                        .is_some_and(|twin| twin.directory_id.is_some() && twin.directory_id == meta.directory_id)
-                });
-                let twin = twins.map(|(twin, _)| twin.path.as_str()).next();
-                check_meta_properties(config, cluster_id, &log_dir.path, meta, twin).or_else(|| {
-                    let has_metadata = disk.exists(&format!("{}{METADATA_TOPIC}-0", log_dir.prefix));
-                    (has_metadata && !log_dir.prefix.is_empty()).then(|| misplaced_metadata(config, &log_dir.path))
-                })
+                let twin = path_with_same_id(&found[..at], meta);
+                check_meta_properties(config, cluster_id, &log_dir.path, meta, twin)
+                    .or_else(|| check_metadata_log(disk, config, log_dir))
             }
             (None, Some((other, _))) => Some(not_formatted(&log_dir.path, &other.path)),
-            (None, None) => {
-                let names = log_dir.names(disk)?;
-                names.iter().find(|name| may_be_partition(disk, &format!("{}{name}", log_dir.prefix))).map(|stray| {
-                    format!(
-                        "{}: there is no meta.properties, yet there is {stray}. A directory of logs must come with the \
-                         meta.properties of its node.",
-                        log_dir.path
-                    )
-                })
-            }
+            (None, None) => check_new_directory(disk, log_dir)?,
         };
         if let Some(text) = refusal {
             return Ok(Err(text));
@@ -54,11 +40,43 @@ pub(crate) fn check_log_dirs(
     Ok(Ok(()))
 }
 
+/// The path of the first of `others` that has the directory id of `meta`.
+fn path_with_same_id<'a>(others: &'a [(LogDir, Option<MetaProperties>)], meta: &MetaProperties) -> Option<&'a str> {
+    let id = meta.directory_id.as_ref()?;
+    let has_id = |other: &MetaProperties| other.directory_id.as_ref() == Some(id);
+    let (log_dir, _) = others.iter().find(|(_, other)| other.as_ref().is_some_and(has_id))?;
+    Some(&log_dir.path)
+}
+
+/// The error message if `log_dir` holds the metadata log, but is not the directory configured for it.
+fn check_metadata_log(disk: &dyn Disk, config: &ServerConfig, log_dir: &LogDir) -> Option<String> {
+    let has_metadata = disk.exists(&format!("{}{METADATA_TOPIC}-0", log_dir.prefix));
+    let is_metadata_dir = log_dir.prefix.is_empty();
+    (has_metadata && !is_metadata_dir).then(|| misplaced_metadata(config, &log_dir.path))
+}
+
+/// The error message if a directory without `meta.properties` already holds a partition.
+fn check_new_directory(disk: &dyn Disk, log_dir: &LogDir) -> Result<Option<String>, DiskError> {
+    let names = log_dir.names(disk)?;
+    let stray = names
+        .iter()
+        .find(|name| may_be_partition(disk, &format!("{}{name}", log_dir.prefix)));
+    Ok(stray.map(|stray| {
+        format!(
+            "{}: there is no meta.properties, yet there is {stray}. A directory of logs must come with the \
+             meta.properties of its node.",
+            log_dir.path
+        )
+    }))
+}
+
 fn may_be_partition(disk: &dyn Disk, path: &str) -> bool {
     parse_log_directory_name(log_name(path)).is_some()
         && matches!(PathContents::of(disk, path), PathContents::Log | PathContents::Unreadable(_))
 }
 
+/// The error message if `meta` is of another node or cluster, or has a bad directory id. `twin` is the path of another
+/// directory with the same id.
 fn check_meta_properties(
     config: &ServerConfig,
     cluster_id: Option<&String>,
@@ -72,6 +90,7 @@ fn check_meta_properties(
              formatted for it, or {what}={stored}."
         ))
     };
+
     if meta.node_id != config.node_id {
         return refuse("node.id", &meta.node_id.to_string(), &config.node_id.to_string());
     }

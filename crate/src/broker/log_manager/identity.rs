@@ -14,7 +14,7 @@ pub(crate) struct Identity {
     pub cluster_id: String,
     /// The id of the metadata log's directory.
     pub directory_id: Uuid,
-    /// −1 unless the last shutdown was clean.
+    /// The broker epoch of the last run if its shutdown was clean, otherwise −1.
     pub previous_broker_epoch: i64,
 }
 
@@ -91,11 +91,12 @@ pub(crate) fn identify(
     let mut found: Vec<(LogDir, Option<MetaProperties>)> = Vec::new();
     let metadata = &config.metadata_log_dir;
     let has_separate_metadata_dir = !config.log_dirs.contains(metadata);
-    for path in config
-        .log_dirs
-        .iter()
-        .chain(has_separate_metadata_dir.then_some(metadata))
-    {
+    let mut paths: Vec<&String> = config.log_dirs.iter().collect();
+    if has_separate_metadata_dir {
+        paths.push(metadata);
+    }
+
+    for path in paths {
         let prefix = if path == metadata { String::new() } else { format!("{path}/") };
         let log_dir = LogDir { path: path.clone(), prefix, ..Default::default() };
         match MetaProperties::read(disk, &log_dir.prefix) {
@@ -109,6 +110,7 @@ pub(crate) fn identify(
             meta => found.push((log_dir, meta?)),
         }
     }
+
     super::foreign_log_dirs::check_log_dirs(disk, config, &found)?.map_err(StartError::BadDirectory)?;
     let known = found
         .iter()
@@ -116,6 +118,7 @@ pub(crate) fn identify(
     let cluster_id = known
         .or_else(|| config.cluster_id.clone())
         .unwrap_or_else(|| cluster_id(config, rng));
+
     for (mut log_dir, meta) in found {
         log_dir.id = meta.and_then(|meta| meta.directory_id?.parse().ok());
         if log_dir.id.is_none() {
@@ -130,11 +133,13 @@ pub(crate) fn identify(
         }
         log_dirs.all.push(log_dir);
     }
+
     let directory_id = log_dirs.of("").and_then(|log_dir| log_dir.id).unwrap_or_default();
     if has_separate_metadata_dir {
         // A separate metadata directory is last in the list, and holds no partitions.
         log_dirs.all.pop();
     }
+
     let previous_broker_epoch = read_clean_shutdowns(disk, &mut log_dirs)?;
     Ok((Identity { cluster_id, directory_id, previous_broker_epoch }, log_dirs))
 }
@@ -156,7 +161,10 @@ fn read_clean_shutdowns(disk: &mut dyn Disk, log_dirs: &mut LogDirs) -> Result<i
         let epoch = epoch.unwrap_or(-1);
         common = Some(if common.is_none_or(|common| common == epoch) { epoch } else { -1 });
     }
-    failure.into_iter().for_each(|error| log_dirs.failed(error));
+
+    if let Some(error) = failure {
+        log_dirs.failed(error);
+    }
     Ok(common.unwrap_or(-1))
 }
 

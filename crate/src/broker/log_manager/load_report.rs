@@ -38,6 +38,7 @@ impl LogManager {
             self.loading.report.recovered_logs += 1;
             return;
         }
+
         let log_end = log.log_end_offset();
         let bytes = log.torn_bytes();
         let end = log.log_end_offset_metadata();

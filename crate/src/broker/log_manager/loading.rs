@@ -71,6 +71,7 @@ impl LogManager {
         if std::mem::replace(&mut self.loading.started, true) {
             return Ok(false);
         }
+
         for dir_index in 0..self.dirs.all.len() {
             match self.scan_log_dir(cx, image, dir_index) {
                 Err(StartError::Disk(error) | StartError::Checkpoint(CheckpointError::Disk(error))) => {
@@ -92,10 +93,12 @@ impl LogManager {
         let Some(log_dir) = self.dirs.all.get_mut(dir_index).filter(|log_dir| !log_dir.is_offline) else {
             return Ok(());
         };
+
         log_dir.read_checkpoints(cx.disk)?;
         remove_clean_shutdown(cx.disk, &log_dir.prefix)?;
         let names = log_dir.names(cx.disk)?;
         let prefix = log_dir.prefix.clone();
+
         for name in names {
             let path = format!("{prefix}{name}");
             match parse_log_directory_name(&name) {
@@ -139,9 +142,10 @@ impl LogManager {
                 Err(error) => return Err(to_start_error(&opening.directory, error)),
             }
         }
-        std::mem::take(&mut self.loading.notes)
-            .into_values()
-            .for_each(|note| cx.out.note(note));
+
+        for note in std::mem::take(&mut self.loading.notes).into_values() {
+            cx.out.note(note);
+        }
         Ok(true)
     }
 
@@ -160,10 +164,12 @@ impl LogManager {
         Ok(None)
     }
 
+    /// Keeps a log that has been opened. Of two logs of one partition, the one that is behind becomes a stray.
     fn loaded(&mut self, cx: &mut Context<'_>, key: PartitionKey, log: Log, loaded: Loaded) {
         self.dirs.add(&log);
         #[cfg(not(target_arch = "wasm32"))]
         self.report_loaded(&log);
+
         // A partition has two logs if a move was interrupted, or if the replica was recreated while its directory was
         // offline.
         let progress = |log: &Log| {
@@ -176,6 +182,7 @@ impl LogManager {
         {
             return self.mark_stray(cx, log);
         }
+
         if let Some((topic, partition)) = parse_log_directory_name(log.name()) {
             let partition = TopicPartition { topic: topic.to_string(), partition };
             let log_start = log.log_start_offset();
@@ -198,6 +205,7 @@ impl LogManager {
         log.close(cx.disk);
     }
 
+    /// Begins to open the log in `directory`. Returns `None` if the directory is skipped.
     fn open_directory(
         &mut self,
         cx: &mut Context<'_>,
@@ -210,6 +218,7 @@ impl LogManager {
             self.ignore(directory, &contents);
             return Ok(None);
         }
+
         let Some(log_dir) = self.dirs.of(directory) else { return Ok(None) };
         let topic = topic.to_string();
         let is_unflushed = !log_dir.clean_shutdown
@@ -220,6 +229,7 @@ impl LogManager {
         if is_unflushed {
             flush_new_files(cx.disk, directory)?;
         }
+
         let topic_id = match PartitionMetadata::read(cx.disk, directory) {
             Ok(Some(stored)) => stored.topic_id.parse().ok(),
             // A log without an id was being created when its broker crashed.
@@ -240,6 +250,7 @@ impl LogManager {
                 return Err(CheckpointError::Malformed { path, line: 1, expected }.into());
             }
         };
+
         // A user's copy of a partition, under another name, must not take the original's place.
         if topic_id
             .and_then(|id| image.topic_by_id(id))
@@ -248,6 +259,7 @@ impl LogManager {
             self.ignore(directory, &contents);
             return Ok(None);
         }
+
         let config = self.topic_config(image, &topic);
         let log_config = self.log_config(image, &config);
         let key = (topic, partition);
@@ -265,11 +277,13 @@ impl LogManager {
     /// Renames the loaded logs that the metadata does not assign to this broker.
     pub fn remove_strays(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
         for (key, log) in std::mem::take(&mut self.loaded_logs) {
-            match is_replica(image, self.config.node_id, key) {
-                true => _ = self.loaded_logs.insert(key, log),
-                false => self.mark_stray(cx, log),
+            if is_replica(image, self.config.node_id, key) {
+                self.loaded_logs.insert(key, log);
+            } else {
+                self.mark_stray(cx, log);
             }
         }
+
         // Drop the checkpoint entries of removed logs before a new log can reuse one of their names.
         let kept: BTreeSet<&str> = self.loaded_logs.values().map(Log::directory).collect();
         for dir_index in 0..self.dirs.all.len() {

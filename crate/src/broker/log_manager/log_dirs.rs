@@ -46,12 +46,12 @@ impl LogDir {
         disk.list(self.directory())
     }
 
-    /// Its path on the [`Disk`].
+    /// The directory's path on the [`Disk`].
     pub fn directory(&self) -> &str {
         self.prefix.trim_end_matches('/')
     }
 
-    /// Checkpoints are written in the background. This waits until they are durable.
+    /// Waits until the checkpoints, which are written in the background, are durable.
     pub fn flush_checkpoints(&self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         disk.flush_directory(self.directory())
     }
@@ -97,6 +97,7 @@ impl LogDir {
         let points = retained(&self.recovery_points);
         let starts = retained(&self.log_starts);
         let first_dirty_offsets = retained(&self.first_dirty_offsets);
+
         self.write_first_dirty_offsets(disk, first_dirty_offsets)?;
         self.write_high_watermarks(disk, high_watermarks)?;
         self.write_log_checkpoints(disk, points, starts)?;
@@ -133,7 +134,7 @@ fn write_if_changed(
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct LogDirs {
-    /// In the order of `log.dirs`.
+    /// The directories, in the order of `log.dirs`.
     pub all: Vec<LogDir>,
     /// Storage errors that have not been handled yet.
     failures: Vec<LogError>,

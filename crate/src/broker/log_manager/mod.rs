@@ -38,10 +38,10 @@ pub(crate) use topic_settings::TopicSettings;
 pub(crate) struct LogManager {
     config: Arc<ServerConfig>,
     pub dirs: LogDirs,
-    /// For the unique names of renamed log directories.
+    /// Generates the unique names of renamed log directories.
     pub rng: Rng,
     loading: Loading,
-    /// Loaded at start-up and not yet claimed by a partition.
+    /// The logs that were loaded at start-up and are not yet claimed by a partition.
     loaded_logs: BTreeMap<PartitionKey, Log>,
     deletions: Deletions,
     last_settings: Option<TopicSettings>,
@@ -85,12 +85,14 @@ impl LogManager {
             log.update_config(log_config);
             return Ok(Some(log));
         }
+
         let dir_index = self.select_log_dir(image, assigned_dir);
         let Some(log_dir) = dir_index.and_then(|dir_index| self.dirs.all.get_mut(dir_index)) else { return Ok(None) };
         if log_dir.is_offline {
             log_dir.lost.insert(key);
             return Ok(None);
         }
+
         let directory = log_dir.directory_of(topic, key.1);
         let vacated = vacate(cx, &mut self.rng, log_dir.directory(), &directory);
         if vacated == Ok(false) {
@@ -98,6 +100,7 @@ impl LogManager {
             cx.out.note(Note::LogNameTaken { directory });
             return Ok(None);
         }
+
         let created = vacated.map_err(LogError::from).and_then(|_| {
             let log = Log::create(cx.disk, &directory, log_config, cx.out.at().now.wall_ms)?;
             PartitionMetadata { topic_id: key.0.to_string() }.write_deferred(cx.disk, &directory)?;
@@ -107,6 +110,7 @@ impl LogManager {
             log_dir.lost.insert(key);
         }
         let log = created?;
+
         cx.out
             .note(Note::LogCreated { partition: TopicPartition { topic: topic.to_string(), partition: key.1 } });
         self.dirs.add(&log);
@@ -152,12 +156,15 @@ impl LogManager {
     /// again.
     pub fn select_log_dir(&self, image: &MetadataImage, assigned: Option<Uuid>) -> Option<usize> {
         let log_dirs = &self.dirs.all;
-        let known = log_dirs.iter().position(|log_dir| log_dir.id == assigned);
-        let offline = log_dirs.iter().position(|log_dir| log_dir.is_offline);
-        let offline = offline.filter(|_| assigned != Some(directory::UNASSIGNED));
-        if known.or(offline).is_some() {
-            return known.or(offline);
+        if let Some(dir_index) = log_dirs.iter().position(|log_dir| log_dir.id == assigned) {
+            return Some(dir_index);
         }
+        if assigned != Some(directory::UNASSIGNED)
+            && let Some(dir_index) = log_dirs.iter().position(|log_dir| log_dir.is_offline)
+        {
+            return Some(dir_index);
+        }
+
         let online = (0..).zip(log_dirs).filter(|(_, log_dir)| !log_dir.is_offline);
         online
             .min_by_key(|(_, log_dir)| (self.is_cordoned(image, log_dir), log_dir.logs))
@@ -189,6 +196,7 @@ impl LogManager {
         if disk_error.is_out_of_descriptors() {
             return Err(ExitReason::StorageFailed(error.to_string()));
         }
+
         let dir_index = self.dirs.index_of(disk_error.path());
         let Some(log_dir) = dir_index.and_then(|dir_index| self.dirs.all.get_mut(dir_index)) else {
             return Err(ExitReason::StorageFailed(error.to_string()));
@@ -196,6 +204,7 @@ impl LogManager {
         if std::mem::replace(&mut log_dir.is_offline, true) {
             return Ok(None);
         }
+
         let path = log_dir.path.clone();
         if log_dir.prefix.is_empty() {
             return Err(ExitReason::StorageFailed(format!("{path}/{error}")));
@@ -203,6 +212,7 @@ impl LogManager {
         if self.dirs.online().next().is_none() {
             return Err(ExitReason::StorageFailed(format!("{error}; no other log directory is left")));
         }
+
         cx.out
             .note(Note::LogDirFailed { log_dir: path, error: error.to_string() });
         let log_dirs = &self.dirs;
@@ -222,10 +232,10 @@ impl LogManager {
         broker_epoch: i64,
         previous_broker_epoch: i64,
     ) -> Result<(), String> {
-        self.dirs
-            .all
-            .iter_mut()
-            .for_each(|log_dir| log_dir.recovery_points = Checkpoint::new());
+        for log_dir in &mut self.dirs.all {
+            log_dir.recovery_points = Checkpoint::new();
+        }
+
         let mut failure = None;
         let partitions = partitions.map(|(high_watermark, log)| (Some(high_watermark), log));
         let others = std::mem::take(&mut self.loaded_logs)
@@ -238,9 +248,9 @@ impl LogManager {
             let key = (topic.to_string(), partition);
             match log.close_deferred(cx.disk) {
                 Ok(end) => {
-                    log_dir
-                        .high_watermarks
-                        .extend(high_watermark.map(|offset| (key.clone(), offset)));
+                    if let Some(offset) = high_watermark {
+                        log_dir.high_watermarks.insert(key.clone(), offset);
+                    }
                     log_dir.recovery_points.insert(key, end);
                 }
                 Err(error) => {
@@ -249,6 +259,7 @@ impl LogManager {
                 }
             }
         }
+
         for log_dir in self.dirs.online() {
             let closed = if let Err(error) = cx.disk.finish_deferred(log_dir.directory()) {
                 Err(error)

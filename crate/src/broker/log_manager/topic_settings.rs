@@ -22,13 +22,13 @@ pub(crate) struct TopicSettings {
 #[derive(Clone, PartialEq)]
 struct Source {
     metadata_end_offset: i64,
-    /// `None` for a topic without configs of its own.
+    /// The topic's id if it has configs of its own. All other topics share their settings.
     configured_topic: Option<Uuid>,
     predates_cleanup: bool,
 }
 
 impl LogManager {
-    /// Partitions are handled in the order of their topics, so only the last result is cached.
+    /// Resolves a topic's settings. Partitions are handled topic by topic, so only the last result is cached.
     pub fn settings(&mut self, image: &MetadataImage, topic: &TopicImage) -> &TopicSettings {
         let source = Source {
             metadata_end_offset: image.end_offset,

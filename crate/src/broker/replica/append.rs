@@ -18,7 +18,7 @@ use super::{ReplicaEvent, ReplicaManager};
 pub(crate) enum AppendOrigin {
     Client {
         acks: i16,
-        /// From [`ReplicaManager::start_verification`], once the coordinator has confirmed the transaction.
+        /// The guard from [`ReplicaManager::start_verification`], once the coordinator has confirmed the transaction.
         guard: Option<VerificationGuard>,
     },
     /// A coordinator of this broker. It needs `min.insync.replicas`, like acks=all.
@@ -67,15 +67,19 @@ impl ReplicaManager {
         if needs_min_isr && !partition.has_enough_replicas() && self.config.rules.holds(Rule::ProduceNeedsMinIsr) {
             return Err(AppendFailure::NotEnoughReplicas);
         }
+
         let log_origin = self
             .check_transaction(image, partition, origin, batch)
             .map_err(AppendFailure::Transaction)?;
+
         if matches!(origin, AppendOrigin::Client { .. }) && cx.disk.reason_to_reject_records().is_some() {
+            // Deleted files that wait for their delay may free enough space.
             self.logs.delete_due_by(cx, Instant(u64::MAX));
-            cx.disk
-                .reason_to_reject_records()
-                .map_or(Ok(()), |reason| Err(AppendFailure::NoRoom(reason)))?;
+            if let Some(reason) = cx.disk.reason_to_reject_records() {
+                return Err(AppendFailure::NoRoom(reason));
+            }
         }
+
         let Some(partition) = self.partitions.get_mut(&key) else {
             return Err(AppendFailure::Unavailable(self.missing_log_error(key)));
         };
@@ -90,6 +94,7 @@ impl ReplicaManager {
                 }
                 AppendFailure::Log(error)
             })?;
+
         note_append(cx, partition, &appended);
         if !appended.duplicate {
             partition.end_verification(batch);
@@ -102,6 +107,7 @@ impl ReplicaManager {
             self.update_high_watermark(cx, image, key);
             self.purgatory.touch(key);
         }
+
         if !appended.duplicate || appended.rolled.is_some() {
             self.schedule_storage_tasks(cx, key);
         }
@@ -145,11 +151,13 @@ impl ReplicaManager {
         })
     }
 
-    /// The same for acks=1, which waits only for `flush.messages`.
+    /// The result of an acks=1 append that ended at `end_offset`, or `None` while it waits for `flush.messages`.
     pub fn flush_result(&self, key: PartitionKey, end_offset: i64) -> Option<ErrorCode> {
-        self.awaited_partition(key)
-            .err()
-            .or_else(|| (!self.awaits_flush(key, end_offset)).then_some(ErrorCode::NONE))
+        match self.awaited_partition(key) {
+            Err(error) => Some(error),
+            Ok(_) if self.awaits_flush(key, end_offset) => None,
+            Ok(_) => Some(ErrorCode::NONE),
+        }
     }
 
     /// Advances the log start offset and deletes the segments before it. An earlier offset changes nothing.
@@ -158,6 +166,7 @@ impl ReplicaManager {
         if offset < 0 || offset > partition.high_watermark() {
             return Err(ErrorCode::OFFSET_OUT_OF_RANGE);
         }
+
         let moved = partition
             .log
             .increment_log_start_offset(cx.disk, offset)
@@ -169,6 +178,7 @@ impl ReplicaManager {
             self.logs.dirs.failed(error);
             ErrorCode::KAFKA_STORAGE_ERROR
         })?;
+
         if moved {
             cx.out.note(Note::LogStart { partition: partition.name(), offset });
             self.purgatory.touch(key);

@@ -32,9 +32,12 @@ impl ReplicaManager {
         }
     }
 
-    /// Does nothing if the log has flushed itself.
+    /// Starts a flush, and holds back acknowledgements from offset `from` on. If the disk's flushes take no time, the log
+    /// has flushed itself.
     pub(super) fn await_flush(&mut self, cx: &mut Context<'_>, key: PartitionKey, from: i64) {
-        if let Some(partition) = self.partitions.get(&key).filter(|_| cx.disk.has_slow_flush()) {
+        if let Some(partition) = self.partitions.get(&key)
+            && cx.disk.has_slow_flush()
+        {
             self.awaited_flushes
                 .insert(key, AwaitedFlush { from, up_to: partition.log.log_end_offset() });
             self.flush_files(cx, key, partition.log.unflushed_files(), FlushPurpose::Awaited);
@@ -46,6 +49,7 @@ impl ReplicaManager {
         if let Some(partition) = self.partitions.get_mut(&key) {
             partition.log.mark_flushed(up_to);
         }
+
         self.flush_if_due(cx, key, up_to);
         self.schedule_checkpoints(cx.now());
         self.update_high_watermark(cx, image, key);
@@ -58,10 +62,8 @@ impl ReplicaManager {
         cx: &mut Context<'_>,
         key: PartitionKey,
     ) -> Result<(), DiskError> {
-        if let Some(partition) = self
-            .partitions
-            .get(&key)
-            .filter(|_| self.awaited_flushes.contains_key(&key))
+        if self.awaited_flushes.contains_key(&key)
+            && let Some(partition) = self.partitions.get(&key)
         {
             cx.disk.finish_deferred(partition.log.directory())?;
             self.flush_checkpoints(cx);

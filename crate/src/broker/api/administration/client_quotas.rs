@@ -9,6 +9,10 @@ use crate::wire::messages::administration::client_quotas::{
     QuotaValue,
 };
 
+const MATCH_TYPE_EXACT: i8 = 0;
+const MATCH_TYPE_DEFAULT: i8 = 1;
+const MATCH_TYPE_SPECIFIED: i8 = 2;
+
 /// The filter for one component of a quota entity: an exact name (null for the default), or any.
 enum Wanted<'a> {
     Exactly(Option<&'a str>),
@@ -17,7 +21,6 @@ enum Wanted<'a> {
 
 pub(crate) fn handle_describe_client_quotas(
     metadata: &MetadataCache,
-
     body: &DescribeClientQuotasRequest,
 ) -> DescribeClientQuotasResponse {
     match wanted_parts(&body.components) {
@@ -36,19 +39,8 @@ fn quotas_that_match(
     wanted: &BTreeMap<&str, Wanted<'_>>,
     strict: bool,
 ) -> DescribeClientQuotasResponse {
-    let matches = |entity: &QuotaEntityKey| {
-        let fits = |(kind, wanted): (&&str, &Wanted<'_>)| match (entity.get(*kind), wanted) {
-            (Some(_), Wanted::Any) => true,
-            (Some(name), Wanted::Exactly(wanted)) => name.as_deref() == *wanted,
-            (None, _) => false,
-        };
-        (!strict || entity.len() == wanted.len()) && wanted.iter().all(fits)
-    };
-    let found = metadata
-        .image
-        .client_quotas
-        .iter()
-        .filter(|(entity, _)| matches(entity));
+    let all_quotas = metadata.image.client_quotas.iter();
+    let found = all_quotas.filter(|(entity, _)| matches_filter(entity, wanted, strict));
     let entries = found.map(|(entity, quotas)| QuotaEntry {
         entity: entity
             .iter()
@@ -64,9 +56,24 @@ fn quotas_that_match(
             .collect(),
         ..Default::default()
     });
+
     DescribeClientQuotasResponse { entries: Some(entries.collect()), ..Default::default() }
 }
 
+/// Whether `entity` has every wanted component. With `strict`, it must have no others.
+fn matches_filter(entity: &QuotaEntityKey, wanted: &BTreeMap<&str, Wanted<'_>>, strict: bool) -> bool {
+    if strict && entity.len() != wanted.len() {
+        return false;
+    }
+
+    wanted.iter().all(|(kind, wanted)| match (entity.get(*kind), wanted) {
+        (Some(_), Wanted::Any) => true,
+        (Some(name), Wanted::Exactly(wanted)) => name.as_deref() == *wanted,
+        (None, _) => false,
+    })
+}
+
+/// Validates the request's filter, and returns its components by entity type.
 fn wanted_parts(components: &[QuotaFilterComponent]) -> Result<BTreeMap<&str, Wanted<'_>>, (ErrorCode, String)> {
     let invalid = |text: String| Err((ErrorCode::INVALID_REQUEST, text));
     let mut wanted = BTreeMap::new();
@@ -81,25 +88,28 @@ fn wanted_parts(components: &[QuotaFilterComponent]) -> Result<BTreeMap<&str, Wa
         if !matches!(kind, "ip" | "user" | "client-id") {
             return Err((ErrorCode::UNSUPPORTED_VERSION, format!("Unsupported entity type {kind}")));
         }
+
         let part = match (component.match_type, component.match_.as_deref()) {
-            (0, Some(name)) => Wanted::Exactly(Some(name)),
-            (0, None) => {
+            (MATCH_TYPE_EXACT, Some(name)) => Wanted::Exactly(Some(name)),
+            (MATCH_TYPE_EXACT, None) => {
                 return invalid("Request specified MATCH_TYPE_EXACT, but set match string to null.".to_string());
             }
-            (1, None) => Wanted::Exactly(None),
-            (2, None) => Wanted::Any,
-            (given @ 1..=2, Some(_)) => {
-                let name = if given == 1 { "MATCH_TYPE_DEFAULT" } else { "MATCH_TYPE_SPECIFIED" };
+            (MATCH_TYPE_DEFAULT, None) => Wanted::Exactly(None),
+            (MATCH_TYPE_SPECIFIED, None) => Wanted::Any,
+            (given @ (MATCH_TYPE_DEFAULT | MATCH_TYPE_SPECIFIED), Some(_)) => {
+                let name = if given == MATCH_TYPE_DEFAULT { "MATCH_TYPE_DEFAULT" } else { "MATCH_TYPE_SPECIFIED" };
                 return invalid(format!("Request specified {name}, but also specified a match string."));
             }
             (other, _) => return invalid(format!("Unknown match type {other}")),
         };
         wanted.insert(kind, part);
     }
+
     if wanted.contains_key("ip") && wanted.len() > 1 {
         let text = "Invalid entity filter component combination. IP filter component should not be used with user or \
                     clientId filter component.";
         return invalid(text.to_string());
     }
+
     Ok(wanted)
 }

@@ -43,11 +43,13 @@ impl Configured<'_> {
         // An unknown resource type fails the whole request.
         let is_known =
             |resource: &DescribeConfigsResource| LISTED.iter().any(|(kind, _)| *kind == resource.resource_type);
-        let spoilt = !body.resources.iter().all(is_known);
+        let has_unknown_type = !body.resources.iter().all(is_known);
+
         let describe = |resource: &DescribeConfigsResource| {
-            let described = match spoilt {
-                true => Err((ErrorCode::INVALID_REQUEST, INVALID_REQUEST_TEXT.to_string())),
-                false => self.describe(resource, body.include_synonyms),
+            let described = if has_unknown_type {
+                Err((ErrorCode::INVALID_REQUEST, INVALID_REQUEST_TEXT.to_string()))
+            } else {
+                self.describe(resource, body.include_synonyms)
             };
             let (configs, (error, text)) = match described {
                 Ok(configs) => (configs, (ErrorCode::NONE, String::new())),
@@ -62,6 +64,7 @@ impl Configured<'_> {
                 ..Default::default()
             }
         };
+
         let results = body.resources.iter().map(describe).collect();
         DescribeConfigsResponse { results, ..Default::default() }
     }
@@ -104,25 +107,18 @@ impl Configured<'_> {
             CLIENT_METRICS_RESOURCE if name.is_empty() => {
                 return invalid("Client metrics subscription name must not be empty");
             }
-            CLIENT_METRICS_RESOURCE => {
-                let own = self.image.configs_of(CLIENT_METRICS_RESOURCE, name);
-                let keys = CLIENT_METRICS_KEYS.keys().map(|key| {
-                    let value = own.and_then(|own| own.get(key.name)).map(String::as_str);
-                    let synonyms = value
-                        .map(|value| synonym(key.name, &described_value(&key, value), ConfigSource::ClientMetrics));
-                    entry(&key, value.or(key.default), synonyms.into_iter().collect())
-                });
-                keys.collect()
-            }
+            CLIENT_METRICS_RESOURCE => self.describe_client_metrics(name),
             GROUP_RESOURCE if name.is_empty() => return invalid("Group name must not be empty"),
             _ => self.describe_group(name),
         };
+
         if let Some(keys) = resource.configuration_keys.as_ref().filter(|keys| !keys.is_empty()) {
             configs.retain(|config| keys.contains(&config.name));
         }
         if !with_synonyms {
             configs.iter_mut().for_each(|config| config.synonyms.clear());
         }
+
         Ok(configs)
     }
 
@@ -130,16 +126,33 @@ impl Configured<'_> {
         self.image.broker_configs(self.config)
     }
 
+    fn describe_client_metrics(&self, subscription: &str) -> Described {
+        let overrides = self.image.configs_of(CLIENT_METRICS_RESOURCE, subscription);
+        let entries = CLIENT_METRICS_KEYS.keys().map(|key| {
+            let value = overrides
+                .and_then(|overrides| overrides.get(key.name))
+                .map(String::as_str);
+            let synonyms =
+                value.map(|value| synonym(key.name, &described_value(&key, value), ConfigSource::ClientMetrics));
+            entry(&key, value.or(key.default), synonyms.into_iter().collect())
+        });
+        entries.collect()
+    }
+
     fn describe_topic(&self, topic: &str) -> Described {
         let layers = self.image.topic_configs(topic, self.config);
         let all = layers.all().filter_map(|(name, value, source)| {
             let key = TOPIC_KEYS.find(name)?;
-            let own = (source == ConfigSource::Topic)
-                .then(|| synonym(name, &described_value(&key, &value), ConfigSource::Topic));
-            let brokers = broker_name_of(name)
-                .map(|name| layers.broker.synonyms(name))
-                .unwrap_or_default();
-            Some(entry(&key, Some(&value), own.into_iter().chain(brokers).collect()))
+
+            let mut synonyms = Vec::new();
+            if source == ConfigSource::Topic {
+                synonyms.push(synonym(name, &described_value(&key, &value), ConfigSource::Topic));
+            }
+            if let Some(broker_name) = broker_name_of(name) {
+                synonyms.extend(layers.broker.synonyms(broker_name));
+            }
+
+            Some(entry(&key, Some(&value), synonyms))
         });
         all.collect()
     }
@@ -153,6 +166,7 @@ impl Configured<'_> {
             entry
         });
         let mut described: Described = known.collect();
+
         for name in layers.set_beside_the_known() {
             if !described.iter().any(|entry| entry.name == name) {
                 described.push(unknown(name, layers.value(name), layers.synonyms(name)));
@@ -169,7 +183,10 @@ impl Configured<'_> {
             match BROKER_KEYS.find(name) {
                 Some(key) => {
                     let mut described = entry(&key, Some(value), synonyms);
-                    described.value = described.value.and(Some(value.clone()));
+                    // The value is shown as it was set, unless `entry` has hidden it.
+                    if described.value.is_some() {
+                        described.value = Some(value.clone());
+                    }
                     described.read_only = !key.is_dynamic();
                     described
                 }
@@ -180,11 +197,11 @@ impl Configured<'_> {
     }
 
     fn describe_group(&self, group: &str) -> Described {
-        let own = self.image.configs_of(GROUP_RESOURCE, group);
+        let overrides = self.image.configs_of(GROUP_RESOURCE, group);
         let layers = self.broker_configs();
         let keys = GROUP_KEYS.keys().map(|key| {
-            let (value, broker_name) = group_value(&key, own, layers);
-            let set = own.and_then(|own| own.get(key.name));
+            let (value, broker_name) = group_value(&key, overrides, layers);
+            let set = overrides.and_then(|overrides| overrides.get(key.name));
             let set = set.map(|value| synonym(key.name, &described_value(&key, value), ConfigSource::Group));
             let default = match (broker_name, key.default) {
                 (Some(name), _) => layers.synonyms(name),
@@ -200,7 +217,6 @@ impl Configured<'_> {
 pub(crate) fn handle_describe_configs(
     metadata: &MetadataCache,
     log_level: &str,
-
     body: &DescribeConfigsRequest,
 ) -> DescribeConfigsResponse {
     let configured = Configured { config: &metadata.config, image: &metadata.image, log_level };
@@ -209,7 +225,6 @@ pub(crate) fn handle_describe_configs(
 
 pub(crate) fn handle_list_config_resources(
     metadata: &MetadataCache,
-
     request: RequestId,
     body: &ListConfigResourcesRequest,
 ) -> ListConfigResourcesResponse {
@@ -223,6 +238,7 @@ pub(crate) fn handle_list_config_resources(
         response.error_code = ErrorCode::UNSUPPORTED_VERSION.0;
         return response;
     }
+
     let wanted = |kind: &i8| body.resource_types.is_empty() || body.resource_types.contains(kind);
     for kind in known.into_iter().filter(wanted) {
         let live = || metadata.image.brokers.values().filter(|broker| !broker.fenced);
@@ -234,6 +250,7 @@ pub(crate) fn handle_list_config_resources(
                 of_kind.map(|(_, name)| name.clone()).collect()
             }
         };
+
         response
             .config_resources
             .extend(names.into_iter().map(|resource_name| ConfigResource {
@@ -242,6 +259,7 @@ pub(crate) fn handle_list_config_resources(
                 ..Default::default()
             }));
     }
+
     response
 }
 
@@ -259,16 +277,14 @@ fn entry(key: &Key, value: Option<&str>, synonyms: Vec<Synonym>) -> DescribeConf
     let is_sensitive = key.kind.is_sensitive();
     DescribeConfigsResourceResult {
         name: key.name.to_string(),
-        value: value
-            .filter(|_| !is_sensitive)
-            .map(|value| described_value(key, value)),
+        value: if is_sensitive { None } else { value.map(|value| described_value(key, value)) },
         config_source: synonyms.first().map_or(ConfigSource::Default, |first| first.source) as i8,
         is_sensitive,
         synonyms: synonyms
             .into_iter()
             .map(|synonym| DescribeConfigsSynonym {
                 name: synonym.name,
-                value: Some(synonym.value).filter(|_| !is_sensitive),
+                value: if is_sensitive { None } else { Some(synonym.value) },
                 source: synonym.source as i8,
                 ..Default::default()
             })
@@ -283,6 +299,7 @@ fn unknown(name: &str, value: Option<&str>, synonyms: Vec<Synonym>) -> DescribeC
     if let Some(key) = QUOTA_KEYS.find(name) {
         return entry(&key, value, synonyms);
     }
+
     let hidden = synonyms.iter().map(|synonym| DescribeConfigsSynonym {
         name: synonym.name.clone(),
         source: synonym.source as i8,

@@ -11,7 +11,6 @@ use crate::wire::messages::administration::describe_producers::{
 pub(crate) fn handle_describe_producers(
     metadata: &MetadataCache,
     replicas: &ReplicaManager,
-
     body: &DescribeProducersRequest,
 ) -> DescribeProducersResponse {
     let topics = body.topics.iter().map(|topic| TopicResponse {
@@ -38,6 +37,7 @@ fn producers_of(
         error_message: text,
         ..Default::default()
     };
+
     if let Err(text) = check_topic_name(topic) {
         return refused(ErrorCode::INVALID_TOPIC_EXCEPTION, Some(text));
     }
@@ -52,6 +52,7 @@ fn producers_of(
         Ok(partition) => partition,
         Err(error) => return refused(error, None),
     };
+
     let producers = partition
         .log
         .producers()
@@ -65,5 +66,6 @@ fn producers_of(
             current_txn_start_offset: state.current_txn_first_offset.unwrap_or(-1),
             ..Default::default()
         });
+
     PartitionResponse { partition_index, active_producers: producers.collect(), ..Default::default() }
 }

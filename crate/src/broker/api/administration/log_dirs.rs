@@ -17,33 +17,10 @@ pub(crate) fn handle_describe_log_dirs(
     metadata: &MetadataCache,
     replicas: &ReplicaManager,
     cx: &mut Context<'_>,
-
     body: &DescribeLogDirsRequest,
 ) -> DescribeLogDirsResponse {
-    let requested: Option<BTreeSet<(&str, i32)>> = body.topics.as_ref().map(|topics| {
-        let partitions = |topic| move |index: &i32| (topic, *index);
-        topics
-            .iter()
-            .flat_map(|topic| topic.partitions.iter().map(partitions(topic.topic.as_str())))
-            .collect()
-    });
-    let is_requested = |partition: &Partition| {
-        requested
-            .as_ref()
-            .is_none_or(|requested| requested.contains(&(partition.topic.as_str(), partition.index)))
-    };
-    let held = replicas
-        .partitions()
-        .iter()
-        .filter(|(_, partition)| is_requested(partition));
-    let logs: Vec<(&Partition, &Log)> = held
-        .flat_map(|(key, partition)| {
-            let logs = [Some(&partition.log), replicas.future_logs.get(key)]
-                .into_iter()
-                .flatten();
-            logs.map(move |log| (partition.as_ref(), log))
-        })
-        .collect();
+    let logs = requested_logs(replicas, body);
+
     let describe = |(dir_index, log_dir): (usize, &LogDir)| {
         if log_dir.is_offline {
             return DescribeLogDirsResult {
@@ -52,6 +29,7 @@ pub(crate) fn handle_describe_log_dirs(
                 ..Default::default()
             };
         }
+
         let is_in_dir =
             |(_, log): &&(&Partition, &Log)| replicas.logs.dirs.index_of(log.directory()) == Some(dir_index);
         DescribeLogDirsResult {
@@ -59,15 +37,38 @@ pub(crate) fn handle_describe_log_dirs(
             ..describe_log_dir(cx, log_dir, logs.iter().filter(is_in_dir))
         }
     };
+
     let results = replicas.logs.dirs.all.iter().enumerate().map(describe).collect();
     DescribeLogDirsResponse { results, ..Default::default() }
+}
+
+/// The current and future logs of the requested partitions. A request without a topic list selects all partitions.
+fn requested_logs<'a>(replicas: &'a ReplicaManager, body: &DescribeLogDirsRequest) -> Vec<(&'a Partition, &'a Log)> {
+    let mut requested: BTreeSet<(&str, i32)> = BTreeSet::new();
+    for topic in body.topics.iter().flatten() {
+        for index in &topic.partitions {
+            requested.insert((topic.topic.as_str(), *index));
+        }
+    }
+
+    let mut logs = Vec::new();
+    for (key, partition) in replicas.partitions().iter() {
+        if body.topics.is_some() && !requested.contains(&(partition.topic.as_str(), partition.index)) {
+            continue;
+        }
+
+        logs.push((partition.as_ref(), &partition.log));
+        if let Some(future_log) = replicas.future_logs.get(key) {
+            logs.push((partition.as_ref(), future_log));
+        }
+    }
+    logs
 }
 
 pub(crate) fn handle_alter_replica_log_dirs(
     metadata: &MetadataCache,
     replicas: &mut ReplicaManager,
     cx: &mut Context<'_>,
-
     body: &AlterReplicaLogDirsRequest,
 ) -> AlterReplicaLogDirsResponse {
     let mut topics: BTreeMap<&str, Vec<AlterReplicaLogDirPartitionResult>> = BTreeMap::new();
@@ -86,6 +87,7 @@ pub(crate) fn handle_alter_replica_log_dirs(
             }
         }
     }
+
     let results = topics
         .into_iter()
         .map(|(name, partitions)| AlterReplicaLogDirTopicResult {
@@ -107,18 +109,16 @@ fn alter_log_dir(
     let Some(dir_index) = replicas.logs.dirs.all.iter().position(|log_dir| log_dir.path == path) else {
         return ErrorCode::LOG_DIR_NOT_FOUND;
     };
-    if replicas
-        .logs
-        .dirs
-        .all
-        .get(dir_index)
-        .is_some_and(|log_dir| replicas.logs.is_cordoned(&metadata.image, log_dir))
-    {
+
+    let log_dir = replicas.logs.dirs.all.get(dir_index);
+    if log_dir.is_some_and(|log_dir| replicas.logs.is_cordoned(&metadata.image, log_dir)) {
         return ErrorCode::INVALID_REPLICA_ASSIGNMENT;
     }
+
     let Ok(key) = metadata.partition_key(topic, index) else {
         return ErrorCode::UNKNOWN_TOPIC_OR_PARTITION;
     };
+
     match replicas.move_log(cx, key, dir_index) {
         // Tools expect the older error code here.
         ErrorCode::NOT_LEADER_OR_FOLLOWER => ErrorCode::REPLICA_NOT_AVAILABLE,
@@ -149,11 +149,13 @@ fn describe_log_dir<'a>(
                 ..Default::default()
             });
     }
+
     let topics = topics.into_iter().map(|(name, partitions)| DescribeLogDirsTopic {
         name: name.to_string(),
         partitions,
         ..Default::default()
     });
+
     let (total_bytes, usable_bytes) = cx.disk.space(&log_dir.prefix).unwrap_or((-1, -1));
     DescribeLogDirsResult {
         log_dir: log_dir.path.clone(),

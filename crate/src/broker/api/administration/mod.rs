@@ -27,6 +27,7 @@ pub(crate) fn handle_as_controller(
     if request.api_key() != ApiKey::DESCRIBE_CONFIGS {
         return security::without_security(request);
     }
+
     let log_level = log_level.unwrap_or(DEFAULT_LOG_LEVEL);
     request.response(&Configured { config, image, log_level }.describe_configs(&request.read()?))
 }

@@ -34,6 +34,8 @@ const ANONYMOUS: &str = "ANONYMOUS";
 const NO_AUTHORIZER: &str = "No Authorizer is configured.";
 /// Delegation token requests need an authenticated connection.
 const NO_TOKENS: i16 = ErrorCode::DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.0;
+/// The first version of CreateDelegationToken whose response names the requester.
+const FIRST_WITH_TOKEN_REQUESTER: i16 = 3;
 /// `ClientMetricsConfigs.INTERVAL_MS_DEFAULT`.
 const TELEMETRY_INTERVAL_MS: i32 = 300_000;
 const TELEMETRY_BYTES_MAX: i32 = 1_048_576;
@@ -59,10 +61,10 @@ pub(crate) fn handle_create_delegation_token(
     body: &CreateDelegationTokenRequest,
 ) -> CreateDelegationTokenResponse {
     let owner = body.owner_principal_name.clone().filter(|name| !name.is_empty());
-    let kind = body.owner_principal_type.clone().filter(|_| owner.is_some());
-    let first_with_requester = 3;
-    let requester =
-        |text: &str| if request.api_version >= first_with_requester { text.to_string() } else { String::new() };
+    let kind = if owner.is_some() { body.owner_principal_type.clone() } else { None };
+    let has_requester = request.api_version >= FIRST_WITH_TOKEN_REQUESTER;
+    let requester = |text: &str| if has_requester { text.to_string() } else { String::new() };
+
     CreateDelegationTokenResponse {
         error_code: NO_TOKENS,
         principal_type: kind.unwrap_or_else(|| "User".to_string()),
@@ -79,13 +81,13 @@ pub(crate) fn handle_create_delegation_token(
 /// Returns a subscription without metrics (`ClientMetricsManager`).
 pub(crate) fn handle_get_telemetry_subscriptions(
     telemetry_rng: &mut Rng,
-
     body: &GetTelemetrySubscriptionsRequest,
 ) -> GetTelemetrySubscriptionsResponse {
     let mut client_instance_id = body.client_instance_id;
     while is_reserved(client_instance_id) {
         client_instance_id = Uuid::from_random(telemetry_rng.bytes16()).unwrap_or_default();
     }
+
     GetTelemetrySubscriptionsResponse {
         client_instance_id,
         subscription_id: subscription_id(client_instance_id),
@@ -110,14 +112,15 @@ pub(crate) fn handle_push_telemetry(body: &PushTelemetryRequest) -> PushTelemetr
 
 pub(crate) fn handle_describe_user_scram_credentials(
     metadata: &MetadataCache,
-
     body: &DescribeUserScramCredentialsRequest,
 ) -> DescribeUserScramCredentialsResponse {
     let requested: Vec<&str> = body.users.iter().flatten().map(|user| user.name.as_str()).collect();
-    let users: BTreeSet<&str> = match requested.is_empty() {
-        true => metadata.image.scram.keys().map(|(user, _)| user.as_str()).collect(),
-        false => requested.iter().copied().collect(),
+    let users: BTreeSet<&str> = if requested.is_empty() {
+        metadata.image.scram.keys().map(|(user, _)| user.as_str()).collect()
+    } else {
+        requested.iter().copied().collect()
     };
+
     let results = users.into_iter().map(|user| {
         let failed = |error: ErrorCode, text: &str| DescribeUserScramCredentialsResult {
             user: user.to_string(),
@@ -129,6 +132,7 @@ pub(crate) fn handle_describe_user_scram_credentials(
             let text = "Cannot describe SCRAM credentials for the same user twice in a single request: ";
             return failed(ErrorCode::DUPLICATE_RESOURCE, text);
         }
+
         let of_user = metadata
             .image
             .scram
@@ -140,10 +144,12 @@ pub(crate) fn handle_describe_user_scram_credentials(
                 ..Default::default()
             })
             .collect();
+
         if infos.is_empty() {
             let text = "Attempt to describe a user credential that does not exist: ";
             return failed(ErrorCode::RESOURCE_NOT_FOUND, text);
         }
+
         DescribeUserScramCredentialsResult { user: user.to_string(), credential_infos: infos, ..Default::default() }
     });
     DescribeUserScramCredentialsResponse { results: results.collect(), ..Default::default() }

@@ -12,7 +12,8 @@ use crate::wire::messages::delete_groups::{DeletableGroupResult, DeleteGroupsReq
 use crate::wire::messages::describe_groups::{DescribeGroupsRequest, DescribeGroupsResponse, DescribedGroup};
 use crate::wire::messages::list_groups::{ListGroupsRequest, ListGroupsResponse};
 
-/// Without an authorizer every operation on a group is allowed: READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS.
+/// The operations on a group that are allowed without an authorizer, as bits by `AclOperation` code: READ, DELETE,
+/// DESCRIBE, DESCRIBE_CONFIGS and ALTER_CONFIGS.
 pub(super) const ALL_GROUP_OPERATIONS: i32 = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
 
 fn each_group(api: &GroupApi<'_>, ids: &[String], operation: fn(String) -> Operation) -> Vec<Part<GroupShard>> {
@@ -21,7 +22,7 @@ fn each_group(api: &GroupApi<'_>, ids: &[String], operation: fn(String) -> Opera
         .collect()
 }
 
-/// `shards` are the partitions that this broker coordinates.
+/// Lists the groups of `shards`, the partitions that this broker coordinates.
 pub fn list_groups(api: &GroupApi<'_>, shards: Vec<i32>, body: &ListGroupsRequest) -> GroupCall {
     let parts = shards
         .into_iter()

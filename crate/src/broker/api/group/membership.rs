@@ -18,6 +18,7 @@ pub fn join_group(api: &GroupApi<'_>, mut body: JoinGroupRequest) -> GroupCall {
     if version == 0 {
         body.rebalance_timeout_ms = body.session_timeout_ms;
     }
+
     let member_id = body.member_id.clone();
     let part = api.part(api.shard_of(&body.group_id), Operation::Join(body));
     // Kafka echoes the member id of an invalid request only.
@@ -29,6 +30,7 @@ pub fn join_group(api: &GroupApi<'_>, mut body: JoinGroupRequest) -> GroupCall {
                 JoinGroupResponse { error_code: error_code(&other), member_id: member_id.clone(), ..Default::default() }
             }
         };
+
         if response.protocol_name.as_ref().is_none_or(String::is_empty) {
             response.protocol_name = (version < FIRST_JOIN_WITH_NULL_PROTOCOL).then(String::new);
         }
@@ -42,6 +44,7 @@ pub fn sync_group(api: &GroupApi<'_>, body: SyncGroupRequest) -> GroupCall {
     if api.version >= FIRST_WITH_PROTOCOL && (body.protocol_type.is_none() || body.protocol_name.is_none()) {
         return Call::ready(failed(ErrorCode::INCONSISTENT_GROUP_PROTOCOL.0));
     }
+
     Call::one(api.part(api.shard_of(&body.group_id), Operation::Sync(body)), move |result| match result {
         Ok(GroupResponse::Sync(response)) => response,
         other => failed(error_code(&other)),
@@ -62,6 +65,7 @@ pub fn leave_group(api: &GroupApi<'_>, mut body: LeaveGroupRequest) -> GroupCall
     if !is_batched {
         body.members = vec![MemberIdentity { member_id: std::mem::take(&mut body.member_id), ..Default::default() }];
     }
+
     Call::one(api.part(api.shard_of(&body.group_id), Operation::Leave(body)), move |result| {
         let error_code = match result {
             Ok(GroupResponse::Leave(response)) if is_batched => return response,
@@ -78,12 +82,14 @@ pub fn leave_group(api: &GroupApi<'_>, mut body: LeaveGroupRequest) -> GroupCall
 pub fn consumer_group_heartbeat(api: &GroupApi<'_>, body: ConsumerGroupHeartbeatRequest) -> GroupCall {
     let failed =
         |error_code, error_message| ConsumerGroupHeartbeatResponse { error_code, error_message, ..Default::default() };
+
     let shard = api.shard_of(&body.group_id);
     let request = api.request(Operation::ConsumerHeartbeat(body));
     let enabled = api.check_consumer_protocol().map_err(|error| (error, None));
     if let Err((error, message)) = enabled.and_then(|()| validate(&request, api.settings)) {
         return Call::ready(failed(error.0, message));
     }
+
     Call::one(Ok((shard, request)), move |result| match result {
         Ok(GroupResponse::ConsumerHeartbeat(response)) => response,
         other => failed(error_code(&other), None),

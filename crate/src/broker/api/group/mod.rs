@@ -48,6 +48,7 @@ impl GroupApi<'_> {
         InternalTopic::ConsumerOffsets.partition_for(group_id, self.image, self.config)
     }
 
+    /// Validates an operation, and addresses it to `shard`.
     fn part(&self, shard: i32, operation: Operation) -> Part<GroupShard> {
         let request = self.request(operation);
         validate(&request, self.settings).map_err(|(error, _)| error)?;

@@ -46,15 +46,18 @@ impl Partitions {
     ) -> bool {
         let is_unknown_id = image.is_none() && self.by_id;
         let error = if is_unknown_id { ErrorCode::UNKNOWN_TOPIC_ID } else { ErrorCode::UNKNOWN_TOPIC_OR_PARTITION };
-        let unknown =
-            partitions.extract_if(.., |one| image.is_none_or(|image| !image.partitions.contains_key(&index(one))));
-        let unknown: Vec<_> = unknown.map(|one| (index(&one), error.0)).collect();
+
+        let exists = |partition: &P| image.is_some_and(|image| image.partitions.contains_key(&index(partition)));
+        let unknown = partitions.extract_if(.., |partition| !exists(partition));
+        let unknown: Vec<_> = unknown.map(|partition| (index(&partition), error.0)).collect();
+
         if !unknown.is_empty() {
             self.unknown.push((topic.clone(), unknown));
         }
         if !partitions.is_empty() {
             self.known.push((topic, partitions.iter().map(index).collect()));
         }
+
         !partitions.is_empty()
     }
 
@@ -96,23 +99,23 @@ pub fn offset_commit(api: &GroupApi<'_>, mut body: OffsetCommitRequest) -> Group
             topic.name = image.name.clone();
             topic.topic_id = image.id;
         }
-        partitions
-            .retain_known((topic.name.clone(), topic.topic_id), image, &mut topic.partitions, |one| one.partition_index)
+        let key = (topic.name.clone(), topic.topic_id);
+        partitions.retain_known(key, image, &mut topic.partitions, |partition| partition.partition_index)
     });
-    Call::one(partitions.part(api, api.shard_of(&body.group_id), Operation::CommitOffsets(body)), move |result| {
+
+    let part = partitions.part(api, api.shard_of(&body.group_id), Operation::CommitOffsets(body));
+    Call::one(part, move |result| {
         let topics = match result {
             Ok(GroupResponse::CommitOffsets(response)) => partitions.merged(response.topics.into_iter().map(|topic| {
-                (
-                    (topic.name, topic.topic_id),
-                    topic
-                        .partitions
-                        .iter()
-                        .map(|one| (one.partition_index, one.error_code))
-                        .collect(),
-                )
+                let errors = topic
+                    .partitions
+                    .iter()
+                    .map(|result| (result.partition_index, result.error_code));
+                ((topic.name, topic.topic_id), errors.collect())
             })),
             other => partitions.failed(error_code(&other)),
         };
+
         let partition = |(partition_index, error_code)| OffsetCommitResponsePartition {
             partition_index,
             error_code,
@@ -134,23 +137,21 @@ pub fn txn_offset_commit(api: &GroupApi<'_>, mut body: TxnOffsetCommitRequest) -
     let mut partitions = Partitions::default();
     body.topics.retain_mut(|topic| {
         let image = api.image.topic(&topic.name);
-        partitions
-            .retain_known((topic.name.clone(), Uuid::ZERO), image, &mut topic.partitions, |one| one.partition_index)
+        let key = (topic.name.clone(), Uuid::ZERO);
+        partitions.retain_known(key, image, &mut topic.partitions, |partition| partition.partition_index)
     });
+
     let retries_loading = api.version >= FIRST_TXN_COMMIT_THAT_RETRIES_LOADING;
     let part = partitions.part(api, api.shard_of(&body.group_id), Operation::CommitTransactionalOffsets(body));
     Call::one(part, move |result| {
         let topics = match result {
             Ok(GroupResponse::CommitTransactionalOffsets(response)) => {
                 partitions.merged(response.topics.into_iter().map(|topic| {
-                    (
-                        (topic.name, Uuid::ZERO),
-                        topic
-                            .partitions
-                            .iter()
-                            .map(|one| (one.partition_index, one.error_code))
-                            .collect(),
-                    )
+                    let errors = topic
+                        .partitions
+                        .iter()
+                        .map(|result| (result.partition_index, result.error_code));
+                    ((topic.name, Uuid::ZERO), errors.collect())
                 }))
             }
             Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS) if !retries_loading => {
@@ -158,6 +159,7 @@ pub fn txn_offset_commit(api: &GroupApi<'_>, mut body: TxnOffsetCommitRequest) -
             }
             other => partitions.failed(error_code(&other)),
         };
+
         let partition = |(partition_index, error_code)| TxnOffsetCommitResponsePartition {
             partition_index,
             error_code,
@@ -178,24 +180,23 @@ pub fn offset_delete(api: &GroupApi<'_>, mut body: OffsetDeleteRequest) -> Group
     let mut partitions = Partitions::default();
     body.topics.retain_mut(|topic| {
         let image = api.image.topic(&topic.name);
-        partitions
-            .retain_known((topic.name.clone(), Uuid::ZERO), image, &mut topic.partitions, |one| one.partition_index)
+        let key = (topic.name.clone(), Uuid::ZERO);
+        partitions.retain_known(key, image, &mut topic.partitions, |partition| partition.partition_index)
     });
+
     Call::one(api.part(api.shard_of(&body.group_id), Operation::DeleteOffsets(body)), move |result| {
         let topics = match result {
             Ok(GroupResponse::DeleteOffsets(response)) if response.error_code != 0 => return response,
             Ok(GroupResponse::DeleteOffsets(response)) => partitions.merged(response.topics.into_iter().map(|topic| {
-                (
-                    (topic.name, Uuid::ZERO),
-                    topic
-                        .partitions
-                        .iter()
-                        .map(|one| (one.partition_index, one.error_code))
-                        .collect(),
-                )
+                let errors = topic
+                    .partitions
+                    .iter()
+                    .map(|result| (result.partition_index, result.error_code));
+                ((topic.name, Uuid::ZERO), errors.collect())
             })),
             other => return OffsetDeleteResponse { error_code: error_code(&other), ..Default::default() },
         };
+
         let partition = |(partition_index, error_code)| OffsetDeleteResponsePartition {
             partition_index,
             error_code,

@@ -1,4 +1,4 @@
-//! OffsetFetch.
+//! OffsetFetch: returns committed offsets. A request from before version 8 is handled as a batch of one group.
 
 use super::{GroupApi, GroupCall};
 use crate::broker::coordinators::{Call, error_code};
@@ -20,6 +20,7 @@ pub fn offset_fetch(api: &GroupApi<'_>, body: OffsetFetchRequest) -> GroupCall {
     let require_stable = body.require_stable;
     let by_id = version >= FIRST_WITH_TOPIC_IDS;
     let groups = if version >= FIRST_BATCHED { body.groups } else { vec![single_group(body)] };
+
     let mut parts = Vec::new();
     let mut requested = Vec::new();
     for mut group in groups {
@@ -27,6 +28,7 @@ pub fn offset_fetch(api: &GroupApi<'_>, body: OffsetFetchRequest) -> GroupCall {
         requested.push((group.clone(), unknown));
         parts.push(api.part(api.shard_of(&group.group_id), Operation::FetchOffsets { group, require_stable }));
     }
+
     Call::many(parts, move |results, image| {
         let mut groups = results
             .into_iter()
@@ -48,6 +50,7 @@ pub fn offset_fetch(api: &GroupApi<'_>, body: OffsetFetchRequest) -> GroupCall {
                 }
                 other => failed_group(request, error_code(&other), version),
             });
+
         if version >= FIRST_BATCHED {
             OffsetFetchResponse { groups: groups.collect(), ..Default::default() }
         } else {
@@ -65,6 +68,7 @@ fn resolve_topic_ids(group: &mut OffsetFetchRequestGroup, image: &MetadataImage)
             .map(|known| known.name.clone())
             .unwrap_or_default();
     }
+
     let unknown = topics.extract_if(.., |topic| topic.name.is_empty());
     unknown
         .map(|topic| failed_topic(&topic, ErrorCode::UNKNOWN_TOPIC_ID.0))

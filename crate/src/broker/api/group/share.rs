@@ -39,6 +39,7 @@ fn describe_failure(result: Result<GroupResponse, ErrorCode>) -> (i16, Option<St
 pub fn share_group_heartbeat(api: &GroupApi<'_>, body: ShareGroupHeartbeatRequest) -> GroupCall {
     let failed =
         |error_code, error_message| ShareGroupHeartbeatResponse { error_code, error_message, ..Default::default() };
+
     let shard = api.shard_of(&body.group_id);
     let request = api.request(Operation::ShareHeartbeat(body));
     let checked =
@@ -46,6 +47,7 @@ pub fn share_group_heartbeat(api: &GroupApi<'_>, body: ShareGroupHeartbeatReques
     if let Err((error, message)) = checked {
         return Call::ready(failed(error.0, message));
     }
+
     Call::one(Ok((shard, request)), move |result| match result {
         Ok(GroupResponse::ShareHeartbeat(response)) => response,
         Ok(GroupResponse::Rejected((error, message))) => failed(error.0, message),

@@ -21,6 +21,9 @@ use super::metadata::is_internal;
 
 pub(crate) use verification::Verifications;
 
+/// The first version whose response names the current leader (KIP-951).
+const FIRST_WITH_LEADER_HINTS: i16 = 10;
+
 /// A Produce that waits: with acks=all for the ISR, and with acks=1 for `flush.messages`.
 #[derive(Debug, Clone)]
 pub(crate) struct DelayedProduce {
@@ -28,12 +31,13 @@ pub(crate) struct DelayedProduce {
     pub deadline: Instant,
     acks: i16,
     response: ProduceResponse,
-    /// For each partition that was appended to: its position in the response, and the offset that must be replicated.
+    /// The partitions that were appended to, and whose result is still open.
     waiting: BTreeMap<PartitionKey, Waiting>,
     /// The events that contributed to its completion.
     causes: Vec<EventId>,
 }
 
+/// A partition's position in the response, and the offset that must be replicated or flushed.
 #[derive(Debug, Clone, Copy)]
 struct Waiting {
     topic: usize,
@@ -66,35 +70,40 @@ impl ProduceHandler<'_> {
             let mut result =
                 TopicProduceResponse { name: topic.name.clone(), topic_id: topic.topic_id, ..Default::default() };
             for (partition_at, partition) in topic.partitions.iter().enumerate() {
-                result
-                    .partition_responses
-                    .push(match self.append(cx, produce, topic, partition) {
-                        Ok((required_offset, result)) => {
-                            let slot = Waiting { topic: topic_at, partition: partition_at, required_offset };
-                            waiting.insert((topic.topic_id, partition.index), slot);
-                            result
-                        }
-                        Err(rejection) => reject(cx, &topic.name, partition.index, rejection),
-                    });
+                let partition_response = match self.append(cx, produce, topic, partition) {
+                    Ok((required_offset, appended)) => {
+                        let slot = Waiting { topic: topic_at, partition: partition_at, required_offset };
+                        waiting.insert((topic.topic_id, partition.index), slot);
+                        appended
+                    }
+                    Err(rejection) => reject(cx, &topic.name, partition.index, rejection),
+                };
+                result.partition_responses.push(partition_response);
             }
             response.responses.push(result);
         }
+
         self.add_leader_hints(request, &mut response);
-        match produce.acks {
-            0 => self.finish_without_response(cx, request, &response),
-            acks if waiting
-                .iter()
-                .any(|(key, slot)| acks == -1 || self.replicas.awaits_flush(*key, slot.required_offset)) =>
-            {
-                let deadline = cx.now() + produce.timeout;
-                let causes = vec![request.cause];
-                self.wait_for_replicas(cx, DelayedProduce { request, deadline, acks, response, waiting, causes });
-            }
-            _ => self.connections.respond(cx, request, &response),
+
+        let acks = produce.acks;
+        if acks == 0 {
+            self.finish_without_response(cx, request, &response);
+            return;
+        }
+
+        let must_wait = waiting
+            .iter()
+            .any(|(key, slot)| acks == -1 || self.replicas.awaits_flush(*key, slot.required_offset));
+        if must_wait {
+            let deadline = cx.now() + produce.timeout;
+            let causes = vec![request.cause];
+            self.wait_for_replicas(cx, DelayedProduce { request, deadline, acks, response, waiting, causes });
+        } else {
+            self.connections.respond(cx, request, &response);
         }
     }
 
-    /// Returns the offset after the batch, and the partition's response.
+    /// Appends one partition's batch. Returns the offset after the batch, and the partition's response.
     fn append(
         &mut self,
         cx: &mut Context<'_>,
@@ -109,6 +118,7 @@ impl ProduceHandler<'_> {
         if is_internal(&topic.name) && !produce.allows_internal_topics {
             return Err(Rejection::of(ErrorCode::INVALID_TOPIC_EXCEPTION));
         }
+
         let key = (topic.topic_id, partition.index);
         let log_start_offset = self
             .replicas
@@ -116,9 +126,11 @@ impl ProduceHandler<'_> {
             .map_err(Rejection::of)?
             .log
             .log_start_offset();
+
         let origin = AppendOrigin::Client { acks: produce.acks, guard: partition.guard };
         let appended = self.replicas.append(cx, &self.metadata.image, key, origin, batch);
         let appended = appended.map_err(|error| Rejection::of_append(&error, log_start_offset))?;
+
         let response = PartitionProduceResponse {
             index: partition.index,
             base_offset: appended.first_offset,
@@ -129,11 +141,12 @@ impl ProduceHandler<'_> {
         Ok((appended.last_offset + 1, response))
     }
 
-    /// From version 10, adds the current leader to NOT_LEADER_OR_FOLLOWER errors (KIP-951).
+    /// Adds the current leader to NOT_LEADER_OR_FOLLOWER errors (KIP-951).
     fn add_leader_hints(&self, request: RequestId, response: &mut ProduceResponse) {
-        if request.api_version < 10 {
+        if request.api_version < FIRST_WITH_LEADER_HINTS {
             return;
         }
+
         let mut leaders = BTreeMap::new();
         for topic in &mut response.responses {
             let id = if topic.topic_id.is_zero() {
@@ -146,6 +159,7 @@ impl ProduceHandler<'_> {
             } else {
                 topic.topic_id
             };
+
             let refused = topic.partition_responses.iter_mut();
             for result in refused.filter(|result| result.error_code == ErrorCode::NOT_LEADER_OR_FOLLOWER.0) {
                 let Some(partition) = self.metadata.image.partition(id, result.index) else { continue };
@@ -159,6 +173,7 @@ impl ProduceHandler<'_> {
                 }
             }
         }
+
         response
             .node_endpoints
             .extend(leaders.into_iter().map(|(node_id, (address, rack))| NodeEndpoint {
@@ -186,6 +201,7 @@ impl ProduceHandler<'_> {
             self.connections.respond(cx, produce.request, &produce.response);
             return;
         }
+
         let wait = Wait {
             partitions: produce.waiting.keys().copied().collect(),
             deadline: produce.deadline,
@@ -218,6 +234,7 @@ impl ProduceHandler<'_> {
             }
             return Some(produce);
         }
+
         let causes = std::mem::take(&mut produce.causes);
         self.connections
             .respond(&mut cx.because(causes), produce.request, &produce.response);

@@ -27,7 +27,7 @@ pub(super) struct PendingProduce {
     pub acks: i16,
     pub timeout: Duration,
     pub allows_internal_topics: bool,
-    /// In order of first mention.
+    /// The topics, in the order in which the request first names them.
     pub topics: Vec<TopicBatches>,
 }
 
@@ -75,11 +75,13 @@ impl PendingProduce {
             allows_internal_topics: client_id == ADMIN_CLIENT_ID,
             topics: Vec::new(),
         };
+
         let mut positions = BTreeMap::new();
-        body.topic_data
-            .iter()
-            .for_each(|data| produce.add_topic(image, data, &mut positions));
+        for data in &body.topic_data {
+            produce.add_topic(image, data, &mut positions);
+        }
         produce.topics.iter_mut().for_each(TopicBatches::remove_duplicates);
+
         let producer = produce.transactional_producers().next();
         if body.transactional_id.is_none() && has_transactional_records(body) {
             produce.reject_all(&Rejection::of(ErrorCode::TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
@@ -87,6 +89,7 @@ impl PendingProduce {
             let message = "Transactional records contained more than one producer ID";
             produce.reject_all(&Rejection::with_message(ErrorCode::INVALID_PRODUCER_ID_MAPPING, message));
         }
+
         produce
     }
 
@@ -100,6 +103,8 @@ impl PendingProduce {
         batches.map(|batch| (batch.producer_id(), batch.producer_epoch()))
     }
 
+    /// Adds the partitions of `data`. A topic that the request lists twice gets one entry.
+    ///
     /// `positions` indexes all of `self.topics` but the first, so that a request for one topic allocates no index.
     fn add_topic<'a>(
         &mut self,
@@ -110,6 +115,7 @@ impl PendingProduce {
         let version = self.request.api_version;
         let known = if version >= FIRST_BY_ID { image.topic_by_id(data.topic_id) } else { image.topic(&data.name) };
         let (name, topic_id) = known.map_or((&data.name, data.topic_id), |topic| (&topic.name, topic.id));
+
         let is_first = self
             .topics
             .first()
@@ -125,6 +131,7 @@ impl PendingProduce {
             self.topics
                 .push(TopicBatches { name: name.clone(), topic_id, partitions: Vec::new() });
         }
+
         let partitions = &mut self.topics[position].partitions;
         for data in &data.partition_data {
             let batch = match known {
@@ -205,16 +212,19 @@ fn single_batch(records: &Option<Records>, version: i16) -> Result<Batch<Bytes>,
         }
         BatchError::TooShort { .. } | BatchError::Length { .. } => Rejection::of(ErrorCode::CORRUPT_MESSAGE),
     };
+
     let bytes = records
         .as_ref()
         .ok_or_else(invalid)?
         .to_bytes()
         .map_err(|_| invalid())?;
+
     let mut batches = Batches::new(bytes);
     let batch = batches.next().ok_or_else(invalid)?.map_err(unreadable)?;
     if version < FIRST_WITH_ZSTD && batch.compression_type() == CompressionType::Packed(Codec::Zstd) {
         return Err(Rejection::of(ErrorCode::UNSUPPORTED_COMPRESSION_TYPE));
     }
+
     match batches.next() {
         None => Ok(batch),
         Some(Ok(_)) => Err(invalid()),

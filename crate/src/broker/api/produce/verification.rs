@@ -43,7 +43,7 @@ pub(crate) struct Verifications {
     next_id: u64,
     unsent: VecDeque<VerificationRequest>,
     in_flight: BTreeMap<u64, Unverified>,
-    /// Waiting for the previous transaction to complete, in order of their retry time.
+    /// The requests that wait for the previous transaction to complete, in order of their retry time.
     retries: VecDeque<(Instant, Unverified)>,
 }
 
@@ -64,17 +64,18 @@ impl ProduceHandler<'_> {
         {
             return self.append_all(cx, &produce);
         }
+
         self.verify(cx, Unverified { produce, transactional_id: transactional_id.to_owned(), started: cx.now() });
     }
 
     fn verify(&mut self, cx: &mut Context<'_>, mut unverified: Unverified) {
         let partitions = self.take_guards(cx.wall_ms(), &mut unverified.produce);
-        let producer = unverified
-            .produce
-            .transactional_producers()
-            .next()
-            .filter(|_| !partitions.is_empty());
+        if partitions.is_empty() {
+            return self.append_all(cx, &unverified.produce);
+        }
+        let producer = unverified.produce.transactional_producers().next();
         let Some((producer_id, producer_epoch)) = producer else { return self.append_all(cx, &unverified.produce) };
+
         let id = self.verifications.next_id;
         let request = unverified.produce.request;
         self.verifications.next_id += 1;
@@ -90,7 +91,7 @@ impl ProduceHandler<'_> {
         self.verifications.in_flight.insert(id, unverified);
     }
 
-    /// Returns the partitions in which the transaction is not open yet.
+    /// Gives a verification guard to each partition in which the transaction is not open yet, and returns those partitions.
     fn take_guards(&mut self, now_ms: i64, produce: &mut PendingProduce) -> Vec<TopicPartition> {
         let bumps_epoch = produce.request.api_version >= FIRST_WITH_EPOCH_BUMP;
         let mut unverified = Vec::new();
@@ -121,18 +122,20 @@ impl ProduceHandler<'_> {
     /// Resumes a Produce with the coordinator's error code for each partition.
     pub fn complete_verification(&mut self, cx: &mut Context<'_>, id: u64, results: &[(TopicPartition, ErrorCode)]) {
         let Some(mut unverified) = self.verifications.in_flight.remove(&id) else { return };
-        if results
+
+        let is_concurrent = results
             .iter()
-            .any(|(_, error)| *error == ErrorCode::CONCURRENT_TRANSACTIONS)
-            && let Some(due) = self.retry_time(cx.now(), &unverified)
-        {
+            .any(|(_, error)| *error == ErrorCode::CONCURRENT_TRANSACTIONS);
+        if is_concurrent && let Some(due) = self.retry_time(cx.now(), &unverified) {
             return self.verifications.retries.push_back((due, unverified));
         }
+
         let request = unverified.produce.request;
         let results: BTreeMap<(&str, i32), ErrorCode> = results
             .iter()
             .map(|(name, error)| ((name.topic.as_str(), name.partition), *error))
             .collect();
+
         for topic in &mut unverified.produce.topics {
             for partition in topic
                 .partitions
@@ -148,9 +151,12 @@ impl ProduceHandler<'_> {
                 }
             }
         }
+
         self.append_all(&mut cx.because([request.cause]), &unverified.produce);
     }
 
+    /// When to retry after CONCURRENT_TRANSACTIONS, or `None` if the error goes to the producer.
+    ///
     /// A version 2 producer often writes before its previous transaction has completed. The leader retries briefly, which
     /// is faster than the producer's own backoff.
     fn retry_time(&self, now: Instant, unverified: &Unverified) -> Option<Instant> {

@@ -14,27 +14,21 @@ use crate::wire::messages::add_partitions_to_txn::{
 };
 
 const FIRST_WITH_PRODUCER_FENCED: i16 = 2;
-/// From this version the request comes from a partition leader, for several producers.
+/// The first version that partition leaders send, for several producers at once.
 const FIRST_FROM_BROKER: i16 = 4;
 
 pub fn add_partitions_to_txn(api: &TransactionApi<'_>, body: AddPartitionsToTxnRequest) -> TransactionCall {
     let is_from_broker = api.version >= FIRST_FROM_BROKER;
     let mut parts = Vec::new();
     let mut requested = Vec::new();
-    for transaction in if is_from_broker { body.transactions } else { vec![single_transaction(body)] } {
-        let topics = transaction.topics.iter();
-        let partitions: Vec<_> = topics
-            .flat_map(|topic| {
-                topic
-                    .partitions
-                    .iter()
-                    .map(|&partition| TopicPartition { topic: topic.name.clone(), partition })
-            })
-            .collect();
+    let transactions = if is_from_broker { body.transactions } else { vec![single_transaction(body)] };
+    for transaction in transactions {
+        let partitions = partitions_of(&transaction);
         let rejected: BTreeMap<_, _> = partitions
             .iter()
-            .filter_map(|one| Some((one.clone(), rejection(api, one)?)))
+            .filter_map(|partition| Some((partition.clone(), rejection(api, partition)?)))
             .collect();
+
         let producer = Producer { id: transaction.producer_id, epoch: transaction.producer_epoch };
         let operation = if transaction.verify_only {
             Operation::Verify { producer, partitions }
@@ -42,10 +36,13 @@ pub fn add_partitions_to_txn(api: &TransactionApi<'_>, body: AddPartitionsToTxnR
             let client_version = if is_from_broker { EPOCH_BUMP_VERSION } else { 0 };
             Operation::AddPartitions { producer, partitions, client_version }
         };
+
         let part = api.part(transaction.transactional_id.clone(), operation);
+        // If one partition is rejected, none is added.
         parts.push(if rejected.is_empty() { part } else { Err(ErrorCode::OPERATION_NOT_ATTEMPTED) });
         requested.push((transaction, rejected));
     }
+
     let translate = api.error_translation(FIRST_WITH_PRODUCER_FENCED);
     Call::many(parts, move |results, _| {
         let results = results
@@ -61,6 +58,7 @@ pub fn add_partitions_to_txn(api: &TransactionApi<'_>, body: AddPartitionsToTxnR
                     (_, other) => translate(error_code(other)),
                 })
             });
+
         let mut response = AddPartitionsToTxnResponse::default();
         if is_from_broker {
             response.results_by_transaction = results.collect();
@@ -84,6 +82,16 @@ pub fn add_offsets_to_txn(api: &TransactionApi<'_>, body: AddOffsetsToTxnRequest
         error_code: translate(result.err().unwrap_or(ErrorCode::NONE).0),
         ..Default::default()
     })
+}
+
+fn partitions_of(transaction: &AddPartitionsToTxnTransaction) -> Vec<TopicPartition> {
+    let mut partitions = Vec::new();
+    for topic in &transaction.topics {
+        for &partition in &topic.partitions {
+            partitions.push(TopicPartition { topic: topic.name.clone(), partition });
+        }
+    }
+    partitions
 }
 
 /// Why the partition cannot be part of the transaction.

@@ -58,6 +58,7 @@ pub fn list_transactions(
     if runtime.next_load().is_some() {
         return failed(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS);
     }
+
     let pattern = body
         .transactional_id_pattern
         .as_deref()
@@ -65,24 +66,30 @@ pub fn list_transactions(
     let Ok(pattern) = pattern.map(re2::compile).transpose() else {
         return failed(ErrorCode::INVALID_REGULAR_EXPRESSION);
     };
-    let matches = |one: &TransactionSnapshot| {
-        (body.producer_id_filters.is_empty() || body.producer_id_filters.contains(&one.producer_id))
-            && (body.state_filters.is_empty() || body.state_filters.iter().any(|state| state == one.state))
-            && (body.duration_filter < 0 || now_ms.saturating_sub(one.start_ms) > body.duration_filter)
+
+    let matches = |snapshot: &TransactionSnapshot| {
+        let has_producer =
+            body.producer_id_filters.is_empty() || body.producer_id_filters.contains(&snapshot.producer_id);
+        let has_state = body.state_filters.is_empty() || body.state_filters.iter().any(|state| state == snapshot.state);
+        let is_old_enough = body.duration_filter < 0 || now_ms.saturating_sub(snapshot.start_ms) > body.duration_filter;
+        has_producer
+            && has_state
+            && is_old_enough
             && pattern
                 .as_ref()
-                .is_none_or(|pattern| pattern.is_match(&one.transactional_id))
+                .is_none_or(|pattern| pattern.is_match(&snapshot.transactional_id))
     };
     let listed = runtime
         .loaded_shards()
         .flat_map(TransactionShard::snapshots)
         .filter(matches)
-        .map(|one| ListedTransaction {
-            transactional_id: one.transactional_id,
-            producer_id: one.producer_id,
-            transaction_state: one.state.to_owned(),
+        .map(|snapshot| ListedTransaction {
+            transactional_id: snapshot.transactional_id,
+            producer_id: snapshot.producer_id,
+            transaction_state: snapshot.state.to_owned(),
             ..Default::default()
         });
+
     Call::ready(ListTransactionsResponse {
         unknown_state_filters: body
             .state_filters

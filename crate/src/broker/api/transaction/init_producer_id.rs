@@ -23,6 +23,7 @@ pub fn init_producer_id(
         (NO_PRODUCER_ID, _) | (_, NO_PRODUCER_EPOCH) => return Call::ready(failed(ErrorCode::INVALID_REQUEST.0)),
         (id, epoch) => Some(Producer { id, epoch }),
     };
+
     let Some(transactional_id) = body.transactional_id else {
         return Call::ready(match producer_ids.generate() {
             Ok(id) => {
@@ -32,11 +33,14 @@ pub fn init_producer_id(
             Err(error) => failed(error.0),
         });
     };
+
     let timeout_ms = body.transaction_timeout_ms;
     let part = api.part(transactional_id, Operation::Init { timeout_ms, expected });
-    if part.is_ok() && !(1..=api.config.get(broker_key!("transaction.max.timeout.ms" as i32))).contains(&timeout_ms) {
+    let timeout_max_ms = api.config.get(broker_key!("transaction.max.timeout.ms" as i32));
+    if part.is_ok() && !(1..=timeout_max_ms).contains(&timeout_ms) {
         return Call::ready(failed(ErrorCode::INVALID_TRANSACTION_TIMEOUT.0));
     }
+
     let translate = api.error_translation(FIRST_WITH_PRODUCER_FENCED);
     Call::one(part, move |result| match result {
         Ok(TransactionResponse::Producer(producer)) => assigned(producer),
