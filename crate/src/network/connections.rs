@@ -54,7 +54,7 @@ struct Connection {
     served: u32,
     /// The correlation ids of the requests that must fail, in the order of the requests.
     injected_errors: VecDeque<(i32, ErrorCode)>,
-    /// Of those that must fail only in part.
+    /// The failing partitions of each request that must fail only in part, by correlation id.
     failing_partitions: VecDeque<(i32, Partitions)>,
     injector: ErrorInjector,
 }
@@ -66,19 +66,16 @@ impl Connection {
 
     /// The request to handle in place of one that was received.
     fn apply_injected_error(&mut self, request: RequestFrame) -> Option<RequestFrame> {
-        let error = self
-            .injected_errors
-            .pop_front_if(|(id, _)| *id == request.correlation_id())
-            .map(|(id, error)| {
-                (
-                    error,
-                    self.failing_partitions
-                        .pop_front_if(|(of, _)| *of == id)
-                        .unwrap_or_default()
-                        .1,
-                )
-            });
-        self.injector.on_request(request, error)
+        let correlation_id = request.correlation_id();
+        let Some((_, error)) = self.injected_errors.pop_front_if(|(id, _)| *id == correlation_id) else {
+            return self.injector.on_request(request, None);
+        };
+
+        let (_, failing) = self
+            .failing_partitions
+            .pop_front_if(|(id, _)| *id == correlation_id)
+            .unwrap_or_default();
+        self.injector.on_request(request, Some((error, failing)))
     }
 }
 
@@ -144,7 +141,7 @@ impl Connections {
         self.ready.push_back(conn);
     }
 
-    /// The request with this correlation id fails in its turn.
+    /// Makes the request with this correlation id fail when it is served.
     pub fn inject_error(&mut self, conn: ConnId, correlation_id: i32, error: ErrorCode) {
         if let Some(connection) = self.open.get_mut(&conn) {
             connection.injected_errors.push_back((correlation_id, error));
@@ -210,6 +207,7 @@ impl Connections {
         if self.idle_check.is_none_or(|due| due > now) {
             return Vec::new();
         }
+
         let idle_max = self.idle_max;
         let is_idle = |connection: &Connection| !connection.in_flight && now.since(connection.last_active) >= idle_max;
         let idle = self
@@ -218,6 +216,7 @@ impl Connections {
             .filter(|(_, connection)| is_idle(connection))
             .map(|(conn, _)| *conn)
             .collect();
+
         let busy = self.open.values().filter(|connection| !is_idle(connection));
         // A connection with a request in flight can be past its idle deadline. Wait at least a second, so that the
         // timer does not spin.
@@ -250,6 +249,7 @@ impl Connections {
             }
             return None;
         }
+
         let cause = connection.last_bytes;
         let listener = connection.listener;
         let frame = match connection.frames.next_frame() {
@@ -266,6 +266,7 @@ impl Connections {
                 return None;
             }
         };
+
         connection.in_flight = true;
         connection.served += 1;
         if connection.served == REQUESTS_PER_SLICE {
@@ -274,20 +275,25 @@ impl Connections {
             }
             self.next_slice.push(conn);
         }
+
         let mut cx = cx.because([cause]);
         let Ok(request) = RequestFrame::new(frame) else {
             self.refuse(&mut cx, conn);
             return None;
         };
+
         let api_key = request.api_key().0;
         let api_version = request.version();
         let correlation_id = request.correlation_id();
         cx.out
             .note(Note::RequestReceived { conn, api_key, api_version, correlation_id });
+
         let Some(request) = connection.apply_injected_error(request) else {
             self.refuse(&mut cx, conn);
             return None;
         };
+
+        // The request may now be a substitute, with another version and correlation id.
         let api_version = request.version();
         let correlation_id = request.correlation_id();
         Some((RequestId { conn, listener, api_version, correlation_id, cause }, request))
@@ -327,6 +333,7 @@ impl Connections {
                     None => return self.refuse(cx, request.conn),
                 }
             }
+
             connection.sent += Slice::total_size(&chunks);
             cx.because([request.cause])
                 .out

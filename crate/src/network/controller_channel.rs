@@ -23,8 +23,8 @@ pub(crate) const REQUEST_TIMEOUT: Duration = Duration::from_ms(30_000);
 const FORWARD_TIMEOUT: Duration = Duration::from_ms(60_000);
 /// The delay before a retry (`NodeToControllerRequestThread.doWork`).
 const RETRY_BACKOFF: Duration = Duration::from_ms(100);
-/// In every response to a node's own request, the error code follows the correlation id, the empty tagged fields and
-/// the throttle time.
+/// The position of the error code in every response to a node's own request. It follows the correlation id, the empty
+/// tagged fields and the throttle time.
 const ERROR_CODE_AT: usize = 4 + 1 + 4;
 
 /// The role of this process that sends requests to the active controller.
@@ -36,7 +36,7 @@ pub(crate) enum Role {
 }
 
 impl Role {
-    /// In registration order.
+    /// Both roles, in the order in which they register.
     pub const ALL: [Role; 2] = [Role::Controller, Role::Broker];
 }
 
@@ -46,7 +46,8 @@ pub(crate) struct ControllerRequest {
     pub number: u64,
     /// The request frame without its size prefix.
     pub frame: Bytes,
-    /// For a client's request, the time at which it was received. Such requests are sent in an Envelope.
+    /// The time at which a client's request was received; `None` for the node's own. A client's request is sent in an
+    /// Envelope.
     pub forwarded_at: Option<Instant>,
     pub cause: EventId,
 }
@@ -71,7 +72,7 @@ pub(crate) struct ControllerResponse {
 pub(crate) struct ControllerChannel {
     next_number: u64,
     waiting: VecDeque<ControllerRequest>,
-    /// Keyed by the request number that `Peers` assigned.
+    /// The requests in flight to other nodes, by the request number that `Peers` assigned.
     in_flight: BTreeMap<u64, ControllerRequest>,
     /// Requests in flight to the controller in this process.
     local: Vec<ControllerRequest>,
@@ -178,6 +179,7 @@ fn unwrap_response(request: &ControllerRequest, frame: Bytes, version: i16) -> U
         let refused = code.is_some_and(|code| i16::from_be_bytes(*code) == ErrorCode::NOT_CONTROLLER.0);
         return if refused { Unwrapped::NotController } else { Unwrapped::Response(Some(frame)) };
     }
+
     match crate::wire::decode_response::<EnvelopeResponse>(&frame, version) {
         Ok((_, envelope)) if envelope.error_code == ErrorCode::NOT_CONTROLLER.0 => Unwrapped::NotController,
         Ok((_, envelope)) => Unwrapped::Response(envelope.response_data),

@@ -142,7 +142,9 @@ impl Peers {
     ) -> u64 {
         let correlation_id = self.correlation_id();
         let (number, request) = self.request(out, frame.api_key().0, frame.version(), correlation_id, timeout);
+
         let bytes = frame.bytes();
+        // A request begins with its API key and version (4 bytes), and its correlation id (4 bytes).
         let size = (bytes.len() as u32).to_be_bytes();
         let key_and_version = bytes.get(..4).unwrap_or_default();
         let head = [&size[..], key_and_version, &correlation_id.to_be_bytes()].concat();
@@ -192,6 +194,7 @@ impl Peers {
         if self.peers.get(&to).is_some_and(|peer| peer.address != *address) {
             self.disconnect(out, to);
         }
+
         let peer = self.peers.entry(to).or_insert_with(|| {
             let token = ConnectToken(self.next_token);
             self.next_token += 1;
@@ -216,6 +219,7 @@ impl Peers {
         if peer.awaits_api_versions() {
             return;
         }
+
         for (request, chunks) in std::mem::take(&mut peer.unsent) {
             write(&mut out.because([request.cause]), conn, &request, chunks);
             peer.in_flight.push_back(request);
@@ -250,12 +254,14 @@ impl Peers {
             // The connection attempt was cancelled.
             return out.emit(EffectKind::Close(conn));
         };
+
         self.by_conn.insert(conn, channel);
         // A follower derives the leader's API versions from the cluster metadata.
         let negotiates = !matches!(channel, Channel::Replicas(_));
         let body = api_versions_request();
         let version = ApiVersionsRequest::SCHEMA.last_version;
         let header = self.header(channel, ApiVersionsRequest::SCHEMA.kind.key(), version);
+
         let Some(peer) = self.peers.get_mut(&channel) else { return };
         peer.state = State::Open(conn);
         if negotiates && let Ok(chunks) = encode_request(&header, &body) {
@@ -276,16 +282,17 @@ impl Peers {
     fn received(&mut self, out: &mut Outbox<'_>, channel: Channel, bytes: Bytes) {
         let Some(peer) = self.peers.get_mut(&channel) else { return };
         peer.received.push(bytes);
+
         let mut completed = Vec::new();
         let in_order = loop {
             match peer.received.next_frame() {
                 Ok(None) => break true,
                 Ok(Some(frame)) => {
                     let correlation_id = frame.first_chunk().map(|id| i32::from_be_bytes(*id));
-                    match peer
+                    let request = peer
                         .in_flight
-                        .pop_front_if(|request| Some(request.correlation_id) == correlation_id)
-                    {
+                        .pop_front_if(|request| Some(request.correlation_id) == correlation_id);
+                    match request {
                         Some(request) => completed.push((request, frame)),
                         // The response is unsolicited or has the wrong correlation id. The oldest request stays in
                         // flight, so that it fails with the others when the connection is closed.
@@ -295,9 +302,11 @@ impl Peers {
                 Err(_) => break false,
             }
         };
+
         for (request, frame) in completed {
             self.finish(channel, request, Some(frame));
         }
+
         if in_order {
             self.flush(out, channel);
         } else {

@@ -57,20 +57,22 @@ impl ControllerListener {
             let known = versions.is_some_and(|versions| versions.contains(&request.version()));
             if !known && request.api_key() != ApiKey::API_VERSIONS {
                 self.connections.refuse(cx, id.conn);
-            } else if request.api_key() != ApiKey::ENVELOPE {
+                continue;
+            }
+            if request.api_key() != ApiKey::ENVELOPE {
                 let token = self.token(Requester::Peer(id, request.clone()));
                 return Some((token, request, id.cause));
-            } else {
-                let inner = request
-                    .read::<EnvelopeRequest>()
-                    .map(|envelope| envelope.request_data);
-                match inner.and_then(|inner| RequestFrame::new(inner).ok()) {
-                    Some(inner) if !inner.api_key().is_forwardable() => {
-                        self.refuse_envelope(cx, id, ErrorCode::INVALID_REQUEST)
-                    }
-                    Some(inner) => return Some((self.token(Requester::Envelope(id)), inner, id.cause)),
-                    None => self.connections.refuse(cx, id.conn),
+            }
+
+            let inner = request
+                .read::<EnvelopeRequest>()
+                .map(|envelope| envelope.request_data);
+            match inner.and_then(|inner| RequestFrame::new(inner).ok()) {
+                Some(inner) if !inner.api_key().is_forwardable() => {
+                    self.refuse_envelope(cx, id, ErrorCode::INVALID_REQUEST)
                 }
+                Some(inner) => return Some((self.token(Requester::Envelope(id)), inner, id.cause)),
+                None => self.connections.refuse(cx, id.conn),
             }
         }
         None

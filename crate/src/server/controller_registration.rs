@@ -36,9 +36,11 @@ impl ControllerRegistration {
             self.is_requested = false;
             return;
         }
+
         if self.is_requested || image.features.is_empty() {
             return;
         }
+
         let body = ControllerRegistrationRequest {
             controller_id: config.node_id,
             incarnation_id: self.incarnation_id,

@@ -63,7 +63,7 @@ impl<D: Disk> Server<D> {
         &self.disk
     }
 
-    /// For injecting power cuts and other faults between runs. Do not modify the files of a running server.
+    /// The disk, for injecting power cuts and other faults between runs. Do not modify the files of a running server.
     pub fn disk_mut(&mut self) -> &mut D {
         &mut self.disk
     }
@@ -106,7 +106,7 @@ impl<D: Disk> Server<D> {
             .max_by_key(|image| image.end_offset)
     }
 
-    /// `None` if it is not running.
+    /// This node's quorum member; `None` if the node is not running.
     pub(crate) fn quorum(&self) -> Option<&crate::raft::Quorum> {
         let Stage::Running(router) = &self.stage else { return None };
         Some(&router.quorum)
@@ -158,13 +158,13 @@ impl<D: Disk> Server<D> {
         }
     }
 
-    /// For injecting errors. `None` unless this node runs a broker.
+    /// The broker's connections, for injecting errors. `None` unless this node runs a broker.
     pub(crate) fn broker_connections(&mut self) -> Option<&mut crate::network::connections::Connections> {
         let Stage::Running(router) = &mut self.stage else { return None };
         Some(&mut router.broker.as_mut()?.connections)
     }
 
-    /// `None` unless this node runs and leads the partition.
+    /// This node's replica of a partition; `None` unless the node runs and leads it.
     pub(crate) fn led_partition(&self, topic: &str, partition: i32) -> Option<&crate::broker::replica::Partition> {
         let broker = self.broker()?;
         broker
@@ -194,7 +194,7 @@ impl<D: Disk> Server<D> {
             .collect()
     }
 
-    /// `None` unless the server runs and has the broker role.
+    /// The broker; `None` unless the server runs and has that role.
     fn broker(&self) -> Option<&Broker> {
         match &self.stage {
             Stage::Running(router) => router.broker.as_ref(),
@@ -210,6 +210,7 @@ impl Server<crate::disk::MemoryDisk> {
         if self.memory_limit_offset.replace(offset) == Some(offset) {
             return;
         }
+
         let limit = self
             .configs()
             .get(crate::config::broker_key!("steplog.memory.max.bytes" as i64));
@@ -247,6 +248,7 @@ impl<D: Disk> Node for Server<D> {
             },
             Stage::Ended => None,
         };
+
         if let Some(why) = ended {
             let code = if why == ExitReason::Shutdown { 0 } else { 1 };
             cx.out.emit(EffectKind::Exit { code, why });

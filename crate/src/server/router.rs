@@ -59,15 +59,18 @@ impl Router {
         if let Some(why) = crate::raft::startup_error(cx.disk, &config).map_err(unreadable)? {
             return Err(ExitReason::BadDirectory(in_metadata_dir(&config, &why)));
         }
+
         let mut rng = seed.fork("broker");
         let (identity, log_dirs) = identify(cx.disk, &config, &mut rng).map_err(|error| error.exit_reason(&config))?;
         let quorum = QuorumConfig::of(&config, &identity.cluster_id, identity.directory_id);
         let quorum = Quorum::open(cx.disk, quorum, seed.fork("quorum"), cx.out.at().now).map_err(unreadable)?;
+
         let ProcessRoles { broker, controller } = config.process_roles;
         let controller = controller.then(|| {
             let rng = seed.fork("controller");
             Controller::new(Arc::clone(&config), identity.cluster_id.clone(), rng)
         });
+
         let now = cx.now();
         let connections = Connections::new(config.socket_request_max_bytes, config.connections_max_idle);
         let mut router = Router {
@@ -83,6 +86,7 @@ impl Router {
             quorum_numbers: BTreeMap::new(),
             shutdown_requested: false,
         };
+
         router.listen_as_controller(cx);
         router.quorum.start(cx.disk, &mut cx.out).map_err(storage_failure)?;
         router.pump(cx)?;
@@ -203,12 +207,13 @@ impl Router {
     /// Opens the controller listeners at startup, because the voters must form a quorum before any broker can serve.
     fn listen_as_controller(&self, cx: &mut Context<'_>) {
         let first = self.config.listeners.len() as u32;
-        for (number, listener) in (first..).zip(&self.config.controller_listeners) {
-            if self.controller.is_some() {
+        if self.controller.is_some() {
+            for (number, listener) in (first..).zip(&self.config.controller_listeners) {
                 cx.out
                     .emit(EffectKind::Listen { listener: ListenerId(number), address: listener.address.clone() });
             }
         }
+
         if self.broker.is_none() {
             cx.out.note(Note::Serving { broker_epoch: -1 });
         }
@@ -267,8 +272,11 @@ impl Router {
                     causes.extend(answers.iter().map(|answer| answer.cause));
                     broker.apply_committed(&mut cx.because(causes), records);
                 }
+
                 self.refuse_acls()?;
-                answers.into_iter().for_each(|answer| self.respond(cx, answer));
+                for answer in answers {
+                    self.respond(cx, answer);
+                }
                 self.register_controller(cx);
                 self.begin_loading(cx)?;
             }
@@ -292,9 +300,9 @@ impl Router {
             }
             QuorumEvent::Resigned => {
                 let waiting = self.controller.as_mut().map(Controller::resign).unwrap_or_default();
-                waiting
-                    .into_iter()
-                    .for_each(|answer| self.reject_not_controller(cx, answer.token));
+                for answer in waiting {
+                    self.reject_not_controller(cx, answer.token);
+                }
             }
             QuorumEvent::Leader { leader, epoch } => {
                 cx.out.note(Note::QuorumLeader { leader, epoch });
@@ -312,12 +320,16 @@ impl Router {
     /// Fails if the metadata has ACLs, which an Apache Kafka controller can replicate to this node. The check waits
     /// until the node has caught up, so ACLs that a later record deletes are ignored.
     fn refuse_acls(&self) -> Result<(), ExitReason> {
+        if !self.quorum.is_caught_up() {
+            return Ok(());
+        }
+
         let of_broker = self.broker.as_ref().map(|broker| &broker.metadata.image);
         let image = of_broker.or(self.controller.as_ref().map(Controller::committed_image));
-        let refusal = image
-            .filter(|_| self.quorum.is_caught_up())
-            .and_then(|image| image.acls.refusal());
-        refusal.map_or(Ok(()), |why| Err(ExitReason::BadDirectory(in_metadata_dir(&self.config, &why))))
+        match image.and_then(|image| image.acls.refusal()) {
+            Some(why) => Err(ExitReason::BadDirectory(in_metadata_dir(&self.config, &why))),
+            None => Ok(()),
+        }
     }
 
     fn register_controller(&mut self, cx: &Context<'_>) {
@@ -328,18 +340,15 @@ impl Router {
 
     /// Starts loading the logs once the metadata has caught up, so that the broker knows their topics.
     fn begin_loading(&mut self, cx: &mut Context<'_>) -> Result<(), ExitReason> {
-        match &mut self.broker {
-            Some(broker)
-                if broker.lifecycle.stage == BrokerState::Starting
-                    && !broker.metadata.image.features.is_empty()
-                    && self.quorum.is_caught_up() =>
-            {
-                broker
-                    .begin_loading(cx)
-                    .map_err(|error| error.exit_reason(&self.config))
-            }
-            _ => Ok(()),
+        let Some(broker) = &mut self.broker else { return Ok(()) };
+        let is_caught_up = !broker.metadata.image.features.is_empty() && self.quorum.is_caught_up();
+        if broker.lifecycle.stage != BrokerState::Starting || !is_caught_up {
+            return Ok(());
         }
+
+        broker
+            .begin_loading(cx)
+            .map_err(|error| error.exit_reason(&self.config))
     }
 
     fn respond(&mut self, cx: &mut Context<'_>, answer: Answer) {
@@ -364,12 +373,14 @@ impl Router {
         let Some(address) = self.config.voters.get(&to) else { return };
         let channel = Channel::Quorum(to);
         let timeout = self.config.quorum_request_timeout;
+
         macro_rules! send {
             ($body:expr) => {{
                 self.peers
                     .send(&mut cx.out, channel, address, last_version($body), $body, timeout)
             }};
         }
+
         let peer_request_number = match &request {
             QuorumRequest::Vote(body) => send!(body),
             QuorumRequest::BeginQuorumEpoch(body) => send!(body),
@@ -455,6 +466,7 @@ impl Router {
         let Some(leader) = self.quorum.leader() else { return Ok(()) };
         let Ok(frame) = RequestFrame::new(request.frame.clone()) else { return Ok(()) };
         let mut cx = cx.because([request.cause]);
+
         if leader == self.config.node_id {
             let token = self.controller_listener.token(Requester::Local(role, request.number));
             if let Some(channel) = self.channel(role) {
@@ -462,6 +474,7 @@ impl Router {
             }
             return self.handle_controller_request(&mut cx, token, &frame);
         }
+
         let Some(address) = self.config.voters.get(&leader) else { return Ok(()) };
         let channel = Channel::Controller(role, leader);
         let number = if request.forwarded_at.is_some() {
@@ -477,6 +490,7 @@ impl Router {
             self.peers
                 .pass(&mut cx.out, channel, address, &frame, REQUEST_TIMEOUT)
         };
+
         if let Some(channel) = self.channel(role) {
             channel.sent(number, request);
         }
@@ -524,8 +538,9 @@ impl Router {
                 controller
                     .handle(cx.disk, &mut self.quorum, &mut cx.out, token, request)
                     .map_err(storage_failure)?;
-                let answers = controller.answers_up_to(self.quorum.high_watermark());
-                answers.into_iter().for_each(|answer| self.respond(cx, answer));
+                for answer in controller.answers_up_to(self.quorum.high_watermark()) {
+                    self.respond(cx, answer);
+                }
             }
             _ => self.reject_not_controller(cx, token),
         }
@@ -540,6 +555,7 @@ impl Router {
                 .tick(cx.disk, &mut self.quorum, &mut cx.out)
                 .map_err(storage_failure)?;
         }
+
         self.controller_listener.connections.close_idle(cx);
         if let Some(registration) = &mut self.registration {
             registration.channel.tick(cx.now());
@@ -564,6 +580,7 @@ impl Router {
         while let Some(send) = self.quorum.next_send() {
             self.send_to_voter(cx, send);
         }
+
         self.controller_listener.connections.close_all(cx);
         if let Some(broker) = &mut self.broker {
             broker.stop(cx).map_err(ExitReason::StorageFailed)?;
@@ -572,7 +589,7 @@ impl Router {
     }
 }
 
-/// There is no negotiation, because all nodes of a cluster support the same versions.
+/// The latest version of a request. There is no negotiation, because all nodes of a cluster support the same versions.
 fn last_version<M: Message>(_: &M) -> i16 {
     M::SCHEMA.last_version
 }

@@ -172,6 +172,7 @@ fn segments(disk: &dyn Disk, log: &Log) -> Vec<SegmentState> {
         let records = read
             .and_then(|read| read.records?.to_bytes().ok())
             .unwrap_or_default();
+
         let mut position = 0;
         let batches = Batches::new(records).map_while(Result::ok).map(|batch| {
             let state = BatchState::of(&batch, position);

@@ -11,9 +11,9 @@ use super::Server;
 pub struct PartitionTransactions {
     /// The first offset that a read_committed consumer cannot read.
     pub last_stable_offset: i64,
-    /// By producer id.
+    /// The open transactions, sorted by producer id.
     pub open: Vec<OpenTransaction>,
-    /// In marker order.
+    /// The aborted transactions, in the order of their markers.
     pub aborted: Vec<AbortedTxn>,
 }
 
@@ -27,13 +27,13 @@ pub struct OpenTransaction {
 }
 
 impl<D: Disk> Server<D> {
-    /// `None` if the node is down, has no replica of the partition, or cannot read its transaction index.
+    /// The transactions in this node's replica of a partition. Returns `None` if the node is down, has no replica, or
+    /// cannot read its transaction index.
     pub fn partition_transactions(&self, topic: &str, partition: i32) -> Option<PartitionTransactions> {
         let broker = self.broker()?;
-        let partition = broker
-            .replicas
-            .partition(broker.metadata.partition_key(topic, partition).ok()?)
-            .ok()?;
+        let key = broker.metadata.partition_key(topic, partition).ok()?;
+        let partition = broker.replicas.partition(key).ok()?;
+
         let log = &partition.log;
         let open = log.producers().iter().filter_map(|(producer_id, state)| {
             let first_offset = state.current_txn_first_offset?;

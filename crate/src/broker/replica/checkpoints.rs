@@ -13,13 +13,14 @@ use crate::ordered::BTreeSet;
 use super::ReplicaManager;
 use super::partition::{Partition, PartitionKey};
 
-/// The files are rewritten once there is a deleted log for so many remaining ones, so that a deletion has a constant cost.
+/// The files are rewritten once there is one deleted log for this many remaining ones, so that a deletion has a
+/// constant cost.
 const ENTRIES_PER_DELETION: usize = 64;
 const DELETED_NAMES_MAX: usize = 1 << 16;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct CheckpointTasks {
-    /// `None` while the files are up to date.
+    /// When the high watermarks are written next; `None` while their files are up to date.
     high_watermarks_due: Option<Instant>,
     logs_due: Option<Instant>,
     /// Deleted logs that the durable files may still list.
@@ -47,16 +48,17 @@ impl ReplicaManager {
         if self.checkpoints.high_watermarks_due.is_some() && self.checkpoints.logs_due.is_some() {
             return;
         }
-        let high_watermarks = now
-            + self
-                .config
-                .get(broker_key!("replica.high.watermark.checkpoint.interval.ms" as Duration));
-        let logs = now
-            + self
-                .config
-                .get(broker_key!("log.flush.offset.checkpoint.interval.ms" as Duration));
-        self.checkpoints.high_watermarks_due.get_or_insert(high_watermarks);
-        self.checkpoints.logs_due.get_or_insert(logs);
+
+        let high_watermarks_interval = self
+            .config
+            .get(broker_key!("replica.high.watermark.checkpoint.interval.ms" as Duration));
+        let logs_interval = self
+            .config
+            .get(broker_key!("log.flush.offset.checkpoint.interval.ms" as Duration));
+        self.checkpoints
+            .high_watermarks_due
+            .get_or_insert(now + high_watermarks_interval);
+        self.checkpoints.logs_due.get_or_insert(now + logs_interval);
     }
 
     pub fn write_due_checkpoints(&mut self, cx: &mut Context<'_>) {
@@ -71,7 +73,7 @@ impl ReplicaManager {
         }
     }
 
-    /// Called after a metadata change has deleted all the logs that it deletes.
+    /// Rewrites the files if enough logs were deleted. Call it once a metadata change has deleted all its logs.
     pub fn checkpoint_after_deletions(&mut self, cx: &mut Context<'_>) {
         let CheckpointTasks { deleted_names, deletions_since_write, .. } = &self.checkpoints;
         if deleted_names.len() > DELETED_NAMES_MAX {
@@ -81,19 +83,21 @@ impl ReplicaManager {
         }
     }
 
-    /// A new log must not inherit the offsets of a deleted one with the same name.
+    /// Rewrites the files if they may list a deleted log of this name, whose offsets the new log must not inherit.
     pub(super) fn checkpoint_before_creation(&mut self, cx: &mut Context<'_>, topic: &str, index: i32) {
         if self.checkpoints.deleted_names.contains(&(topic.to_string(), index)) {
             self.checkpoint_all_durably(cx);
         }
     }
 
-    /// After a crash, nothing beyond the truncation point may count as flushed, deleted or compacted.
+    /// Rewrites the files if they are ahead of a truncated log. After a crash, nothing beyond the truncation point may
+    /// count as flushed, deleted or compacted.
     pub(super) fn checkpoint_after_truncation(&mut self, cx: &mut Context<'_>, key: PartitionKey) {
         let Some(Partition { topic, index, log, .. }) = self.partitions.get(&key).map(Box::as_ref) else { return };
         let Some(log_dir) = self.logs.dirs.of(log.directory()) else { return };
         let name = (topic.clone(), *index);
         let directory = log_dir.directory().to_owned();
+
         let is_ahead = |checkpoint: &Checkpoint, offset| checkpoint.get(&name).copied() > offset;
         if is_ahead(&log_dir.recovery_points, Some(log.recovery_point()))
             || is_ahead(&log_dir.log_starts, Some(log.log_start_offset()))
@@ -159,7 +163,7 @@ impl ReplicaManager {
         }
     }
 
-    /// Kafka leaves out logs that begin where their first segment does.
+    /// The log start offsets of one directory. As in Kafka, a log that begins where its first segment does is left out.
     pub fn log_start_checkpoint(&self, dir_index: usize) -> Checkpoint {
         self.checkpoint_of(dir_index, |partition| {
             let start = partition.log.log_start_offset();

@@ -39,21 +39,17 @@ impl Periodic {
     /// The first run at or after an instant.
     pub fn run_at(&self, not_before: Instant) -> Instant {
         let interval = self.interval.0.max(1);
-        self.first
-            + Duration(
-                not_before
-                    .since(self.first)
-                    .0
-                    .div_ceil(interval)
-                    .saturating_mul(interval),
-            )
+        let intervals = not_before.since(self.first).0.div_ceil(interval);
+        self.first + Duration(intervals.saturating_mul(interval))
     }
 
-    /// Requests the first future run at or after a wall-clock time, which is not computed if the next run is requested.
+    /// Requests the first future run at or after the wall-clock time `due_ms`. If the very next run is already requested,
+    /// `due_ms` is not called.
     fn request(&mut self, now: Now, due_ms: impl FnOnce() -> Option<i64>) {
         if self.due.is_some_and(|due| due.since(now.mono) <= self.interval) {
             return;
         }
+
         let Some(due_ms) = due_ms() else { return };
         let wait = Duration::from_ms(due_ms.saturating_sub(now.wall_ms).try_into().unwrap_or(0));
         let run = self.run_at(now.mono + wait.max(Duration(1)));
@@ -72,7 +68,7 @@ pub(super) struct CleanupTasks {
     cleaner: Periodic,
     is_cleaner_enabled: bool,
     offset_map_bytes: u64,
-    /// One log is cleaned at a time. Its pass always has either a slice or flushes pending.
+    /// The log that is being cleaned, one at a time. Its pass always has either a slice or flushes pending.
     cleaning: Option<PartitionKey>,
     /// Topics that the operator has been warned about.
     suspended: BTreeSet<Uuid>,
@@ -131,7 +127,7 @@ impl CleanupTasks {
 pub(crate) enum CleanupWait {
     /// They have expired, and the next retention check is still to come.
     Check { setting: &'static str, elapsed_ms: i64, interval_ms: i64 },
-    /// That of the oldest segment's newest record.
+    /// The oldest segment's newest record is `age_ms` old, and has not expired yet.
     Age { age_ms: i64, retention_ms: i64 },
     /// The log is larger than `retention.bytes`, but by less than its oldest segment.
     Size { bytes: u64, excess_bytes: u64 },
@@ -144,15 +140,17 @@ impl ReplicaManager {
         let partition = self.partitions.get(&key)?;
         let config = partition.log.cleanup_config();
         let active_records = partition.high_watermark() - partition.log.segment_base_offsets().next_back()?;
+
         match partition.log.retention_due_ms(partition.high_watermark()) {
             Some(due_ms) if due_ms <= now.wall_ms && partition.log.log_start_offset() < partition.high_watermark() => {
                 let checks = &self.cleanup.retention;
-                let (setting, interval) = match now.mono < checks.first {
-                    true => ("log.initial.task.delay.ms", self.cleanup.initial_delay),
-                    false => ("log.retention.check.interval.ms", checks.interval),
+                let (setting, interval) = if now.mono < checks.first {
+                    ("log.initial.task.delay.ms", self.cleanup.initial_delay)
+                } else {
+                    ("log.retention.check.interval.ms", checks.interval)
                 };
-                let [interval_ms, left_ms] =
-                    [interval, checks.run_at(now.mono).since(now.mono)].map(|it| it.as_ms().cast_signed());
+                let interval_ms = interval.as_ms().cast_signed();
+                let left_ms = checks.run_at(now.mono).since(now.mono).as_ms().cast_signed();
                 Some(CleanupWait::Check { setting, elapsed_ms: interval_ms - left_ms, interval_ms })
             }
             _ if let Some(excess_bytes @ 1..) = partition.log.excess_bytes() => {
@@ -171,19 +169,23 @@ impl ReplicaManager {
     pub(super) fn configure_cleanup(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey) {
         let (Some(topic), Some(partition)) = (image.topic_by_id(key.0), self.partitions.get_mut(&key)) else { return };
         let TopicSettings { cleanup: config, is_cleanup_suspended, .. } = self.logs.settings(image, topic).clone();
+
         if !is_cleanup_suspended {
             self.cleanup.suspended.remove(&topic.id);
         } else if self.cleanup.suspended.insert(topic.id) {
             cx.out.note(Note::CleanupSuspended { topic: topic.name.clone() });
         }
+
         if !config.compact
             && let Err(error) = partition.log.cancel_cleaning(cx.disk)
         {
             self.logs.dirs.failed(error);
         }
+
         if config.flush_ms != partition.log.cleanup_config().flush_ms {
             partition.is_flush_scheduled = false;
         }
+
         partition.log.update_cleanup_config(config);
         self.cleanup.schedule(cx.out.at().now, partition);
         self.schedule_flush(cx.now(), key);
@@ -196,6 +198,7 @@ impl ReplicaManager {
             self.apply_retention(cx);
             reschedule = true;
         }
+
         if self.cleanup.cleaner.take_due(now) && self.cleanup.cleaning.is_none() {
             self.clean_dirtiest_log(cx);
         } else if reschedule {
@@ -205,9 +208,9 @@ impl ReplicaManager {
 
     fn reschedule_cleanup(&mut self, cx: &Context<'_>) {
         self.cleanup.reschedule_at = cx.now() + RESCHEDULE_INTERVAL;
-        self.partitions
-            .values()
-            .for_each(|partition| self.cleanup.schedule(cx.out.at().now, partition));
+        for partition in self.partitions.values() {
+            self.cleanup.schedule(cx.out.at().now, partition);
+        }
     }
 
     fn apply_retention(&mut self, cx: &mut Context<'_>) {
@@ -217,7 +220,15 @@ impl ReplicaManager {
             while left > 0 {
                 let high_watermark = partition.high_watermark();
                 let deleted = partition.log.apply_retention(cx.disk, high_watermark, now_ms, left);
-                let Ok(Some(deleted)) = deleted.map_err(|error| self.logs.dirs.failed(error)) else { break };
+                let deleted = match deleted {
+                    Ok(Some(deleted)) => deleted,
+                    Ok(None) => break,
+                    Err(error) => {
+                        self.logs.dirs.failed(error);
+                        break;
+                    }
+                };
+
                 left -= deleted.base_offsets.len();
                 if let Some(base_offset) = deleted.rolled {
                     cx.out
@@ -235,7 +246,9 @@ impl ReplicaManager {
                 self.purgatory.touch(*key);
             }
         }
+
         if left == 0 {
+            // The slice is used up, so the check continues at once.
             self.cleanup.retention.due = Some(cx.now());
         }
     }
@@ -251,6 +264,7 @@ impl ReplicaManager {
                 Some((partition.log.dirty_range(partition.last_stable_offset(), now_ms)?, *key, partition))
             })
             .max_by_key(|(range, ..)| range.ratio_millionths());
+
         self.cleanup.cleaning = dirtiest.as_ref().map(|(_, key, _)| *key);
         if let Some((range, _, partition)) = dirtiest {
             let DirtyRange { first_dirty_offset, end_offset, dirty_bytes, total_bytes } = range;
@@ -276,6 +290,7 @@ impl ReplicaManager {
         let Some(partition) = self.partitions.get_mut(&key) else { return self.clean_dirtiest_log(cx) };
         let step = partition.log.continue_cleaning(cx.disk, RECORDS_PER_SLICE);
         self.logs.delete_files_later(cx.now(), &mut partition.log);
+
         match step {
             Ok(CleaningStep::Flush(files)) if !files.is_empty() => {
                 return self.flush_files(cx, key, files, FlushPurpose::Cleaning);
@@ -308,6 +323,7 @@ impl ReplicaManager {
                 }
             }
         }
+
         self.purgatory.touch(key);
         self.clean_dirtiest_log(cx);
     }

@@ -33,6 +33,7 @@ impl ReplicaManager {
             .map(|(key, partition)| (*key, self.logs.dirs.of(partition.log.directory())));
         let log_dirs = self.logs.dirs.all.iter();
         let lost = log_dirs.flat_map(|log_dir| log_dir.lost.iter().map(move |key| (*key, Some(log_dir))));
+
         let mut directories: Vec<Directory> = Vec::new();
         for ((topic_id, partition_index), log_dir) in hosted.chain(lost) {
             let Some(id) = log_dir.and_then(|log_dir| log_dir.id) else { continue };
@@ -40,6 +41,7 @@ impl ReplicaManager {
             if registration.is_none_or(|known| known.directory(self.config.node_id) == Some(id)) {
                 continue;
             }
+
             let at = directories
                 .iter()
                 .position(|directory| directory.id == id)
@@ -75,11 +77,13 @@ impl ReplicaManager {
         if self.assignments.in_flight {
             return;
         }
+
         self.assignments.retry = None;
         let directories = self.unreported_assignments(image);
         if directories.is_empty() {
             return;
         }
+
         self.assignments.in_flight = true;
         let body = AssignReplicasToDirsRequest {
             broker_id: self.config.node_id,

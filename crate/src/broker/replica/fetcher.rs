@@ -72,7 +72,7 @@ impl Fetcher {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        self.idle_until.filter(|_| self.in_flight.is_none())
+        if self.in_flight.is_some() { None } else { self.idle_until }
     }
 
     pub fn can_send(&self, now: Instant) -> bool {
@@ -175,16 +175,35 @@ impl Fetcher {
                 self.changed.insert(key);
             }
         }
+
         let is_full = self.session_epoch == INITIAL_EPOCH;
         if is_full {
             self.forgotten.clear();
-            self.partitions
-                .values_mut()
-                .for_each(|followed| followed.in_session = None);
+            for followed in self.partitions.values_mut() {
+                followed.in_session = None;
+            }
             self.changed = self.partitions.keys().copied().collect();
         }
+
         let mut body =
             FetchRequest { session_id: self.session_id, session_epoch: self.session_epoch, ..Default::default() };
+        self.add_changed_partitions(&mut body, position);
+        self.add_forgotten_partitions(&mut body);
+
+        let has_session_partitions = self.partitions.values().any(|followed| followed.in_session.is_some());
+        if !has_session_partitions && body.forgotten_topics_data.is_empty() {
+            self.idle_until = Some(now + backoff);
+            return None;
+        }
+        Some(body)
+    }
+
+    /// Adds the partitions whose fetch parameters differ from the session's. A delayed partition leaves the session.
+    fn add_changed_partitions(
+        &mut self,
+        body: &mut FetchRequest,
+        position: impl Fn(PartitionKey, i32) -> Option<FetchPartition>,
+    ) {
         for key in std::mem::take(&mut self.changed) {
             let Some(followed) = self.partitions.get_mut(&key) else { continue };
             if followed.delayed_until.is_some() {
@@ -193,20 +212,25 @@ impl Fetcher {
                 }
                 continue;
             }
+
             let Some(wanted) = position(key, followed.leader_epoch) else { continue };
-            if followed.in_session.as_ref() != Some(&wanted) {
-                followed.in_session = Some(wanted.clone());
-                // The new parameters replace the session's entry, so it must not be removed.
-                self.forgotten.remove(&key);
-                match body.topics.last_mut() {
-                    Some(last) if last.topic_id == key.0 => last.partitions.push(wanted),
-                    _ => {
-                        body.topics
-                            .push(FetchTopic { topic_id: key.0, partitions: vec![wanted], ..Default::default() })
-                    }
-                }
+            if followed.in_session.as_ref() == Some(&wanted) {
+                continue;
+            }
+
+            followed.in_session = Some(wanted.clone());
+            // The new parameters replace the session's entry, so it must not be removed.
+            self.forgotten.remove(&key);
+            match body.topics.last_mut() {
+                Some(last) if last.topic_id == key.0 => last.partitions.push(wanted),
+                _ => body
+                    .topics
+                    .push(FetchTopic { topic_id: key.0, partitions: vec![wanted], ..Default::default() }),
             }
         }
+    }
+
+    fn add_forgotten_partitions(&mut self, body: &mut FetchRequest) {
         for (topic_id, partition) in std::mem::take(&mut self.forgotten) {
             match body.forgotten_topics_data.last_mut() {
                 Some(last) if last.topic_id == topic_id => last.partitions.push(partition),
@@ -217,12 +241,6 @@ impl Fetcher {
                 }),
             }
         }
-        let has_session_partitions = self.partitions.values().any(|followed| followed.in_session.is_some());
-        if !has_session_partitions && body.forgotten_topics_data.is_empty() {
-            self.idle_until = Some(now + backoff);
-            return None;
-        }
-        Some(body)
     }
 
     pub fn sent(&mut self, number: u64, request: LeaderRequest) {
@@ -247,6 +265,7 @@ impl Fetcher {
             }
             return false;
         }
+
         self.session_epoch = match response.session_id {
             NO_SESSION => INITIAL_EPOCH,
             _ => self.session_epoch.checked_add(1).unwrap_or(1),

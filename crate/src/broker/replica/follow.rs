@@ -37,6 +37,7 @@ impl ReplicaManager {
         if leader == NO_LEADER {
             return Ok(());
         }
+
         // The leader can find the divergence only from a last fetched epoch. Without one, the follower truncates to its
         // high watermark, as before KIP-101.
         if !by_epoch || partition.log.leader_epochs().latest().is_none() {
@@ -60,6 +61,7 @@ impl ReplicaManager {
             .filter(|(_, fetcher)| !self.is_waiting_for_flush(fetcher));
         let due = fetchers.filter(|(_, fetcher)| fetcher.is_empty() || fetcher.can_send(now));
         let due: Vec<i32> = due.map(|(leader, _)| *leader).collect();
+
         let mut sent = false;
         for leader in due {
             let Some(mut fetcher) = self.fetchers.remove(&leader) else { continue };
@@ -68,6 +70,7 @@ impl ReplicaManager {
                 sent = true;
                 continue;
             }
+
             match metadata.inter_broker_address(leader) {
                 Some(address) => self.send_to_leader(cx, peers, leader, &address, &mut fetcher),
                 None => fetcher.failed(now, self.settings.fetch_backoff),
@@ -89,11 +92,13 @@ impl ReplicaManager {
         let settings = &self.settings;
         let to = Channel::Replicas(leader);
         let timeout = settings.request_timeout;
+
         if let Some(lookup) = fetcher.next_lookup() {
             let body = self.offset_request(lookup);
             let number = peers.send(&mut cx.out, to, address, LIST_OFFSETS_VERSION, &body, timeout);
             return fetcher.sent(number, lookup);
         }
+
         let next = fetcher
             .next_fetch(cx.now(), settings.fetch_backoff, |key, leader_epoch| self.fetch_position(key, leader_epoch));
         let Some(body) = next else { return };
@@ -114,10 +119,8 @@ impl ReplicaManager {
 
     fn fetch_position(&self, key: PartitionKey, leader_epoch: i32) -> Option<FetchPartition> {
         let log = &self.partitions.get(&key)?.log;
-        let latest = log
-            .leader_epochs()
-            .latest()
-            .filter(|_| self.config.rules.holds(Rule::TruncationByLeaderEpoch));
+        let by_epoch = self.config.rules.holds(Rule::TruncationByLeaderEpoch);
+        let latest = if by_epoch { log.leader_epochs().latest() } else { None };
         Some(FetchPartition {
             partition: key.1,
             current_leader_epoch: leader_epoch,
@@ -170,6 +173,7 @@ impl ReplicaManager {
         self.fetchers.insert(leader, fetcher);
     }
 
+    /// Applies the data of each partition. Returns `None` if the response cannot be decoded.
     fn handle_fetch_response(
         &mut self,
         cx: &mut Context<'_>,
@@ -181,6 +185,7 @@ impl ReplicaManager {
         if !fetcher.update_session(&response) {
             return Some(());
         }
+
         let backoff = self.settings.fetch_backoff;
         for topic in &response.responses {
             for data in &topic.partitions {
@@ -212,18 +217,19 @@ impl ReplicaManager {
             ErrorCode::FENCED_LEADER_EPOCH => return Next::Never,
             _ => return Next::Later,
         }
+
         let diverging = &data.diverging_epoch;
         // With a diverging epoch, the leader's high watermark is not adopted: even after this truncation, the local
         // log may hold records that the leader does not have.
         let result = if diverging.epoch >= 0 && diverging.end_offset >= 0 {
             let leader_end = EpochEnd { epoch: diverging.epoch, end_offset: diverging.end_offset };
-            let common = self
-                .partitions
-                .get(&key)
-                .map(|partition| common_end(&partition.log, leader_end));
-            common
-                .map_or(Ok(()), |offset| self.truncate(cx, key, offset))
-                .map_err(ReplicationError::Log)
+            match self.partitions.get(&key) {
+                Some(partition) => {
+                    let offset = common_end(&partition.log, leader_end);
+                    self.truncate(cx, key, offset).map_err(ReplicationError::Log)
+                }
+                None => Ok(()),
+            }
         } else {
             self.append_as_follower(cx, key, leader_epoch, data)
         };
@@ -275,20 +281,23 @@ impl ReplicaManager {
                 });
             }
         }
+
         if partition.follow_high_watermark(data.high_watermark) {
             cx.out
                 .note(Note::HighWatermark { partition: partition.name(), offset: partition.high_watermark() });
             // Consumers may have delayed fetches on a follower too (KIP-392).
             self.purgatory.touch(key);
         }
-        if partition
+
+        let has_start_moved = partition
             .log
-            .increment_log_start_offset(cx.disk, data.log_start_offset)?
-        {
+            .increment_log_start_offset(cx.disk, data.log_start_offset)?;
+        if has_start_moved {
             partition.delete_segments_before_start(cx)?;
             cx.out
                 .note(Note::LogStart { partition: partition.name(), offset: data.log_start_offset });
         }
+
         if let Some(base_offset) = rolled {
             self.flush_up_to(cx, key, base_offset);
         }
@@ -326,6 +335,7 @@ impl ReplicaManager {
         if !fetcher.is_followed_in(key, leader_epoch) {
             return Some(());
         }
+
         let end = self.partitions.get(&key)?.log.log_end_offset();
         let next = match ErrorCode(response.error_code) {
             ErrorCode::NONE if timestamp == LATEST && response.offset >= end => Next::LookUp(EARLIEST),

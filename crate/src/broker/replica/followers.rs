@@ -61,6 +61,7 @@ impl ReplicaManager {
         let Some(follower) = partition.followers.get_mut(&id) else { return Ok(()) };
         let before = *follower;
         follower.fetched(id, fetch, &isr_context)?;
+
         let moved = fetch.fetch_offset != before.log_end_offset;
         let log_start_advanced = fetch.log_start_offset > before.log_start_offset;
         if moved {
@@ -68,6 +69,7 @@ impl ReplicaManager {
             cx.out
                 .note(Note::FollowerFetched { partition: partition.name(), replica: id, log_end });
         }
+
         self.maybe_expand_isr(cx, image, key, id);
         if moved {
             self.update_high_watermark(cx, image, key);
@@ -109,6 +111,7 @@ impl Follower {
         if is_stale && isr_context.rules.holds(Rule::FencingByBrokerEpoch) {
             return Err(ErrorCode::NOT_LEADER_OR_FOLLOWER);
         }
+
         // Under constant writes a follower may never reach the current log end offset. If it has reached the leader's
         // log end offset as of its previous fetch, it was caught up at that time.
         let caught_up = if fetch.fetch_offset >= fetch.leader_end {
@@ -121,6 +124,7 @@ impl Follower {
         if self.log_end_offset != fetch.fetch_offset {
             self.reported_by = Some(fetch.event);
         }
+
         self.last_caught_up = self.last_caught_up.max(caught_up);
         self.log_start_offset = fetch.log_start_offset;
         self.log_end_offset = fetch.fetch_offset;

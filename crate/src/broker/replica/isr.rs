@@ -34,7 +34,7 @@ pub(crate) struct IsrChanges {
     started: Instant,
     next_number: u64,
     proposed: BTreeMap<PartitionKey, Proposal>,
-    /// At most one AlterPartition request is in flight.
+    /// Whether an AlterPartition request is in flight. There is at most one.
     in_flight: bool,
     retry: Option<Instant>,
     /// When to check for lagging followers; `None` while this broker leads no partition with followers.
@@ -74,6 +74,7 @@ impl Partition {
         if !self.is_leader() || self.isr_change.is_some() || self.registration.isr.contains(&follower) {
             return None;
         }
+
         let end = state.log_end_offset;
         // A new leader's high watermark can be below the previous leader's. Only a follower that has reached the start
         // of the current epoch is certain to have every committed record (KAFKA-7128).
@@ -88,6 +89,7 @@ impl Partition {
         if !self.is_leader() || self.isr_change.is_some() {
             return None;
         }
+
         let end = self.log.log_end_offset();
         let isr = &self.registration.isr;
         let is_in_sync = |id: &i32| match self.followers.get(id) {
@@ -145,6 +147,7 @@ impl ReplicaManager {
                 }
             }
         }
+
         if self.isr_changes.retry.is_some_and(|due| due <= now) {
             self.isr_changes.retry = None;
             self.send_isr_changes(cx);
@@ -163,12 +166,14 @@ impl ReplicaManager {
             partition.is_leader() && partition.isr_change.is_none(),
             "one ISR change at a time, by the leader"
         );
+
         let number = changes.next_number;
         changes.next_number += 1;
         // With these epochs the controller rejects a replica whose broker has restarted, and may have lost data, since
         // its last fetch (KIP-903).
+        let fences_by_epoch = self.config.rules.holds(Rule::FencingByBrokerEpoch);
         let epoch_of = |id: i32| match partition.followers.get(&id) {
-            _ if !self.config.rules.holds(Rule::FencingByBrokerEpoch) => -1,
+            _ if !fences_by_epoch => -1,
             Some(follower) => follower.broker_epoch.unwrap_or(-1),
             None => self.broker_epoch,
         };
@@ -182,6 +187,7 @@ impl ReplicaManager {
             partition_epoch: partition.registration.partition_epoch,
             ..Default::default()
         };
+
         partition.isr_change = Some(IsrChange { number, joining });
         changes
             .proposed
@@ -197,6 +203,7 @@ impl ReplicaManager {
         if changes.in_flight || changes.proposed.is_empty() {
             return;
         }
+
         changes.in_flight = true;
         let mut topics: Vec<AlterPartitionTopic> = Vec::new();
         let mut cause = cx.event();
@@ -212,6 +219,7 @@ impl ReplicaManager {
                 }),
             }
         }
+
         let body = AlterPartitionRequest {
             broker_id: self.config.node_id,
             broker_epoch: self.broker_epoch,
@@ -222,7 +230,7 @@ impl ReplicaManager {
             .push_back((ReplicaRequest::AlterPartition(body), cause));
     }
 
-    /// `response` is `None` if it could not be decoded.
+    /// Applies the controller's results. `response` is `None` if it could not be decoded.
     pub fn handle_alter_partition_response(
         &mut self,
         cx: &mut Context<'_>,
@@ -234,6 +242,7 @@ impl ReplicaManager {
             self.isr_changes.retry = Some(cx.now() + RETRY_DELAY);
             return;
         };
+
         for topic in &response.topics {
             for result in &topic.partitions {
                 let key = (topic.topic_id, result.partition_index);
@@ -245,6 +254,7 @@ impl ReplicaManager {
                 }
             }
         }
+
         if self.isr_changes.retry.is_none() {
             self.send_isr_changes(cx);
         }
@@ -267,6 +277,7 @@ impl ReplicaManager {
             // A metadata update has superseded this proposal.
             return;
         }
+
         match ErrorCode(result.error_code) {
             ErrorCode::NONE => {
                 let registration = &mut partition.registration;

@@ -23,6 +23,7 @@ impl ReplicaManager {
     /// Starts to move a partition's log to the directory at `dir_index`. Cancels a move to any other directory.
     pub fn move_log(&mut self, cx: &mut Context<'_>, key: PartitionKey, dir_index: usize) -> ErrorCode {
         let Some(partition) = self.partitions.get(&key) else { return self.missing_log_error(key) };
+
         let current = self.logs.dirs.index_of(partition.log.directory());
         let future = self
             .future_logs
@@ -35,19 +36,17 @@ impl ReplicaManager {
         } else if future.is_some() {
             return ErrorCode::NONE;
         }
+
         if current == Some(dir_index) {
             return ErrorCode::NONE;
         }
+
         // If an offline directory came back, the partition could end up with two logs.
-        let Some(log_dir) = self
-            .logs
-            .dirs
-            .all
-            .get(dir_index)
-            .filter(|_| self.logs.dirs.offline().next().is_none())
-        else {
+        if self.logs.dirs.offline().next().is_some() {
             return ErrorCode::KAFKA_STORAGE_ERROR;
-        };
+        }
+        let Some(log_dir) = self.logs.dirs.all.get(dir_index) else { return ErrorCode::KAFKA_STORAGE_ERROR };
+
         let name = log_directory_put_aside(&partition.topic, partition.index, self.logs.rng.bytes16(), FUTURE_SUFFIX);
         match create_future_log(cx, &format!("{}{name}", log_dir.prefix), key, &partition.log) {
             Ok(log) => {
@@ -77,7 +76,9 @@ impl ReplicaManager {
     fn continue_move(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey, mut future: Log) {
         let Some(partition) = self.partitions.get(&key) else { return discard(cx, future) };
         match copy_chunk(cx, partition, &mut future) {
-            Ok(false) => _ = self.future_logs.insert(key, future),
+            Ok(false) => {
+                self.future_logs.insert(key, future);
+            }
             Ok(true) => {
                 if let Err(error) = self.promote(cx, image, key, future) {
                     self.logs.dirs.failed(error);
@@ -109,10 +110,12 @@ impl ReplicaManager {
             log_start_offset: partition.log.log_start_offset(),
             now_ms: cx.wall_ms(),
         };
+
         future.close_clean(cx.disk)?;
         cx.disk.rename(&moving, &directory)?;
         let (mut log, _) = Log::open(cx.disk, &directory, partition.log.config().clone(), options)?.run(cx.disk)?;
         log.inherit(cx.disk, &partition.log)?;
+
         self.logs.dirs.add(&log);
         let old = std::mem::replace(&mut partition.log, log);
         self.logs.delete_log(cx, image, old);
@@ -136,6 +139,7 @@ fn copy_chunk(cx: &mut Context<'_>, partition: &Partition, future: &mut Log) -> 
     let current = &partition.log;
     let now_ms = cx.wall_ms();
     let end = current.log_end_offset();
+
     // The current log may have been truncated and appended to since the last chunk.
     let latest = future.leader_epochs().latest().map(|latest| latest.epoch);
     if let Some(current_end) = latest.and_then(|epoch| current.leader_epochs().end_offset_for(epoch, end)) {
@@ -145,6 +149,7 @@ fn copy_chunk(cx: &mut Context<'_>, partition: &Partition, future: &mut Log) -> 
             return Ok(false);
         }
     }
+
     if future.log_end_offset() < current.log_start_offset() {
         future.truncate_fully_and_start_at(cx.disk, current.log_start_offset(), now_ms)?;
     }

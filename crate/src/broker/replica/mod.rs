@@ -120,7 +120,7 @@ impl Settings {
 pub(crate) struct ReplicaManager {
     pub logs: LogManager,
     pub purgatory: Purgatory<Delayed>,
-    /// −1 until the broker is registered.
+    /// The epoch that the controller assigned, or −1 until the broker is registered.
     pub broker_epoch: i64,
     config: Arc<ServerConfig>,
     settings: Settings,
@@ -136,7 +136,7 @@ pub(crate) struct ReplicaManager {
     producer_expiry_due: Instant,
     isr_changes: IsrChanges,
     assignments: Assignments,
-    /// By leader.
+    /// The fetch state for each leader, by its broker id.
     fetchers: BTreeMap<i32, Fetcher>,
     events: VecDeque<ReplicaEvent>,
     controller_requests: VecDeque<(ReplicaRequest, EventId)>,
@@ -176,9 +176,8 @@ impl ReplicaManager {
 
     /// A partition that this broker leads.
     pub fn led_partition(&self, key: PartitionKey) -> Result<&Partition, ErrorCode> {
-        Some(self.partition(key)?)
-            .filter(|partition| partition.is_leader())
-            .ok_or(ErrorCode::NOT_LEADER_OR_FOLLOWER)
+        let partition = self.partition(key)?;
+        if partition.is_leader() { Ok(partition) } else { Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) }
     }
 
     /// Like [`Self::led_partition`], for a delayed operation: a partition that has disappeared was deleted.

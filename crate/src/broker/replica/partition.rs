@@ -21,7 +21,8 @@ pub(crate) struct Partition {
     pub index: i32,
     pub log: Log,
     pub config: TopicConfig,
-    /// From the last replayed metadata record, or from an AlterPartition response that arrived before its record.
+    /// The leader, ISR and epochs of the last replayed metadata record, or of an AlterPartition response that arrived
+    /// before its record.
     pub registration: PartitionRegistration,
     /// The ISR change that awaits the controller's confirmation.
     pub isr_change: Option<IsrChange>,
@@ -33,12 +34,12 @@ pub(crate) struct Partition {
     pub(super) is_flush_scheduled: bool,
     /// The leader epoch in which this replica last became leader or follower.
     role_epoch: Option<i32>,
-    /// On the leader: the log end offset at the start of the current leader epoch.
+    /// The leader's log end offset at the start of the current leader epoch. A follower does not use it.
     epoch_start_offset: i64,
     node_id: i32,
     high_watermark: i64,
     rules: Rules,
-    /// By producer id: transactions that are being verified and have not written here yet.
+    /// The transactions that are being verified and have not written here yet, by producer id.
     pub(super) verifications: BTreeMap<i64, VerificationState>,
 }
 
@@ -106,11 +107,11 @@ impl Partition {
 
     /// The first offset that a read_committed consumer may not see.
     pub fn last_stable_offset(&self) -> i64 {
-        let unstable = self
-            .log
-            .producers()
-            .first_unstable_offset()
-            .filter(|_| self.rules.holds(Rule::LastStableOffset));
+        if !self.rules.holds(Rule::LastStableOffset) {
+            return self.high_watermark;
+        }
+
+        let unstable = self.log.producers().first_unstable_offset();
         unstable.map_or(self.high_watermark, |offset| offset.max(self.log.log_start_offset()).min(self.high_watermark))
     }
 
@@ -129,6 +130,7 @@ impl Partition {
         if registration.partition_epoch < self.registration.partition_epoch {
             return None;
         }
+
         // If another broker led in between, followers may have truncated their logs, so their state is reset. Kafka
         // keeps it.
         let stayed_leader = self.is_leader()
@@ -137,6 +139,7 @@ impl Partition {
                 .is_some_and(|epoch| registration.leader_epoch <= epoch + 1);
         let new_epoch = self.role_epoch.is_none_or(|epoch| registration.leader_epoch > epoch);
         self.role_epoch = Some(registration.leader_epoch);
+
         // The record may only repeat an AlterPartition response, after which the leader may have proposed another
         // change. That change stays pending, so that the high watermark waits for the joining replica. Kafka clears it
         // here.
@@ -144,10 +147,12 @@ impl Partition {
             self.isr_change = None;
         }
         self.registration = registration;
+
         if !self.is_leader() {
             self.followers = BTreeMap::new();
             return Some(ReplicaRole::Follower { new_epoch });
         }
+
         let PartitionRegistration { replicas, isr, .. } = &self.registration;
         self.followers.retain(|id, _| replicas.contains(id));
         for id in replicas.iter().filter(|id| **id != self.node_id) {
@@ -182,7 +187,11 @@ impl Partition {
 
     /// The min ISR check after a write has been replicated. It uses the maximal ISR, which includes a joining replica.
     pub fn had_enough_replicas(&self) -> bool {
-        self.registration.isr.len() + usize::from(self.joining().is_some()) >= self.effective_min_isr()
+        let mut maximal_isr_size = self.registration.isr.len();
+        if self.joining().is_some() {
+            maximal_isr_size += 1;
+        }
+        maximal_isr_size >= self.effective_min_isr()
     }
 
     fn joining(&self) -> Option<i32> {
@@ -201,6 +210,7 @@ impl Partition {
         if !self.is_leader() || (needs_min_isr && !self.has_enough_replicas()) {
             return false;
         }
+
         let end = self.log.log_end_offset();
         let mut high_watermark = end.min(limit);
         for (id, follower) in &self.followers {
@@ -209,6 +219,7 @@ impl Partition {
                 high_watermark = follower.log_end_offset;
             }
         }
+
         // A leader's high watermark never decreases. A follower that has not fetched yet has a log end offset of −1.
         if high_watermark <= self.high_watermark {
             return false;

@@ -27,7 +27,7 @@ pub(crate) struct Purgatory<T> {
     operations: BTreeMap<DelayedId, (Wait, Option<T>)>,
     watchers: BTreeSet<(PartitionKey, DelayedId)>,
     deadlines: BTreeSet<(Instant, DelayedId)>,
-    /// At most one each: a connection is muted while its request waits.
+    /// The operation of each connection. There is at most one, because a connection is muted while its request waits.
     by_connection: BTreeMap<ConnId, DelayedId>,
     /// Partitions whose watchers must be checked.
     touched: BTreeSet<PartitionKey>,
@@ -49,7 +49,9 @@ impl<T> Purgatory<T> {
         let id = DelayedId(self.next_id);
         self.next_id += 1;
         self.watchers.extend(wait.partitions.iter().map(|key| (*key, id)));
-        self.by_connection.extend(wait.conn.map(|conn| (conn, id)));
+        if let Some(conn) = wait.conn {
+            self.by_connection.insert(conn, id);
+        }
         self.deadlines.insert((wait.deadline, id));
         self.operations.insert(id, (wait, Some(operation)));
     }

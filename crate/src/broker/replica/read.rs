@@ -7,6 +7,8 @@ use crate::wire::ErrorCode;
 use super::ReplicaManager;
 use super::partition::{Partition, PartitionKey};
 
+const READ_COMMITTED: i8 = 1;
+
 /// How far a reader may read (`FetchIsolation`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Isolation {
@@ -19,13 +21,12 @@ pub(crate) enum Isolation {
 }
 
 impl Isolation {
-    /// `isolation_level` is 1 for read_committed, and applies to consumers only.
+    /// The isolation of a request. Its `isolation_level` applies to consumers only.
     pub fn of(is_consumer: bool, isolation_level: i8) -> Isolation {
-        match (is_consumer, isolation_level) {
-            (false, _) => Isolation::LogEnd,
-            (true, 1) => Isolation::TxnCommitted,
-            (true, _) => Isolation::HighWatermark,
+        if !is_consumer {
+            return Isolation::LogEnd;
         }
+        if isolation_level == READ_COMMITTED { Isolation::TxnCommitted } else { Isolation::HighWatermark }
     }
 }
 

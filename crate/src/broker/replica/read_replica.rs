@@ -24,6 +24,7 @@ impl ReplicaManager {
         if !self.settings.selects_by_rack || rack.is_empty() || !partition.is_leader() {
             return None;
         }
+
         let in_rack = |id: i32| {
             let broker = metadata.image.brokers.get(&id).filter(|broker| !broker.fenced);
             broker.is_some_and(|broker| {
@@ -33,6 +34,7 @@ impl ReplicaManager {
         if in_rack(self.config.node_id) {
             return None;
         }
+
         // A replica outside the ISR may keep falling behind, and its consumers would lag with it.
         let candidates = partition.followers.iter().filter(|(id, follower)| {
             partition.registration.isr.contains(id)

@@ -57,6 +57,7 @@ fn recorded() -> Vec<Frame> {
     flate2::read::GzDecoder::new(std::fs::File::open(path).expect(path))
         .read_to_string(&mut text)
         .expect("text");
+
     let frame = |line: &str| {
         let line: serde_json::Value = serde_json::from_str(line).expect("JSON");
         let hex = line["hex"].as_str().expect("hex");
@@ -131,6 +132,7 @@ impl Node {
         let mut broker = Broker::new(Arc::new(config), Rng::new(1), identity, log_dirs, connections, Instant::ZERO);
         broker.lifecycle.is_publishing = true;
         broker.replicas.broker_epoch = EPOCHS.iter().find(|(known, _)| *known == id).expect("known").1;
+
         let mut node = Node {
             broker,
             peers: Peers::new(id),
@@ -146,6 +148,7 @@ impl Node {
         for (broker_id, broker_epoch) in EPOCHS {
             node.register(broker_id, broker_epoch);
         }
+
         let topic_id = topic_id();
         node.commit(TopicRecord { name: "t".into(), topic_id, ..Default::default() });
         node.commit(PartitionRecord {
@@ -286,6 +289,7 @@ fn follow(node: &mut Node, follower: i32, mut before: impl FnMut(&mut Node, &Fra
                 let idle = encode_response(18, request.correlation_id(), &idle).map(without_size);
                 node.respond(conn, &idle.expect("valid").expect("a frame"));
             }
+
             node.tick(frame.at);
             let (conn, ours) = node
                 .sent
@@ -320,6 +324,7 @@ fn follower_requests_match_kafkas() {
             node.elect_2();
         }
     });
+
     assert!(compared > 20, "{compared}");
     let partition = &node.broker.replicas.partitions[&node.key()];
     assert_eq!((partition.log.log_end_offset(), partition.high_watermark()), (16, 16));
@@ -335,6 +340,7 @@ fn a_restarted_leader_truncates_to_the_diverging_epoch() {
     node.broker.replicas.broker_epoch = RESTARTED_EPOCH_OF_1;
     node.now = Instant(BACK_US);
     node.elect_2();
+
     assert_eq!(follow(&mut node, 1, |_, _| {}), 4);
     let truncated = |note: &&Note| matches!(note, Note::Truncated { from: 16, log_end: 13, .. });
     assert_eq!(node.notes.iter().filter(truncated).count(), 1);
@@ -360,11 +366,13 @@ fn lead(node: &mut Node, name: &str, mut before: impl FnMut(&mut Node, &Frame)) 
     // Maps recorded session ids to local ids and epochs. The epochs differ because the recording omits idle fetches.
     let mut sessions: BTreeMap<i32, (i32, i32)> = BTreeMap::new();
     let mut compared = 0;
+
     for frame in recorded().into_iter().filter(|frame| frame.conn.starts_with(name)) {
         // The records of the next response must be appended before the tick expires the delayed fetch.
         node.now = frame.at;
         before(node, &frame);
         node.tick(frame.at);
+
         let known = conns.len() as u64;
         let conn = *conns.entry(frame.conn.clone()).or_insert_with(|| {
             node.run_event(|broker, _, cx| {
@@ -374,14 +382,18 @@ fn lead(node: &mut Node, name: &str, mut before: impl FnMut(&mut Node, &Frame)) 
             });
             ConnId(known)
         });
+
         if frame.is_request {
             let request = RequestFrame::new(frame.bytes.clone()).expect("a request");
             let mut body: FetchRequest = request.read().expect("a Fetch");
-            if let Some((session_id, epoch)) = sessions.get_mut(&body.session_id).filter(|_| body.session_epoch > 0) {
+            if body.session_epoch > 0
+                && let Some((session_id, epoch)) = sessions.get_mut(&body.session_id)
+            {
                 *epoch += 1;
                 body.session_id = *session_id;
                 body.session_epoch = *epoch;
             }
+
             let api_version = request.version();
             let correlation_id = request.correlation_id();
             node.run_event(|broker, _, cx| {
@@ -414,9 +426,11 @@ fn lead(node: &mut Node, name: &str, mut before: impl FnMut(&mut Node, &Frame)) 
 
 /// The records in a Fetch response, if any.
 fn records_in(frame: &Frame) -> Option<Bytes> {
-    let (_, response) = decode_response::<FetchResponse>(&frame.bytes, 18)
-        .ok()
-        .filter(|_| !frame.is_request)?;
+    if frame.is_request {
+        return None;
+    }
+
+    let (_, response) = decode_response::<FetchResponse>(&frame.bytes, 18).ok()?;
     let records = response
         .responses
         .first()?
@@ -460,6 +474,7 @@ fn a_new_leaders_responses_and_isr_change_match_kafkas() {
         .get_mut(&key)
         .expect("held")
         .follow_high_watermark(10);
+
     let mut leads = false;
     let mut is_back = false;
     let compared = lead(&mut node, "b2", |node, frame| {
@@ -474,6 +489,7 @@ fn a_new_leaders_responses_and_isr_change_match_kafkas() {
         produce(node, frame);
     });
     assert!(compared > 15, "{compared}");
+
     let expected = recorded()
         .into_iter()
         .find(|frame| frame.conn.starts_with('c'))

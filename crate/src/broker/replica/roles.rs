@@ -36,6 +36,7 @@ impl ReplicaManager {
         if self.logs.dirs.has_lost(key) {
             return Ok(());
         }
+
         if !self.partitions.contains_key(&key) {
             let Some(partition) = self.open_partition(cx, image, topic, key, registration.clone())? else {
                 return Ok(());
@@ -43,11 +44,13 @@ impl ReplicaManager {
             self.partitions.insert(key, Box::new(partition));
             self.configure_cleanup(cx, image, key);
         }
+
         if registration.leader == self.config.node_id
             && self.partitions.get(&key).is_some_and(|known| !known.is_leader())
         {
             self.finish_flush_before_leading(cx, key)?;
         }
+
         let isr_context = self.isr_context(image, cx.now());
         let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
         let was_leader = partition.is_leader();
@@ -60,9 +63,11 @@ impl ReplicaManager {
                         leader_epoch: partition.leader_epoch(),
                         in_sync_replicas: partition.registration.isr.clone(),
                     });
-                    let (partition, leader_epoch) = (partition.name(), partition.leader_epoch());
-                    self.events
-                        .push_back(ReplicaEvent::Elected { key, partition, leader_epoch });
+                    self.events.push_back(ReplicaEvent::Elected {
+                        key,
+                        partition: partition.name(),
+                        leader_epoch: partition.leader_epoch(),
+                    });
                 }
 
                 let is_followed = !partition.followers.is_empty();
@@ -92,7 +97,7 @@ impl ReplicaManager {
         Ok(())
     }
 
-    /// `None` if its log directory is offline, or may be.
+    /// Opens or creates a partition's log. Returns `None` if its log directory is offline, or may be.
     fn open_partition(
         &mut self,
         cx: &mut Context<'_>,
@@ -111,6 +116,7 @@ impl ReplicaManager {
         if cx.disk.has_slow_flush() {
             log.leave_flushes_to_owner();
         }
+
         let log_dir = self.logs.dirs.of(log.directory());
         let high_watermark = log_dir.and_then(|log_dir| log_dir.high_watermarks.get(&(topic.to_string(), key.1)));
         let high_watermark = high_watermark.copied().unwrap_or(0);
@@ -127,6 +133,7 @@ impl ReplicaManager {
             }
             _ => self.partitions.keys().copied().collect(),
         };
+
         for key in concerned {
             let Some(topic) = self.partitions.get(&key).map(|partition| partition.topic.clone()) else { continue };
             let config = self.logs.topic_config(image, &topic);
@@ -141,11 +148,10 @@ impl ReplicaManager {
 
     /// Deletes a replica that is no longer assigned to this broker.
     pub fn remove_partition(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey) {
-        self.logs
-            .dirs
-            .all
-            .iter_mut()
-            .for_each(|log_dir| _ = log_dir.lost.remove(&key));
+        for log_dir in &mut self.logs.dirs.all {
+            log_dir.lost.remove(&key);
+        }
+
         if let Some(partition) = self.partitions.get(&key) {
             self.checkpoints.note_deletion(partition);
         }
@@ -163,12 +169,16 @@ impl ReplicaManager {
             .filter(|(_, partition)| is_in_dir(partition))
             .map(|(key, _)| *key)
             .collect();
+
         if let Some(log_dir) = self.logs.dirs.all.get_mut(dir_index) {
             log_dir.lost.extend(lost.iter().copied());
         }
-        lost.iter()
-            .filter_map(|key| self.detach(*key))
-            .for_each(|log| log.close(cx.disk));
+
+        for key in &lost {
+            if let Some(log) = self.detach(*key) {
+                log.close(cx.disk);
+            }
+        }
         lost
     }
 

@@ -29,7 +29,7 @@ pub(super) enum FlushPurpose {
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct StorageTasks {
-    /// Queued and in flight.
+    /// The purpose of each flush that is queued or in flight.
     flushes: BTreeMap<(PartitionKey, FlushToken), FlushPurpose>,
     queued: VecDeque<(PartitionKey, FlushToken, FileId)>,
     in_flight: BTreeMap<FlushToken, PartitionKey>,
@@ -95,6 +95,7 @@ impl ReplicaManager {
         let Some(key) = self.storage.in_flight.remove(&token) else { return };
         self.storage.start_flushes(cx);
         let Some(purpose) = self.storage.flushes.remove(&(key, token)) else { return };
+
         match result {
             // A segment or log that was deleted meanwhile need not be flushed.
             Ok(()) | Err(DiskError::NotFound { .. }) => {}
@@ -107,6 +108,8 @@ impl ReplicaManager {
             }
             Err(_) => {}
         }
+
+        // A purpose is fulfilled when the last of its files is flushed.
         let mut pending = self
             .storage
             .flushes
@@ -142,8 +145,9 @@ impl ReplicaManager {
         };
         if let Some(flush_ms) = log.cleanup_config().flush_ms
             && log.recovery_point() < log.log_end_offset()
-            && !std::mem::replace(is_flush_scheduled, true)
+            && !*is_flush_scheduled
         {
+            *is_flush_scheduled = true;
             let due = self
                 .storage
                 .flush_scheduler
@@ -184,6 +188,7 @@ impl ReplicaManager {
                 self.logs.dirs.all[dir_index].log_starts = self.log_start_checkpoint(dir_index);
             }
         }
+
         let partitions = std::mem::take(&mut self.partitions).into_values();
         let logs = partitions.map(|partition| (partition.high_watermark(), partition.log));
         self.logs.close(cx, logs, self.broker_epoch, previous_broker_epoch)

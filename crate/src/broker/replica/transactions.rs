@@ -25,7 +25,7 @@ pub(super) const PRODUCER_EXPIRY_INTERVAL: BrokerKey<Duration> =
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct VerificationGuard(u64);
 
-/// `VerificationStateEntry`.
+/// A producer's verification in one partition (`VerificationStateEntry`).
 #[derive(Debug, Clone)]
 pub(super) struct VerificationState {
     guard: VerificationGuard,
@@ -121,6 +121,7 @@ impl ReplicaManager {
         if partition.has_open_transaction(producer_id, producer_epoch) {
             return Ok(None);
         }
+
         let Some(partition) = self.partitions.get_mut(&key) else { return Err(self.missing_log_error(key)) };
         self.next_verification_guard += 1;
         let state = partition
@@ -133,6 +134,7 @@ impl ReplicaManager {
                 lowest_sequence: sequence,
                 supports_epoch_bump,
             });
+
         if producer_epoch > state.producer_epoch
             || (producer_epoch == state.producer_epoch && sequence < state.lowest_sequence)
         {
@@ -167,6 +169,7 @@ impl ReplicaManager {
         if marker.producer_id < 0 || marker.producer_epoch < 0 {
             return Err(ErrorCode::UNKNOWN_SERVER_ERROR);
         }
+
         let record = EndTransactionMarker { committed: marker.commit, coordinator_epoch: marker.coordinator_epoch };
         let bytes =
             end_transaction_marker_batch(0, -1, cx.wall_ms(), marker.producer_id, marker.producer_epoch, record);
@@ -194,10 +197,12 @@ impl ReplicaManager {
             }
             AppendOrigin::Marker(marker) => return self.check_marker(partition, marker).map(|()| Origin::Coordinator),
         };
+
         let is_transactional = batch.is_transactional() && batch.has_producer_id() && !batch.is_control_batch();
         if !is_transactional || partition.log.producers().find_duplicate(batch).is_some() {
             return Ok(Origin::Client);
         }
+
         self.check_producer_epoch(partition, producer_id, epoch)?;
         if let Err(error) = partition.check_guard(producer_id, epoch, guard)
             && self.is_verification_enabled(image)
@@ -219,12 +224,14 @@ impl ReplicaManager {
     fn check_marker(&self, partition: &Partition, marker: TxnMarker) -> Result<(), ErrorCode> {
         let TxnMarker { producer_id, producer_epoch, .. } = marker;
         self.check_producer_epoch(partition, producer_id, producer_epoch)?;
+
         // A version 2 marker has a higher epoch than its transaction. With the open transaction's epoch it is a late copy
         // of the previous marker (KIP-1228).
         let bumps_epoch = marker.transaction_version >= 2 && producer_epoch != i16::MAX;
         if bumps_epoch && partition.has_open_transaction(producer_id, producer_epoch) {
             return Err(ErrorCode::INVALID_PRODUCER_EPOCH);
         }
+
         let last_epoch = partition
             .log
             .producers()
@@ -238,6 +245,7 @@ impl ReplicaManager {
         if cx.now() < self.producer_expiry_due {
             return;
         }
+
         self.producer_expiry_due = cx.now() + self.config.get(PRODUCER_EXPIRY_INTERVAL);
         for partition in self.partitions.values_mut() {
             let now_ms = cx.wall_ms();

@@ -15,7 +15,7 @@ const TYPES: [AcknowledgeType; 4] =
 /// The request that acknowledges.
 pub(super) struct Acknowledger<'a> {
     pub config: &'a ShareConfig,
-    /// Its member, and the expiry of a renewal.
+    /// The member that acknowledges, and the expiry that a renewed lock gets.
     pub lock: Lock,
     pub token: u64,
     pub event: EventId,
@@ -25,13 +25,16 @@ pub(super) struct Acknowledger<'a> {
 pub(super) fn is_well_formed(batches: &[AcknowledgementBatch], is_renew_ack: bool) -> bool {
     let type_max = if is_renew_ack { AcknowledgeType::Renew } else { AcknowledgeType::Reject } as i8;
     let mut previous_last = -1;
-    batches
-        .iter()
-        .all(|AcknowledgementBatch { first_offset, last_offset, acknowledge_types: types, .. }| {
-            (std::mem::replace(&mut previous_last, *last_offset)..=*last_offset).contains(first_offset)
-                && (types.len() == 1 || last_offset.checked_sub(*first_offset) == Some(types.len() as i64 - 1))
-                && types.iter().all(|code| (0..=type_max).contains(code))
-        })
+    for AcknowledgementBatch { first_offset, last_offset, acknowledge_types: types, .. } in batches {
+        let is_ascending = previous_last <= *first_offset && first_offset <= last_offset;
+        let has_type_per_offset = last_offset.checked_sub(*first_offset) == Some(types.len() as i64 - 1);
+        let are_types_known = types.iter().all(|code| (0..=type_max).contains(code));
+        if !(is_ascending && (types.len() == 1 || has_type_per_offset) && are_types_known) {
+            return false;
+        }
+        previous_last = *last_offset;
+    }
+    true
 }
 
 impl SharePartition {
@@ -64,18 +67,16 @@ impl SharePartition {
             return Ok(());
         }
         self.check_in_flight(batch)?;
+
         let is_per_offset = batch.acknowledge_types.len() > 1;
         let mut first = batch.first_offset;
         for run in batch.acknowledge_types.chunk_by(i8::eq) {
             let last = if is_per_offset { first + run.len() as i64 - 1 } else { batch.last_offset };
-            for range in self
-                .ranges
-                .at_or_after(first)
-                .iter()
-                .take_while(|range| range.first <= last)
-            {
+            let ranges = self.ranges.at_or_after(first);
+            for range in ranges.iter().take_while(|range| range.first <= last) {
                 check_holder(range, &by.lock.member)?;
             }
+
             let kind = TYPES.into_iter().find(|kind| run.first() == Some(&(*kind as i8)));
             let cause = kind.map_or(TransitionCause::Gap, TransitionCause::Acknowledged);
             for range in self.ranges.isolate(first, last) {
@@ -119,13 +120,15 @@ impl SharePartition {
 }
 
 fn check_holder(range: &Range, member: &str) -> Result<(), ApiError> {
-    invalid_state(match (range.active_lock(), range.batch.is_split) {
-        (Some(lock), _) if *lock.member == *member => return Ok(()),
-        (Some(_), false) => "Member is not the owner of batch record",
-        (Some(_), true) => "Member is not the owner of offset",
-        (None, false) => "The batch cannot be acknowledged. The batch is not in the acquired state.",
-        (None, true) => "The offset cannot be acknowledged. The offset is not acquired.",
-    })
+    let is_split = range.batch.is_split;
+    let message = match range.active_lock() {
+        Some(lock) if *lock.member == *member => return Ok(()),
+        Some(_) if is_split => "Member is not the owner of offset",
+        Some(_) => "Member is not the owner of batch record",
+        None if is_split => "The offset cannot be acknowledged. The offset is not acquired.",
+        None => "The batch cannot be acknowledged. The batch is not in the acquired state.",
+    };
+    invalid_state(message)
 }
 
 fn invalid_state(message: &str) -> Result<(), ApiError> {

@@ -49,12 +49,14 @@ impl SharePartition {
         // At the limit, only the records that are already in flight can be delivered.
         let end = if room > 0 { i64::MAX } else { self.ranges.end_offset() };
         limits.max_records = limits.max_records.min(if room > 0 { room } else { end - offset });
+
         self.skip_compacted(out, offset, reader.base_offset());
         let offset = offset.max(reader.base_offset());
         let mut selected = self.select(config, limits, offset, end, reader);
         if config.is_read_committed {
             selected = self.archive_aborted(out, selected, &reader.aborted()?);
         }
+
         let Some((first, last)) = selected.first().zip(selected.last()) else { return Ok(Default::default()) };
         let records = reader.slice(first.first_offset, last.last_offset)?;
         for acquired in &selected {
@@ -88,12 +90,14 @@ impl SharePartition {
                 let hole_end = rest.first().map_or(end, |range| range.first);
                 if self.add_batches(limits, offset, hole_end, reader) { continue } else { break }
             };
+
             offset = batch.last + 1;
             let in_batch = rest.iter().take_while(|range| range.last <= batch.last);
             let mut available: Vec<&Range> = in_batch.filter(|range| range.is_available()).collect();
             let Some(last) = available.last() else { continue };
             let readable = reader.read_through(last.last);
             available.retain(|range| range.first <= readable);
+
             // Records that keep failing are delivered apart from others, so that they do not exhaust those too.
             let is_throttled = available
                 .iter()
@@ -101,6 +105,7 @@ impl SharePartition {
             if available.is_empty() || (is_throttled && !selected.is_empty()) {
                 break;
             }
+
             let quota = if limits.is_record_limit { limits.max_records } else { i64::MAX };
             limits.max_records -= select_in_batch(config, &available, readable, quota, &mut selected);
             if is_throttled {
@@ -168,11 +173,15 @@ fn select_in_batch(
         if delivery_count == config.delivery_count_limit && delivery_count > 2 {
             // A last attempt is delivered alone.
             quota = 1;
-        } else if halvings > 0 && !std::mem::replace(&mut is_throttled, true) {
+        } else if halvings > 0 && !is_throttled {
+            is_throttled = true;
             // Kafka ignores a share that the earlier records have already used up.
             let share = (range.batch.size >> halvings.min(63)).max(1);
-            quota = if share > count { quota.min(share) } else { quota };
+            if share > count {
+                quota = quota.min(share);
+            }
         }
+
         let taken = (range.last.min(readable) - range.first + 1).min(quota - count);
         if taken <= 0 {
             break;

@@ -20,7 +20,7 @@ const RECORD_LIMIT: i8 = 1;
 
 #[derive(Clone)]
 pub(super) struct Fetch {
-    /// In the order in which they get their turn.
+    /// The partitions to read, in the order in which they get their turn.
     pub partitions: Vec<PartitionKey>,
     results: Vec<(PartitionKey, PartitionData)>,
     limits: AcquireLimits,
@@ -30,7 +30,7 @@ pub(super) struct Fetch {
 }
 
 impl Fetch {
-    /// As in Kafka, an error does not end the wait.
+    /// Records a partition's error. As in Kafka, an error does not end the wait.
     pub fn fail(&mut self, key: PartitionKey, error: ErrorCode) {
         self.results
             .push((key, PartitionData { error_code: error.0, ..Default::default() }));
@@ -62,16 +62,17 @@ impl ShareHandler<'_> {
             request.error = Some(ErrorCode::UNKNOWN_SERVER_ERROR);
             return;
         }
-        for key in existing
-            .into_iter()
-            .filter(|_| body.max_records != 0 && body.max_bytes != 0)
-        {
-            match self.load(request.token, &(key, Arc::clone(&request.session.group)), request.id.cause) {
-                Ok(()) if body.max_bytes > 0 => fetch.partitions.push(key),
-                Ok(()) => fetch.fail(key, ErrorCode::UNKNOWN_SERVER_ERROR),
-                Err(error) => fetch.fail(key, error),
+
+        if body.max_records != 0 && body.max_bytes != 0 {
+            for key in existing {
+                match self.load(request.token, &(key, Arc::clone(&request.session.group)), request.id.cause) {
+                    Ok(()) if body.max_bytes > 0 => fetch.partitions.push(key),
+                    Ok(()) => fetch.fail(key, ErrorCode::UNKNOWN_SERVER_ERROR),
+                    Err(error) => fetch.fail(key, error),
+                }
             }
         }
+
         if fetch.partitions.is_empty() || body.max_wait_ms <= 0 || self.has_enough(cx, request, &fetch) {
             self.finish_fetch(cx, request, fetch);
         } else {
@@ -90,6 +91,7 @@ impl ShareHandler<'_> {
                 None => fetch.fail(key, ErrorCode::UNKNOWN_TOPIC_ID),
             }
         }
+
         let (last, first) = existing.split_at(usize::try_from(request.epoch).unwrap_or(0) % existing.len().max(1));
         [first, last].concat()
     }
@@ -115,7 +117,9 @@ impl ShareHandler<'_> {
     pub fn complete(&mut self, cx: &mut Context<'_>, token: u64) {
         let Some(mut request) = self.shares.requests.remove(&token) else { return };
         let cx = &mut cx.because([request.id.cause]);
-        if let Some(fetch) = request.fetch.take().filter(|_| request.error.is_none()) {
+        if let Some(fetch) = request.fetch.take()
+            && request.error.is_none()
+        {
             self.finish_fetch(cx, &mut request, fetch);
         }
         self.respond_or_wait(cx, request);
@@ -131,6 +135,7 @@ impl ShareHandler<'_> {
                 reads.push((key, ReadParams { offset, max_bytes: 0, isolation, min_one_batch: true }));
             }
         }
+
         let share = fetch.max_bytes.div_ceil(reads.len().max(1) as u64);
         reads.iter_mut().for_each(|(_, read)| read.max_bytes = share);
         reads
@@ -148,13 +153,8 @@ impl ShareHandler<'_> {
 
     fn finish_fetch(&mut self, cx: &mut Context<'_>, request: &mut ShareRequest, mut fetch: Fetch) {
         // A request on another connection may have overtaken this one. Its records would be locked but not read.
-        match self
-            .shares
-            .sessions
-            .open
-            .get(&request.session)
-            .map(|session| session.epoch)
-        {
+        let session = self.shares.sessions.open.get(&request.session);
+        match session.map(|session| session.epoch) {
             Some(epoch) if epoch == request.epoch => self.acquire_all(cx, request, &mut fetch),
             Some(INITIAL_EPOCH | FINAL_EPOCH) | None => return,
             Some(_) => {
@@ -162,6 +162,7 @@ impl ShareHandler<'_> {
                 return;
             }
         }
+
         let Some(session) = self.shares.sessions.open.get_mut(&request.session) else { return };
         for (key, fetched) in fetch.results {
             if session.report(key, &fetched) {
@@ -173,7 +174,8 @@ impl ShareHandler<'_> {
         }
     }
 
-    /// As in Kafka, the partitions that delivered records since their last read come last, in a pass of their own.
+    /// Acquires records from all partitions. As in Kafka, those that delivered records since their last read come last,
+    /// in a pass of their own.
     fn acquire_all(&mut self, cx: &mut Context<'_>, request: &ShareRequest, fetch: &mut Fetch) {
         let (unmoved, moved): (Vec<_>, Vec<_>) = self.reads(request, fetch).into_iter().partition(|(key, read)| {
             let partition = self
@@ -222,6 +224,7 @@ impl ShareHandler<'_> {
             .partitions
             .get_mut(&(key, Arc::clone(&request.session.group)));
         let Some((partition, replica)) = partition.zip(self.replicas.led_partition(key).ok()) else { return Ok(data) };
+
         let lock = request.new_lock(cx.now());
         let end = replica.read_limit(read.isolation);
         let out = &mut cx.out;
@@ -240,6 +243,7 @@ impl ShareHandler<'_> {
                 }
             }
         }
+
         // Aborted and compacted records get no acknowledgement that would make room.
         if partition.ranges.in_flight() >= request.config.max_record_locks {
             partition.advance_start_offset(out);
@@ -260,6 +264,7 @@ fn readable_bytes(cx: &Context<'_>, replica: &Partition, read: &ReadParams, min_
     if min_bytes <= 1 || read.offset < log.log_start_offset() {
         return None;
     }
+
     let start = log.offset_metadata(&*cx.disk, read.offset).ok()?;
     let end = log.offset_metadata(&*cx.disk, end).ok()?;
     let bytes = end.position.saturating_sub(start.position).min(read.max_bytes);

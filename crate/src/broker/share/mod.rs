@@ -36,7 +36,7 @@ type ShareKey = (PartitionKey, Arc<str>);
 
 #[derive(Clone, Default)]
 pub(crate) struct Shares {
-    /// Only of partitions that this broker leads.
+    /// The loaded share partitions, all of which this broker leads.
     partitions: BTreeMap<ShareKey, SharePartition>,
     sessions: Sessions,
     /// The requests in progress, by the token that they use with the persister and the purgatory.
@@ -74,6 +74,7 @@ impl Shares {
             .led_partition(key)
             .ok()
             .map(|partition| partition.leader_epoch());
+
         let mut stale = Vec::new();
         let cached = self.partitions.range_mut((key, Arc::from(""))..);
         for (share_key, partition) in cached.take_while(|(other, _)| other.0 == key) {
@@ -83,6 +84,7 @@ impl Shares {
                 None => stale.push(share_key.clone()),
             }
         }
+
         for share_key in stale {
             self.partitions.remove(&share_key);
         }
@@ -132,6 +134,7 @@ impl ShareHandler<'_> {
         if self.shares.expiry_check.is_none_or(|due| due > now) {
             return;
         }
+
         for key in self
             .shares
             .keys_where(&|partition| partition.next_expiry().is_some_and(|expiry| expiry <= now))
@@ -139,6 +142,7 @@ impl ShareHandler<'_> {
             self.release(cx, &key, TransitionCause::LockExpired, &|lock| lock.expiry <= now);
             self.replicas.purgatory.touch(key.0);
         }
+
         self.shares.expiry_check = self
             .shares
             .partitions
@@ -184,9 +188,11 @@ impl ShareHandler<'_> {
             request.fetch = None;
             self.respond_if_complete(cx, token);
         }
+
         for session in self.shares.sessions.opened_by(conn) {
             self.close_session(cx, &session);
         }
+
         let groups = self.shares.sessions.remove_connection(conn);
         for key in self
             .shares
@@ -195,7 +201,9 @@ impl ShareHandler<'_> {
             self.release(cx, &key, TransitionCause::SessionClosed, &|_| true);
             match self.shares.partitions.get_mut(&key) {
                 Some(partition) if !partition.operations.is_empty() => partition.is_unused = true,
-                _ => _ = self.shares.partitions.remove(&key),
+                _ => {
+                    self.shares.partitions.remove(&key);
+                }
             }
         }
     }

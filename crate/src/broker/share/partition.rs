@@ -32,6 +32,7 @@ impl SharePartitionName {
             range.is_available() || cause != TransitionCause::Fetched,
             "only available records are delivered"
         );
+
         let at = out.at();
         let note = ShareTransition {
             group: self.group.as_ref().to_owned(),
@@ -48,6 +49,7 @@ impl SharePartitionName {
                 .to_owned(),
             lock: lock.as_ref().map(|lock| lock.expiry.since(at.now.mono)),
         };
+
         let causes = [range.changed_by.replace(at.event), range.pending.take().map(|change| change.event)];
         out.because(causes.into_iter().flatten())
             .note(Note::ShareTransition(Box::new(note)));
@@ -102,6 +104,7 @@ impl SharePartition {
                 .all
                 .push(Range { state, delivery_count, ..Range::new(first_offset, last_offset) });
         }
+
         self.state_epoch = epoch;
         self.is_loaded = true;
         out.note(Note::SharePartitionLoaded {
@@ -110,6 +113,7 @@ impl SharePartition {
             leader_epoch: self.leader_epoch,
             start_offset,
         });
+
         for range in &mut self.ranges.all {
             let state = range.state;
             self.name.transition(out, range, state, None, TransitionCause::Loaded);
@@ -215,6 +219,7 @@ impl SharePartition {
         if offset <= start {
             return;
         }
+
         self.ranges.fill(start, offset - 1);
         for range in self
             .ranges
@@ -225,6 +230,7 @@ impl SharePartition {
             self.name
                 .transition(out, range, RecordState::Archived, None, TransitionCause::Gap);
         }
+
         self.ranges.remove_before(offset);
         let group = self.name.group.as_ref().to_owned();
         let partition = self.name.partition.clone();

@@ -27,6 +27,7 @@ impl ShareHandler<'_> {
             partition.is_unused = false;
             return Ok(());
         }
+
         let replica = self.replicas.led_partition(key.0)?;
         let name = SharePartitionName { group: Arc::clone(&key.1), partition: replica.name() };
         let leader_epoch = replica.leader_epoch();
@@ -38,9 +39,13 @@ impl ShareHandler<'_> {
         Ok(())
     }
 
-    /// Returns false if there is nothing to write.
+    /// Starts to write record states. Returns false if there is nothing to write.
     pub(super) fn write(&mut self, token: u64, key: &ShareKey, states: Vec<StateBatch>, cause: EventId) -> bool {
-        let Some(partition) = self.shares.partitions.get_mut(key).filter(|_| !states.is_empty()) else { return false };
+        if states.is_empty() {
+            return false;
+        }
+        let Some(partition) = self.shares.partitions.get_mut(key) else { return false };
+
         partition.operations.push(token);
         self.persister
             .submit(token, state_key(key), StateOperation::Write(partition.write_request(states)), cause);
@@ -71,6 +76,7 @@ impl ShareHandler<'_> {
             .get_mut(key)
             .filter(|partition| partition.operations.contains(&token));
         let Some(partition) = current else { return result.map(drop) };
+
         partition.operations.retain(|other| *other != token);
         let was_loaded = partition.is_loaded;
         let is_unused = partition.is_unused && partition.operations.is_empty();
@@ -87,11 +93,11 @@ impl ShareHandler<'_> {
                 Err(error)
             }
         };
-        if is_unused
-            || result
-                .as_ref()
-                .is_err_and(|error| !was_loaded || FENCING_ERRORS.contains(&error.0))
-        {
+
+        let is_unusable = result
+            .as_ref()
+            .is_err_and(|(code, _)| !was_loaded || FENCING_ERRORS.contains(code));
+        if is_unused || is_unusable {
             self.shares.partitions.remove(key);
         }
         result
@@ -102,6 +108,7 @@ impl ShareHandler<'_> {
             UNINITIALIZED_START_OFFSET => self.reset_offset(cx, key)?,
             stored => stored.max(0),
         };
+
         let partition = self.shares.partitions.get_mut(key);
         partition
             .and_then(|partition| partition.load(&mut cx.out, state.state_epoch, start_offset, &state.batches))
@@ -110,12 +117,8 @@ impl ShareHandler<'_> {
 
     /// Applies `share.auto.offset.reset`, without regard to the isolation level.
     fn reset_offset(&self, cx: &Context<'_>, (key, group): &ShareKey) -> Result<i64, ErrorCode> {
-        let timestamp = match self
-            .metadata
-            .image
-            .group_configs(group, &self.metadata.config)
-            .share_offset_reset()
-        {
+        let configs = self.metadata.image.group_configs(group, &self.metadata.config);
+        let timestamp = match configs.share_offset_reset() {
             ShareOffsetReset::Earliest => EARLIEST,
             ShareOffsetReset::Latest => LATEST,
             ShareOffsetReset::ByDuration { ms } => cx.wall_ms().saturating_sub(ms).max(0),
@@ -129,7 +132,7 @@ fn state_key(((topic_id, partition), group): &ShareKey) -> SharePartitionKey {
     SharePartitionKey { group: group.as_ref().to_owned(), topic_id: *topic_id, partition: *partition }
 }
 
-/// The error that a share consumer gets for one of the persister.
+/// Translates an error of the persister into the error that a share consumer gets.
 fn client_error(error: ErrorCode) -> ErrorCode {
     match error {
         ErrorCode::NOT_COORDINATOR | ErrorCode::COORDINATOR_NOT_AVAILABLE | ErrorCode::COORDINATOR_LOAD_IN_PROGRESS => {

@@ -39,7 +39,7 @@ pub(super) struct Range {
     pub delivery_count: i16,
     /// Present exactly while the state is `Acquired`.
     pub lock: Option<Lock>,
-    /// Only acquired records have one.
+    /// The change that waits for its write. Only acquired records have one.
     pub pending: Option<PendingChange>,
     /// The event of the last transition.
     pub changed_by: Option<EventId>,
@@ -66,7 +66,7 @@ impl Range {
 
     /// The lock, unless a pending change ends it.
     pub fn active_lock(&self) -> Option<&Lock> {
-        self.lock.as_ref().filter(|_| self.pending.is_none())
+        if self.pending.is_some() { None } else { self.lock.as_ref() }
     }
 
     /// The state after the pending change, if there is one.
@@ -113,11 +113,8 @@ impl Ranges {
 
     /// The last range that starts at or before `offset`.
     pub fn floor(&self, offset: i64) -> Option<&Range> {
-        self.all.get(
-            self.all
-                .partition_point(|range| range.first <= offset)
-                .checked_sub(1)?,
-        )
+        let after = self.all.partition_point(|range| range.first <= offset);
+        self.all.get(after.checked_sub(1)?)
     }
 
     /// The first offset that is in no range, or whose state fails `is_skipped`.
@@ -138,9 +135,10 @@ impl Ranges {
             let index = self.index_of(first);
             match self.all.get(index) {
                 Some(range) if range.first <= first => first = range.last + 1,
-                next => self
-                    .all
-                    .insert(index, Range::new(first, next.map_or(last, |next| last.min(next.first - 1)))),
+                next => {
+                    let hole_last = next.map_or(last, |next| last.min(next.first - 1));
+                    self.all.insert(index, Range::new(first, hole_last));
+                }
             }
         }
     }
@@ -150,14 +148,15 @@ impl Ranges {
         let from = self.split_before(first);
         let to = self.split_before(last.saturating_add(1));
         let within = self.all.get_mut(from..to).unwrap_or_default();
-        debug_assert!(within.is_sorted_by(|one, next| one.last < next.first), "ranges are disjoint");
+        debug_assert!(within.is_sorted_by(|range, next| range.last < next.first), "ranges are disjoint");
         within
     }
 
-    /// Returns the index of the first range from `offset` on.
+    /// Splits the range that crosses `offset`, if any. Returns the index of the first range from `offset` on.
     fn split_before(&mut self, offset: i64) -> usize {
         let index = self.index_of(offset);
         let Some(range) = self.all.get_mut(index).filter(|range| range.first < offset) else { return index };
+
         range.batch.is_split = true;
         let rest = Range { first: offset, ..range.clone() };
         range.last = offset - 1;

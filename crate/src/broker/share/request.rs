@@ -35,7 +35,7 @@ pub(super) struct ShareRequest {
     pub results: BTreeMap<PartitionKey, PartitionData>,
     /// The partitions whose acknowledgements are being stored.
     pub writes: BTreeSet<PartitionKey>,
-    /// Present while it waits for records.
+    /// The fetch, while it waits for records.
     pub fetch: Option<Fetch>,
 }
 
@@ -70,12 +70,14 @@ impl ShareHandler<'_> {
         let mut request = self.new_request(id, ApiKey::SHARE_FETCH, group, member, body.share_session_epoch);
         let mut partitions = body.topics.iter().flat_map(|topic| &topic.partitions);
         let acknowledges = partitions.any(|partition| !partition.acknowledgement_batches.is_empty());
-        request.error = request
-            .error
-            .or_else(|| self.update_session(&request, body, acknowledges).err());
+        if request.error.is_none() {
+            request.error = self.update_session(&request, body, acknowledges).err();
+        }
+
         if request.error.is_none() && acknowledges {
             self.acknowledge_all(cx, &mut request, &body.topics, body.is_renew_ack);
         }
+
         match request.error {
             None if !body.is_renew_ack && request.epoch != FINAL_EPOCH => self.begin_fetch(cx, &mut request, body),
             // The delay keeps the client from retrying at once.
@@ -89,10 +91,13 @@ impl ShareHandler<'_> {
         let group = body.group_id.as_deref();
         let member = body.member_id.as_deref();
         let mut request = self.new_request(id, ApiKey::SHARE_ACKNOWLEDGE, group, member, body.share_session_epoch);
-        request.error = request.error.or_else(|| match request.epoch {
-            INITIAL_EPOCH => Some(ErrorCode::INVALID_SHARE_SESSION_EPOCH),
-            epoch => self.shares.sessions.advance(&request.session, epoch).err(),
-        });
+        if request.error.is_none() {
+            request.error = match request.epoch {
+                INITIAL_EPOCH => Some(ErrorCode::INVALID_SHARE_SESSION_EPOCH),
+                epoch => self.shares.sessions.advance(&request.session, epoch).err(),
+            };
+        }
+
         if request.error.is_none() {
             self.acknowledge_all(cx, &mut request, &body.topics, body.is_renew_ack);
         }
@@ -110,7 +115,14 @@ impl ShareHandler<'_> {
         self.connections.watch(id.conn);
         let session = SessionKey { group: group.unwrap_or_default().into(), member: member.unwrap_or_default().into() };
         let is_valid = group.is_some() && (1..=MEMBER_ID_LENGTH_MAX).contains(&session.member.encode_utf16().count());
-        let unsupported = (!self.metadata.image.supports_share_groups()).then_some(ErrorCode::UNSUPPORTED_VERSION);
+        let error = if !self.metadata.image.supports_share_groups() {
+            Some(ErrorCode::UNSUPPORTED_VERSION)
+        } else if !is_valid {
+            Some(ErrorCode::INVALID_REQUEST)
+        } else {
+            None
+        };
+
         ShareRequest {
             id,
             api,
@@ -118,7 +130,7 @@ impl ShareHandler<'_> {
             config: self.config(&session.group),
             session,
             epoch,
-            error: unsupported.or((!is_valid).then_some(ErrorCode::INVALID_REQUEST)),
+            error,
             results: BTreeMap::new(),
             writes: BTreeSet::new(),
             fetch: None,
@@ -134,6 +146,7 @@ impl ShareHandler<'_> {
         if body.is_renew_ack && [body.max_bytes, body.min_bytes, body.max_records, body.max_wait_ms] != [0; 4] {
             return Err(ErrorCode::INVALID_REQUEST);
         }
+
         let sessions = &mut self.shares.sessions;
         let session = match request.epoch {
             FINAL_EPOCH => return sessions.advance(&request.session, FINAL_EPOCH).map(|_| ()),
@@ -166,6 +179,7 @@ impl ShareHandler<'_> {
                 if request.results.contains_key(&key) {
                     continue;
                 }
+
                 let mut error = self.validate(key, batches, is_renew_ack).map(|code| (code, None));
                 if error.is_none() && !batches.is_empty() {
                     is_any_attempted = true;
@@ -174,6 +188,7 @@ impl ShareHandler<'_> {
                 request.set_acknowledged(key, error);
             }
         }
+
         // Kafka lists the partitions without acknowledgements only beside one that has valid ones.
         if !is_any_attempted {
             request
@@ -204,6 +219,7 @@ impl ShareHandler<'_> {
         let Some(partition) = self.shares.partitions.get_mut(&share_key) else {
             return Err((unknown, Some(unknown.message().to_owned())));
         };
+
         let token = request.token;
         let event = request.id.cause;
         let by = Acknowledger { config: &request.config, lock: request.new_lock(cx.now()), token, event };

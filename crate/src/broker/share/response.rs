@@ -24,16 +24,16 @@ impl ShareHandler<'_> {
             self.shares.requests.insert(request.token, request);
             return;
         }
-        // The member may have opened another session while its last acknowledgements were stored.
-        let session = self
-            .shares
-            .sessions
-            .open
-            .get(&request.session)
-            .filter(|_| request.epoch == FINAL_EPOCH);
-        if session.is_some_and(|session| session.epoch == FINAL_EPOCH) {
+
+        // The final request closes the session, unless the member has opened another one while its last acknowledgements
+        // were stored.
+        if request.epoch == FINAL_EPOCH
+            && let Some(session) = self.shares.sessions.open.get(&request.session)
+            && session.epoch == FINAL_EPOCH
+        {
             self.close_session(cx, &request.session);
         }
+
         let id = request.id;
         let api = request.api;
         let response = self.response(request);
@@ -50,6 +50,7 @@ impl ShareHandler<'_> {
             Some(error) => ShareFetchResponse { error_code: error.0, ..Default::default() },
             None => ShareFetchResponse { acquisition_lock_timeout_ms: lock_ms, ..Default::default() },
         };
+
         for (key, mut data) in request.results {
             data.partition_index = key.1;
             let error = if request.api == ApiKey::SHARE_FETCH { data.error_code } else { data.acknowledge_error_code };

@@ -24,7 +24,7 @@ pub(super) struct Session {
     conn: ConnId,
     /// The epoch of the latest request.
     pub epoch: i32,
-    /// Those that returned records most recently come last.
+    /// The member's partitions. Those that returned records most recently come last.
     pub partitions: Vec<PartitionKey>,
     /// New and failed partitions, whose next result is sent even if it is empty.
     unreported: BTreeSet<PartitionKey>,
@@ -35,12 +35,10 @@ impl Session {
     pub fn update(&mut self, body: &ShareFetchRequest) -> Result<(), ErrorCode> {
         let mut keys = BTreeSet::new();
         keys.extend(self.partitions.iter().copied());
+
         for topic in &body.topics {
-            for key in topic
-                .partitions
-                .iter()
-                .map(|partition| (topic.topic_id, partition.partition_index))
-            {
+            for partition in &topic.partitions {
+                let key = (topic.topic_id, partition.partition_index);
                 if !keys.insert(key) {
                     continue;
                 }
@@ -48,17 +46,18 @@ impl Session {
                     return Err(ErrorCode::INVALID_REQUEST);
                 }
                 self.partitions.push(key);
-                self.unreported.extend((self.epoch != INITIAL_EPOCH).then_some(key));
+                if self.epoch != INITIAL_EPOCH {
+                    self.unreported.insert(key);
+                }
             }
         }
-        for topic in body
-            .forgotten_topics_data
-            .iter()
-            .filter(|_| self.epoch != INITIAL_EPOCH)
-        {
-            for index in &topic.partitions {
-                keys.remove(&(topic.topic_id, *index));
-                self.unreported.remove(&(topic.topic_id, *index));
+
+        if self.epoch != INITIAL_EPOCH {
+            for topic in &body.forgotten_topics_data {
+                for index in &topic.partitions {
+                    keys.remove(&(topic.topic_id, *index));
+                    self.unreported.remove(&(topic.topic_id, *index));
+                }
             }
         }
         self.partitions.retain(|key| keys.contains(key));
@@ -70,10 +69,12 @@ impl Session {
         if self.epoch == INITIAL_EPOCH {
             return true;
         }
+
         if data.error_code != ErrorCode::NONE.0 {
             self.unreported.insert(key);
             return true;
         }
+
         let has_records = !data.acquired_records.is_empty();
         if has_records {
             self.partitions.retain(|other| *other != key);
@@ -97,6 +98,7 @@ impl Sessions {
         if self.open.len() >= sessions_max {
             return Err(ErrorCode::SHARE_SESSION_LIMIT_REACHED);
         }
+
         self.groups
             .entry(conn)
             .or_default()

@@ -27,7 +27,7 @@ use crate::wire::{
 pub(crate) use self::scope::{Partitions, Scope};
 pub(crate) use self::whole::error_response_apis;
 
-/// Of every substitute. Clients count up from 0.
+/// The correlation id of every substitute. No client uses it, because clients count up from 0.
 pub(crate) const SUBSTITUTE_CORRELATION_ID: i32 = -2;
 
 /// A request and its injected error.
@@ -35,7 +35,7 @@ pub(crate) const SUBSTITUTE_CORRELATION_ID: i32 = -2;
 struct Failure {
     request: RequestFrame,
     error: ErrorCode,
-    /// Empty if the whole request fails.
+    /// The partitions that fail. It is empty if the whole request fails.
     failing: Partitions,
 }
 
@@ -72,13 +72,15 @@ type Plan = Option<(RequestFrame, Respond)>;
 
 const FAIL_WHOLE: Respond = |failure, _| whole::error_response(&failure.request, failure.error);
 
+/// Replaces the requests that must fail, and the responses to them.
+///
 /// Frames have no size prefix. `None` means that the connection must be closed, as Kafka does for a malformed request
 /// and for a failed one with acks=0.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ErrorInjector {
-    /// Oldest first.
+    /// The failures whose substitute has no response yet, oldest first.
     pending: VecDeque<(Failure, Respond)>,
-    /// Removed from the connection's share session by a substitute, until the next ShareFetch.
+    /// The partitions that a substitute has removed from the connection's share session, until the next ShareFetch.
     suspended: Partitions,
 }
 
@@ -92,6 +94,7 @@ impl ErrorInjector {
         if !self.suspended.is_empty() && request.api_key() == ApiKey::SHARE_FETCH {
             request = share::resume(&request, std::mem::take(&mut self.suspended))?;
         }
+
         let Some((error, failing)) = error else { return Some(request) };
         let failure = Failure { request, error, failing };
         let (substitute, respond) = match failure.request.api_key() {
@@ -101,6 +104,7 @@ impl ErrorInjector {
             _ if failure.failing.is_empty() => (failure.placeholder()?, FAIL_WHOLE),
             _ => partial::plan(&failure)?,
         };
+
         self.pending.push_back((failure, respond));
         Some(substitute)
     }

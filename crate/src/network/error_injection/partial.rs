@@ -1,4 +1,4 @@
-//! An error of some topics or partitions of a request, whose others are handled as usual.
+//! Injects an error into some topics or partitions of a request. The others are handled as usual.
 
 use bytes::Bytes;
 
@@ -10,31 +10,51 @@ use crate::wire::messages::{
 };
 use crate::wire::{ApiKey, ErrorCode, Message, Uuid};
 
+/// One of the two parts into which a request is split.
+#[derive(Clone, Copy, PartialEq)]
+enum Part {
+    Failing,
+    Handled,
+}
+
+impl Part {
+    /// Whether this part includes a topic or partition, given whether that fails.
+    fn includes(self, fails: bool) -> bool {
+        fails == (self == Part::Failing)
+    }
+}
+
 /// Splits a request by partition. The broker handles one part, the other fails as a whole, and the responses are merged.
+///
+/// `$key` is a topic's id and name. The two paths name the fields that lead to the partitions.
 macro_rules! split {
     (
         $failure:ident, |$topic:ident| $key:expr,
         $request:ident.$topics:ident.$partitions:ident.$index:ident,
         $response:ident.$results:ident.$partition_results:ident
     ) => {{
-        fn part(failure: &Failure, fails: bool) -> Option<$request> {
+        fn part(failure: &Failure, part: Part) -> Option<$request> {
             let mut request: $request = failure.request.read()?;
             request.$topics.retain_mut(|$topic| {
                 let (id, name) = $key;
                 $topic
                     .$partitions
-                    .retain(|partition| failure.failing.contains(id, name, partition.$index) == fails);
+                    .retain(|partition| part.includes(failure.failing.contains(id, name, partition.$index)));
                 !$topic.$partitions.is_empty()
             });
             Some(request)
         }
-        let rest = part($failure, false)?;
+
+        let rest = part($failure, Part::Handled)?;
         if rest.$topics.is_empty() {
             return Some(($failure.placeholder()?, super::FAIL_WHOLE));
         }
         Some(($failure.substitute(&rest)?, |failure, response| {
             let mut response: $response = failure.decode(response)?;
-            for $topic in failure.response_to::<$response>(&part(failure, true)?)?.$results {
+            for $topic in failure
+                .response_to::<$response>(&part(failure, Part::Failing)?)?
+                .$results
+            {
                 let key = $key;
                 match response.$results.iter_mut().find(|$topic| $key == key) {
                     Some(handled) => handled.$partition_results.extend($topic.$partition_results),
@@ -104,7 +124,8 @@ impl Failure {
     }
 }
 
-/// A read has no effect, so its result is replaced. The response of a session may not list the partition.
+/// Replaces the results of the failing partitions, which is safe because a read has no effect. The response of a
+/// session may not list a partition, so each is removed and then added.
 fn fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     let mut response: FetchResponse = failure.decode(response)?;
     response
@@ -113,7 +134,12 @@ fn fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
             partitions.retain(|data| !failure.failing.contains(*topic_id, topic, data.partition_index));
             !partitions.is_empty()
         });
-    for ((topic_id, topic), indexes) in failure.failing.0.iter().filter(|_| response.error_code == 0) {
+
+    if response.error_code != 0 {
+        return failure.request.response(&response);
+    }
+
+    for ((topic_id, topic), indexes) in &failure.failing.0 {
         let partitions = indexes
             .iter()
             .map(|index| failed_fetch(*index, failure.error.0))
@@ -131,6 +157,7 @@ fn fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
             })),
         }
     }
+
     failure.request.response(&response)
 }
 
@@ -149,6 +176,7 @@ fn offset_fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
             });
         }
     }
+
     for OffsetFetchResponseTopics { name, topic_id, partitions, .. } in
         response.groups.iter_mut().flat_map(|group| &mut group.topics)
     {
@@ -163,10 +191,11 @@ fn offset_fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
             });
         }
     }
+
     failure.request.response(&response)
 }
 
-/// Kafka adds all partitions or none.
+/// Kafka adds all partitions or none, so those that do not fail get OPERATION_NOT_ATTEMPTED.
 fn add_partitions_to_txn(failure: &Failure, _: &Bytes) -> Option<Bytes> {
     let mut response: AddPartitionsToTxnResponse = failure.decode(&error_response(&failure.request, failure.error)?)?;
     for topic in &mut response.results_by_topic_v3_and_below {
@@ -182,30 +211,35 @@ fn add_partitions_to_txn(failure: &Failure, _: &Bytes) -> Option<Bytes> {
     failure.request.response(&response)
 }
 
-/// The response keeps its brokers. A topic that fails is not created automatically.
+/// Fails topics or partitions of a Metadata request. The response keeps its brokers. A topic that fails is not created
+/// automatically.
 fn metadata(failure: &Failure) -> Plan {
-    fn part(failure: &Failure, fails: bool) -> Option<MetadataRequest> {
+    fn part(failure: &Failure, part: Part) -> Option<MetadataRequest> {
         let mut request: MetadataRequest = failure.request.read()?;
         request
             .topics
             .as_mut()?
-            .retain(|topic| failure.has_topic(topic.topic_id, topic.name.as_deref()) == fails);
+            .retain(|topic| part.includes(failure.has_topic(topic.topic_id, topic.name.as_deref())));
         Some(request)
     }
+
     if matches!(failure.error, ErrorCode::REPLICA_NOT_AVAILABLE | ErrorCode::LISTENER_NOT_FOUND)
         || failure.failing.0.values().any(|indexes| !indexes.is_empty())
     {
         return Some((failure.substitute::<MetadataRequest>(&failure.request.read()?)?, metadata_of_partitions));
     }
-    Some((failure.substitute(&part(failure, false)?)?, |failure, response| {
+
+    Some((failure.substitute(&part(failure, Part::Handled)?)?, |failure, response| {
         let mut response: MetadataResponse = failure.decode(response)?;
         // In version 0, a request for no topics is one for all.
-        if part(failure, false)?.topics?.is_empty() {
+        if part(failure, Part::Handled)?.topics?.is_empty() {
             response.topics.clear();
         }
-        response
-            .topics
-            .extend(failure.response_to::<MetadataResponse>(&part(failure, true)?)?.topics);
+        response.topics.extend(
+            failure
+                .response_to::<MetadataResponse>(&part(failure, Part::Failing)?)?
+                .topics,
+        );
         failure.request.response(&response)
     }))
 }
@@ -221,7 +255,7 @@ fn metadata_of_partitions(failure: &Failure, response: &Bytes) -> Option<Bytes> 
         };
         for partition in partitions
             .iter_mut()
-            .filter(|one| indexes.is_empty() || indexes.contains(&one.partition_index))
+            .filter(|partition| indexes.is_empty() || indexes.contains(&partition.partition_index))
         {
             partition.error_code = failure.error.0;
             if failure.error != ErrorCode::REPLICA_NOT_AVAILABLE {
@@ -233,18 +267,19 @@ fn metadata_of_partitions(failure: &Failure, response: &Bytes) -> Option<Bytes> 
 }
 
 fn create_topics(failure: &Failure) -> Plan {
-    fn part(failure: &Failure, fails: bool) -> Option<CreateTopicsRequest> {
+    fn part(failure: &Failure, part: Part) -> Option<CreateTopicsRequest> {
         let mut request: CreateTopicsRequest = failure.request.read()?;
         request
             .topics
-            .retain(|topic| failure.has_topic(Uuid::ZERO, Some(&topic.name)) == fails);
+            .retain(|topic| part.includes(failure.has_topic(Uuid::ZERO, Some(&topic.name))));
         Some(request)
     }
-    Some((failure.substitute(&part(failure, false)?)?, |failure, response| {
+
+    Some((failure.substitute(&part(failure, Part::Handled)?)?, |failure, response| {
         let mut response: CreateTopicsResponse = failure.decode(response)?;
         response.topics.extend(
             failure
-                .response_to::<CreateTopicsResponse>(&part(failure, true)?)?
+                .response_to::<CreateTopicsResponse>(&part(failure, Part::Failing)?)?
                 .topics,
         );
         failure.request.response(&response)
@@ -252,21 +287,22 @@ fn create_topics(failure: &Failure) -> Plan {
 }
 
 fn delete_topics(failure: &Failure) -> Plan {
-    fn part(failure: &Failure, fails: bool) -> Option<DeleteTopicsRequest> {
+    fn part(failure: &Failure, part: Part) -> Option<DeleteTopicsRequest> {
         let mut request: DeleteTopicsRequest = failure.request.read()?;
         request
             .topics
-            .retain(|topic| failure.has_topic(topic.topic_id, topic.name.as_deref()) == fails);
+            .retain(|topic| part.includes(failure.has_topic(topic.topic_id, topic.name.as_deref())));
         request
             .topic_names
-            .retain(|name| failure.has_topic(Uuid::ZERO, Some(name)) == fails);
+            .retain(|name| part.includes(failure.has_topic(Uuid::ZERO, Some(name))));
         Some(request)
     }
-    Some((failure.substitute(&part(failure, false)?)?, |failure, response| {
+
+    Some((failure.substitute(&part(failure, Part::Handled)?)?, |failure, response| {
         let mut response: DeleteTopicsResponse = failure.decode(response)?;
         response.responses.extend(
             failure
-                .response_to::<DeleteTopicsResponse>(&part(failure, true)?)?
+                .response_to::<DeleteTopicsResponse>(&part(failure, Part::Failing)?)?
                 .responses,
         );
         failure.request.response(&response)

@@ -28,13 +28,10 @@ impl Partitions {
         self.0.entry(topic.clone()).or_default().insert(index);
     }
 
-    /// Also removes the topic with its last partition.
+    /// Removes a partition, and its topic if no other partition is left.
     pub fn remove(&mut self, topic: &(Uuid, String), index: i32) {
-        if self
-            .0
-            .get_mut(topic)
-            .is_some_and(|indexes| indexes.remove(&index) && indexes.is_empty())
-        {
+        let Some(indexes) = self.0.get_mut(topic) else { return };
+        if indexes.remove(&index) && indexes.is_empty() {
             self.0.remove(topic);
         }
     }
@@ -43,18 +40,19 @@ impl Partitions {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Scope {
     Request,
-    /// Topics, for an API without partitions.
+    /// Some partitions, or some topics if the API has no partitions.
     Partitions,
     /// The acknowledgements of some partitions in a ShareFetch, but not their fetch.
     Acknowledgements,
 }
 
 impl Scope {
-    /// From `KafkaApis` and the response classes of Kafka 4.3.0.
+    /// The scope of `error` in a response of `api`, according to `KafkaApis` and the response classes of Kafka 4.3.0.
     pub fn of(api: ApiKey, error: ErrorCode) -> Scope {
         use ErrorCode as E;
         let is_of_topic =
             matches!(error, E::TOPIC_AUTHORIZATION_FAILED | E::UNKNOWN_TOPIC_OR_PARTITION | E::UNKNOWN_TOPIC_ID);
+
         let is_partial = match api {
             ApiKey::PRODUCE => !matches!(error, E::TRANSACTIONAL_ID_AUTHORIZATION_FAILED | E::INVALID_REQUIRED_ACKS),
             ApiKey::FETCH => !matches!(
@@ -77,7 +75,7 @@ impl Scope {
         if is_partial { Scope::Partitions } else { Scope::Request }
     }
 
-    /// Those of the `selected` partitions that fail. `None` if the response would have no place for the error.
+    /// The `selected` partitions that fail. Returns `None` if the response would have no place for the error.
     pub fn failing(self, request: &RequestFrame, selected: Partitions) -> Option<Partitions> {
         let failing = match self {
             Scope::Request => return Some(Partitions::default()),

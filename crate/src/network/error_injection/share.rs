@@ -7,7 +7,7 @@ use super::{FAIL_WHOLE, Failure, Partitions, Plan, Scope, with_body};
 use crate::wire::messages::share::fetch::*;
 use crate::wire::{ApiKey, ErrorCode, RequestFrame};
 
-/// The client opens a new session after these.
+/// Whether the client opens a new session after this error.
 pub(super) fn is_session_error(error: ErrorCode) -> bool {
     matches!(
         error,
@@ -17,16 +17,13 @@ pub(super) fn is_session_error(error: ErrorCode) -> bool {
     )
 }
 
-/// Those of the partitions for which the request has acknowledgements.
+/// The subset of `partitions` for which the request has acknowledgements.
 pub(super) fn acknowledged(request: &ShareFetchRequest, partitions: &Partitions) -> Partitions {
     let mut found = Partitions::default();
     for topic in &request.topics {
-        for partition in topic
-            .partitions
-            .iter()
-            .filter(|partition| !partition.acknowledgement_batches.is_empty())
-        {
-            if partitions.contains(topic.topic_id, "", partition.partition_index) {
+        for partition in &topic.partitions {
+            let has_acknowledgements = !partition.acknowledgement_batches.is_empty();
+            if has_acknowledgements && partitions.contains(topic.topic_id, "", partition.partition_index) {
                 found.insert(&(topic.topic_id, String::new()), partition.partition_index);
             }
         }
@@ -38,28 +35,31 @@ pub(super) fn acknowledged(request: &ShareFetchRequest, partitions: &Partitions)
 pub(super) fn resume(frame: &RequestFrame, mut suspended: Partitions) -> Option<RequestFrame> {
     let mut request: ShareFetchRequest = frame.read()?;
     for topic in &request.topics {
-        topic
-            .partitions
-            .iter()
-            .for_each(|one| suspended.remove(&(topic.topic_id, String::new()), one.partition_index));
+        for partition in &topic.partitions {
+            suspended.remove(&(topic.topic_id, String::new()), partition.partition_index);
+        }
     }
     remove_forgotten(&mut suspended, &request);
-    for (&(topic_id, _), indexes) in suspended.0.iter().filter(|_| request.share_session_epoch > 0) {
-        let partitions = indexes
-            .iter()
-            .map(|&partition_index| new!(FetchPartition { partition_index }))
-            .collect();
-        request.topics.push(new!(FetchTopic { topic_id, partitions }));
+
+    // Epoch 0 opens a new session, and −1 closes this one.
+    if request.share_session_epoch > 0 {
+        for (&(topic_id, _), indexes) in &suspended.0 {
+            let partitions = indexes
+                .iter()
+                .map(|&partition_index| new!(FetchPartition { partition_index }))
+                .collect();
+            request.topics.push(new!(FetchTopic { topic_id, partitions }));
+        }
     }
+
     with_body(frame, frame.version(), frame.correlation_id(), &request)
 }
 
 fn remove_forgotten(partitions: &mut Partitions, request: &ShareFetchRequest) {
     for topic in &request.forgotten_topics_data {
-        topic
-            .partitions
-            .iter()
-            .for_each(|index| partitions.remove(&(topic.topic_id, String::new()), *index));
+        for index in &topic.partitions {
+            partitions.remove(&(topic.topic_id, String::new()), *index);
+        }
     }
 }
 
@@ -69,7 +69,7 @@ fn remove_failing(topics: &mut [FetchTopic], failing: &Partitions) {
     }
 }
 
-/// Not a hint: the client must refresh its metadata.
+/// A leader field without a hint, so that the client must refresh its metadata.
 fn unknown_leader() -> LeaderIdAndEpoch {
     new!(LeaderIdAndEpoch { leader_id: -1, leader_epoch: -1 })
 }
@@ -81,6 +81,7 @@ pub(super) fn fetch(failure: &Failure, suspended: &mut Partitions) -> Plan {
         partitions.for_each(|partition| partition.acknowledgement_batches.clear());
         return Some((failure.substitute(&ShareFetchRequest { max_records: 0, ..request })?, FAIL_WHOLE));
     }
+
     remove_failing(&mut request.topics, &failure.failing);
     suspended.clone_from(&failure.failing);
     remove_forgotten(suspended, &request);
@@ -90,6 +91,7 @@ pub(super) fn fetch(failure: &Failure, suspended: &mut Partitions) -> Plan {
             .forgotten_topics_data
             .push(new!(ForgottenTopic { topic_id, partitions }));
     }
+
     Some((failure.substitute(&request)?, fetch_response))
 }
 
@@ -97,7 +99,11 @@ fn fetch_response(failure @ Failure { request, error, failing }: &Failure, respo
     let mut response: ShareFetchResponse = failure.decode(response)?;
     let acknowledged = acknowledged(&request.read()?, failing);
     let code_if = |fails: bool| if fails { error.0 } else { ErrorCode::NONE.0 };
-    for (&(topic_id, _), indexes) in failing.0.iter().filter(|_| response.error_code == 0) {
+    if response.error_code != 0 {
+        return request.response(&response);
+    }
+
+    for (&(topic_id, _), indexes) in &failing.0 {
         let failed = indexes.iter().map(|&partition_index| PartitionData {
             partition_index,
             error_code: code_if(Scope::of(ApiKey::SHARE_FETCH, *error) == Scope::Partitions),
@@ -120,13 +126,18 @@ pub(super) fn acknowledge(failure: &Failure) -> Plan {
     if failure.failing.is_empty() {
         return Some((failure.substitute(&ShareAcknowledgeRequest { topics: Vec::new(), ..request })?, FAIL_WHOLE));
     }
+
     remove_failing(&mut request.topics, &failure.failing);
     Some((failure.substitute(&request)?, acknowledge_response))
 }
 
 fn acknowledge_response(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     let mut response: ShareAcknowledgeResponse = failure.decode(response)?;
-    for (&(topic_id, _), indexes) in failure.failing.0.iter().filter(|_| response.error_code == 0) {
+    if response.error_code != 0 {
+        return failure.request.response(&response);
+    }
+
+    for (&(topic_id, _), indexes) in &failure.failing.0 {
         let failed = indexes.iter().map(|&partition_index| {
             new!(AcknowledgedPartition {
                 partition_index,

@@ -69,7 +69,7 @@ pub(crate) fn error_response_apis() -> impl Iterator<Item = ApiKey> {
     RESPONDERS.iter().map(|(api, _)| *api)
 }
 
-/// The frame has no size prefix. `None` if the request is malformed, or of another API.
+/// The response frame, without a size prefix. Returns `None` if the request is malformed, or of another API.
 pub(super) fn error_response(frame: &RequestFrame, error: ErrorCode) -> Option<Bytes> {
     let (_, respond) = RESPONDERS.iter().find(|(api, _)| *api == frame.api_key())?;
     respond(frame, error.0)
@@ -144,7 +144,8 @@ fn offset_commit(frame: &RequestFrame, error_code: i16) -> Option<Bytes> {
 /// Version 1 has an error code for each partition, 2 to 7 have one in all, and later versions one for each group.
 fn offset_fetch(frame: &RequestFrame, error_code: i16) -> Option<Bytes> {
     let request: OffsetFetchRequest = frame.read()?;
-    let topics = map(&request.topics.filter(|_| frame.version() < 2).unwrap_or_default(), |topic| {
+    let failed_topics = if frame.version() < 2 { request.topics.unwrap_or_default() } else { Vec::new() };
+    let topics = map(&failed_topics, |topic| {
         let partitions = map(&topic.partition_indexes, |&partition_index| {
             new!(OffsetFetchResponsePartition { partition_index, committed_offset: -1, error_code })
         });
