@@ -314,8 +314,8 @@ impl FetchHandler<'_> {
         Ok(diverging_epoch(partition, requested)?.map(|diverging_epoch| PartitionData { diverging_epoch, ..offsets() }))
     }
 
-    /// From version 16, adds the current leader and its address to NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH
-    /// errors (KIP-951).
+    /// Adds the current leader and its address to NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH errors, from
+    /// version 16 on (KIP-951).
     fn add_leader_hints(&self, reader: Reader<'_>, response: &mut FetchResponse) {
         let request = reader.request;
         let names_leader = [ErrorCode::NOT_LEADER_OR_FOLLOWER.0, ErrorCode::FENCED_LEADER_EPOCH.0];

@@ -11,7 +11,8 @@ type Topics = Vec<(Uuid, Vec<i32>)>;
 
 /// Turns a request into operations on the share coordinator. Returns `None` if it is malformed or is for another API.
 pub(super) fn share_state_call(metadata: &MetadataCache, frame: &RequestFrame) -> Option<Call<ShareShard>> {
-    // `$operation` converts a requested partition, and `$partition` converts its result. `$action` is for error messages.
+    // `$operation` converts a requested partition, and `$partition` converts its result. `$action` is for error
+    // messages.
     macro_rules! call {
         // The responses that have only an error for each partition.
         ($request:ident, $operation:expr, $response:ident, $action:literal) => {

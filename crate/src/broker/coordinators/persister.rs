@@ -1,6 +1,6 @@
 //! Sends the operations of partition leaders and the group coordinator to the share coordinator
-//! (`PersisterStateManager`). It finds the coordinator, batches operations and retries them. The operations of one share
-//! partition run one after another.
+//! (`PersisterStateManager`). It finds the coordinator, batches operations and retries them. The operations of one
+//! share partition run one after another.
 
 use std::collections::VecDeque;
 use std::mem::discriminant;

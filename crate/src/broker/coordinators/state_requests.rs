@@ -36,7 +36,8 @@ pub(super) fn send_batch(
 ) -> bool {
     let Some(first) = batch.first() else { return false };
 
-    // Builds a `$request` with one `$partition` for each pair of index and operation that matches `$pattern`, and sends it.
+    // Builds a `$request` with one `$partition` for each pair of index and operation that matches `$pattern`, and sends
+    // it.
     macro_rules! request {
         ($request:ident, $topic:ident, $pattern:pat => $partition:expr) => {{
             let mut body = $request { group_id: first.key.group.clone(), ..Default::default() };

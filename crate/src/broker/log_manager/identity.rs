@@ -168,7 +168,7 @@ fn read_clean_shutdowns(disk: &mut dyn Disk, log_dirs: &mut LogDirs) -> Result<i
     Ok(common.unwrap_or(-1))
 }
 
-/// As in Kafka, a malformed metadata file counts as a failure of its directory.
+/// Converts the error. As in Kafka, a malformed metadata file counts as a failure of its directory.
 fn to_disk_error(error: DirectoryError) -> DiskError {
     match error {
         DirectoryError::Disk(error) => error,

@@ -32,8 +32,8 @@ impl ReplicaManager {
         }
     }
 
-    /// Starts a flush, and holds back acknowledgements from offset `from` on. If the disk's flushes take no time, the log
-    /// has flushed itself.
+    /// Starts a flush, and holds back acknowledgements from offset `from` on. If the disk's flushes take no time, the
+    /// log has flushed itself.
     pub(super) fn await_flush(&mut self, cx: &mut Context<'_>, key: PartitionKey, from: i64) {
         if let Some(partition) = self.partitions.get(&key)
             && cx.disk.has_slow_flush()

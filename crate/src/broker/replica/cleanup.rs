@@ -43,8 +43,8 @@ impl Periodic {
         self.first + Duration(intervals.saturating_mul(interval))
     }
 
-    /// Requests the first future run at or after the wall-clock time `due_ms`. If the very next run is already requested,
-    /// `due_ms` is not called.
+    /// Requests the first future run at or after the wall-clock time `due_ms`. If the very next run is already
+    /// requested, `due_ms` is not called.
     fn request(&mut self, now: Now, due_ms: impl FnOnce() -> Option<i64>) {
         if self.due.is_some_and(|due| due.since(now.mono) <= self.interval) {
             return;

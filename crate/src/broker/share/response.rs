@@ -25,8 +25,8 @@ impl ShareHandler<'_> {
             return;
         }
 
-        // The final request closes the session, unless the member has opened another one while its last acknowledgements
-        // were stored.
+        // The final request closes the session, unless the member has opened another one while its last
+        // acknowledgements were stored.
         if request.epoch == FINAL_EPOCH
             && let Some(session) = self.shares.sessions.open.get(&request.session)
             && session.epoch == FINAL_EPOCH

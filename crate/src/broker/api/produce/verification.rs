@@ -91,7 +91,8 @@ impl ProduceHandler<'_> {
         self.verifications.in_flight.insert(id, unverified);
     }
 
-    /// Gives a verification guard to each partition in which the transaction is not open yet, and returns those partitions.
+    /// Gives a verification guard to each partition in which the transaction is not open yet, and returns those
+    /// partitions.
     fn take_guards(&mut self, now_ms: i64, produce: &mut PendingProduce) -> Vec<TopicPartition> {
         let bumps_epoch = produce.request.api_version >= FIRST_WITH_EPOCH_BUMP;
         let mut unverified = Vec::new();
